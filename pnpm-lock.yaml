@@ -464,6 +464,9 @@ importers:
       '@etcd-ops/undo':
         specifier: workspace:*
         version: link:../undo
+      '@etcd-ops/writer':
+        specifier: workspace:*
+        version: link:../writer
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
@@ -683,6 +686,9 @@ importers:
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../../services/watcher
+      '@etcd-ops/writer':
+        specifier: workspace:*
+        version: link:../writer
       '@kubernetes/client-node':
         specifier: 'catalog:'
         version: 2.0.2(bare-buffer@3.7.4)
@@ -969,6 +975,37 @@ importers:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(@vitest/coverage-v8@5.1.0)(vite@8.4.2(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))
 
+  packages/writer:
+    dependencies:
+      '@etcd-ops/bus':
+        specifier: workspace:*
+        version: link:../bus
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../core
+      '@etcd-ops/etcd-client':
+        specifier: workspace:*
+        version: link:../etcd-client
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../health
+      '@etcd-ops/service-kit':
+        specifier: workspace:*
+        version: link:../service-kit
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@etcd-ops/test-kit':
+        specifier: workspace:*
+        version: link:../../test/kit
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(@vitest/coverage-v8@5.1.0)(vite@8.4.2(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))
+
   services/garbage-collector:
     dependencies:
       '@etcd-ops/bus':
@@ -1214,6 +1251,9 @@ importers:
       '@etcd-ops/test-kit':
         specifier: workspace:*
         version: link:../../test/kit
+      '@etcd-ops/writer':
+        specifier: workspace:*
+        version: link:../../packages/writer
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1284,6 +1324,9 @@ importers:
       '@etcd-ops/undo':
         specifier: workspace:*
         version: link:../../packages/undo
+      '@etcd-ops/writer':
+        specifier: workspace:*
+        version: link:../../packages/writer
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -1318,6 +1361,9 @@ importers:
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
+      '@etcd-ops/writer':
+        specifier: workspace:*
+        version: link:../../packages/writer
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -65,17 +65,18 @@ export const AREAS: Readonly<Record<string, Area>> = {
   },
   fencing: {
     files: [
-      ...inFolder('packages/daemon/src/fence', 'writer-fence fence-review fenced-store possible-original fence-files'),
-      ...inFolder('packages/service-kit/src/fence', 'divergence-check stored-end'),
-      ...inFolder('services/watcher/src/resume', 'fence-reviewer'),
-      ...inFolder('packages/daemon/src/run', 'takeover-check writer-poll'),
-      ...inFolder('packages/core/src', 'operations/retention/disputes repository/writers/repository-claim'),
+      ...inFolder(
+        'packages/writer/src',
+        'lease/repository-claim evidence/divergence-check evidence/stored-end evidence/possible-original',
+        'fence-file/writer-fence fence-file/fence-review fence-file/fenced-store fence-file/fence-files',
+        'fence-record/fence-reviewer failover/takeover-check failover/writer-poll',
+      ),
+      'packages/core/src/operations/retention/disputes.ts',
       ...inFolder('packages/cli/src/init', 'refuse-rehearsal claim-offsite plan-move'),
     ],
     tests: [
-      'packages/daemon/src/{fence,run}/*.test.ts',
-      'packages/service-kit/src/fence/*.test.ts',
-      'services/watcher/src/resume/fence-reviewer.test.ts',
+      'packages/writer/src/**/*.test.ts',
+      'packages/daemon/src/{run,standby}/*.test.ts',
       'packages/core/src/operations/retention/disputes.test.ts',
       'packages/core/src/repository/writers/*.test.ts',
       'packages/cli/src/init/{refuse-rehearsal,claim-offsite,plan-move.quick}.test.ts',
@@ -83,14 +84,16 @@ export const AREAS: Readonly<Record<string, Area>> = {
   },
   roles: {
     files: [
-      ...inFolder(
-        'packages/daemon/src/roles',
-        'daemon-roles last-writer handover rival-watch judge-backlog drain-backlog',
-        'compare-backlog discard-backlog',
-      ),
+      ...inFolder('packages/writer/src/failover', 'daemon-roles last-writer handover rival-watch'),
+      ...inFolder('packages/daemon/src/backlog', 'judge-backlog drain-backlog compare-backlog discard-backlog'),
+      'packages/daemon/src/standby/find-lack.ts',
       ...inFolder('packages/daemon/src/run', 'private-store set-aside lasting-daemon'),
     ],
-    tests: ['packages/daemon/src/roles/*.test.ts', 'packages/daemon/src/run/{private-store,lasting-daemon}.test.ts'],
+    tests: [
+      'packages/writer/src/failover/*.test.ts',
+      'packages/daemon/src/{backlog,standby}/*.test.ts',
+      'packages/daemon/src/run/{private-store,lasting-daemon}.test.ts',
+    ],
   },
   flushing: {
     files: [
@@ -102,7 +105,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'moment/resolve-moment moment/moment-doubts moment/daemon-records moment/unstored-changes undelete/flushed-backups',
         'restore/backup-freshness',
       ),
-      'services/watcher/src/resume/seen-head.ts',
+      ...inFolder('services/watcher/src/resume', 'seen-head cluster-recorder'),
       ...inFolder('packages/daemon/src/run', 'final-delta unflushed-mark'),
     ],
     tests: [

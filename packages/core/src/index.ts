@@ -390,9 +390,15 @@ export {
   type TimelineRecord,
   type Weakening,
 } from './repository/repository-records.ts';
-export { CLOCK_SKEW_LIMIT_MS, readClockSkew, skewAt, type ClockSkew } from './repository/writers/clock-skew.ts';
+export {
+  CLOCK_SKEW_LIMIT_MS,
+  readClockSkew,
+  skewAt,
+  SkewMeter,
+  type ClockReading,
+  type ClockSkew,
+} from './repository/writers/clock-skew.ts';
 export { liftFence, readFence, saveFence, type FenceRecord } from './repository/writers/fence-record.ts';
-export { describeWriter, repositoryInUse } from './repository/writers/repository-in-use.ts';
 export {
   endSuspension,
   endWriter,
@@ -401,11 +407,13 @@ export {
   isLiveWriter,
   lastWriter,
   listWriters,
+  mayReturn,
   otherWriters,
   readWriters,
   removeOldWriters,
   renewalDueMs,
   storingMs,
+  withFencingWriter,
   type ListedWriter,
   type WriterEntry,
 } from './repository/writers/read-writers.ts';
@@ -418,7 +426,13 @@ export {
   renewStandby,
   retireStandby,
 } from './repository/writers/standbys.ts';
-export { decodeWriter, encodeWriter, writerKey, type WriterRecord } from './repository/writers/writer-record.ts';
+export {
+  decodeWriter,
+  describeWriter,
+  encodeWriter,
+  writerKey,
+  type WriterRecord,
+} from './repository/writers/writer-record.ts';
 export {
   membershipFields,
   nextMembership,
@@ -428,7 +442,6 @@ export {
   type RecordedCluster,
   type RecordedMember,
 } from './repository/writers/recorded-cluster.ts';
-export { RepositoryClaim, type Kinship, type WriterFacts } from './repository/writers/repository-claim.ts';
 export { authDiffers, laterAuthChange, usersOf, type AuthState, type RestoredUsers } from './repository/auth-state.ts';
 export {
   BCRYPT_HASH,

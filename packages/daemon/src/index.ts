@@ -24,7 +24,7 @@ export { readFleetSpec, type ListedSpec, type StoredSpec, readSpecs } from './fl
 export { finishStateMove } from './run/move-state.ts';
 export { isInStore, MOVE_NOTE, stateDirectory } from './run/state-directory.ts';
 export { HostFilesBackup, type StoredHostFiles } from './run/host-files.ts';
-export { runWhenElected } from './run/stand-by.ts';
+export { runWhenElected } from './standby/stand-by.ts';
 export { announceDefaultStorage } from './run/storage-estimate.ts';
 export { fleetFileSchema } from './fleet/fleet-schema.ts';
 export { applyFleet, connectForApply, recordApplyFailure, type ExplainedPlan } from './fleet/apply/apply-fleet.ts';
@@ -45,9 +45,7 @@ export { parseAddress } from './run/http-address.ts';
 export { ALONE, runUntilSignal, type Beside } from './run/run-until-signal.ts';
 export { warnOfLocalStores } from './run/warn-of-local-stores.ts';
 export { warnOfPlainText } from './run/warn-of-plain-text.ts';
-export { FenceFiles } from './fence/fence-files.ts';
 export { readFastClockMs } from './run/fast-clock.ts';
-export { isPossibleOriginal, ORIGINAL_BOOT_MS } from './fence/possible-original.ts';
 export { readFenceProblems, readHostFilesProblems } from './run/host-problems.ts';
 export { sealControlPlaneFiles } from './run/control-plane-files.ts';
 export { readSealedFiles, renewSealedFiles } from './run/sealed-files.ts';

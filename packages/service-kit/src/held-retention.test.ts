@@ -5,7 +5,6 @@ import {
   EtcdOpsError,
   LocalStore,
   readClusterRecord,
-  RepositoryClaim,
   retentionPolicyOf,
   standingRetentions,
   systemClock,
@@ -16,7 +15,7 @@ import { expect, test, vi } from 'vitest';
 import { isShorter } from './compare-retentions.ts';
 import { endHeldRetentions, endRetentionWarnings, retentionInForce } from './held-retention.ts';
 import { recordSpec, settleRetention } from './kept-spec.ts';
-import { writerFacts } from './writer-facts.ts';
+import { addActiveWriter } from './testing/active-writer.ts';
 
 const DAY_MS = 86_400_000;
 const { signal } = new AbortController();
@@ -479,10 +478,7 @@ test.for([true, false])(
     const [first, second] = [specOf({ retention: HALF_YEAR }), specOf({ retention: MINUTE })];
     const writer = 'a'.repeat(16);
     await recordSpec(store, first, arrival(writer));
-    const facts = () =>
-      writerFacts(first, { writer, isAlone: false, seenAtMs: 0, cluster: { clusterId: '1', timeline: 1 } });
-    const claim = new RepositoryClaim({ store, facts, ttlMs: () => DAY_MS, clock: systemClock });
-    if (isAtWork) await claim.take('same-cluster');
+    if (isAtWork) await addActiveWriter(store, first, { writer, clusterId: '1' });
     for (const record of [settleRetention, recordSpec]) {
       await record(store, second, { ...arrival('b'), isUnclaimed: true });
       expect((await readClusterRecord(store, 'prod'))!.spec).toEqual(isAtWork ? first : second);

@@ -37,8 +37,6 @@ export { createStoreMeters } from './store-connections.ts';
 export { runClusterJobs } from './cluster-jobs.ts';
 export { etcdAccess } from './etcd-connections.ts';
 export { cancelled, systemClock, type Clock } from './clock.ts';
-export { DivergenceCheck, type EtcdSample } from './fence/divergence-check.ts';
-export { compareStoredEnd, isEtcdReplaced, type StoredEnd } from './fence/stored-end.ts';
 export {
   endHeldRetentions,
   endRetentionWarnings,
@@ -58,7 +56,6 @@ export { orCancelled } from './or-cancelled.ts';
 export { estimateByLastFull } from './task-size.ts';
 export { whenAborted } from './when-aborted.ts';
 export { joinServices, runTogether } from './join-services.ts';
-export { ownProcess, writerFacts } from './writer-facts.ts';
 export { packingOf } from './packing-of.ts';
 export { readSecret, type Secret } from './secrets/secret-files.ts';
 export { parseSecretPath, secretPath, secretsOf, type SecretUse } from './secrets/secret-reference.ts';

@@ -23,6 +23,7 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import { keepSpec, orCancelled, type Logger } from '@etcd-ops/service-kit';
+import { guardFull, refusalOfForeignCluster } from '@etcd-ops/writer';
 import { findAnchor, type HistoryAnchor } from './anchor.ts';
 import { checkFullAgain, forked, type CheckedFull } from './check-full.ts';
 import type { DeletionReview } from './deletions/deletion-review.ts';
@@ -33,7 +34,6 @@ import { findOrigins } from './origins-of-full.ts';
 import { proveEdgeOfFull } from './edge-proof.ts';
 import { storeFileDeltas, type StoredFileDeltas } from './file-deltas.ts';
 import { findFullOfTask, type FullOfTask } from './full-of-task.ts';
-import { guardFull, refusalOfForeignCluster } from './repository-guard.ts';
 import { recordCluster, recordTimeline } from './repository-records.ts';
 import { reportPin } from './durable-step.ts';
 import { findLoss, readFullBefore, type FoundLoss } from './lost-keys.ts';

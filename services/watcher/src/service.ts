@@ -18,11 +18,11 @@ import {
   type ServiceHealth,
 } from '@etcd-ops/service-kit';
 import { randomUUID } from 'node:crypto';
+import { followFence, type ClusterClaim } from '@etcd-ops/writer';
 import { MemoryBudget } from './capture/memory-budget.ts';
 import { readRepositoryPoint } from './resume/captured-points.ts';
 import { ClusterCapture } from './session/cluster-capture.ts';
 import { FairShare } from './fleet/fair-share.ts';
-import type { ClusterClaim } from './resume/cluster-claim.ts';
 import { createRecordedClaim, type RecordedClaim } from './resume/cluster-recorder.ts';
 import { Fleet } from './fleet/fleet.ts';
 import type { WatcherSettings } from './settings.ts';
@@ -30,7 +30,6 @@ import { createCaptureMetrics, expectCapture, type CaptureMetrics } from './metr
 import { OpeningSlots } from './session/opening-slots.ts';
 import { contendForOwnership, type OwnerKey } from './fleet/ownership.ts';
 import { spreadOf } from './fleet/spread.ts';
-import { followFence } from './resume/follow-fence.ts';
 
 /** Pause between giving back two clusters, so that watchers below their share are counted in between. */
 const YIELD_PAUSE_MS = 2_000;

@@ -43,6 +43,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   ],
   'packages/kubernetes/src': ['api', 'objects', 'encryption', 'tables', 'serve'],
   'packages/undo/src': ['undelete', 'rollback', 'deletions'],
+  'packages/writer/src': ['evidence', 'lease', 'fence-file', 'fence-record', 'failover'],
   'packages/cli/src': [
     'options',
     'output',

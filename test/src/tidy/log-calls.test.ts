@@ -8,7 +8,7 @@ import { readRepository } from './repository-files.ts';
 const EVENTS = Object.values(LOG_EVENTS).flatMap((events) => Object.entries(events));
 const LEVELS = ['debug', 'info', 'warn', 'error', 'fatal'];
 const isOfServices = (path: string): boolean =>
-  /^(services|packages\/(service-kit|health|actions|daemon|cli))\/.*\.ts$/.test(path) &&
+  /^(services|packages\/(service-kit|health|writer|actions|daemon|cli))\/.*\.ts$/.test(path) &&
   !/\.test\.ts$|\/(testing|fixtures|log-events)\//.test(path);
 
 const files = readRepository(join(import.meta.dirname, '..', '..', '..'));

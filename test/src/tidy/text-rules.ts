@@ -12,7 +12,8 @@ function find(files: readonly RepositoryFile[], isRead: (path: string) => boolea
     .flatMap((file) => [...file.text.matchAll(pattern)].map((match) => ({ file, found: match[0].trim() })));
 }
 
-const PRODUCT = /^(?:services\/|packages\/(?:actions|bus|cli|core|daemon|demo|health|service-kit|views)\/).*\.ts$/;
+const PRODUCT =
+  /^(?:services\/|packages\/(?:actions|bus|cli|core|daemon|demo|health|service-kit|views|writer)\/).*\.ts$/;
 
 const isProse = (path: string): boolean => path.endsWith('.md');
 

@@ -1,23 +1,12 @@
 import { readRecipients } from '@etcd-ops/core';
 import { createLogger, processEnvironment, type Metrics } from '@etcd-ops/service-kit';
 import { readUrlWarnings } from '@etcd-ops/scheduler';
-import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { ProgressLine } from '../output/progress-line.ts';
-import { requireCurrentHostKeys } from '../store/outdated-keys.ts';
-import { identitiesAtStart } from './identities-at-start.ts';
-import { clusterFromOptions } from './cluster-from-options.ts';
-import { readConfigDigests } from './config-digests.ts';
-import { daemonReach } from './daemon-reach.ts';
-import { emitFull } from './emit-full.ts';
-import { limitStop } from './limit-stop.ts';
-import { notificationsFromOptions } from './notifications-from-options.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
 import {
   ALONE,
   announceDefaultStorage,
   checkEtcd,
   DaemonMonitor,
-  FenceFiles,
   finishStateMove,
   HostFilesAlert,
   HostFilesBackup,
@@ -32,6 +21,17 @@ import {
   warnOfV2Keys,
   type Daemon,
 } from '@etcd-ops/daemon';
+import { FenceFiles } from '@etcd-ops/writer';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { ProgressLine } from '../output/progress-line.ts';
+import { requireCurrentHostKeys } from '../store/outdated-keys.ts';
+import { identitiesAtStart } from './identities-at-start.ts';
+import { clusterFromOptions } from './cluster-from-options.ts';
+import { readConfigDigests } from './config-digests.ts';
+import { daemonReach } from './daemon-reach.ts';
+import { emitFull } from './emit-full.ts';
+import { limitStop } from './limit-stop.ts';
+import { notificationsFromOptions } from './notifications-from-options.ts';
 import type { SnapshotOptions } from './snapshot-flags.ts';
 
 /**

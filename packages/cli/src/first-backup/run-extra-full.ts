@@ -1,14 +1,8 @@
 import { pinFull, takeFull } from '@etcd-ops/actions/backup';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { createPin, EtcdOpsError, isOtherCluster, requireFreeName, type ObjectStore } from '@etcd-ops/core';
-import {
-  connectRequests,
-  FenceFiles,
-  finishStateMove,
-  HostFilesBackup,
-  stateDirectory,
-  takeFullHere,
-} from '@etcd-ops/daemon';
+import { connectRequests, finishStateMove, HostFilesBackup, stateDirectory, takeFullHere } from '@etcd-ops/daemon';
+import { FenceFiles } from '@etcd-ops/writer';
 import { createLogger } from '@etcd-ops/service-kit';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { emitFull, type BackupResult } from '../daemon/emit-full.ts';

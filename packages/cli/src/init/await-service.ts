@@ -13,7 +13,8 @@ import {
   restorableRanges,
   type ErrorCode,
 } from '@etcd-ops/core';
-import { natsAccess, ORIGINAL_BOOT_MS, stateDirectory } from '@etcd-ops/daemon';
+import { natsAccess, stateDirectory } from '@etcd-ops/daemon';
+import { ORIGINAL_BOOT_MS } from '@etcd-ops/writer';
 import type { ServiceHealth } from '@etcd-ops/service-kit';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';

@@ -12,7 +12,8 @@ import {
   readWriters,
   writeFileAtomic,
 } from '@etcd-ops/core';
-import { FenceFiles, MOVE_NOTE, registeredDaemons, stateDirectory, stoppedDaemons } from '@etcd-ops/daemon';
+import { FenceFiles } from '@etcd-ops/writer';
+import { MOVE_NOTE, registeredDaemons, stateDirectory, stoppedDaemons } from '@etcd-ops/daemon';
 import { exposedStateNotes } from '../status/exposed-state.ts';
 import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
 import type { InitContext } from './init-context.ts';

@@ -14,8 +14,7 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 import { isLoopback } from '@etcd-ops/health/members';
-import { isPossibleOriginal, ORIGINAL_BOOT_MS } from '@etcd-ops/daemon';
-import { compareStoredEnd } from '@etcd-ops/service-kit';
+import { compareStoredEnd, isPossibleOriginal, ORIGINAL_BOOT_MS } from '@etcd-ops/writer';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';

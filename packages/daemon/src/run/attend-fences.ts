@@ -1,8 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { displacedStore, monotonicMs, repeatEvery } from '@etcd-ops/core';
-import { reviewCluster } from '../fence/daemon-fences.ts';
-import { FenceFiles } from '../fence/fence-files.ts';
+import { FenceFiles, reviewCluster } from '@etcd-ops/writer';
 import { startLastingDaemon } from './lasting-daemon.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
 

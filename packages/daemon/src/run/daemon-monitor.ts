@@ -15,17 +15,16 @@ import {
   type CommandContext,
 } from '@etcd-ops/scheduler';
 import type { Metrics } from '@etcd-ops/service-kit';
-import { FenceFiles } from '../fence/fence-files.ts';
-import { announceStandby } from './announce-standby.ts';
+import { FenceFiles, WriterPoll } from '@etcd-ops/writer';
+import { announceStandby } from '../standby/announce-standby.ts';
 import { attendFences } from './attend-fences.ts';
 import { markingExpectedDelay } from './expected-delay.ts';
 import { HostProblems } from './host-problems.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
 import { startLastingDaemon } from './lasting-daemon.ts';
-import { readStandbyFacts, StandbyHealth } from './standby-health.ts';
-import { assess, StandbyObserver } from './standby-observer.ts';
+import { readStandbyFacts, StandbyHealth } from '../standby/standby-health.ts';
+import { assess, StandbyObserver } from '../standby/standby-observer.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
-import { WriterPoll } from './writer-poll.ts';
 import { DiskObserver } from './disk-observer.ts';
 
 export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | 'notifications' | 'logger' | 'nats'> {

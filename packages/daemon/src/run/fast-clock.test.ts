@@ -3,8 +3,8 @@ import { writerKey } from '@etcd-ops/core';
 import { ManualClock, TestRepository } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { WriterPoll } from '@etcd-ops/writer';
 import { noteFastClock, readFastClockMs } from './fast-clock.ts';
-import { WriterPoll } from './writer-poll.ts';
 
 test('a standby notes its fast clock only after a renewal, and the note lapses', async () => {
   await using dir = tempDir();

@@ -6,10 +6,9 @@ import { ruleOf } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { encodeWriter, Random, writerKey, type ObjectStore } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
-import { DivergenceCheck } from '@etcd-ops/service-kit';
+import { DivergenceCheck, WriterPoll } from '@etcd-ops/writer';
 import { expect, test } from 'vitest';
-import { StandbyObserver } from './standby-observer.ts';
-import { WriterPoll } from './writer-poll.ts';
+import { StandbyObserver } from '../standby/standby-observer.ts';
 
 const START_MS = Date.UTC(2026, 10, 20);
 const POLL_MS = 10_000;

@@ -4,7 +4,7 @@ import { Identities, openStore, readInventory } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
-import { FenceFiles } from '../fence/fence-files.ts';
+import { FenceFiles } from '@etcd-ops/writer';
 import { HostFilesAlert } from './host-files-alert.ts';
 import { HostFilesBackup } from './host-files.ts';
 import { startDaemon } from './start-daemon.ts';

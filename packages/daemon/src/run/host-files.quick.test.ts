@@ -6,7 +6,7 @@ import { EtcdMember } from '@etcd-ops/etcd-client';
 import { createLogger } from '@etcd-ops/service-kit';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { FenceFiles } from '../fence/fence-files.ts';
+import { FenceFiles } from '@etcd-ops/writer';
 import type { HostFilesAlert } from './host-files-alert.ts';
 import { HostFilesBackup } from './host-files.ts';
 

@@ -18,8 +18,8 @@ import {
   type Recipients,
 } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
-import { compareStoredEnd, etcdAccess, type Logger } from '@etcd-ops/service-kit';
-import type { FenceFiles } from '../fence/fence-files.ts';
+import { compareStoredEnd, type FenceFiles } from '@etcd-ops/writer';
+import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
 import { sealControlPlaneFiles } from './control-plane-files.ts';
 import type { HostFilesAlert } from './host-files-alert.ts';
 import { readSealedFiles, sealFiles, type SealedFiles } from './sealed-files.ts';

@@ -4,9 +4,8 @@ import { ManualClock } from '@etcd-ops/core/testing';
 import { partialObservation, repositoryLog } from '@etcd-ops/scheduler';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { FenceFiles } from '../fence/fence-files.ts';
+import { FenceFiles, WriterPoll } from '@etcd-ops/writer';
 import { HostProblems } from './host-problems.ts';
-import { WriterPoll } from './writer-poll.ts';
 
 const AT = '2026-11-20T06:00:00.000Z';
 

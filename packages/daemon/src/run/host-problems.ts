@@ -4,9 +4,8 @@ import { readHostRecovery, withRecovery } from '@etcd-ops/health/recovery';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs, readClusterRecord, responseTimeout, type Clock } from '@etcd-ops/core';
 import { partialObservation, type Observation, type repositoryLog } from '@etcd-ops/scheduler';
-import type { FenceFiles } from '../fence/fence-files.ts';
+import type { FenceFiles, WriterPoll } from '@etcd-ops/writer';
 import { readHostFilesFailures } from './host-files-alert.ts';
-import type { WriterPoll } from './writer-poll.ts';
 
 /** The log of sent alerts that all daemons of a cluster share in its repository. */
 type SharedLog = ReturnType<typeof repositoryLog>;

@@ -27,10 +27,9 @@ import {
 } from '@etcd-ops/service-kit';
 import { createUploaderService, uploaderSettings } from '@etcd-ops/uploader';
 import { createWatcherService, watcherSettings } from '@etcd-ops/watcher';
-import { reviewCluster, withFences } from '../fence/daemon-fences.ts';
-import { FenceFiles } from '../fence/fence-files.ts';
+import { FenceFiles, reviewCluster, withFences } from '@etcd-ops/writer';
 import type { ClusterChanges } from '../fleet/apply/reconcile-fleet.ts';
-import { discardOutdatedBacklog, discardReplacedBacklog } from '../roles/discard-backlog.ts';
+import { discardOutdatedBacklog, discardReplacedBacklog } from '../backlog/discard-backlog.ts';
 import { applyClusters } from './apply-clusters.ts';
 import { createFinalDelta } from './final-delta.ts';
 import { createLastWrites } from './last-writes.ts';

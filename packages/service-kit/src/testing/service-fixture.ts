@@ -9,7 +9,7 @@ import {
   type ClusterSpec,
   type ClusterSpecInput,
 } from '@etcd-ops/bus';
-import { LocalStore, RepositoryClaim, systemClock } from '@etcd-ops/core';
+import { LocalStore, systemClock } from '@etcd-ops/core';
 import {
   COMMAND_VARIABLES,
   eventually,
@@ -26,7 +26,7 @@ import { createServiceContext, type ServiceContext } from '../service-context.ts
 import { createLogger, type Logger } from '../logger.ts';
 import { createMetrics } from '../metrics.ts';
 import type { Service } from '../service.ts';
-import { writerFacts } from '../writer-facts.ts';
+import { addActiveWriter } from './active-writer.ts';
 
 export interface FixtureOptions {
   /** Without a store, the cluster gets a new folder. */
@@ -102,15 +102,7 @@ export class ServiceFixture implements AsyncDisposable {
 
   /** Records in the repository that a writer of another fleet is backing up another cluster into it. */
   async addOtherWriter(): Promise<void> {
-    const cluster = { clusterId: 'fade', timeline: 1 };
-    const facts = writerFacts(this.spec, { writer: '1'.repeat(16), isAlone: false, seenAtMs: Date.now(), cluster });
-    const claim = new RepositoryClaim({
-      store: this.store,
-      facts: () => facts,
-      ttlMs: () => 3_600_000,
-      clock: systemClock,
-    });
-    await claim.take('same-cluster');
+    await addActiveWriter(this.store, this.spec, { writer: '1'.repeat(16), clusterId: 'fade' });
   }
 
   /** Runs a service in this process until the result is disposed of, and returns once it is ready. */

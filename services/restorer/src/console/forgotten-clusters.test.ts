@@ -1,5 +1,6 @@
 import { utimesSync } from 'node:fs';
-import { listWriters, LocalStore, RepositoryClaim, systemClock } from '@etcd-ops/core';
+import { listWriters, LocalStore, systemClock } from '@etcd-ops/core';
+import { RepositoryClaim } from '@etcd-ops/writer';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { findForgotten } from './forgotten-clusters.ts';

@@ -1,19 +1,11 @@
 import { hostname } from 'node:os';
 import { clusterSpecs, clusterSpecSchema, fleetId, type Bus } from '@etcd-ops/bus';
-import {
-  encodeWriter,
-  listWriters,
-  LocalStore,
-  readWriters,
-  RepositoryClaim,
-  systemClock,
-  writerKey,
-} from '@etcd-ops/core';
+import { encodeWriter, listWriters, LocalStore, readWriters, systemClock, writerKey } from '@etcd-ops/core';
+import { RepositoryClaim, type ClusterClaim } from '@etcd-ops/writer';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
-import type { ClusterClaim } from './cluster-claim.ts';
 import { createRecordedClaim } from './cluster-recorder.ts';
 
 const CLUSTER = 'prod';

@@ -10,11 +10,16 @@ import {
   type RecordedCluster,
   type RecordedMember,
   type SeenRevision,
-  type WriterFacts,
   type WriterRecord,
 } from '@etcd-ops/core';
+import {
+  ClusterClaim,
+  type ClusterClaimOptions,
+  type ObservedCluster,
+  type RecordContent,
+  type WriterFacts,
+} from '@etcd-ops/writer';
 import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/health/members';
-import { ClusterClaim, type ClusterClaimOptions, type ObservedCluster, type RecordContent } from './cluster-claim.ts';
 import { SeenHead } from './seen-head.ts';
 
 type Options = Pick<ClusterClaimOptions, 'spec' | 'context'>;

@@ -9,6 +9,7 @@ import {
   type ResponseHeader,
 } from '@etcd-ops/etcd-client';
 import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
+import type { ClusterClaim, ObservedCluster } from '@etcd-ops/writer';
 import { backlogNeedsGuard } from '../capture/backlog-guard.ts';
 import { FactsRecorder } from '../capture/facts-recorder.ts';
 import { awaitStore } from '../resume/absent-store.ts';
@@ -23,7 +24,6 @@ import { DurabilityCheck } from './durability-check.ts';
 import { busyLingerOf, FramePublisher, type PublishEnd } from '../capture/frame-publisher.ts';
 import { resumeCapture } from '../resume/resume-capture.ts';
 import { LeaseTracker } from '../leases/lease-tracker.ts';
-import type { ClusterClaim, ObservedCluster } from '../resume/cluster-claim.ts';
 import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 import { askMissedLeases, leaveLeases } from '../resume/missed-leases.ts';

@@ -9,6 +9,7 @@ import {
 } from '@etcd-ops/core';
 import type { EtcdMember, MemberStatus } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
+import { followFence, type ClusterClaim } from '@etcd-ops/writer';
 import { followAuth } from './auth-follower.ts';
 import { ClusterPoll } from './cluster-poll.ts';
 import { HealthFollower } from './health-follower.ts';
@@ -17,7 +18,6 @@ import type { MemoryBudget } from '../capture/memory-budget.ts';
 import { runCaptureSession } from './capture-session.ts';
 import type { WatcherSettings } from '../settings.ts';
 import type { PublishEnd } from '../capture/frame-publisher.ts';
-import type { ClusterClaim } from '../resume/cluster-claim.ts';
 import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 import type { CaptureMetrics, CaptureTelemetry } from '../metrics.ts';
 import type { OpeningSlots } from './opening-slots.ts';
@@ -26,7 +26,6 @@ import { WrittenHours } from '../capture/written-hours.ts';
 import { IdleTimes } from './idle-times.ts';
 import { divergedError, MemberTracker } from './member-tracker.ts';
 import { followRepository } from './repository-follower.ts';
-import { followFence } from '../resume/follow-fence.ts';
 
 export interface ClusterCaptureOptions {
   spec: ClusterSpec;

@@ -12,7 +12,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, monotonicMs, recordedVoters } from '@etcd-ops/core';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
-import type { ClusterClaim } from '../resume/cluster-claim.ts';
+import type { ClusterClaim } from '@etcd-ops/writer';
 import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 
 export interface MemberTrackerOptions {

@@ -121,3 +121,12 @@ export function parseWriterKey(key: string): WriterKeyFacts | undefined {
   const cluster = decodeClusterName(name ?? '');
   return cluster === undefined || writer === undefined ? undefined : { kind: 'writer', cluster, writer };
 }
+
+/** Describes a writer for users: `the cluster cdf818194e3a8c32 at http://10.0.0.5:2379, from the host db-1`. */
+export function describeWriter({
+  host,
+  clusterId,
+  endpoints,
+}: Pick<WriterRecord, 'host' | 'clusterId' | 'endpoints'>): string {
+  return `the cluster ${clusterId} at ${endpoints.join(', ')}, from the host ${host}`;
+}

@@ -1,0 +1,89 @@
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { fleetId } from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { compareStoredEnd, withFences, type StoredEnd, type WriterPoll } from '@etcd-ops/writer';
+import { createMetrics, createServiceContext } from '@etcd-ops/service-kit';
+import { storeEventStream } from '@etcd-ops/uploader';
+import { applyClusters } from '../run/apply-clusters.ts';
+import { openPrivateBus } from '../run/private-store.ts';
+import { discardBacklog, discardOutdatedBacklog, type DiscardOptions } from './discard-backlog.ts';
+import { hasWaiting, isReplaced, judgeBacklog, type BacklogVerdict } from './judge-backlog.ts';
+
+export interface DrainOptions extends DiscardOptions {
+  writers: WriterPoll;
+  /** If another host has written since, the changes are first compared with the backups. */
+  wroteLast: boolean;
+  /** Without it, changes are only discarded if the backups have replaced them. A daemon that takes over stores the others itself. */
+  mayStore: boolean;
+  signal: AbortSignal;
+}
+
+/**
+ * Stores the changes that wait in the private NATS, while no daemon runs there. It needs no etcd, and leaves the writer records alone.
+ * Returns whether nothing waits afterwards.
+ * @throws EtcdOpsError STATE_DIR_LOCKED, REPOSITORY_IN_USE, BUS_..., STORE_..., CANCELLED.
+ */
+export async function drainBacklog(options: DrainOptions): Promise<boolean> {
+  const { cluster: spec, stateDir, writers, logger, wroteLast, mayStore, signal } = options;
+  const cluster = spec.name;
+  await using own = await openPrivateBus({ stateDir, logger });
+  const { bus } = own;
+  await discardOutdatedBacklog(bus, options);
+  if (!(await hasWaiting(bus, cluster))) return true;
+  const writer = await fleetId(bus);
+  const verdict = wroteLast
+    ? undefined
+    : await judgeBacklog({ bus, store: await writers.openStore(), cluster, signal });
+  if (isReplaced(verdict)) {
+    await discardBacklog(bus, options);
+    return true;
+  }
+  if (!mayStore || (verdict !== undefined && !mayAdd(verdict, await readEvidence(writer, options)))) return false;
+  // The fence guards only the store of a registered cluster, and the settings may have changed since the last start.
+  await applyClusters(bus, [spec], () => false);
+  const directories = { stateDir, spoolDir: join(stateDir, 'spool') };
+  const metrics = createMetrics('etcd-ops');
+  await using context = await createServiceContext({ ...directories, bus, logger, metrics, storeSignal: signal });
+  // The fence saves its finding of an outdated state, so the next attempt discards the events.
+  const fenced = withFences(context, { writer, signal, onOutdated: () => undefined });
+  const { changed, summary } = await storeEventStream(fenced, spec, signal);
+  if (changed === true) {
+    logger.info({ cluster, revision: summary?.['revision'] }, 'Stored the changes that waited here');
+  }
+  return !(await hasWaiting(bus, cluster));
+}
+
+export interface Evidence {
+  /** The record of this writer id names this host. */
+  isSameHost: boolean;
+  isOtherActive: boolean;
+  /** How this host's etcd compares with the end of the backups. */
+  etcd: StoredEnd['rows'] | 'away';
+}
+
+/**
+ * Returns whether a host that has a successor may store its changes. A clone that started without the store may have captured them from
+ * its own etcd. So they become the newest state only where nobody can capture them again.
+ */
+export function mayAdd(verdict: BacklogVerdict, { isSameHost, isOtherActive, etcd }: Evidence): boolean {
+  if (!isSameHost) return false;
+  if (verdict === 'fills') return etcd === 'same' || etcd === 'away';
+  return verdict === 'extends' && etcd === 'away' && !isOtherActive;
+}
+
+async function readEvidence(own: string, { cluster, writers, signal }: DrainOptions): Promise<Evidence> {
+  const etcd = await compareStoredEnd(await writers.openStore(), cluster, { signal }).then(
+    (end) => end?.rows ?? 'unknown',
+    (error: unknown) => {
+      if (isEtcdOpsError(error) && error.code.startsWith('ETCD_')) return 'away' as const;
+      throw error;
+    },
+  );
+  const entries = await writers.list(signal);
+  return {
+    isSameHost: entries.some(({ writer, record }) => writer === own && record.host === hostname()),
+    isOtherActive: writers.active(entries.filter(({ writer }) => writer !== own)) !== undefined,
+    etcd,
+  };
+}

@@ -1,0 +1,97 @@
+import { hostname } from 'node:os';
+import { isLoopback } from '@etcd-ops/health/members';
+import { sharedSettings } from '@etcd-ops/health';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import {
+  pollUntil,
+  readStandbys,
+  renewStandby,
+  retireStandby,
+  type ObjectStore,
+  type StandbyRecord,
+} from '@etcd-ops/core';
+import { EtcdMember } from '@etcd-ops/etcd-client';
+import { compareStoredEnd, type FenceFiles, type Lack, type WriterPoll } from '@etcd-ops/writer';
+import { etcdAccess, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
+import { watcherSettings } from '@etcd-ops/watcher';
+import { findDiskLack } from './find-lack.ts';
+
+/** These count the renewals of a writer, which are minutes by default. Seven are left for a reboot. */
+const RENEWALS = { period: 3, ttl: 10, headCheck: 1 / 12 };
+
+/** Renews this host's standby record until the signal is aborted. The record stays after that, because a stopped daemon is missed too. */
+export async function announceStandby(
+  cluster: ClusterSpec,
+  { writers, fenceFiles, stateDir }: { writers: WriterPoll; fenceFiles: FenceFiles; stateDir: string },
+  signal: AbortSignal,
+): Promise<void> {
+  const { writerRenewMs } = loadServiceConfig(processEnvironment(), watcherSettings.pick({ writerRenewMs: true }));
+  let member: string | undefined;
+  let seen: StandbyRecord['seen'];
+  const hasNewHead = (): boolean => (writers.headAtRisk() ?? seen)?.revision !== seen?.revision;
+  let ofDisk: Lack | undefined;
+  let isMemberAway = false;
+  const renew = async (): Promise<boolean> => {
+    if ((await fenceFiles.readFencing()) !== undefined) return false;
+    seen = writers.headAtRisk() ?? seen;
+    ofDisk = await findDiskLack(stateDir);
+    const answer = await findMember(cluster, signal).catch(() => undefined);
+    isMemberAway = answer === undefined;
+    // A daemon can take over while its own member is down, so the member that was known last counts then.
+    const found = answer ?? member;
+    if (found === 'alone') return true;
+    const store = await writers.openStore();
+    const known = member === undefined ? await enrol(store, cluster, found, signal) : { member: found };
+    member = known?.member;
+    seen ??= known?.seen;
+    if (member === undefined) return false;
+    const facts = { host: hostname(), member, ttlMs: RENEWALS.ttl * writerRenewMs, settings: sharedSettings(cluster) };
+    const news = {
+      canCapture: ofDisk !== 'disk' && !isMemberAway,
+      isInReserve: ofDisk !== undefined,
+      ...(seen && { seen }),
+    };
+    await renewStandby(store, cluster.name, { version: 1, kind: 'standby', ...facts, ...news }, signal);
+    return true;
+  };
+  while (!signal.aborted) {
+    // The active daemon reports the failures of the store.
+    const isDone = await renew().catch(() => false);
+    const timeoutMs = (isDone && !isMemberAway ? RENEWALS.period : 1) * writerRenewMs;
+    const polling = { everyMs: RENEWALS.headCheck * writerRenewMs, pausesFirst: true, timeoutMs, signal };
+    await pollUntil(async () => isDone && (hasNewHead() || ofDisk !== (await findDiskLack(stateDir))), polling).catch(
+      () => undefined,
+    );
+  }
+}
+
+/** A lone etcd on loopback is `alone`: a second host of it can only be a clone, which must store nothing. */
+async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<string> {
+  using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));
+  const { memberId } = await member.linearizableRead({ signal });
+  const isAlone = cluster.endpoints.some(isLoopback) && (await member.memberList({ signal })).length === 1;
+  return isAlone ? 'alone' : memberId.toString(16);
+}
+
+/** Returns the member under which this host is recorded, with what it saw before its start. Without a member, it is not to be recorded yet. */
+async function enrol(
+  store: ObjectStore,
+  cluster: ClusterSpec,
+  member: string | undefined,
+  signal: AbortSignal,
+): Promise<{ member: string | undefined; seen?: StandbyRecord['seen'] } | undefined> {
+  const records = await readStandbys(store, cluster.name, { signal });
+  const own = records.find(({ host }) => host === hostname());
+  if (own !== undefined || member === undefined) return { member: member ?? own?.member, seen: own?.seen };
+  if ((await compareStoredEnd(store, cluster, { signal }))?.rows === 'other') return undefined;
+  // A recreated container has a new name, so it replaces the others of its member. Those that run write their records again.
+  for (const { host } of records.filter((one) => one.member === member || !isOfOneMember(cluster))) {
+    await retireStandby(store, cluster.name, host).catch(() => undefined);
+  }
+  return { member };
+}
+
+/** A name may lead to another member at each connection, as that of a Kubernetes Service does. */
+function isOfOneMember({ endpoints: [first = ''] }: ClusterSpec): boolean {
+  return isLoopback(first) || /(?:^|\/\/)(?:\[|[\d.]+(?::|$))/.test(first);
+}

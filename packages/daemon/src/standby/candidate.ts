@@ -1,0 +1,86 @@
+import { existsSync } from 'node:fs';
+import { failureOf, privateStorePath } from '@etcd-ops/bus';
+import { describeError, type EtcdOpsError } from '@etcd-ops/core';
+import type { Logger, ServiceHealth } from '@etcd-ops/service-kit';
+import { Handover, LastWriterCheck, TakeoverCheck, type Situation, type TakeoverOptions } from '@etcd-ops/writer';
+import { noteFastClock } from '../run/fast-clock.ts';
+import { Backlog } from '../backlog/backlog.ts';
+import type { DiscardOptions } from '../backlog/discard-backlog.ts';
+import { findLack } from './find-lack.ts';
+
+export interface CandidateOptions extends TakeoverOptions, Pick<DiscardOptions, 'identities'> {
+  stateDir: string;
+  logger: Logger;
+  /** An existing NATS has no fence, so its daemon neither captures nor stores before it has taken over. */
+  hasExternalNats?: boolean;
+  /** The last daemon of this process could not capture. */
+  hasYielded: boolean;
+}
+
+/** Gathers the `Situation` of a daemon that is not active, and reports each change of it. */
+export class Candidate {
+  health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon', isStarting: true };
+  readonly backlog: Backlog | undefined;
+  readonly #options: CandidateOptions;
+  readonly #lastWriter: LastWriterCheck | undefined;
+  readonly #takeover: TakeoverCheck;
+  readonly #handover: Handover;
+  #vacantPolls = 0;
+
+  constructor(options: CandidateOptions) {
+    this.#options = options;
+    this.#takeover = new TakeoverCheck(options);
+    this.#handover = new Handover(options, findLack);
+    if (options.hasExternalNats === true || !existsSync(privateStorePath(options.stateDir))) return;
+    this.#lastWriter = new LastWriterCheck(options);
+    this.backlog = new Backlog(options);
+  }
+
+  /** Why the store has not confirmed this host as the last writer. */
+  get doubt(): EtcdOpsError | undefined {
+    return this.#lastWriter?.doubt;
+  }
+
+  /** Never fails. */
+  async observe(): Promise<Situation> {
+    const { stateDir, writers, fenceFiles } = this.#options;
+    const situation: Situation = {};
+    try {
+      const lastWriter = (await this.#lastWriter?.read()) ?? 'other';
+      if (lastWriter === 'unconfirmed') return { lastWriter };
+      situation.lastWriter = lastWriter;
+      if (this.backlog?.isDrained === true) await this.#lastWriter?.endRecord().catch(() => undefined);
+      const host = await this.#takeover.findActiveHost();
+      await noteFastClock(stateDir, writers.clockAheadMs);
+      if (host === undefined) {
+        situation.successor = await this.#handover.findBetterStandby(this.#options).catch(() => undefined);
+      }
+      this.#vacantPolls = host === undefined ? this.#vacantPolls + 1 : 0;
+      this.#noteHost(host ?? situation.successor);
+    } catch (error) {
+      this.noteFailure(error);
+    }
+    const isDue = this.backlog?.isDue({ wroteLast: situation.lastWriter === 'this' }) === true;
+    const hasBacklog = isDue && (await fenceFiles.readFencing()) === undefined;
+    return { ...situation, vacantPolls: this.#vacantPolls, hasBacklog };
+  }
+
+  noteFailure(error: unknown): void {
+    const { cluster, logger, signal } = this.#options;
+    const detail = describeError(error);
+    if (detail !== this.health.detail && !signal.aborted) {
+      logger.warn({ cluster: cluster.name, error }, 'Standing by, but could not take over now');
+    }
+    this.#vacantPolls = 0;
+    this.health = { live: true, ready: false, detail, failure: failureOf(error) };
+  }
+
+  #noteHost(host: string | undefined): void {
+    const { cluster, logger } = this.#options;
+    const detail = host === undefined ? 'taking over' : `${host} backs up the cluster`;
+    if (host !== undefined && detail !== this.health.detail) {
+      logger.info({ cluster: cluster.name, host }, 'Standing by: another daemon backs up this cluster');
+    }
+    this.health = { live: true, ready: true, detail };
+  }
+}

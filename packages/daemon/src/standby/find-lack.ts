@@ -1,0 +1,30 @@
+import { readDiskRoom } from '@etcd-ops/core';
+import { EtcdMember } from '@etcd-ops/etcd-client';
+import { etcdAccess } from '@etcd-ops/service-kit';
+import type { HandoverHost, Lack } from '@etcd-ops/writer';
+import { hasRoomForNats } from '../run/private-store.ts';
+
+const TIMEOUT_MS = 5_000;
+
+export async function findDiskLack(stateDir: string): Promise<Lack | undefined> {
+  if (!(await hasRoomForNats(stateDir))) return 'disk';
+  const room = await readDiskRoom(stateDir).catch(() => undefined);
+  return room !== undefined && room.freeBytes < room.reserveBytes ? 'reserve' : undefined;
+}
+
+/** Returns what keeps this host from capturing. A watch that runs shows that it has an etcd, and has caught up. */
+export async function findLack(
+  { cluster, stateDir, signal }: HandoverHost,
+  isWatching: boolean,
+): Promise<Lack | undefined> {
+  const ofDisk = await findDiskLack(stateDir);
+  if (ofDisk === 'disk') return ofDisk;
+  if (isWatching) return undefined;
+  try {
+    using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));
+    await member.linearizableRead({ signal, timeoutMs: TIMEOUT_MS });
+    return ofDisk;
+  } catch {
+    return 'etcd';
+  }
+}

@@ -1,0 +1,189 @@
+import { addAbortListener } from 'node:events';
+import { fleetId } from '@etcd-ops/bus';
+import {
+  endWriter,
+  firstFailure,
+  isEtcdOpsError,
+  probeWriting,
+  repeatEvery,
+  responseTimeout,
+  systemClock,
+} from '@etcd-ops/core';
+import { createMetrics, startHealthServer } from '@etcd-ops/service-kit';
+import { Handover, nextRole, RivalWatch, type Role, type Situation } from '@etcd-ops/writer';
+import { Candidate, type CandidateOptions } from './candidate.ts';
+import { recallWriterId, saveWriterId } from './writer-id.ts';
+import type { Daemon, DaemonOptions } from '../run/start-daemon.ts';
+import { findLack } from './find-lack.ts';
+
+export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' | 'signal' | 'hasYielded'> {
+  http: { host: string; port: number };
+  addMetrics?: DaemonOptions['addMetrics'];
+  start: (options: Pick<DaemonOptions, 'uploadHold'>) => Promise<Daemon>;
+  /** Runs a started daemon until it ends or is stopped. Returns whether a signal arrived. */
+  run: (daemon: Daemon) => Promise<boolean>;
+  /** Called for each wait, which its signal ends. */
+  cancelOnSignal: () => { signal: AbortSignal } & Disposable;
+  /** Default: 10 s. */
+  pollPeriodMs?: number;
+}
+
+/** One wait as a standby, and the run of the daemon that follows it. Its signal ends both. */
+type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal' | 'hasYielded'> & { pollPeriodMs: number };
+
+const POLL_PERIOD_MS = 10_000;
+/** A daemon that holds its uploads polls this many times as often, so that it resumes before a standby takes over. */
+const HOLDING_POLLS = 5;
+const STORE_TIMEOUT_MS = 30_000;
+
+/**
+ * Leader election among the daemons of one cluster: it polls the situation, and plays the roles of daemon-roles.ts.
+ * Settles when a signal arrives, or when the daemon ends by itself.
+ */
+export async function runWhenElected(options: StandbyOptions): Promise<void> {
+  for (let hasYielded = false; ;) {
+    const over = new AbortController();
+    const term: Term = {
+      pollPeriodMs: POLL_PERIOD_MS,
+      ...options,
+      hasYielded,
+      clock: systemClock,
+      signal: over.signal,
+    };
+    try {
+      const turn = await waitForTurn(term, over);
+      const end = turn && (await runDaemon(turn.role, turn.candidate, term));
+      if (end === undefined) return;
+      hasYielded = end.hasYielded;
+    } finally {
+      over.abort();
+    }
+  }
+}
+
+/** Returns undefined when a signal arrived. */
+async function waitForTurn(
+  term: Term,
+  over: AbortController,
+): Promise<{ role: Role; candidate: Candidate } | undefined> {
+  using cancel = term.cancelOnSignal();
+  using _listener = addAbortListener(cancel.signal, () => over.abort());
+  const own = await recallWriterId(term).catch((error: unknown) => {
+    if (!cancel.signal.aborted) throw error;
+    return '';
+  });
+  const candidate = new Candidate({ ...term, own });
+  const role = await standBy(candidate, term);
+  // The signal may also arrive during the last poll, or while the health server closes.
+  return cancel.signal.aborted ? undefined : { role, candidate };
+}
+
+/** Plays the roles without a daemon, and returns the first that needs one. */
+async function standBy(candidate: Candidate, term: Term): Promise<Role> {
+  const { cluster, http, logger, pollPeriodMs, clock, signal } = term;
+  const { backlog } = candidate;
+  const service = { name: 'standby', run: () => Promise.resolve(), health: () => candidate.health };
+  const metrics = createMetrics('etcd-ops');
+  term.addMetrics?.(metrics);
+  await using _server = await startHealthServer({ ...http, services: [service], metrics, logger });
+  let role: Role = 'standby';
+  while (!signal.aborted) {
+    const situation = await candidate.observe();
+    if (signal.aborted) break;
+    const wroteLast = situation.lastWriter === 'this';
+    role = nextRole(role, situation);
+    if (role === 'draining') backlog?.startDraining({ wroteLast });
+    else await backlog?.stopDraining();
+    if (role === 'capturing') {
+      logger.warn(
+        { cluster: cluster.name, error: candidate.doubt },
+        'This host wrote last; it captures, and holds its uploads',
+      );
+      return role;
+    }
+    if (role === 'active') {
+      try {
+        if (!wroteLast) await backlog?.discardReplaced();
+        logTakeover(term);
+        return role;
+      } catch (error) {
+        candidate.noteFailure(error);
+        role = 'standby';
+      }
+    }
+    await clock
+      .sleep(situation.vacantPolls === 1 ? Math.random() * pollPeriodMs : pollPeriodMs, signal)
+      .catch(() => undefined);
+  }
+  await backlog?.stopDraining();
+  return role;
+}
+
+/** Plays the roles with a daemon. Returns undefined unless that has stopped in order to stand by. */
+async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise<{ hasYielded: boolean } | undefined> {
+  const { cluster, stateDir, writers, logger, pollPeriodMs, signal } = term;
+  const [rivals, handover] = [new RivalWatch(term), new Handover(term, findLack)];
+  const inTime = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
+  // The hold also lasts through the stop of a daemon that was never active, whose last delta must not be stored.
+  const now = { role: first, isHeld: first !== 'active', hasYielded: false, own: '', saved: '' };
+  const daemon = await term.start({ uploadHold: () => (now.isHeld ? candidate.doubt : undefined) });
+  const noteWriterId = async (): Promise<void> => {
+    now.own = await fleetId(daemon.bus);
+    if (now.own !== now.saved) await saveWriterId(stateDir, now.own);
+    now.saved = now.own;
+  };
+  const observeAsActive = async (): Promise<Situation> => {
+    const rival = now.own === '' ? undefined : await rivals.find(now.own, inTime());
+    const successor = rival === undefined ? await handover.findSuccessor(daemon) : undefined;
+    // Nobody can take over while the store refuses writes.
+    if (successor !== undefined) await probeWriting(await writers.openStore(), cluster.name, inTime());
+    return { rival, successor };
+  };
+  const poll = async (): Promise<void> => {
+    if (now.role === 'standby') return;
+    // A full disk must not keep this daemon from yielding.
+    await noteWriterId().catch(() => undefined);
+    const situation = now.isHeld ? await candidate.observe() : await observeAsActive();
+    const role = nextRole(now.role, situation);
+    if (role === now.role || signal.aborted) return;
+    now.role = role;
+    if (role === 'active') {
+      now.isHeld = false;
+      return logTakeover(term);
+    }
+    const { rival, successor } = situation;
+    now.hasYielded = !now.isHeld && successor !== undefined;
+    if (now.hasYielded) {
+      logger.warn(
+        { cluster: cluster.name, host: successor, lacks: handover.lack },
+        'This host cannot capture; it yields to a standby that can',
+      );
+    } else if (rival !== undefined) {
+      logger.warn(
+        { cluster: cluster.name, host: rival },
+        'Another daemon backs up this cluster, too; this one stops and stands by',
+      );
+    }
+    await daemon.stop();
+  };
+  void noteWriterId().catch(() => undefined);
+  // Without the store nothing can be decided; the services report it.
+  const everyMs = (): number => (now.isHeld ? pollPeriodMs / HOLDING_POLLS : pollPeriodMs);
+  void repeatEvery(() => poll().catch(() => undefined), { everyMs, signal });
+  const isSignalled = await term.run(daemon).catch((thrown: unknown) => {
+    const error = firstFailure(thrown);
+    // On a full disk, NATS may keep the services from ending in time, and the watcher from ending its record.
+    if (!now.hasYielded || !isEtcdOpsError(error)) throw error;
+    return false;
+  });
+  if (isSignalled) return undefined;
+  if (now.hasYielded) {
+    const record = { cluster: cluster.name, writer: now.own, signal: inTime() };
+    await endWriter(await writers.openStore(), record).catch(() => undefined);
+  }
+  return now.role === 'standby' ? now : undefined;
+}
+
+function logTakeover({ cluster, logger }: Term): void {
+  logger.info({ cluster: cluster.name }, 'No other daemon backs up this cluster; taking over');
+}

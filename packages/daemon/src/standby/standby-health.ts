@@ -1,0 +1,84 @@
+import {
+  compareChain,
+  judgeCluster,
+  readBackupFacts,
+  readRemoteFacts,
+  type HealthFacts,
+  type LastStored,
+} from '@etcd-ops/health';
+import { QuotaCache } from '@etcd-ops/health/members';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import {
+  EtcdOpsError,
+  listingCacheOf,
+  monotonicMs,
+  readInventory,
+  readProofs,
+  responseTimeout,
+  type Clock,
+} from '@etcd-ops/core';
+import type { Invariants } from '@etcd-ops/texts';
+import type { WriterPoll } from '@etcd-ops/writer';
+import { assess } from './standby-observer.ts';
+
+/** Cache TTL of a healthy (`well`) result and of any other. It is long, because each evaluation lists the store. */
+const PAUSE_MS = { well: 600_000, otherwise: 60_000 };
+const TIMEOUT_MS = 30_000;
+
+interface StandbyView {
+  invariants: Invariants;
+  lastStored: LastStored | undefined;
+}
+
+/**
+ * Evaluates a cluster's health checks (invariants) and last backups for the Prometheus metrics of a standby daemon, as `etcd-ops status` does. The store and
+ * etcd are read only during a scrape, and the result is cached.
+ */
+export class StandbyHealth {
+  readonly #readFacts: () => Promise<HealthFacts>;
+  readonly #clock: Clock;
+  #last: Promise<StandbyView | undefined> = Promise.resolve(undefined);
+  #dueMs = -Infinity;
+
+  constructor(readFacts: () => Promise<HealthFacts>, clock: Clock) {
+    this.#readFacts = readFacts;
+    this.#clock = clock;
+  }
+
+  /** Returns undefined while the store cannot be read. */
+  read(): Promise<StandbyView | undefined> {
+    if (monotonicMs(this.#clock) >= this.#dueMs) {
+      this.#dueMs = Infinity;
+      this.#last = this.#judge();
+    }
+    return this.#last;
+  }
+
+  async #judge(): Promise<StandbyView | undefined> {
+    const facts = await this.#readFacts().catch(() => undefined);
+    const nowMs = this.#clock.now();
+    const invariants = facts && judgeCluster(facts, { nowMs }).invariants;
+    const isWell = invariants !== undefined && !Object.values(invariants).includes('no');
+    this.#dueMs = monotonicMs(this.#clock) + PAUSE_MS[isWell ? 'well' : 'otherwise'];
+    const backups = facts?.backups instanceof EtcdOpsError ? undefined : facts?.backups;
+    return invariants && { invariants, lastStored: backups?.lastStored };
+  }
+}
+
+/** @throws EtcdOpsError STORE_..., CANCELLED. */
+export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): Promise<HealthFacts> {
+  const signal = responseTimeout(TIMEOUT_MS);
+  const cache = listingCacheOf(await writers.openStore(), spec.name);
+  const store = await cache.view({ others: 0 }, signal);
+  const [inventory, proofs, entries, members] = await Promise.all([
+    readInventory(store, spec.name, { signal }),
+    readProofs(store, spec.name, { signal }),
+    writers.read({ signal }),
+    assess(spec, new QuotaCache()),
+  ]);
+  const backups = await readBackupFacts(store, { inventory, proofs, nowMs: Date.now(), signal });
+  // A repair may bring back objects anywhere in the chain.
+  if (backups.chain?.isSound !== true || backups.later !== undefined) cache.expire();
+  const compared = await compareChain(spec, members, backups);
+  return { backups, members, compared, ...(await readRemoteFacts(store, spec.name, entries)) };
+}

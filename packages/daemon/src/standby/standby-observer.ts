@@ -1,0 +1,125 @@
+import {
+  readAccessWithRecord,
+  surveyCluster,
+  urlsFromHere,
+  type Assessment,
+  type QuotaCache,
+} from '@etcd-ops/health/members';
+import { judgeHealth, type HealthProblem } from '@etcd-ops/health';
+import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
+import { monotonicMs, renewalDueMs, responseTimeout, type Clock } from '@etcd-ops/core';
+import { EtcdMember } from '@etcd-ops/etcd-client';
+import { etcdAccess } from '@etcd-ops/service-kit';
+import { partialObservation, type Observation } from '@etcd-ops/scheduler';
+import type { WriterPoll } from '@etcd-ops/writer';
+
+/** A daemon that has stopped cleanly is noticed within this time. */
+const READ_EVERY_MS = 20_000;
+const PROBE_EVERY_MS = 10_000;
+const TIMEOUT_MS = 5_000;
+/** A takeover after a crash is over in this time, counted from the first missed renewal. */
+const TAKEOVER_MS = 150_000;
+
+/**
+ * Observes the cluster from a standby while no daemon renews its writer record. No standby takes over during an outage of etcd,
+ * so a lost quorum that includes the active daemon's host would otherwise go unreported.
+ */
+export class StandbyObserver {
+  readonly #spec: ClusterSpec;
+  readonly #writers: WriterPoll;
+  readonly #clock: Clock;
+  readonly #etcd;
+  #probeDueMs = -Infinity;
+  #hasNoQuorum = false;
+  /** Since when no daemon has been backing the cluster up (it is unattended); undefined while one does. An outage restarts the count. */
+  #unattendedSinceMs: number | undefined;
+
+  constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock, etcd = { assess, lacksLeader }) {
+    this.#etcd = etcd;
+    this.#spec = spec;
+    this.#writers = writers;
+    this.#clock = clock;
+    this.#unattendedSinceMs = monotonicMs(clock);
+  }
+
+  /** Whether this standby sends alerts itself, instead of leaving that to the active daemon. */
+  get isActiveSender(): boolean {
+    return this.#unattendedSinceMs !== undefined || this.#hasNoQuorum;
+  }
+
+  /** Records that a daemon was active until just now. */
+  noteAttended(): void {
+    this.#unattendedSinceMs = undefined;
+  }
+
+  async observe(): Promise<Observation> {
+    const problems: HealthProblem[] = [];
+    // While the store is unreachable, the last result is kept. The daemon that was active then alerts on the store.
+    await this.#readWriters().catch((error: unknown) => {
+      problems.push({ id: 'store-unreadable', facts: { failure: failureOf(error) } });
+    });
+    const sinceMs = this.#unattendedSinceMs;
+    if (sinceMs === undefined) {
+      // Without the store, this daemon could not see that the active one has sent the problem.
+      const lost = problems.length === 0 ? await this.#checkQuorum() : [];
+      this.#hasNoQuorum = lost.length > 0;
+      return partialObservation(lost.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })));
+    }
+    const nowMs = monotonicMs(this.#clock);
+    problems.push(...judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }));
+    const { refusal } = this.#writers;
+    if (refusal !== undefined) {
+      problems.push({ id: 'not-stored', facts: { failure: { of: 'delta', ...failureOf(refusal) } } });
+    }
+    const findings = problems.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true }));
+    const isExplained = problems.some(({ id }) =>
+      ['store-unreadable', 'not-stored', 'etcd-unreachable', 'no-quorum', 'quorum-unknown'].includes(id),
+    );
+    if (isExplained) this.#unattendedSinceMs = nowMs;
+    const isStuck = !isExplained && nowMs - sinceMs > TAKEOVER_MS;
+    return partialObservation(isStuck ? [...findings, { problem: { id: 'no-daemon', facts: {} } }] : findings);
+  }
+
+  /** Probes the quorum even while a daemon seems active. It may have died with the majority, which its record shows only after a minute. */
+  async #checkQuorum(): Promise<HealthProblem[]> {
+    const nowMs = monotonicMs(this.#clock);
+    if (!this.#hasNoQuorum) {
+      if (nowMs < this.#probeDueMs) return [];
+      this.#probeDueMs = nowMs + PROBE_EVERY_MS;
+      if (!(await this.#etcd.lacksLeader(this.#spec).catch(() => false))) return [];
+    }
+    // A member that is only cut off cannot prove the loss, so it raises no alarm while another daemon is at work.
+    return judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
+      ({ id }) => id === 'no-quorum',
+    );
+  }
+
+  async #readWriters(): Promise<void> {
+    const nowMs = monotonicMs(this.#clock);
+    const entries = await this.#writers.read({ ageMsMax: READ_EVERY_MS, signal: responseTimeout(TIMEOUT_MS) });
+    const isAttended = entries.some(
+      (one) => one.record.state === 'writes' && renewalDueMs(one) > this.#writers.storeNowMs,
+    );
+    this.#unattendedSinceMs = isAttended ? undefined : (this.#unattendedSinceMs ?? nowMs);
+  }
+}
+
+/** Asks all members. Unlike `askMembers`, it also assesses a cluster of which none answers. */
+export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<Assessment | undefined> {
+  const access = await readAccessWithRecord(spec);
+  const cluster = await surveyCluster(access, undefined, 'never', quotas).catch(() => undefined);
+  if (cluster?.facts.failure === undefined || cluster.facts.elsewhere !== undefined) return cluster;
+  // The survey above falls back to the recorded members only if a majority runs. A lone survivor also shows that etcd is not dead.
+  const endpoints = urlsFromHere(
+    access.recorded?.members.flatMap(({ clientUrls }) => clientUrls) ?? [],
+    access.endpoints,
+  );
+  const others = await surveyCluster({ ...access, endpoints }).catch(() => undefined);
+  return others === undefined || others.facts.failure !== undefined ? cluster : others;
+}
+
+/** It asks the last endpoint, because the first one has the polls of the active daemon. */
+async function lacksLeader(spec: ClusterSpec): Promise<boolean> {
+  using member = new EtcdMember(spec.endpoints.at(-1)!, etcdAccess(spec));
+  return (await member.status({ timeoutMs: TIMEOUT_MS })).leaderId === 0n;
+}

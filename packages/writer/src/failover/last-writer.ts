@@ -1,0 +1,128 @@
+import { hostname } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  answerWithin,
+  encodeWriter,
+  EtcdOpsError,
+  firstFailure,
+  isEtcdOpsError,
+  isLiveWriter,
+  probeWriting,
+  renewalDueMs,
+  responseTimeout,
+  type Clock,
+  type WriterEntry,
+} from '@etcd-ops/core';
+import { ownProcess } from '../lease/writer-facts.ts';
+import { WriterWait } from '@etcd-ops/service-kit';
+import type { FenceFiles } from '../fence-file/fence-files.ts';
+import type { WriterPoll } from './writer-poll.ts';
+import type { Situation } from './daemon-roles.ts';
+
+export interface LastWriterOptions {
+  cluster: { name: string };
+  writers: WriterPoll;
+  fenceFiles: FenceFiles;
+  /** The writer id of the private NATS, or an empty text. */
+  own: string;
+  clock: Clock;
+  signal: AbortSignal;
+}
+
+type LastWriter = Required<Situation>['lastWriter'];
+
+/**
+ * The first limit is short, because nothing is captured until then. A request may hang beyond the end of an outage, so the later ones
+ * stay below the time for which standbys wait.
+ */
+const TIMEOUT_MS = { first: 3_000, later: 20_000 };
+/** The opening of a store takes no signal. It is given up this much later, so that a request can name its own failure. */
+const OPENING_MS = 1_000;
+
+/** Finds out whether this host wrote to the repository last. It needs no etcd. */
+export class LastWriterCheck {
+  /** Why the last result was `unconfirmed`. */
+  doubt: EtcdOpsError | undefined;
+  readonly #options: LastWriterOptions;
+  #last: LastWriter | undefined;
+  #own: WriterEntry | undefined;
+
+  constructor(options: LastWriterOptions) {
+    this.#options = options;
+  }
+
+  /** Once another host has written, the store is not asked again. */
+  async read(): Promise<LastWriter> {
+    if (this.#last !== 'other') this.#last = (await this.#mayBeThisHost()) ? await this.#ask() : 'other';
+    return this.#last;
+  }
+
+  /**
+   * Ends the record that a crash has left, once nothing waits here. Restores would otherwise go on asking for this host's changes. The
+   * count of renewals stays, and a record that may still be renewed is left alone.
+   */
+  async endRecord(): Promise<void> {
+    const [{ writers, signal }, own] = [this.#options, this.#own];
+    if (this.#last !== 'this' || own?.record.state !== 'writes' || own.record.host !== hostname()) return;
+    if (!hasEnded(own) && isLiveWriter(own, writers.storeNowMs)) return;
+    // A record with `due` and without `silentMs` says that etcd has not answered since a restart.
+    const { silentMs: _, ...record } = own.record;
+    const due = record.headRevision === undefined ? {} : { due: { revision: record.headRevision, at: record.seenAt } };
+    await (await writers.openStore()).put(own.key, encodeWriter({ ...due, ...record, state: 'ended' }), { signal });
+  }
+
+  /** A state that a full disk or a crash has removed does not speak against this host. */
+  async #mayBeThisHost(): Promise<boolean> {
+    const { own, fenceFiles } = this.#options;
+    if (own === '' || (await fenceFiles.readFencing()) !== undefined) return false;
+    const state = await fenceFiles.readState();
+    return state === undefined || state.wrote !== undefined;
+  }
+
+  async #ask(): Promise<LastWriter> {
+    const { cluster, writers, signal } = this.#options;
+    const timeoutMs = this.#last === undefined ? TIMEOUT_MS.first : TIMEOUT_MS.later;
+    try {
+      const listing = writers.list(AbortSignal.any([signal, responseTimeout(timeoutMs)]));
+      const entries = await answerWithin(listing, timeoutMs + OPENING_MS);
+      if (entries !== undefined) return await this.#compareRecords(entries);
+      throw new EtcdOpsError('STORE_UNREACHABLE', { message: `The store of ${cluster.name} does not answer` });
+    } catch (thrown) {
+      const error = firstFailure(thrown);
+      if (signal.aborted || !isEtcdOpsError(error)) throw error;
+      writers.noteOutage();
+      this.doubt = error;
+      return 'unconfirmed';
+    }
+  }
+
+  async #compareRecords(entries: readonly WriterEntry[]): Promise<LastWriter> {
+    const { cluster, writers, own, clock, signal } = this.#options;
+    const mine = entries.find(({ writer }) => writer === own);
+    this.#own = mine;
+    const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
+    if (mine === undefined || writers.active(others) !== undefined) return 'other';
+    if (others.some(({ modifiedAtMs }) => modifiedAtMs > mine.modifiedAtMs)) return 'other';
+    const isRenamed = mine.record.host !== hostname();
+    if (!isRenamed && hasEnded(mine)) return 'this';
+    // A missed renewal shows a crash only if the store would have taken it. Otherwise this host may be a clone.
+    if (!hasEnded(mine) && renewalDueMs(mine) < clock.now()) {
+      await probeWriting(
+        await writers.openStore(),
+        cluster.name,
+        AbortSignal.any([signal, responseTimeout(TIMEOUT_MS.later)]),
+      );
+    }
+    if (!writers.mayBeSilenced(mine.record, { mayHaveRestarted: isRenamed })) return 'this';
+    this.doubt = new WriterWait();
+    return 'unconfirmed';
+  }
+}
+
+/** Whether no other process can renew this record. */
+function hasEnded(entry: WriterEntry): boolean {
+  const { process } = entry.record;
+  return (
+    !isLiveWriter(entry, entry.modifiedAtMs) || (process !== undefined && isDeepStrictEqual(process, ownProcess()))
+  );
+}

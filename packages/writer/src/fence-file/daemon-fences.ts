@@ -1,0 +1,67 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { decodeClusterName, openStore, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { compareStoredEnd } from '../evidence/stored-end.ts';
+import { ownProcess } from '../lease/writer-facts.ts';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import { FenceFiles } from './fence-files.ts';
+import { reviewFence } from './fence-review.ts';
+import { fencedStore } from './fenced-store.ts';
+import { WriterFence, type WriterFenceOptions } from './writer-fence.ts';
+
+type FenceOptions = Pick<WriterFenceOptions, 'writer' | 'onOutdated' | 'signal'>;
+
+/**
+ * Wraps the stores of a daemon's services, so that each write to a repository first passes that cluster's `WriterFence`. This keeps a
+ * cloned or reverted host from writing.
+ */
+export function withFences(context: ServiceContext, options: FenceOptions): ServiceContext {
+  const { clusters, stateDir, clock, logger } = context;
+  const views = new WeakMap<ObjectStore, ObjectStore>();
+  const unwrapped = new WeakMap<ObjectStore, ObjectStore>();
+  const createView = (store: ObjectStore, place: string): ObjectStore => {
+    const fences = new Map<string, WriterFence>();
+    const view = fencedStore(store, (key) => {
+      const cluster = decodeClusterName(key.split('/', 1)[0]!) ?? '';
+      const spec = fences.has(cluster) ? undefined : clusters.get(cluster);
+      // A destination has no writer record, and gets only copies of the repository.
+      if (spec === undefined || storePlace(spec.store) !== place) return fences.get(cluster);
+      const fence = new WriterFence({
+        ...options,
+        store,
+        cluster,
+        clock,
+        hold: context.uploadHold,
+        process: ownProcess(),
+        files: new FenceFiles(stateDir, spec),
+        compare: () => compareStoredEnd(store, clusters.get(cluster) ?? spec, options),
+        onWaiting: (host) => logger.info({ cluster, host }, 'Waiting to see whether the previous writer has ended'),
+        onFenced: (error) =>
+          logger.error({ cluster, error }, 'The cluster is not backed up: another daemon uses its repository'),
+      });
+      fences.set(cluster, fence);
+      return fence;
+    });
+    views.set(store, view);
+    unwrapped.set(view, store);
+    return view;
+  };
+  return {
+    ...context,
+    openStore: async (spec) => {
+      const store = await context.openStore(spec);
+      return views.get(store) ?? createView(store, storePlace(spec));
+    },
+    successesOf: (store) => context.successesOf(unwrapped.get(store) ?? store),
+  };
+}
+
+/** Reviews the fence of a cluster, if it has one. Without the store or etcd, the fence stays. */
+export async function reviewCluster(spec: ClusterSpec, files: FenceFiles, signal: AbortSignal): Promise<void> {
+  const fencing = await files.readFencing();
+  const store = fencing && (await openStore(spec.store).catch(() => undefined));
+  if (fencing === undefined || store === undefined) return;
+  await compareStoredEnd(store, spec, { signal })
+    .then((end) => reviewFence(fencing, { store, cluster: spec.name, files, end, nowMs: Date.now() }))
+    .catch(() => undefined);
+  await store.close?.();
+}

@@ -1,0 +1,151 @@
+import { utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { hostname } from 'node:os';
+import {
+  decodeWriter,
+  disputePin,
+  openDispute,
+  readClaimant,
+  systemClock,
+  writerKey,
+  type WriterRecord,
+} from '@etcd-ops/core';
+import type { StoredEnd } from '../evidence/stored-end.ts';
+import { expect, test } from 'vitest';
+import type { Fencing } from './fence-files.ts';
+import { reviewFence } from './fence-review.ts';
+import { storedSite } from '../testing/stored-site.ts';
+import { WriterFence } from './writer-fence.ts';
+
+interface Scene {
+  fencing?: Partial<Fencing>;
+  end?: Partial<StoredEnd>;
+  isEtcdDown?: true;
+  rival?: Partial<WriterRecord>;
+  silentMs?: number;
+  /** The name under which this state directory has written. */
+  wroteAs?: string;
+  /** The dispute in the repository. By default, it is this host's about timeline 2. */
+  dispute?: { host?: string; timeline?: number; isChosen?: true };
+}
+
+const DISPUTING: Scene = { fencing: { disputes: 2 }, dispute: {} };
+const CHOSEN: Scene = { ...DISPUTING, dispute: { isChosen: true } };
+const CLONE: Scene = { end: { rows: 'same' }, rival: { endpoints: ['localhost:1'] } };
+const TWIN = { host: hostname(), writer: '1'.repeat(16) };
+
+test.for<[string, string, Scene]>([
+  ['a replaced etcd', 'free', { end: { clusterId: '9' } }],
+  ['an original that may be rebooting', 'cloned', { ...CLONE, silentMs: 899_000 }],
+  ['an original that stays away', 'free', { ...CLONE, silentMs: 901_000 }],
+  [
+    'a choice against this history',
+    'cloned, claimed',
+    { ...CLONE, silentMs: 901_000, dispute: { host: 'x', isChosen: true } },
+  ],
+  ['an unproven fence', 'free', { ...CLONE, fencing: { isProven: false } }],
+  ['an unproven fence beside other rows', 'cloned', { fencing: { isProven: false }, wroteAs: 'original' }],
+  ['a divergence that has ended', 'free', { ...CLONE, fencing: { reason: 'diverged' } }],
+  [
+    'a divergence that cannot be checked',
+    'diverged',
+    { fencing: { reason: 'diverged' }, end: { rows: 'unknown' }, silentMs: 901_000 },
+  ],
+  ['a divergence while etcd is down', 'diverged', { fencing: { reason: 'diverged' }, isEtcdDown: true }],
+  ['a dispute while etcd is down', 'disputing 2, claimed', { ...DISPUTING, isEtcdDown: true }],
+  ['a briefly silent writer of a remote etcd', 'cloned', { end: { rows: 'same' }, silentMs: 119_000 }],
+  ['a lost writer of a remote etcd', 'free', { end: { rows: 'same' }, silentMs: 121_000 }],
+  ['a displaced host', 'disputing 2, claimed', {}],
+  ['rows that cannot be compared', 'cloned', { end: { rows: 'unknown' } }],
+  ['a renamed clone', 'cloned', { wroteAs: 'original' }],
+  ['a twin on the same timeline', 'cloned', { rival: { ...TWIN, timeline: 1 } }],
+  ['a twin on a later timeline', 'disputing 2, claimed', { rival: TWIN }],
+  ['its own interrupted dispute', 'disputing 2, claimed', { dispute: {} }],
+  ['the dispute of a third host', 'cloned, claimed', { dispute: { host: 'x' } }],
+  ['an earlier defeat', 'cloned, forgot', { dispute: { host: 'x', timeline: 1, isChosen: true } }],
+  ['an earlier defeat without proof', 'cloned', { end: { rows: 'unknown' }, dispute: { timeline: 1, isChosen: true } }],
+  ['a choice on its own timeline', 'disputing 1', { end: { timeline: 1 }, dispute: { timeline: 1, isChosen: true } }],
+  ['an open dispute with a dead rival', 'disputing 2, claimed', { ...DISPUTING, rival: { state: 'ended' } }],
+  ['a dispute with a replaced etcd', 'free, claimed', { ...DISPUTING, end: { clusterId: '9' } }],
+  ['a dispute about equal rows', 'cloned', { ...DISPUTING, end: { rows: 'same' } }],
+  ['a dispute about an ended timeline', 'cloned', { ...DISPUTING, end: { timeline: 3 } }],
+  ['a defeat', 'diverged, forgot', { fencing: { disputes: 2 } }],
+  ['a victory over a running rival', 'disputing 2, claimed', CHOSEN],
+  ['a victory', 'free, claimed, outdated', { ...CHOSEN, rival: { state: 'ended' } }],
+  [
+    'a victory after a compaction',
+    'free, claimed, outdated, forked',
+    { ...CHOSEN, rival: { state: 'ended' }, end: { rows: 'unknown' } },
+  ],
+])('the review of %s leaves: %s', async ([, expected, scene]) => {
+  await using site = await storedSite();
+  const { repository, files } = site;
+  const { store } = repository;
+  const wrote = { host: scene.wroteAs ?? hostname(), timeline: 1, revision: 2 };
+  await files.saveState({ writer: TWIN.writer, count: 1, wrote });
+  const former = { cluster: 'test', writer: 'f'.repeat(16) };
+  await repository.addWriter({ ...former, host: 'former', endpoints: [] });
+  utimesSync(join(site.spec.store.bucket, writerKey(former)), 1, 1);
+  await repository.addWriter({ host: 'rival', endpoints: [], timeline: 2, ...scene.rival });
+  if (scene.dispute !== undefined) {
+    const { host = hostname(), timeline = 2, isChosen } = scene.dispute;
+    await openDispute(store, 'test', { host, rival: 'rival', timeline }, wrote);
+    const keys = (await repository.inventory()).retention!.pins.map(({ key }) => key);
+    if (isChosen) await store.delete(keys.filter((key) => key.includes(disputePin('rival', timeline))));
+  }
+  const fencing: Fencing = {
+    reason: 'cloned',
+    host: 'rival',
+    at: '',
+    isProven: true,
+    clusterId: '1',
+    ...scene.fencing,
+  };
+  await files.fence(fencing);
+  const end: StoredEnd = { timeline: 2, revision: 2, rows: 'other', clusterId: '1', ...scene.end };
+  const nowMs = (await repository.inventory()).writers![0]!.modifiedAtMs + (scene.silentMs ?? 0);
+
+  await reviewFence(fencing, { store, cluster: 'test', files, end: scene.isEtcdDown ? undefined : end, nowMs });
+
+  const { reason = 'free', disputes } = (await files.readFencing()) ?? {};
+  const state = (await files.readState())!;
+  const found = [
+    disputes === undefined ? reason : `disputing ${disputes}`,
+    (await readClaimant(store, 'test', 2)) && 'claimed',
+    state.wrote === undefined && 'forgot',
+    state.isOutdated === true && 'outdated',
+    (await repository.inventory()).timelines.length > 2 && 'forked',
+  ];
+  expect(found.filter(Boolean).join(', ')).toBe(expected);
+});
+
+test.for([
+  ['that a person has chosen against', true, {}, 'ended'],
+  ['in an open dispute', false, {}, 'writes'],
+  ['that differs from the rejected one', true, { rows: 'other' }, 'writes'],
+  ['after the rejected one', true, { timeline: 3 }, 'writes'],
+] as const)('the writer of a history %s', async ([, isChosen, changes, expected], { signal }) => {
+  await using site = await storedSite();
+  const { repository, files } = site;
+  const { store } = repository;
+  await repository.addWriter({ ...TWIN, endpoints: [], timeline: 2 });
+  await openDispute(store, 'test', { host: 'first', rival: 'rival', timeline: 2 }, { timeline: 1, revision: 2 });
+  const { retention } = await repository.inventory();
+  const ofRival = retention!.pins.map(({ key }) => key).filter((key) => key.includes(disputePin('rival', 2)));
+  if (isChosen) await store.delete(ofRival);
+  const fence = new WriterFence({
+    store,
+    files,
+    signal,
+    cluster: 'test',
+    writer: TWIN.writer,
+    process: undefined,
+    clock: systemClock,
+    compare: async () => ({ timeline: 2, revision: 2, rows: 'same', clusterId: '1', ...changes }),
+    onWaiting: () => undefined,
+    onFenced: () => undefined,
+    onOutdated: () => undefined,
+  });
+  expect(decodeWriter(await fence.stamp(await store.get(fence.key))).state).toBe(expected);
+  expect((await files.readFencing())?.reason).toBe(expected === 'ended' ? 'diverged' : undefined);
+});

@@ -1,0 +1,40 @@
+import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
+import { describeError, repeatEvery } from '@etcd-ops/core';
+import { compareStoredEnd } from '../evidence/stored-end.ts';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { ClusterClaim } from '../lease/cluster-claim.ts';
+import { FenceReviewer } from './fence-reviewer.ts';
+
+const REVIEWS_PER_RENEWAL = 12;
+
+export interface FollowFenceOptions {
+  spec: ClusterSpec;
+  context: ServiceContext;
+  claim: ClusterClaim;
+  /** Whether this process is the one to do it. */
+  isOurs?: () => boolean;
+  signal: AbortSignal;
+}
+
+/** Reviews the fence of a cluster whenever it waits for its repository, until the signal is aborted. Never fails. */
+export async function followFence({ spec, context, claim, isOurs, signal }: FollowFenceOptions): Promise<void> {
+  const { bus, clock, logger } = context;
+  const reviewer = new FenceReviewer({ spec, clock, setsFence: context.uploadHold === undefined });
+  const review = async (): Promise<void> => {
+    // Without deltas, no session finds the other writer.
+    const waits = !claim.isHeld && (claim.isOpposed || spec.snapshots.deltaPeriodMs === 0);
+    if (!waits || isOurs?.() === false) return reviewer.forget();
+    const store = await context.openStore(spec.store);
+    await using loan = await context.etcd.borrow(spec, { signal }).catch(() => undefined);
+    const chosen = await loan?.cluster.chooseForWatch({ signal }).catch(() => undefined);
+    const etcd = chosen && { head: chosen.head, compare: () => compareStoredEnd(store, spec, { ...chosen, signal }) };
+    await reviewer.review({ store, writer: await fleetId(bus), etcd, signal });
+  };
+  const report = (error: unknown): void =>
+    logger.debug({ cluster: spec.name, reason: describeError(error) }, 'Could not review the fence');
+  await repeatEvery(() => review().catch(report), {
+    everyMs: () => claim.renewMs / REVIEWS_PER_RENEWAL,
+    clock,
+    signal,
+  });
+}

@@ -1,0 +1,331 @@
+import {
+  describeError,
+  encodeWriter,
+  isAtSameAddress,
+  isEtcdOpsError,
+  isLiveWriter,
+  liftFence,
+  listWriters,
+  mayReturn,
+  readWriters,
+  SkewMeter,
+  withFencingWriter,
+  withTimeout,
+  writerKey,
+  type Clock,
+  type ClockReading,
+  type ClockSkew,
+  type EtcdOpsError,
+  type ObjectStore,
+  type WriterEntry,
+  type WriterRecord,
+} from '@etcd-ops/core';
+import { repositoryInUse } from './repository-in-use.ts';
+
+/**
+ * Relation of the running cluster's rows to the history in the repository.
+ *
+ * - `same-cluster`: the cluster has rows that another writer captured after this one started to check, so both capture the same running
+ *   cluster
+ * - `unproven`: no contradiction; but a clone looks the same until it is written to
+ * - `other-history`: the cluster does not continue what is stored
+ */
+export type Kinship = 'same-cluster' | 'unproven' | 'other-history';
+
+/** The fields of a record that describe the writer and the cluster; the claim sets the others. */
+export type WriterFacts = Omit<
+  WriterRecord,
+  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew' | 'former'
+>;
+
+export interface RepositoryClaimOptions {
+  store: ObjectStore;
+  /** Called each time a record is written. */
+  facts: () => WriterFacts;
+  /** TTL of a record since its last renewal. */
+  ttlMs: () => number;
+  clock: Clock;
+  /** Called when the store does not accept the record: other writers then cannot detect this one. */
+  onProblem?: (reason: string) => void;
+  /** A clock that never goes back, in milliseconds. */
+  monotonicMs?: () => number;
+}
+
+/** TTL of a record in the state `claims`. */
+const CLAIM_TTL_MS = 30_000;
+/** Pause before the second check of another claim: by then, a writer that checked before this one claimed has written its record. */
+const SETTLE_MS = 2_000;
+/** The comparison of clocks must hold back neither the capture nor the next renewal. */
+const STAT_TIMEOUT_MS = 3_000;
+
+/**
+ * One backup daemon's (writer's) claim to a repository, which keeps two different clusters from sharing it. Each writer keeps its own
+ * record with a TTL in the store, so no conditional put is needed. Its state goes from `claims` (checking for others) to `writes` to
+ * `ended`.
+ *
+ * If two writers start at the same time, each writes its claim before it looks for others. So at least one sees the other, and the lower id
+ * continues. Whether another writer is running is decided by the store's clock, which this writer reads from its own record.
+ */
+export class RepositoryClaim {
+  readonly #options: RepositoryClaimOptions;
+  readonly #monotonicMs: () => number;
+  readonly #meter = new SkewMeter(() => ({ wallMs: this.#options.clock.now(), monotonicMs: this.#monotonicMs() }));
+  #since = '';
+  #heldUntilMs = -Infinity;
+  /** How far the wall clock was ahead of the monotonic one when the record was last written or adopted. */
+  #wallAheadMs = 0;
+  /** Whether this writer's record was written since it was adopted. */
+  #isConfirmed = true;
+  #writtenAtMs: number | undefined;
+  /** This writer's record from before its first write; null when there was none. */
+  #previousRecord: WriterRecord | null | undefined;
+  #firstTimeline = Infinity;
+  /** True since another writer was found at work: this one then does not use its restart to take over. */
+  #wasRefused = false;
+  /** Difference between the store's clock and the monotonic clock. */
+  #storeAheadMs: number | undefined;
+
+  constructor(options: RepositoryClaimOptions) {
+    this.#options = options;
+    this.#monotonicMs = options.monotonicMs ?? (() => performance.now());
+  }
+
+  /** Whether this writer's record is valid, so that no other writer can have started. */
+  get isHeld(): boolean {
+    // The monotonic clock stands still while the machine is suspended, so either clock can end the lease.
+    return Math.max(this.#monotonicMs(), this.#options.clock.now() - this.#wallAheadMs) < this.#heldUntilMs;
+  }
+
+  /** Whether this writer waits: it was refused, and has not written since. */
+  get wasRefused(): boolean {
+    return this.#wasRefused;
+  }
+
+  /** The record that the store is known to have accepted last. */
+  get stored(): WriterRecord | undefined {
+    return this.#previousRecord ?? undefined;
+  }
+
+  /** Set while this host's clock is known to differ from the store's. */
+  get clockSkew(): ClockSkew | undefined {
+    const { aheadSeconds } = this.#meter;
+    return aheadSeconds === undefined ? undefined : { host: this.#options.facts().host, aheadSeconds };
+  }
+
+  /** Uses an existing record: a listing showed one of this writer, of this age, and no other valid one. */
+  adopt(ageMs: number): void {
+    this.#isConfirmed = false;
+    this.#wallAheadMs = this.#options.clock.now() - this.#monotonicMs();
+    this.#heldUntilMs = this.#monotonicMs() + this.#options.ttlMs() - ageMs;
+  }
+
+  /**
+   * Claims the repository, or continues to write to it.
+   * @throws EtcdOpsError REPOSITORY_IN_USE while another writer is running there that may belong to another cluster; STORE_..., CANCELLED.
+   */
+  async take(kinship: Kinship, signal?: AbortSignal): Promise<void> {
+    if (this.isHeld && kinship !== 'other-history') return;
+    const returning = !this.isHeld && (kinship === 'other-history' || this.#wasRefused);
+    const found = await this.others(signal, { returning });
+    const isFenced = found.some(({ fence }) => fence !== undefined);
+    const rivals = this.#rivalsIn(found, kinship);
+    if (this.isHeld) {
+      // Two writers of one cluster notice its restore at the same time: the senior one starts the new timeline, the other one follows.
+      const senior = rivals.filter(({ record }) => isSenior(record, this.#record('writes')));
+      if (senior.length > 0) throw this.#inUse(senior);
+      return;
+    }
+    const mustWait = kinship !== 'same-cluster';
+    // Without its own record, this writer only estimates the store's time: the check after the claim then decides.
+    if (mustWait && rivals.length > 0 && (isFenced || this.#storeAheadMs !== undefined)) throw this.#inUse(rivals);
+    // Both have turned out to back up one cluster, and the fence would return with the next outage.
+    if (isFenced) await liftFence(this.#options.store, { ...this.#options.facts(), signal });
+    await this.#write('claims', signal);
+    try {
+      for (let poll = 1; ; poll++) {
+        const others = await this.others(signal, { returning });
+        const atWork = this.#rivalsIn(others, kinship);
+        if (mustWait && atWork.length > 0) throw this.#inUse(atWork);
+        const claims = others.filter(({ record }) => record.state === 'claims');
+        const { writer } = this.#options.facts();
+        const first = claims.filter((one) => one.writer < writer);
+        if (first.length > 0) throw this.#inUse(first);
+        if (claims.length === 0 || poll > 1) break;
+        await this.#options.clock.sleep(SETTLE_MS, signal);
+      }
+    } catch (error) {
+      await this.#withdraw();
+      throw error;
+    }
+    await this.#writeAndCompareClocks(signal);
+  }
+
+  /** @throws EtcdOpsError REPOSITORY_IN_USE when the record had expired and another writer has taken over; STORE_..., CANCELLED. */
+  async renew(signal?: AbortSignal): Promise<void> {
+    if (!this.isHeld) return await this.take('unproven', signal);
+    if (!this.#isConfirmed) {
+      // The adopted record may be from a clean shutdown, and another writer may have taken over right after it.
+      const rivals = this.#rivalsIn(await this.others(signal), 'unproven');
+      if (rivals.length > 0) {
+        this.#heldUntilMs = -Infinity;
+        throw this.#inUse(rivals);
+      }
+    }
+    await this.#writeAndCompareClocks(signal);
+  }
+
+  /** Allows another writer to take over: one of another cluster after `graceMs`, because this writer may only be restarting. */
+  async end({ graceMs = 0, signal }: { graceMs?: number; signal?: AbortSignal } = {}): Promise<void> {
+    if (!this.isHeld) return;
+    this.#heldUntilMs = -Infinity;
+    await this.#write('ended', signal, graceMs === 0 ? {} : { graceMs });
+  }
+
+  /**
+   * This writer's record in the store; undefined when there is none that can be read.
+   * @throws EtcdOpsError STORE_..., CANCELLED.
+   */
+  async own(signal?: AbortSignal): Promise<WriterRecord | undefined> {
+    const { store, facts } = this.#options;
+    const { cluster, writer } = facts();
+    const own = { key: writerKey({ cluster, writer }), writer, bytes: 0, modifiedAtMs: 0 };
+    const [entry] = await readWriters(store, cluster, [own], { signal });
+    return entry?.record;
+  }
+
+  /**
+   * Records of other writers that may be running; with `returning`, also of those that may only be restarting.
+   * For a fenced writer, the last of the others always counts.
+   * @throws EtcdOpsError STORE_..., CANCELLED.
+   */
+  async others(signal?: AbortSignal, { returning = this.#wasRefused } = {}): Promise<WriterEntry[]> {
+    const { store, facts, clock } = this.#options;
+    const { cluster, writer } = facts();
+    const listed = await listWriters(store, cluster, { signal });
+    const own = listed.find((one) => one.writer === writer);
+    if (own !== undefined && this.#writtenAtMs !== undefined) this.#storeAheadMs = own.modifiedAtMs - this.#writtenAtMs;
+    const others = listed.filter((one) => one.writer !== writer);
+    const nowMs = this.#storeAheadMs === undefined ? clock.now() : this.#monotonicMs() + this.#storeAheadMs;
+    const all = await readWriters(store, cluster, others, { signal });
+    const live = all.filter((entry) => isLiveWriter(entry, nowMs) || (returning && mayReturn(entry, nowMs)));
+    return await withFencingWriter(store, { cluster, writer, signal }, { all, live });
+  }
+
+  /** Returns the writers at work that may back up another cluster. */
+  #rivalsIn(entries: readonly WriterEntry[], kinship: Kinship): WriterEntry[] {
+    const own = this.#options.facts();
+    return entries.filter(
+      (entry) => entry.record.state !== 'claims' && (kinship === 'other-history' || !isAtSameAddress(entry, own)),
+    );
+  }
+
+  #record(state: WriterRecord['state']): WriterRecord {
+    const { facts, ttlMs, clock } = this.#options;
+    if (this.#since === '') this.#since = new Date(clock.now()).toISOString();
+    const life = state === 'claims' ? CLAIM_TTL_MS : ttlMs();
+    const own = facts();
+    const firstTimeline = Math.min(this.#firstTimeline, own.timeline);
+    const skew = this.#meter.period && { skew: this.#meter.period };
+    const former = this.stored && formerHead(this.stored, own);
+    return {
+      version: 1,
+      kind: 'writer',
+      ...own,
+      ...skew,
+      ...(former && { former }),
+      firstTimeline,
+      state,
+      since: this.#since,
+      ttlMs: life,
+    };
+  }
+
+  /** Reads the record that this writer left before, once. */
+  async #loadPreviousRecord(signal: AbortSignal | undefined): Promise<void> {
+    if (this.#previousRecord !== undefined) return;
+    this.#previousRecord =
+      (await this.own(signal).catch((error: unknown) => {
+        if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
+      })) ?? null;
+    this.#meter.period = this.#previousRecord?.skew;
+    // A claim is no proof that it wrote.
+    if (this.#previousRecord === null || this.#previousRecord.state === 'claims') return;
+    this.#firstTimeline = this.#previousRecord.firstTimeline ?? this.#previousRecord.timeline;
+  }
+
+  /** A new verdict about the clocks is stored at once, because a restore on another host has only the record. */
+  async #writeAndCompareClocks(signal: AbortSignal | undefined): Promise<void> {
+    const { store, facts } = this.#options;
+    const began = await this.#write('writes', signal);
+    if (began === undefined || !this.#meter.isDue) return;
+    // After a failure the comparison stays due, so the next renewal repeats it.
+    const asked = store.stat(writerKey(facts())).catch(() => undefined);
+    const stored = await withTimeout(asked, STAT_TIMEOUT_MS, { signal });
+    const hasChanged = stored !== undefined && this.#meter.note(began, stored.modifiedAtMs);
+    if (hasChanged && this.isHeld) await this.#write('writes', signal);
+  }
+
+  /** Returns when the request began, if it has renewed the claim. */
+  async #write(
+    state: WriterRecord['state'],
+    signal?: AbortSignal,
+    more: Pick<WriterRecord, 'graceMs'> = {},
+  ): Promise<ClockReading | undefined> {
+    const { store, onProblem } = this.#options;
+    await this.#loadPreviousRecord(signal);
+    const record = { ...this.#record(state), ...more };
+    const [atMs, wallMs] = [this.#monotonicMs(), this.#options.clock.now()];
+    try {
+      await store.put(writerKey(record), encodeWriter(record), signal === undefined ? {} : { signal });
+      this.#writtenAtMs = atMs;
+      this.#storeAheadMs = undefined;
+    } catch (error) {
+      if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
+      // The store of a daemon refuses all writes while another process uses this writer's id.
+      if (isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
+        this.#heldUntilMs = -Infinity;
+        this.#wasRefused = true;
+        throw error;
+      }
+      onProblem?.(describeError(error));
+      return undefined;
+    }
+    if (state !== 'writes') return undefined;
+    this.#heldUntilMs = atMs + record.ttlMs;
+    this.#wallAheadMs = wallMs - atMs;
+    this.#isConfirmed = true;
+    this.#firstTimeline = record.firstTimeline ?? record.timeline;
+    this.#previousRecord = record;
+    this.#wasRefused = false;
+    return { wallMs, monotonicMs: atMs };
+  }
+
+  /** Puts the record from before the claim back: it shows which timeline was this cluster's. */
+  async #withdraw(): Promise<void> {
+    const { store, facts } = this.#options;
+    const key = writerKey(facts());
+    const { graceMs: _, ...before } = this.#previousRecord ?? this.#record('claims');
+    this.#writtenAtMs = this.#monotonicMs();
+    const undone =
+      before.state === 'claims' ? store.delete([key]) : store.put(key, encodeWriter({ ...before, state: 'ended' }));
+    // A claim that may not be deleted, or that is locked, expires.
+    await undone.catch(() => undefined);
+  }
+
+  #inUse(rivals: readonly WriterEntry[]): EtcdOpsError {
+    this.#wasRefused = true;
+    return repositoryInUse(this.#options.store, this.#options.facts(), rivals);
+  }
+}
+
+/** A revision that the new history has, too, may have been seen there before the fork was noticed. */
+function formerHead(before: WriterRecord, now: WriterFacts): WriterRecord['former'] {
+  const { timeline, headRevision = 0, seenAt, due } = before;
+  const seen = due !== undefined && due.revision > headRevision ? due : { revision: headRevision, at: seenAt };
+  const hasLost = timeline < now.timeline && seen.revision > (now.headRevision ?? 0);
+  return hasLost && before.state !== 'claims' ? { timeline, ...seen } : before.former;
+}
+
+function isSenior(one: WriterRecord, other: WriterRecord): boolean {
+  return one.since === other.since ? one.writer < other.writer : one.since < other.since;
+}

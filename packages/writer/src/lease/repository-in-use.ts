@@ -1,0 +1,56 @@
+import {
+  describeWriter,
+  EtcdOpsError,
+  type FenceRecord,
+  type ObjectStore,
+  type Remedy,
+  type WriterEntry,
+  type WriterRecord,
+} from '@etcd-ops/core';
+
+/** Error that names both writers, and says how the wait of this one ends. */
+export function repositoryInUse(
+  store: Pick<ObjectStore, 'description'>,
+  own: Pick<WriterRecord, 'cluster' | 'host' | 'clusterId' | 'endpoints'>,
+  rivals: readonly WriterEntry[],
+): EtcdOpsError {
+  const newestFirst = rivals.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs);
+  const { record, fence } = newestFirst.find((rival) => rival.fence !== undefined) ?? newestFirst[0]!;
+  const { cluster } = own;
+  const minutes = Math.ceil(record.ttlMs / 60_000);
+  // Equal ids prove nothing: clusters with default names share them.
+  const isMaybeSame = record.clusterId === own.clusterId;
+  const joining = isMaybeSame
+    ? 'If both are the same cluster, this daemon joins after the next changes that the other one stores. Otherwise give'
+    : 'Give';
+  return new EtcdOpsError('REPOSITORY_IN_USE', {
+    message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This one is for ${describeWriter(own)}${fence ? ', and is fenced' : ''}`,
+    remedy: fence
+      ? remedyOfFence(cluster, fence)
+      : `${joining} the cluster that does not belong here a repository of its own: --cluster-name ${cluster}-2. If that daemon is gone already, this one takes over by itself, at the latest ${minutes} min after it was last alive.`,
+    facts: {
+      cluster,
+      host: record.host,
+      clusterId: record.clusterId,
+      ownHost: own.host,
+      ownClusterId: own.clusterId,
+      minutes,
+      ...(fence && { fence: fence.id, side: fence.wasDisplaced ? 'displaced' : 'newcomer' }),
+    },
+  });
+}
+
+function remedyOfFence(cluster: string, { id, wasDisplaced }: FenceRecord): Remedy {
+  return (say) => {
+    const order = say.command('cluster', 'edit', '--cluster-name', cluster, '--set', `takeOver=${id}`);
+    return wasDisplaced
+      ? {
+          en: `This cluster was backed up here first, and the other one has displaced it. If the other is a copy, stop its backups, and take the repository back: ${order}.`,
+          zh: `本集群先在此备份，后被另一个集群取代。若另一个是副本，请停止它的备份，再收回仓库：${order}。`,
+        }
+      : {
+          en: `The two clusters have diverged histories, so this cluster is not backed up, even after the other daemon stops. To back up both, give this cluster a name of its own, such as ${cluster}-2. If it replaces the other cluster, stop the other daemon, and run ${order}.`,
+          zh: `两个集群的历史已分叉，因此即使另一个守护进程停止，本集群也不会被备份。若两者都要备份，请为本集群另起名称，如 ${cluster}-2。若本集群要取代另一个集群，请先停止另一个守护进程，再运行 ${order}。`,
+        };
+  };
+}

@@ -1,0 +1,51 @@
+import { hostname } from 'node:os';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { machineId, placeOfPids, processStart } from '@etcd-ops/core';
+import type { WriterFacts } from './repository-claim.ts';
+
+export interface WriterOfCluster {
+  /** Id of the installation, a single daemon or a fleet of services, that writes the backups. */
+  writer: string;
+  /**
+   * True if the installation is this one process. The record then names the process, so that a successor on this machine can see that it
+   * has ended, and need not wait for the record to expire.
+   */
+  isAlone: boolean;
+  seenAtMs: number;
+  cluster: Pick<
+    WriterFacts,
+    | 'clusterId'
+    | 'timeline'
+    | 'members'
+    | 'formerMembers'
+    | 'auth'
+    | 'headRevision'
+    | 'silentMs'
+    | 'due'
+    | 'isRemoved'
+    | 'isSuspended'
+  >;
+}
+
+/** Builds the content of the writer record, which shows other installations who is backing up into a repository. */
+export function writerFacts(spec: ClusterSpec, { writer, isAlone, seenAtMs, cluster }: WriterOfCluster): WriterFacts {
+  const own = isAlone ? ownProcess() : undefined;
+  const machine = machineId();
+  return {
+    cluster: spec.name,
+    writer,
+    host: hostname(),
+    ...(machine === undefined ? {} : { machine }),
+    ...(own && { process: own }),
+    endpoints: spec.endpoints,
+    deltaPeriodMs: spec.snapshots.deltaPeriodMs,
+    ...cluster,
+    seenAt: new Date(seenAtMs).toISOString(),
+  };
+}
+
+/** Identifies this process by its PID namespace, pid and start time. Returns undefined if the system does not provide them. */
+export function ownProcess(): WriterFacts['process'] {
+  const [place, start] = [placeOfPids(), processStart(process.pid)];
+  return place === '' || start === undefined ? undefined : { place, pid: process.pid, start };
+}

@@ -1,0 +1,1 @@
+export { storedSite } from './stored-site.ts';
