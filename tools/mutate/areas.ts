@@ -67,7 +67,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: [
       ...inFolder(
         'packages/writer/src',
-        'lease/repository-claim evidence/divergence-check evidence/stored-end evidence/possible-original',
+        'fence-rules lease/repository-claim evidence/divergence-check evidence/stored-end evidence/possible-original',
         'fence-file/writer-fence fence-file/fence-review fence-file/fenced-store fence-file/fence-files',
         'fence-record/fence-reviewer failover/takeover-check failover/writer-poll',
       ),

@@ -7,7 +7,6 @@ import {
   readClusterRecord,
   retentionPolicyOf,
   standingRetentions,
-  systemClock,
   type HeldRetention,
 } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';

@@ -1,3 +1,33 @@
+/**
+ * Decides who may write to a repository. A *writer* is one installation of etcd-ops: a daemon, or all services of a fleet.
+ *
+ * **The invariant.** A repository never receives the changes of two different etcd histories on one timeline. Ids cannot ensure that,
+ * because a cloned VM or a restored copy has the ids of its original. So writers compare etcd's changes with the backups (`evidence/`).
+ *
+ * **The lease** (`lease/`). Each writer renews its own record in the repository, which goes from `claims` to `writes` to `ended`. While
+ * another writer's record is live, a writer waits, unless both are shown to back up the same etcd. A lease expires after three missed
+ * renewals. `core` has the formats of the records, and `otherWriters`, with which other services check for a live lease.
+ *
+ * **Failover** (`failover/`). A daemon with --standby polls the records, and takes over when the lease has ended or expired. The active
+ * daemon hands over if it cannot capture and a standby can. `daemon-roles.ts` is the table of the roles.
+ *
+ * **Fencing.** An expired lease must not let a clone take over, so a writer with a diverged history is barred from writing. It is `free`,
+ * `fenced`, or `disputing`: displaced by a clone, and backed up separately until the user chooses. `fence-rules.ts` has every transition.
+ *
+ * |             | fence file (`fence-file/`)                                 | fence record (`fence-record/`)                            |
+ * |-------------|------------------------------------------------------------|-----------------------------------------------------------|
+ * | saved in    | the daemon's state directory                               | the repository, because a fleet shares no disk            |
+ * | begins when | another process renews the lease under this writer id,     | the etcd of a waiting writer has diverged                 |
+ * |             | or the etcd of a standby has diverged                      |                                                           |
+ * | used by     | each daemon with a private NATS; for a diverged etcd,      | fleets and all other daemons                              |
+ * |             | only with --standby                                        |                                                           |
+ * | enforced by | `WriterFence`, before each write to the store              | `RepositoryClaim`: the other writer's lease never expires |
+ * | ends when   | etcd is replaced or matches the backups again,             | etcd is replaced or matches the backups again,            |
+ * |             | or a clone's original stays down                           | or the user removes the cluster from the other writer     |
+ * | by hand     | delete the file, or settle the dispute with `unpin`        | `cluster edit --set takeOver=ID`                          |
+ *
+ * The daemon runs these parts in `packages/daemon/src/standby`, and the watcher in its `service.ts`.
+ */
 export { DivergenceCheck } from './evidence/divergence-check.ts';
 export { ORIGINAL_BOOT_MS, isPossibleOriginal } from './evidence/possible-original.ts';
 export { compareStoredEnd, type StoredEnd } from './evidence/stored-end.ts';
@@ -19,3 +49,4 @@ export {
 export { RepositoryClaim, type WriterFacts } from './lease/repository-claim.ts';
 export { guardFull, refusalOfForeignCluster } from './lease/repository-guard.ts';
 export { writerFacts } from './lease/writer-facts.ts';
+export type { FenceKind } from './fence-rules.ts';

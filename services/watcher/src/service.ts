@@ -18,7 +18,7 @@ import {
   type ServiceHealth,
 } from '@etcd-ops/service-kit';
 import { randomUUID } from 'node:crypto';
-import { followFence, type ClusterClaim } from '@etcd-ops/writer';
+import { followFence, type ClusterClaim, type FenceKind } from '@etcd-ops/writer';
 import { MemoryBudget } from './capture/memory-budget.ts';
 import { readRepositoryPoint } from './resume/captured-points.ts';
 import { ClusterCapture } from './session/cluster-capture.ts';
@@ -47,14 +47,17 @@ const AUTH_PACE_MS = 20;
 /** Interval between two routine queries of a head or of all members. A thousand clusters need one in 11 ms. */
 const POLL_PACE_MS = 8;
 
-/** Captures every change of the clusters that this process owns into their event streams. Any number of replicas. */
-export function createWatcherService(context: ServiceContext, settings: WatcherSettings): Service {
+/**
+ * Captures every change of the clusters that this process owns into their event streams. Any number of replicas can run.
+ * @param fence The fence that is used if etcd has diverged from the backups. Only a daemon's standby election maintains a `file`.
+ */
+export function createWatcherService(context: ServiceContext, settings: WatcherSettings, fence: FenceKind): Service {
   return withPeers(context, { service: 'watcher', etcd: 'auth', stores: 'first' }, (own) =>
-    createWatcher(own, settings),
+    createWatcher(own, settings, fence),
   );
 }
 
-function createWatcher(context: ServiceContext, settings: WatcherSettings): Service {
+function createWatcher(context: ServiceContext, settings: WatcherSettings, fence: FenceKind): Service {
   const watcher = randomUUID();
   const captures = new Map<string, ClusterCapture>();
   return {
@@ -88,7 +91,9 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings): Serv
         signal,
         job: async (spec, jobSignal) => {
           const { claim, recorder } = claimOf(spec);
-          if (!isCaptured(spec)) return await manageWithoutDeltas({ spec, claim, context, fleet, isLast }, jobSignal);
+          if (!isCaptured(spec)) {
+            return await manageWithoutDeltas({ spec, claim, fence, context, fleet, isLast }, jobSignal);
+          }
           await contendForOwnership({
             key: createOwnerKey({
               bus: context.bus,
@@ -106,7 +111,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings): Serv
             spread: spreadOf(spec.name, { fleet, share, peers: context.peers, contendMs: settings.ownerContendMs }),
             async whileOwned(ownedSignal, renewNow) {
               const shared = { context, settings, metrics, slots, budget, later, authPace, pollPace, isLast };
-              const capture = new ClusterCapture({ spec, claim, recorder, ...shared, onFailure: renewNow });
+              const capture = new ClusterCapture({ spec, claim, recorder, fence, ...shared, onFailure: renewNow });
               captures.set(spec.name, capture);
               expectCapture(metrics, spec.name);
               metrics.owned.set({ cluster: spec.name }, 1);
@@ -157,14 +162,21 @@ function claimsOf(options: {
  * alive.
  */
 async function manageWithoutDeltas(
-  job: { spec: ClusterSpec; claim: ClusterClaim; context: ServiceContext; fleet: Fleet; isLast: () => boolean },
+  job: {
+    spec: ClusterSpec;
+    claim: ClusterClaim;
+    fence: FenceKind;
+    context: ServiceContext;
+    fleet: Fleet;
+    isLast: () => boolean;
+  },
   signal: AbortSignal,
 ): Promise<void> {
-  const { spec, claim, context, fleet, isLast } = job;
+  const { spec, claim, fence, context, fleet, isLast } = job;
   await requestFirstFull(spec, context, signal);
   // The first watcher may be one that cannot reach the store.
   const isOurs = (): boolean => fleet.isFirst(spec.name) || context.peers?.isRestricted(spec.name) === true;
-  await Promise.all([claim.keep(signal, isOurs), followFence({ spec, context, claim, isOurs, signal })]);
+  await Promise.all([claim.keep(signal, isOurs), followFence({ spec, context, claim, fence, isOurs, signal })]);
   await claim.leave({ isLast: isLast() });
 }
 

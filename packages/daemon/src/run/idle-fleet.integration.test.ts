@@ -71,7 +71,7 @@ test('idle clusters cause no requests to the store and few to etcd, however ofte
   const dirs = { stateDir: dir.file('state'), spoolDir: dir.file('spool') };
   await using context = await createServiceContext({ bus, logger, metrics: createMetrics('test'), ...dirs });
   const services: Service[] = [
-    createWatcherService(context, watcherSettings.parse({})),
+    createWatcherService(context, watcherSettings.parse({}), 'record'),
     createUploaderService(context, uploaderSettings.parse({ fullConcurrencyMax: 4 })),
     createGarbageCollectorService(context),
     createMaintainerService(context),

@@ -94,7 +94,11 @@ async function startDaemon(etcd: TestEtcd, dir: string, deltaPeriodMs: number): 
   const services = [
     createUploaderService(context, uploaderSettings.parse({})),
     createFinalDelta({ bus, clusters: () => [CLUSTER], logger }),
-    createWatcherService(context, watcherSettings.parse({ flushTimeoutMs: WAIT_MS, leaseAsksPerSecondMax: 2_000 })),
+    createWatcherService(
+      context,
+      watcherSettings.parse({ flushTimeoutMs: WAIT_MS, leaseAsksPerSecondMax: 2_000 }),
+      'record',
+    ),
     createSchedulerService(context),
   ];
   const end = new AbortController();

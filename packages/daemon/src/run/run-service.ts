@@ -26,7 +26,11 @@ export async function runService(name: (typeof PROCESSES)[number]): Promise<neve
     }
     case 'watcher': {
       const { createWatcherService, watcherSettings } = await import('@etcd-ops/watcher');
-      return await runMain({ name, settings: watcherSettings, create: createWatcherService });
+      return await runMain({
+        name,
+        settings: watcherSettings,
+        create: (context, settings) => createWatcherService(context, settings, 'record'),
+      });
     }
     case 'uploader': {
       const { createUploaderService, uploaderSettings } = await import('@etcd-ops/uploader');

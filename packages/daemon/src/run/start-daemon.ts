@@ -86,6 +86,8 @@ export interface DaemonOptions {
   http: { host: string; port: number };
   /** An existing NATS instead of the private one. */
   nats?: NatsAccess | undefined;
+  /** True if the standby election has started this daemon. */
+  isElected?: boolean;
   uploadHold?: ServiceContext['uploadHold'];
   /** The failure with which the private NATS has ended one daemon after the other. Its store is then set aside. */
   keepsFailing?: unknown;
@@ -284,10 +286,10 @@ async function createServices(
   const uploader = createUploaderService(context, { ...settings, ...(services === 'all' ? {} : once) });
   if (services === 'full') return [uploader, finalDelta];
   const environment = processEnvironment();
-  const watcher = createWatcherService(context, {
-    ...watcherSettings.parse({}),
-    ...loadServiceConfig(environment, watcherSettings.pick({ writerRenewMs: true })),
-  });
+  const renewal = loadServiceConfig(environment, watcherSettings.pick({ writerRenewMs: true }));
+  // The fence file is enforced only on a private NATS, and only the standby election sets it for a diverged etcd.
+  const fence = options.isElected === true && options.nats === undefined ? 'file' : 'record';
+  const watcher = createWatcherService(context, { ...watcherSettings.parse({}), ...renewal }, fence);
   if (services === 'capture') return [uploader, finalDelta, watcher];
   // Loaded only here: a single backup does not need them.
   const [
@@ -331,13 +333,13 @@ async function createServices(
   ];
 }
 
-/** Discards the changes in the private NATS that must not be uploaded. With `uploadHold`, the election has looked for a successor. */
+/** Discards the changes in the private NATS that must not be uploaded. The standby election has already checked for a later writer. */
 async function discardBacklogs(bus: Bus, options: DaemonOptions): Promise<void> {
   const { stateDir, logger, identityFiles: files = [], identityCommand: command } = options;
   const discard = async (cluster: ClusterSpec): Promise<void> => {
     const backlog = { cluster, stateDir, logger, identities: () => Identities.from({ files, command }) };
     await discardOutdatedBacklog(bus, backlog);
-    if (options.uploadHold !== undefined) return;
+    if (options.isElected === true) return;
     await discardReplacedBacklog(bus, backlog, responseTimeout(BACKLOG_TIMEOUT_MS));
   };
   await Promise.all(options.clusters.map(discard));

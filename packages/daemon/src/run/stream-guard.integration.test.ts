@@ -25,7 +25,7 @@ test(
       reserveBytes: 1_000 * MIB,
     }));
     const requireStreamRoom = guard.requireRoom.bind(guard);
-    const watcher = createWatcherService({ ...context, requireStreamRoom }, watcherSettings.parse({}));
+    const watcher = createWatcherService({ ...context, requireStreamRoom }, watcherSettings.parse({}), 'record');
     const waitingMib = async (): Promise<number> => (await streamFacts(fixture.bus, 'prod')).bytes / MIB;
     const stop = new AbortController();
     const running = watcher.run(stop.signal);

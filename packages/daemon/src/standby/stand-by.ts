@@ -19,7 +19,7 @@ import { findLack } from './find-lack.ts';
 export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' | 'signal' | 'hasYielded'> {
   http: { host: string; port: number };
   addMetrics?: DaemonOptions['addMetrics'];
-  start: (options: Pick<DaemonOptions, 'uploadHold'>) => Promise<Daemon>;
+  start: (options: Pick<DaemonOptions, 'isElected' | 'uploadHold'>) => Promise<Daemon>;
   /** Runs a started daemon until it ends or is stopped. Returns whether a signal arrived. */
   run: (daemon: Daemon) => Promise<boolean>;
   /** Called for each wait, which its signal ends. */
@@ -126,7 +126,10 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
   const inTime = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
   // The hold also lasts through the stop of a daemon that was never active, whose last delta must not be stored.
   const now = { role: first, isHeld: first !== 'active', hasYielded: false, own: '', saved: '' };
-  const daemon = await term.start({ uploadHold: () => (now.isHeld ? candidate.doubt : undefined) });
+  const daemon = await term.start({
+    isElected: true,
+    uploadHold: () => (now.isHeld ? candidate.doubt : undefined),
+  });
   const noteWriterId = async (): Promise<void> => {
     now.own = await fleetId(daemon.bus);
     if (now.own !== now.saved) await saveWriterId(stateDir, now.own);

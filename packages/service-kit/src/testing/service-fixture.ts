@@ -9,7 +9,7 @@ import {
   type ClusterSpec,
   type ClusterSpecInput,
 } from '@etcd-ops/bus';
-import { LocalStore, systemClock } from '@etcd-ops/core';
+import { LocalStore } from '@etcd-ops/core';
 import {
   COMMAND_VARIABLES,
   eventually,

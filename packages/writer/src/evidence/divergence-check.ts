@@ -8,20 +8,21 @@ type Writer = Pick<WriterRecord, 'timeline' | 'seenAt' | 'headRevision'>;
 
 /** A comparison lists the repository, so a standby that is known to share the writer's etcd repeats it only after this many polls. */
 const RECHECK_POLLS = 180;
-/** The first new value may have come from etcd before the suspicion arose, so the proof needs a second one. */
-const VALUES_FOR_PROOF = 3;
+/** The number of distinct reports that confirm a divergence. The second report may still predate the suspicion, so a third is needed. */
+const REPORTS_TO_CONFIRM = 3;
 
 /**
- * Detects whether the etcd of a standby, or of a waiting fleet, has diverged from the one that the active daemon (the writer) backs up.
- * It reads no clock.
+ * Detects whether the local etcd has diverged from the etcd that the active writer backs up. A standby and a waiting fleet both use it. It
+ * compares no clocks.
  *
- * A difference is only a suspicion, because the cluster may have been restored, and then the standby must take over. It becomes proof if
- * it lasts while the local etcd runs without a break and the writer goes on hearing from its own.
+ * A single difference is only a suspicion, because the cluster may have been restored, and then a standby must take over. The divergence is
+ * confirmed if the difference lasts while the local etcd runs without interruption and the active writer keeps getting answers from its own
+ * etcd.
  */
 export class DivergenceCheck {
   #series: { first: EtcdSample; now: EtcdSample; timeline?: number } | undefined;
   #last: { polls: number; seenAt: string; end: StoredEnd | undefined; verdict: HistoryOutcome } | undefined;
-  /** What the writer has reported since the rows differ: the times of its etcd's answers, and the stored revisions. */
+  /** What the active writer has reported since the first difference: the times of its etcd's answers, and the uploaded revisions. */
   #suspicion = { answers: new Set<string>(), ends: new Set<number>() };
 
   /** Adds a sample. A failed poll (undefined), a leader election or a lower revision starts a new series. */
@@ -35,7 +36,7 @@ export class DivergenceCheck {
     this.#last = undefined;
   }
 
-  /** Returns whether a comparison could show something new. */
+  /** Returns whether another comparison with the backups could change the verdict. */
   isDue({ seenAt, headRevision }: Pick<WriterRecord, 'seenAt' | 'headRevision'>): boolean {
     if (this.#last === undefined) return true;
     const { end, verdict, polls } = this.#last;
@@ -44,25 +45,26 @@ export class DivergenceCheck {
     return this.#last.seenAt !== seenAt && !isIdle && (verdict !== 'same' || polls >= RECHECK_POLLS);
   }
 
-  /** Decides whether the writer backs up this etcd. Its record MUST have been read after the last sample. */
+  /** Decides whether the active writer backs up the local etcd. The writer's record MUST have been read after the last sample. */
   judge({ timeline, seenAt, headRevision = Infinity }: Writer, stored: StoredEnd | undefined): HistoryOutcome {
     if (this.#series === undefined) return 'unknown';
-    // A writer that has begun a new timeline no longer stands for the stored end.
+    // If the writer has begun a new timeline, the end of the backups no longer shows the history of its etcd.
     let end = stored !== undefined && timeline <= stored.timeline ? stored : undefined;
-    // A restore with a raised revision leaves no rows to compare, but the writer's etcd then stays behind this one.
+    // A restore with a revision bump leaves no changes to compare. The writer's etcd then stays behind the local one, which shows the
+    // divergence.
     if (end?.rows === 'unknown' && headRevision < this.#series.first.revision) end = { ...end, rows: 'other' };
     const isOfNewTimeline = end !== undefined && end.timeline > (this.#series.timeline ??= end.timeline);
-    // Only rows written during the series prove `same`, because a clone has all earlier ones.
+    // Only changes made during this series of samples confirm `same`, because a clone has all earlier changes too.
     const isSame = end?.rows === 'same' && (isOfNewTimeline || end.revision > this.#series.first.revision);
     const hasLasted =
       end?.rows === 'other' && this.#last?.end?.rows === 'other' && this.#last.end.timeline === end.timeline;
     if (!hasLasted) this.#suspicion = { answers: new Set(), ends: new Set() };
     const { answers, ends } = this.#suspicion;
     // A daemon that has not reached etcd since its start reports the time 0.
-    if (answers.size < VALUES_FOR_PROOF && Date.parse(seenAt) !== 0) answers.add(seenAt);
-    if (ends.size < VALUES_FOR_PROOF && end !== undefined) ends.add(end.revision);
-    // Deltas alone may be a backlog from before a restore.
-    const isProven = answers.size > 1 && Math.max(answers.size, ends.size) >= VALUES_FOR_PROOF;
+    if (answers.size < REPORTS_TO_CONFIRM && Date.parse(seenAt) !== 0) answers.add(seenAt);
+    if (ends.size < REPORTS_TO_CONFIRM && end !== undefined) ends.add(end.revision);
+    // New deltas alone confirm nothing, because they may be a backlog from before a restore.
+    const isProven = answers.size > 1 && Math.max(answers.size, ends.size) >= REPORTS_TO_CONFIRM;
     this.#last = { polls: 0, seenAt, end, verdict: isSame ? 'same' : isProven ? 'other' : 'unknown' };
     return this.#last.verdict;
   }

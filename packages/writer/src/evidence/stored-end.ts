@@ -7,7 +7,7 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 export interface StoredEnd {
   timeline: number;
   revision: number;
-  /** Whether the local etcd has the `same` changes at that revision as the backups, `other` ones, or cannot tell (`unknown`). */
+  /** Whether the local etcd has the `same` changes at that revision as the backups, or `other` ones. It is `unknown` after a compaction. */
   rows: HistoryOutcome;
   /** The id of the local etcd. */
   clusterId: string;
@@ -15,7 +15,7 @@ export interface StoredEnd {
 
 const TIMEOUT_MS = 5_000;
 
-/** A fence is evidence against one etcd, and says nothing of another. */
+/** Returns whether the local etcd has a different cluster id than the etcd for which a fence was set. */
 export function isEtcdReplaced(
   fence: { clusterId?: string | undefined },
   now: Pick<StoredEnd, 'clusterId'> | undefined,
@@ -24,7 +24,8 @@ export function isEtcdReplaced(
 }
 
 /**
- * Compares the end of the backups with a member, by default one of the spec. It needs no key, and returns undefined where nothing is stored.
+ * Compares the last backed-up revision with a member of etcd, by default one at the configured endpoints. It needs no decryption key, and
+ * returns undefined if the newest timeline has no backups yet.
  * @throws EtcdOpsError STORE_..., ETCD_..., CANCELLED.
  */
 export async function compareStoredEnd(
@@ -39,7 +40,7 @@ export async function compareStoredEnd(
   const end = await repositoryHead(store, spec.name, { signal });
   if (end === undefined || end.timeline < end.newestTimeline) return undefined;
   const { timeline, revision } = end;
-  // After this read, a member of the same cluster has applied all that is stored.
+  // After a linearizable read, a member of the same cluster has applied every change that is in the backups.
   const local = await member.linearizableRead();
   const found = { timeline, revision, clusterId: local.clusterId.toString(16) };
   if (local.clusterId !== end.clusterId || local.revision < revision) return { ...found, rows: 'other' };

@@ -1,26 +1,26 @@
 /**
- * The roles of a daemon with --standby. Capturing needs only etcd, and storing needs only the store:
+ * The roles of a daemon with --standby. A daemon can capture while the store is unreachable, and upload its backlog while etcd is down:
  *
- * | role        | captures | uploads    | when                                                                  |
- * |-------------|----------|------------|-----------------------------------------------------------------------|
- * | `standby`   | no       | no         | another daemon is active, or this one could do nothing                |
- * | `draining`  | no       | what waits | it cannot take over, but its private NATS may hold changes            |
- * | `capturing` | yes      | no         | its state says that it wrote last, and the store has not confirmed it |
- * | `active`    | yes      | yes        | it renews the writer record, like a lease                             |
+ * | role        | captures | uploads     | when                                                                           |
+ * |-------------|----------|-------------|--------------------------------------------------------------------------------|
+ * | `standby`   | no       | no          | another daemon is active, or this daemon can neither capture nor upload        |
+ * | `draining`  | no       | the backlog | it cannot take over, but its private NATS may have changes to upload           |
+ * | `capturing` | yes      | no          | its state directory says that it wrote last, which the store has not confirmed |
+ * | `active`    | yes      | yes         | it holds the lease                                                             |
  *
- * In every role, each upload passes the `WriterFence`.
+ * In every role, `WriterFence` checks each upload.
  */
 export type Role = 'standby' | 'draining' | 'capturing' | 'active';
 
-/** What one poll has found. A fact that is absent is unknown, and moves nothing. */
+/** The result of one poll. An absent field is unknown, and causes no transition. */
 export interface Situation {
-  /** Who wrote to the repository last. It is `unconfirmed` while only the state directory speaks for this host. */
+  /** Which host wrote to the repository last. It is `unconfirmed` while only the local state directory says that this host did. */
   lastWriter?: 'this' | 'unconfirmed' | 'other';
-  /** In how many polls in a row etcd answered, and no other daemon was at work. */
+  /** The number of consecutive polls in which etcd answered and no other daemon was active. */
   vacantPolls?: number;
-  /** Whether the private NATS is to be searched for waiting changes now. */
+  /** True if the private NATS should be checked for a backlog now. */
   hasBacklog?: boolean;
-  /** The host that has fenced this one, or has been active for longer. */
+  /** The host because of which this host is fenced, or whose daemon has been active for longer. */
   rival?: string | undefined;
   /** A host that can capture, while this one cannot. */
   successor?: string | undefined;
@@ -32,7 +32,7 @@ interface Transition {
   to: Role;
 }
 
-/** A poll takes the first row that applies. Without one, the role stays. */
+/** At each poll, the first row that applies wins. If none applies, the role stays. */
 const TRANSITIONS: readonly Transition[] = [
   { from: ['standby', 'draining'], when: ({ lastWriter }) => lastWriter === 'unconfirmed', to: 'capturing' },
   { from: ['standby', 'draining', 'capturing'], when: mayResume, to: 'active' },
@@ -52,7 +52,7 @@ function mayResume({ lastWriter, vacantPolls = 0, successor }: Situation): boole
   return lastWriter === 'this' && vacantPolls > 0 && successor === undefined;
 }
 
-/** The second poll comes after a random pause, so that of several daemons started together one is first. */
+/** A takeover needs two polls with a random pause between them, so that one of several daemons that start together is first. */
 function mayTakeOver({ vacantPolls = 0, successor }: Situation): boolean {
   return vacantPolls > 1 && successor === undefined;
 }

@@ -9,25 +9,28 @@ export interface HandoverHost {
   signal: AbortSignal;
 }
 
-/** `disk` leaves no room for NATS. Inside the `reserve`, changes flow, but a full for a catch-up may not fit. */
+/**
+ * What keeps a host from capturing. `disk`: there is too little free space for NATS. `reserve`: free space is below the reserved amount, so
+ * a full snapshot for catching up may not fit. `etcd`: etcd is unreachable.
+ */
 export type Lack = 'disk' | 'reserve' | 'etcd';
 
 type FindLack = (host: HandoverHost, isWatching: boolean) => Promise<Lack | undefined>;
 
 const TIMEOUT_MS = 5_000;
-/** A standby renews its record after three tenths of its life, so an older one may be that of a lost host. */
+/** A standby renews its record after three tenths of the TTL, so a record older than this share may belong to a failed host. */
 const FRESH_SHARE = 0.4;
 
 /**
- * Finds a host that can capture while this one cannot. Each host records the result of the same test in its standby record, so the role
- * moves only to a host that is better off, and hosts that are all in trouble do not pass it around.
+ * Finds a standby to which this host can hand over when it cannot capture. Each host publishes the result of the same test in its standby
+ * record. So the role moves only to a host that can capture, and is not passed around while all hosts have the same fault.
  */
 export class Handover {
-  /** What this host lacked at the last poll. */
+  /** What kept this host from capturing at the last poll. */
   lack: Lack | undefined;
   readonly #options: HandoverHost & { writers: WriterPoll };
   readonly #findLack: FindLack;
-  /** By the store's clock, the time of the newest standby record when this host first lacked something. */
+  /** The time of the newest standby record when this host first became unable to capture, by the store's clock. */
   #sinceMs: number | undefined;
 
   constructor(options: HandoverHost & { writers: WriterPoll }, find: FindLack) {
@@ -35,15 +38,18 @@ export class Handover {
     this.#findLack = find;
   }
 
-  /** Returns the host to which a standby leaves a vacant role. The reserve counts only where it has stopped a capture before. */
+  /**
+   * Returns a host that should take the vacant role instead of this standby. Low disk space counts only if this host has already handed
+   * over once.
+   */
   async findBetterStandby({ hasYielded }: { hasYielded: boolean }): Promise<string | undefined> {
     const [able] = await this.#readAble(false);
     return this.lack === 'reserve' && !hasYielded ? undefined : able?.host;
   }
 
   /**
-   * Returns the host to which the active daemon yields, once a lack has lasted for two polls. An etcd may be gone for all hosts, so only a
-   * record that was written since then shows that another one reaches it.
+   * Returns the host to which the active daemon hands over, once the same fault has lasted for two polls. etcd may be down for all hosts,
+   * so only a standby record that was written after the fault began shows that another host can reach etcd.
    */
   async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<string | undefined> {
     const [sinceMs, before] = [this.#sinceMs, this.lack];

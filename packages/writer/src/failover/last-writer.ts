@@ -23,7 +23,7 @@ export interface LastWriterOptions {
   cluster: { name: string };
   writers: WriterPoll;
   fenceFiles: FenceFiles;
-  /** The writer id of the private NATS, or an empty text. */
+  /** The writer id of the private NATS, or an empty string. */
   own: string;
   clock: Clock;
   signal: AbortSignal;
@@ -32,11 +32,11 @@ export interface LastWriterOptions {
 type LastWriter = Required<Situation>['lastWriter'];
 
 /**
- * The first limit is short, because nothing is captured until then. A request may hang beyond the end of an outage, so the later ones
- * stay below the time for which standbys wait.
+ * The first timeout is short, because nothing is captured until it ends. A request may hang beyond the end of an outage, so later timeouts
+ * stay below the time for which standbys wait before a failover.
  */
 const TIMEOUT_MS = { first: 3_000, later: 20_000 };
-/** The opening of a store takes no signal. It is given up this much later, so that a request can name its own failure. */
+/** Opening a store cannot be cancelled. Its timeout is this much longer, so that a failing request can report its own error first. */
 const OPENING_MS = 1_000;
 
 /** Finds out whether this host wrote to the repository last. It needs no etcd. */
@@ -51,15 +51,15 @@ export class LastWriterCheck {
     this.#options = options;
   }
 
-  /** Once another host has written, the store is not asked again. */
+  /** Returns which host wrote last. Once that is another host, the store is not queried again. */
   async read(): Promise<LastWriter> {
     if (this.#last !== 'other') this.#last = (await this.#mayBeThisHost()) ? await this.#ask() : 'other';
     return this.#last;
   }
 
   /**
-   * Ends the record that a crash has left, once nothing waits here. Restores would otherwise go on asking for this host's changes. The
-   * count of renewals stays, and a record that may still be renewed is left alone.
+   * Marks the writer record of a crashed daemon as ended, once the backlog is uploaded. Otherwise restores would keep warning about changes
+   * on this host. The renewal count stays, and a record that a running process may still renew is not changed.
    */
   async endRecord(): Promise<void> {
     const [{ writers, signal }, own] = [this.#options, this.#own];
@@ -71,7 +71,10 @@ export class LastWriterCheck {
     await (await writers.openStore()).put(own.key, encodeWriter({ ...due, ...record, state: 'ended' }), { signal });
   }
 
-  /** A state that a full disk or a crash has removed does not speak against this host. */
+  /**
+   * Returns whether the state directory allows that this host wrote last. A missing state does, because a full disk or a crash may have
+   * removed it.
+   */
   async #mayBeThisHost(): Promise<boolean> {
     const { own, fenceFiles } = this.#options;
     if (own === '' || (await fenceFiles.readFencing()) !== undefined) return false;
@@ -105,7 +108,8 @@ export class LastWriterCheck {
     if (others.some(({ modifiedAtMs }) => modifiedAtMs > mine.modifiedAtMs)) return 'other';
     const isRenamed = mine.record.host !== hostname();
     if (!isRenamed && hasEnded(mine)) return 'this';
-    // A missed renewal shows a crash only if the store would have taken it. Otherwise this host may be a clone.
+    // A missed renewal shows a crash only if the store accepts writes. Otherwise the writer may still be running, and this host may be its
+    // clone.
     if (!hasEnded(mine) && renewalDueMs(mine) < clock.now()) {
       await probeWriting(
         await writers.openStore(),
@@ -119,7 +123,7 @@ export class LastWriterCheck {
   }
 }
 
-/** Whether no other process can renew this record. */
+/** Returns whether no other process can renew this record. */
 function hasEnded(entry: WriterEntry): boolean {
   const { process } = entry.record;
   return (

@@ -12,7 +12,7 @@ interface Options {
 /** After this many polls, the writers are listed only in every sixth poll, because conflicts mostly arise when daemons start together. */
 const POLLS_PER_LISTING = 6;
 
-/** Looks out for a host to which the active daemon must leave the repository. */
+/** Checks, on behalf of the active daemon, whether it must stop and leave the repository to another host. */
 export class RivalWatch {
   readonly #options: Options;
   #polls = 0;
@@ -23,7 +23,7 @@ export class RivalWatch {
     this.#polledAtMs = options.clock.now();
   }
 
-  /** Returns the host that has fenced this one, or that has written to the repository for longer than the writer `own`. */
+  /** Returns the host because of which this host is fenced, or which has held a lease for longer than the writer `own`. */
   async find(own: string, signal?: AbortSignal): Promise<string | undefined> {
     const { writers, fenceFiles, pollPeriodMs, clock } = this.#options;
     const refusal = await fenceFiles.readRefusal();

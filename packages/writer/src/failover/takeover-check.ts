@@ -16,9 +16,10 @@ import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
 import { compareStoredEnd } from '../evidence/stored-end.ts';
 import { DivergenceCheck } from '../evidence/divergence-check.ts';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import type { FenceFiles } from '../fence-file/fence-files.ts';
+import { fenceStateOf, type FenceFiles } from '../fence-file/fence-files.ts';
 import { wasDisplaced } from '../fence-file/fence-review.ts';
 import { isPossibleOriginal, ORIGINAL_BOOT_MS } from '../evidence/possible-original.ts';
+import { findFenceRule } from '../fence-rules.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
 export interface TakeoverOptions {
@@ -35,27 +36,27 @@ export interface TakeoverOptions {
 const ETCD_TIMEOUT_MS = 5_000;
 
 /**
- * Decides at each poll whether a standby daemon may take over the backups. It may if no other daemon's writer record is live and this host
- * is not fenced. A host is fenced (barred from writing) when its etcd has diverged from the backed-up one, as on a cloned VM. The "original"
- * is the host of which this one may be a clone.
+ * Decides at each poll whether a standby may take over the backups. It may if no other daemon holds the lease and this host is not fenced.
+ * The check also sets and lifts the fence file when the local etcd differs from the backed-up one, or matches it again.
  */
 export class TakeoverCheck {
   readonly #options: TakeoverOptions;
   readonly #divergence = new DivergenceCheck();
   #wasFenced = false;
   /** Set when the configured endpoints may not lead to the members recorded in the backups. `#connect` then checks that first. */
-  #isInDoubt = false;
-  /** Until this time, it does not take over from a host of which it may be a clone. */
-  #yieldsUntilMs: number;
+  #checksEndpoints = false;
+  /** Until this time, the standby does not take over from a host of which it may be a clone. */
+  #waitsForOriginalUntilMs: number;
 
   constructor(options: TakeoverOptions) {
     this.#options = options;
-    this.#yieldsUntilMs = monotonicMs(options.clock) + ORIGINAL_BOOT_MS;
+    this.#waitsForOriginalUntilMs = monotonicMs(options.clock) + ORIGINAL_BOOT_MS;
   }
 
   /**
-   * Returns the host of the daemon that backs up this cluster; undefined when this one may.
-   * @throws EtcdOpsError ETCD_...: this one could not back it up; STORE_...; REPOSITORY_IN_USE: the backups are those of another cluster.
+   * Returns the host of the daemon that backs up this cluster, or undefined if this standby may take over.
+   * @throws EtcdOpsError ETCD_... if this host could not back up the cluster; REPOSITORY_IN_USE if the backups belong to another cluster;
+   * STORE_...
    */
   async findActiveHost(): Promise<string | undefined> {
     try {
@@ -83,7 +84,7 @@ export class TakeoverCheck {
     const active = writers.active(others);
     const last = active ?? others.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)[0];
     if (chosen && last && (active === undefined ? !isFenced : this.#divergence.isDue(last.record))) {
-      await this.#judge(last.record, chosen.member, { isActive: active !== undefined });
+      await this.#reviewFence(last.record, chosen.member, { isActive: active !== undefined });
     }
     const refusal = await fenceFiles.readRefusal();
     this.#wasFenced = isFenced || refusal !== undefined;
@@ -93,18 +94,19 @@ export class TakeoverCheck {
       const facts = { cluster: cluster.name, host: hostname(), clusterId, endpoints: cluster.endpoints };
       throw repositoryInUse(await writers.openStore(), facts, [active]);
     }
-    if (active === undefined && last?.record.clusterId === clusterId) await this.#yieldToOriginal(last.record);
+    if (active === undefined && last?.record.clusterId === clusterId) await this.#waitForOriginal(last.record);
     const wroteLast = entries.some((one) => one.writer === own && one.modifiedAtMs >= (last?.modifiedAtMs ?? 0));
-    if (active === undefined && last !== undefined && !wroteLast) return await this.#yieldToSilenced(last.record);
+    if (active === undefined && last !== undefined && !wroteLast) return await this.#waitAfterOutage(last.record);
     writers.refusal = undefined;
     return active?.record.host;
   }
 
   /**
-   * A record also expires when the store takes no writes. Its daemon then still runs and holds the waiting changes, and
-   * a second one would only fill another disk. Returns its host until it has had the time for a renewal.
+   * Returns the host of the last writer until that writer has had time to renew its lease after an outage of the store. A lease also
+   * expires when the store refuses writes. The daemon is then still running and has the backlog, and a failover would only fill a second
+   * disk.
    */
-  async #yieldToSilenced(record: WriterRecord): Promise<string | undefined> {
+  async #waitAfterOutage(record: WriterRecord): Promise<string | undefined> {
     const [{ cluster, writers, signal }, { host, state }] = [this.#options, record];
     if (state === 'ended' && host === hostname()) return undefined;
     const probed = await orError(async () => await probeWriting(await writers.openStore(), cluster.name, signal));
@@ -113,12 +115,15 @@ export class TakeoverCheck {
     return writers.mayBeSilenced(record, { mayHaveRestarted: true }) ? host : undefined;
   }
 
-  /** A clone and its original often boot together, and then no rows tell which of them has the real cluster. */
-  async #yieldToOriginal(record: WriterRecord): Promise<void> {
+  /**
+   * Delays the takeover from a possible original. A clone and its original often boot together, and their data does not show which is
+   * which.
+   */
+  async #waitForOriginal(record: WriterRecord): Promise<void> {
     const { fenceFiles, clock } = this.#options;
-    if (monotonicMs(clock) >= this.#yieldsUntilMs || !isPossibleOriginal(record)) return;
+    if (monotonicMs(clock) >= this.#waitsForOriginalUntilMs || !isPossibleOriginal(record)) return;
     const state = await fenceFiles.readState();
-    // A host with a state of its own has written here before, and `WriterFence` guards a copied one.
+    // A host with its own state directory has written here before. If that directory is a copy, `WriterFence` detects it.
     if (state !== undefined && (this.#options.own !== '' || state.wrote?.host === hostname())) return;
     const [{ host, cluster }, seconds] = [record, ORIGINAL_BOOT_MS / 1_000];
     throw new EtcdOpsError('REPOSITORY_IN_USE', {
@@ -134,18 +139,18 @@ export class TakeoverCheck {
     });
   }
 
-  /** A daemon can back the cluster up while its own member is lost, or has left the cluster. */
+  /** Connects to etcd, if necessary through other members, because the local member may be down or may have left the cluster. */
   async #connect(): Promise<EtcdCluster> {
     const { cluster } = this.#options;
     const timeouts = { connectTimeoutMs: ETCD_TIMEOUT_MS, requestTimeoutMs: ETCD_TIMEOUT_MS };
     const connect = (endpoints: string[]): Promise<EtcdCluster> =>
       EtcdCluster.connect({ ...etcdAccess({ ...cluster, endpoints }), ...timeouts });
-    const direct = this.#isInDoubt ? undefined : await orError(() => connect(cluster.endpoints));
+    const direct = this.#checksEndpoints ? undefined : await orError(() => connect(cluster.endpoints));
     if (direct instanceof EtcdCluster) return direct;
     try {
       const endpoints = await findReachableEndpoints(await readAccessWithRecord(cluster));
       if (endpoints === cluster.endpoints && direct !== undefined) throw direct;
-      this.#isInDoubt = endpoints !== cluster.endpoints;
+      this.#checksEndpoints = endpoints !== cluster.endpoints;
       return await connect(endpoints);
     } catch (error) {
       this.#divergence.note(undefined);
@@ -153,23 +158,27 @@ export class TakeoverCheck {
     }
   }
 
-  async #judge(record: WriterRecord, member: EtcdMember, { isActive }: { isActive: boolean }): Promise<void> {
+  /** Compares the local etcd with the other writer's backups, and applies the rule of `fence-rules.ts` that the result triggers. */
+  async #reviewFence(record: WriterRecord, member: EtcdMember, { isActive }: { isActive: boolean }): Promise<void> {
     const { cluster, writers, fenceFiles: files, signal } = this.#options;
     const end = await compareStoredEnd(await writers.openStore(), cluster, { member, signal });
-    this.#isInDoubt ||= end?.rows === 'other';
-    const [history, fencing] = [this.#divergence.judge(record, end), await files.readFencing()];
-    if (history === 'same' && fencing?.disputes === undefined) {
-      this.#yieldsUntilMs = -Infinity;
-      // The writer has continued what this host stored, so it has displaced nobody.
-      await files.updateState({ wrote: undefined });
+    this.#checksEndpoints ||= end?.rows === 'other';
+    const history = this.#divergence.judge(record, end);
+    const fencing = await files.readFencing();
+    const hasOtherEtcd = isActive && record.timeline === end?.timeline && isPossibleOriginal(record);
+    const rule = findFenceRule('file', fenceStateOf(fencing), {
+      rows: end?.rows,
+      history,
+      isDivergenceNew: fencing?.clusterId === undefined,
+      isDisplacedByOtherEtcd: hasOtherEtcd && wasDisplaced(await files.readState(), record),
+    });
+    if (rule?.first === 'forget-own-writes') await files.forgetOwnWrites();
+    if (rule?.to === 'free') {
+      this.#waitsForOriginalUntilMs = -Infinity;
       await files.release();
-    }
-    if (end?.rows !== 'other' || fencing?.clusterId !== undefined) return;
-    // A lone etcd on the loopback of another host is not this one. Until its renewals prove that, a restore would take it without asking.
-    const isElsewhere = isActive && record.timeline === end.timeline && isPossibleOriginal(record);
-    if (history === 'other' || (isElsewhere && wasDisplaced(await files.readState(), record))) {
-      const [at, { clusterId }] = [new Date().toISOString(), end];
-      await files.fence({ at, ...fencing, reason: 'diverged', host: record.host, isProven: true, clusterId });
+    } else if (rule?.reason !== undefined) {
+      const found = { reason: rule.reason, host: record.host, isProven: true, clusterId: end?.clusterId };
+      await files.fence({ at: new Date().toISOString(), ...fencing, ...found });
     }
   }
 }

@@ -14,26 +14,27 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 
-/** A daemon whose etcd has not answered for this long leaves the cluster to one that reaches another member. */
+/** A daemon whose etcd has not answered for this long no longer counts as active, so a standby that reaches another member takes over. */
 const ETCD_SILENT_MS_MAX = 300_000;
-/** A store may give its times in whole seconds. */
+/** A store may round its modification times to whole seconds. */
 const ROUNDING_MS = 1_000;
-/** S3 refuses the requests of a host whose clock is further off. */
+/** S3 refuses requests from a host whose clock is off by more than this. */
 const SKEW_MS_MAX = 900_000;
-/** A daemon that has started during an outage notices its end within this time. */
+/** A daemon that has started during an outage of the store notices the end of the outage within this time. */
 const NOTICE_MS = 40_000;
 /** A standby asks etcd every 10 s, so an older answer shows that a poll has failed. */
 const HEAD_AGE_MS_MAX = 15_000;
 
 /**
- * Polls a repository's writer records, which show the active daemon, for all parts of this process. At Amazon S3, a listing costs as much
- * as twelve reads. So while the active writer renews its record in time, only that record is read.
+ * Polls the writer records of a repository, and shares the result within this process. At Amazon S3, a listing costs as much as twelve
+ * reads. So while the active writer renews its lease on time, only its record is read.
  *
- * Records expire by the store's clock. This host's time is only the first guess at it, which each renewal corrects.
+ * Leases expire by the store's clock. This host's clock gives the first estimate of that time, and each observed renewal corrects the
+ * estimate.
  */
 export class WriterPoll {
   readonly openStore: () => Promise<ObjectStore>;
-  /** Why the store refused the write with which this standby last tried to take over. */
+  /** The error with which the store refused this standby's test write before a takeover. */
   refusal: EtcdOpsError | undefined;
   readonly #cluster: string;
   readonly #clock: Clock;
@@ -69,8 +70,9 @@ export class WriterPoll {
   }
 
   /**
-   * Returns whether an outage may be the reason for the silence of a writer, which then gets the time for a renewal. The caller MUST just
-   * have used the store, because the first call marks the end of the outage. A host that has restarted first waits for itself in this way.
+   * Returns whether an outage of the store may explain why a writer has not renewed its lease. The writer then gets the time for one
+   * renewal. The caller MUST have just used the store successfully, because the first call marks the end of the outage. A restarted host
+   * also waits in this way for its own earlier record.
    */
   mayBeSilenced(record: WriterRecord, { mayHaveRestarted }: { mayHaveRestarted: boolean }): boolean {
     if (this.#outage === undefined) return false;
@@ -79,7 +81,7 @@ export class WriterPoll {
     return nowMs - (this.#outage.endedMs ??= nowMs) < renewalMs + (mayHaveRestarted ? NOTICE_MS : 0);
   }
 
-  /** Remembers an answer of etcd to this standby. */
+  /** Notes the revision that etcd has just reported to this standby. */
   noteHead({ clusterId, revision }: { clusterId: bigint; revision: number }): void {
     const seen = {
       clusterId: clusterId.toString(16),
@@ -89,14 +91,16 @@ export class WriterPoll {
     this.#head = { seen, atMs: monotonicMs(this.#clock) };
   }
 
-  /** Returns that answer if nobody else may know of it: no writer renews its record, or etcd has fallen silent since. */
+  /**
+   * Returns that revision if the active daemon may not have recorded it: no writer renews its lease, or etcd has stopped responding since.
+   */
   headAtRisk(): StandbyRecord['seen'] {
     if (this.#head === undefined) return undefined;
     const isAttended = this.#entries.some((one) => this.#isActive(one) && renewalDueMs(one) > this.storeNowMs);
     return isAttended && monotonicMs(this.#clock) - this.#head.atMs < HEAD_AGE_MS_MAX ? undefined : this.#head.seen;
   }
 
-  /** Returns the writer that has been at work for longest. */
+  /** Returns the writer that has been active for longest. */
   active(entries: readonly WriterEntry[]): WriterEntry | undefined {
     const rank = ({ writer, record }: WriterEntry): string => `${record.since} ${writer}`;
     return entries
@@ -105,8 +109,8 @@ export class WriterPoll {
   }
 
   /**
-   * Returns the records. Only that of the active writer is current, unless there is none.
-   * @param ageMsMax A reading of this age is used again, if it shows an active writer.
+   * Returns the writer records. While a writer is active, only its record is read again.
+   * @param ageMsMax An earlier result up to this age is reused if it shows an active writer.
    */
   async read({ ageMsMax = 0, signal }: { ageMsMax?: number; signal?: AbortSignal } = {}): Promise<WriterEntry[]> {
     const nowMs = monotonicMs(this.#clock);
@@ -149,7 +153,7 @@ export class WriterPoll {
     return this.#entries;
   }
 
-  /** The newest record may only look expired because this host's clock is fast, so it gets the time for one renewal. */
+  /** Gives the newest record the time for one renewal, because it may look expired only because this host's clock is fast. */
   #allowForSkew(newest: WriterEntry | undefined): void {
     if (newest?.record.state !== 'writes') return;
     const { record, modifiedAtMs } = newest;
@@ -157,7 +161,7 @@ export class WriterPoll {
     if (lacksMs > 0 && lacksMs < SKEW_MS_MAX) this.#storeAheadMs -= lacksMs;
   }
 
-  /** A record that has changed was written between the reading before and now, which bounds the store's time on both sides. */
+  /** Corrects the estimate of the store's clock. A changed record was written between the previous read and now, which gives two bounds. */
   #note({ key, record, modifiedAtMs }: WriterEntry, beforeMs: number): void {
     const known = this.#entries.find((one) => one.key === key)?.record;
     if (known !== undefined && !isDeepStrictEqual(known, record)) {

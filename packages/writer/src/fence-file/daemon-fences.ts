@@ -23,7 +23,7 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
     const view = fencedStore(store, (key) => {
       const cluster = decodeClusterName(key.split('/', 1)[0]!) ?? '';
       const spec = fences.has(cluster) ? undefined : clusters.get(cluster);
-      // A destination has no writer record, and gets only copies of the repository.
+      // A copy destination has no writer record, so writes to it are not fenced.
       if (spec === undefined || storePlace(spec.store) !== place) return fences.get(cluster);
       const fence = new WriterFence({
         ...options,
@@ -55,7 +55,7 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
   };
 }
 
-/** Reviews the fence of a cluster, if it has one. Without the store or etcd, the fence stays. */
+/** Reviews the fence file of a cluster, if there is one. While the store or etcd is unreachable, the fence stays. */
 export async function reviewCluster(spec: ClusterSpec, files: FenceFiles, signal: AbortSignal): Promise<void> {
   const fencing = await files.readFencing();
   const store = fencing && (await openStore(spec.store).catch(() => undefined));

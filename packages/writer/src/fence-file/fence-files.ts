@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, storePlace, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
+import type { FenceState } from '../fence-rules.ts';
 
 const writerStateSchema = z.object({
   writer: z.string(),
@@ -14,33 +15,35 @@ const writerStateSchema = z.object({
   outlived: z.string().optional(),
   /** The event stream is older than the repository, and is removed at the next start. */
   isOutdated: z.boolean().optional(),
-  /** What the last record of an active writer on this directory said. On a clone, `host` is the name of its original. */
+  /** The host and position in the last record that an active writer stored from this directory. On a clone, `host` names the original. */
   wrote: z.object({ host: z.string(), timeline: z.number(), revision: z.number() }).optional(),
 });
 export type WriterState = z.infer<typeof writerStateSchema>;
 
 const fencingSchema = z.object({
-  /** `cloned`: another process writes under this id. `diverged`: a living writer stores another history. */
+  /** `cloned`: another process writes under this id. `diverged`: another running writer backs up a different history. */
   reason: z.enum(['cloned', 'diverged']),
   host: z.string(),
   at: z.string(),
-  /** It is absent in the files of 0.6, which also fenced on suspicion. */
+  /** Absent in the files of version 0.6, which also fenced on a mere suspicion. */
   isProven: z.boolean().optional(),
   /** The id of the etcd that had diverged. */
   clusterId: z.string().optional(),
-  /** The rival's timeline, while this host disputes it. */
+  /** The other writer's timeline, while this host is in the state `disputing`. */
   disputes: z.number().optional(),
 });
 export type Fencing = z.infer<typeof fencingSchema>;
 
+/** Returns the state of a host, given the content of its fence file. */
+export function fenceStateOf(fencing: Fencing | undefined): FenceState {
+  if (fencing === undefined) return 'free';
+  return fencing.disputes === undefined ? 'fenced' : 'disputing';
+}
+
 /** The fences that could not be saved, by their paths. A full disk must not lift them. */
 const UNSAVED = new Map<string, Fencing>();
 
-/**
- * The files in the state directory that record whether this daemon may write to a repository. Each pair of store and cluster name has its
- * own.
- * A daemon is fenced when it finds that it may run on a cloned host, so that it cannot mix a second history into the backups.
- */
+/** The fence file and the writer's state in the state directory. Each combination of store and cluster name has its own pair of files. */
 export class FenceFiles {
   /** While this file exists, nothing is written to the repository. An administrator may remove it at any time. */
   readonly fencePath: string;
@@ -61,7 +64,7 @@ export class FenceFiles {
     return await readJson(this.#statePath, writerStateSchema);
   }
 
-  /** Never fails. A state that cannot be saved is removed, because an old one would look like a reverted disk. */
+  /** Saves the state, and never fails. If it cannot be saved, the file is removed, because an old state would look like a reverted disk. */
   async saveState(state: WriterState): Promise<void> {
     await writeFileAtomic(this.#statePath, Buffer.from(JSON.stringify(state)))
       .catch(() => rm(this.#statePath, { force: true }))
@@ -71,6 +74,11 @@ export class FenceFiles {
   async updateState(change: Partial<Pick<WriterState, 'wrote' | 'isOutdated'>>): Promise<void> {
     const state = await this.readState();
     if (state !== undefined) await this.saveState({ ...state, ...change });
+  }
+
+  /** Forgets that this host has been the writer, so that it cannot count as displaced. */
+  async forgetOwnWrites(): Promise<void> {
+    await this.updateState({ wrote: undefined });
   }
 
   async readFencing(): Promise<Fencing | undefined> {

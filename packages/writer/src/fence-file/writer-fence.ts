@@ -1,16 +1,18 @@
 /**
- * Keeps a cloned or reverted host from writing into a repository. A *fence* is a ban on this daemon's writes, which is
- * saved in its state directory. `WriterFence` sets and enforces it, and fence-review.ts has its states.
+ * Checks each write of a daemon to its repository, so that a cloned or reverted host cannot write there. `WriterFence` enforces the fence
+ * file, and sets it when it detects a clone.
  *
- * A clone has every id of its original, but it cannot have what the original writes later. So each renewal of the writer record gets a count,
- * which is first saved in the state directory, and a random number. Before a write, the daemon reads its record:
+ * A clone has every id of its original, but not what the original writes later. So each renewal of the lease gets a random nonce and a
+ * count, which is first saved in the state directory. Before a write, the daemon reads its writer record:
  *
- * 1. A record that this process wrote admits the write.
- * 2. Any other record that is alive is watched until its renewal is overdue. If it changes, this daemon is *fenced* until `reviewFence` ends that.
- *    A host under a new name also watches a record that has ended, because its original may have been shut down for the copy.
- * 3. A count above the saved one shows an *outdated* state directory. Its events are discarded, and capture resumes from the repository.
+ * 1. If this process wrote the record, the write is allowed.
+ * 2. If another process wrote it and the lease is live, the daemon waits until the next renewal is overdue. If the record changes
+ *    meanwhile, the daemon is fenced. A host with a new name also waits on an ended record, because its original may have been shut down
+ *    for cloning.
+ * 3. If the count is higher than the saved one, the state directory is outdated. Its backlog is discarded, and capture resumes from the
+ *    repository.
  *
- * Writers with different ids are kept apart by `RepositoryClaim`, and `DivergenceCheck` fences one that waits beside another history.
+ * This protects against a second process with the same writer id. `RepositoryClaim` keeps writers with different ids apart.
  */
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -30,7 +32,8 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 import type { StoredEnd } from '../evidence/stored-end.ts';
-import type { FenceFiles, Fencing } from './fence-files.ts';
+import { findFenceRule, type FenceEvidence } from '../fence-rules.ts';
+import type { FenceFiles } from './fence-files.ts';
 import { isPossibleOriginal, ORIGINAL_BOOT_MS } from '../evidence/possible-original.ts';
 
 export interface WriterFenceOptions {
@@ -44,28 +47,31 @@ export interface WriterFenceOptions {
   /** Called once before the wait for another process. */
   onWaiting: (host: string) => void;
   onFenced: (refusal: EtcdOpsError) => void;
-  /** Restarts the daemon. A single backup needs none, because it compares its events with the repository before it stores any. */
+  /**
+   * Restarts the daemon if its state directory is outdated. A one-off backup omits it, because it compares its changes with the repository
+   * before it uploads any.
+   */
   onOutdated?: (() => void) | undefined;
-  /** Returns why the election has not admitted this daemon yet. */
+  /** Returns the reason why the standby election does not allow uploads yet. */
   hold?: (() => EtcdOpsError | undefined) | undefined;
   /** Ends the wait for another process. */
   signal: AbortSignal;
 }
 
-/** The writes of one task share one reading of the record. */
+/** A check of the record is valid for this long, so that the writes of one task share it. */
 const ADMISSION_MS = 2_000;
 const WATCH_PERIOD_MS = 5_000;
-/** After a crash, the same host waits no longer than this, however seldom its record is renewed. */
+/** After a crash, a daemon on the same host waits at most this long, even if the renewal interval is longer. */
 const SAME_HOST_WAIT_MS_MAX = 65_000;
-/** A put that seemed to fail may have arrived, so this many of the last records count as our own. */
+/** This many of the last records count as written by this process, because a put that reported a failure may still have succeeded. */
 const OWN_RECORDS_MAX = 64;
 
 export class WriterFence {
   readonly key: string;
   readonly #options: WriterFenceOptions;
-  /** The signs (see `signOf`) of the writer records that this process wrote most recently. */
+  /** The `renewalId` of each writer record that this process wrote recently. */
   #written: string[] = [];
-  /** The sign of the stored record that passed the last check. */
+  /** The `renewalId` of the stored record that passed the last check. */
   #accepted: string | undefined;
   #count = 0;
   #admittedMs = -Infinity;
@@ -91,7 +97,8 @@ export class WriterFence {
   async stamp(body: Uint8Array): Promise<Buffer> {
     const { files, writer, process } = this.#options;
     const [saved, record] = [await files.readState(), decodeWriter(body)];
-    // A record that is missing now may return with its disk, and must not look newer then.
+    // The count continues from the saved one, because a missing record may come back, as with a remounted disk, and must not look newer
+    // then.
     this.#count ||= saved?.count ?? 0;
     const renewal = { count: ++this.#count, nonce: randomBytes(8).toString('hex') };
     this.#written = [...this.#written.slice(1 - OWN_RECORDS_MAX), renewal.nonce];
@@ -99,26 +106,28 @@ export class WriterFence {
     const isOfWriter = state === 'writes' || (state === 'ended' && saved?.wrote?.host === host);
     const wrote = isOfWriter && revision !== undefined ? { host, timeline, revision } : saved?.wrote;
     await files.saveState({ writer, count: renewal.count, wrote });
-    const isRejected = state === 'writes' && (await this.#yieldToChosen(timeline).catch(() => false));
+    const isRejected = state === 'writes' && (await this.#fenceIfRejected(timeline).catch(() => false));
     return encodeWriter({ ...record, ...(process && { process }), renewal, state: isRejected ? 'ended' : state });
   }
 
-  /** Fences this host if a person has settled a dispute against the history of its etcd. */
-  async #yieldToChosen(timeline: number): Promise<boolean> {
+  /** Fences this host if the user has settled a dispute against the history of its etcd. */
+  async #fenceIfRejected(timeline: number): Promise<boolean> {
     const { store, cluster, compare } = this.#options;
     const claimant = await readClaimant(store, cluster, timeline);
     if (claimant?.isChosen !== true) return false;
     const end = await compare();
-    if (end?.timeline !== timeline || end.rows === 'other') return false;
-    await this.#fence('diverged', claimant.host);
-    return true;
+    const rows = end?.timeline === timeline ? end.rows : undefined;
+    return (await this.#applyRules({ isTimelineRejected: true, rows }, claimant.host)) !== undefined;
   }
 
-  async #fence(reason: Fencing['reason'], host: string): Promise<EtcdOpsError> {
+  /** Fences this host if a rule of `fence-rules.ts` says so, and then returns the error for its writes. `host` is the other writer's. */
+  async #applyRules(evidence: FenceEvidence, host: string): Promise<EtcdOpsError | undefined> {
+    const reason = findFenceRule('file', 'free', evidence)?.reason;
+    if (reason === undefined) return undefined;
     const { files, clock, onFenced, onOutdated } = this.#options;
     const fencing = { reason, host, at: new Date(clock.now()).toISOString(), isProven: true };
     const refusal = files.refusal(fencing);
-    // A single backup leaves no fence, because the other process may be the daemon of this very directory.
+    // A one-off backup saves no fence, because the other process may be the daemon of the same state directory.
     if (onOutdated !== undefined) await files.fence(fencing).then(() => onFenced(refusal));
     return refusal;
   }
@@ -127,12 +136,12 @@ export class WriterFence {
     const refusal = this.#outdated ?? this.#options.hold?.() ?? (await this.#options.files.readRefusal());
     if (refusal !== undefined) throw refusal;
     const record = await this.#readForeign();
-    if (record !== undefined && signOf(record) !== this.#accepted) await this.#takeOverFrom(record);
-    this.#accepted = record && signOf(record);
+    if (record !== undefined && renewalId(record) !== this.#accepted) await this.#takeOverFrom(record);
+    this.#accepted = record && renewalId(record);
     this.#admittedMs = this.#options.clock.now();
   }
 
-  /** Takes over from the process that wrote a record, unless it still runs. */
+  /** Takes over from the process that wrote a record, unless that process is still running. */
   async #takeOverFrom(record: WriterRecord): Promise<void> {
     const { files, writer, process, onOutdated } = this.#options;
     const saved = await files.readState().then((state) => (state?.writer === writer ? state : undefined));
@@ -144,12 +153,13 @@ export class WriterFence {
     // `snapshot --once` has no `onOutdated`. It is interactive, so it does not wait for a possible original to boot.
     const mayBeClone =
       isNewcomer && onOutdated !== undefined && saved?.wrote?.host !== hostname() && isPossibleOriginal(record);
-    if (!hasRestartedServices && saved?.outlived !== signOf(record) && (await this.#isInUse(record, mayBeClone))) {
-      throw await this.#fence('cloned', record.host);
-    }
+    const isKnownEnded = hasRestartedServices || saved?.outlived === renewalId(record);
+    const isIdInUse = !isKnownEnded && (await this.#isInUse(record, mayBeClone));
+    const refusal = await this.#applyRules({ isIdInUse }, record.host);
+    if (refusal !== undefined) throw refusal;
     this.#count = Math.max(this.#count, count, saved?.count ?? 0);
     if (!isOutdated || onOutdated === undefined) return;
-    await files.saveState({ writer, count, outlived: signOf(record), isOutdated, wrote: saved.wrote });
+    await files.saveState({ writer, count, outlived: renewalId(record), isOutdated, wrote: saved.wrote });
     this.#outdated = stopping('The state directory is older than the repository');
     onOutdated();
     throw this.#outdated;
@@ -169,8 +179,8 @@ export class WriterFence {
     onWaiting(record.host);
     const ends = new Set<number>();
     const isAlive = async (): Promise<boolean> => {
-      if (signOf((await this.#readForeign()) ?? record) !== signOf(record)) return true;
-      // New deltas of another history show a living writer sooner than its next renewal.
+      if (renewalId((await this.#readForeign()) ?? record) !== renewalId(record)) return true;
+      // New deltas with a different history reveal a running writer sooner than its next renewal would.
       const end = mayBeClone && renewalMs > 0 ? await compare().catch(() => undefined) : undefined;
       return end !== undefined && ends.add(end.revision).size > 1 && end.rows === 'other';
     };
@@ -185,7 +195,7 @@ export class WriterFence {
   async #readForeign(): Promise<WriterRecord | undefined> {
     const { store, cluster, writer } = this.#options;
     const [entry] = await readWriters(store, cluster, [{ key: this.key, writer, bytes: 0, modifiedAtMs: 0 }]);
-    return entry === undefined || this.#written.includes(signOf(entry.record)) ? undefined : entry.record;
+    return entry === undefined || this.#written.includes(renewalId(entry.record)) ? undefined : entry.record;
   }
 }
 
@@ -194,7 +204,7 @@ function stopping(message: string): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', { message, facts: { stopping: 'process' } });
 }
 
-/** Returns a text that changes with each renewal. Versions before 0.6 wrote no nonce. */
-function signOf({ renewal, seenAt }: WriterRecord): string {
+/** Returns a string that changes with each renewal. Versions before 0.6 wrote no nonce. */
+function renewalId({ renewal, seenAt }: WriterRecord): string {
   return renewal?.nonce ?? seenAt;
 }

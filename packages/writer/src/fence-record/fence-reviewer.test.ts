@@ -23,7 +23,7 @@ const FACTS = { host: 'pod', endpoints: ENDPOINTS, clusterId: 'c1', timeline: 1,
 const { signal } = new AbortController();
 
 /** Both sides have the same ids and addresses, as when one Git repository declares them. */
-function openSite({ setsFence = true } = {}) {
+function openSite(fence: FenceReviewerOptions['fence'] = 'record') {
   const dir = tempDir();
   const store = new LocalStore(dir.path);
   const spec: FenceReviewerOptions['spec'] = { name: 'prod', endpoints: ENDPOINTS };
@@ -31,7 +31,7 @@ function openSite({ setsFence = true } = {}) {
   let skippedMs = 0;
   let renewals = 0;
   const clock = { now: () => Date.now() + skippedMs };
-  const reviewer = new FenceReviewer({ spec, clock, setsFence });
+  const reviewer = new FenceReviewer({ spec, clock, fence });
   const renew = async (fields: Partial<WriterRecord> = {}): Promise<void> => {
     const seenAt = new Date(++renewals * 60_000).toISOString();
     const lease = { version: 1, kind: 'writer', state: 'writes', since: AT, ttlMs: 180_000 } as const;
@@ -86,7 +86,7 @@ test('a rival without deltas shows by its renewals that it is alive', async () =
 });
 
 test('a standby leaves the fence to its election', async () => {
-  await using site = openSite({ setsFence: false });
+  await using site = openSite('file');
   expect(await site.watch()).toBeUndefined();
 });
 

@@ -1,8 +1,3 @@
-/**
- * Keeps a writer that waits beside another history from taking the repository when the other writer, its *rival*,
- * pauses. The evidence is that of a standby's fence: `DivergenceCheck` sets it, and it lapses when this etcd is
- * replaced or agrees with the backups. `RepositoryClaim` and `otherWriters` enforce it.
- */
 import { randomBytes } from 'node:crypto';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
@@ -21,22 +16,32 @@ import {
 } from '@etcd-ops/core';
 import { DivergenceCheck, type EtcdSample } from '../evidence/divergence-check.ts';
 import { isEtcdReplaced, type StoredEnd } from '../evidence/stored-end.ts';
+import { findFenceRule, type FenceEvidence, type FenceKind } from '../fence-rules.ts';
 
 export interface FenceReviewerOptions {
   spec: Pick<ClusterSpec, 'name' | 'endpoints' | 'takeOver'>;
   clock: Pick<Clock, 'now'>;
-  /** It is false for a daemon with --standby, whose election sets a fence in its state directory. */
-  setsFence: boolean;
+  /** The fence that this installation uses for a diverged history. With `file`, no record is set, but an existing one can still end. */
+  fence: FenceKind;
+}
+
+interface LocalEtcd {
+  head: EtcdSample;
+  compare: () => Promise<StoredEnd | undefined>;
 }
 
 export interface FenceReview {
   store: ObjectStore;
   writer: string;
-  /** It is undefined while this writer's etcd does not answer. */
-  etcd: { head: EtcdSample; compare: () => Promise<StoredEnd | undefined> } | undefined;
+  /** Undefined while this writer's etcd does not respond. */
+  etcd: LocalEtcd | undefined;
   signal: AbortSignal;
 }
 
+/**
+ * Sets and lifts the fence record of a writer that waits for the lease. Without the fence, a writer whose etcd has a diverged history would
+ * take over the repository as soon as the other writer pauses.
+ */
 export class FenceReviewer {
   readonly #options: FenceReviewerOptions;
   readonly #divergence = new DivergenceCheck();
@@ -45,69 +50,80 @@ export class FenceReviewer {
     this.#options = options;
   }
 
-  /** Drops the evidence, because it counts only without a break. */
+  /** Discards the observations so far, because only an uninterrupted series of them counts as evidence. */
   forget(): void {
     this.#divergence.note(undefined);
   }
 
   /**
-   * Looks at the rival once, and sets or lifts the fence.
+   * Collects the evidence once, and applies at most one rule of `fence-rules.ts`.
    * @throws EtcdOpsError STORE_..., ETCD_..., CANCELLED.
    */
-  async review(review: FenceReview): Promise<void> {
-    const { store, writer, etcd, signal } = review;
+  async review({ store, writer, etcd, signal }: FenceReview): Promise<void> {
     const cluster = this.#options.spec.name;
     const own = { cluster, writer, signal };
     this.#divergence.note(etcd?.head);
     const entries = await readWriters(store, cluster, await listWriters(store, cluster, own), own);
-    const rival = lastWriter(entries.filter((entry) => entry.writer !== writer));
-    if (rival === undefined) return;
+    const other = lastWriter(entries.filter((entry) => entry.writer !== writer));
+    if (other === undefined) return;
     const fence = await readFence(store, own);
-    const next = await (fence ? this.#reviewFenced(fence, rival, review) : this.#reviewFree(entries, rival, review));
-    if (next === fence) return;
-    if (next !== undefined) return await saveFence(store, own, next);
-    this.forget();
-    await liftFence(store, own);
+    const state = fence === undefined ? 'free' : 'fenced';
+    const clusterId = etcd?.head.clusterId.toString(16);
+    const known = this.#readRecords(other, fence, clusterId);
+    // The comparison lists the repository, so it is made only if the records alone decide nothing.
+    const rule =
+      findFenceRule('record', state, known) ??
+      findFenceRule('record', state, { ...known, ...(etcd && (await this.#compare(other, etcd, state, known))) });
+    if (rule?.to === 'fenced' && clusterId !== undefined) {
+      await saveFence(store, own, {
+        ...(fence ?? this.#createFence(entries, other, { writer, clusterId })),
+        clusterId,
+      });
+    } else if (rule?.to === 'free' && fence !== undefined) {
+      this.forget();
+      await liftFence(store, own);
+    }
   }
 
-  async #reviewFree(entries: WriterEntry[], rival: WriterEntry, review: FenceReview): Promise<FenceRecord | undefined> {
-    const { spec, clock, setsFence } = this.#options;
-    const { etcd, writer } = review;
-    if (!setsFence || etcd === undefined || hasLeft(rival)) return undefined;
-    if ((await this.#judge(rival, etcd)) !== 'other') return undefined;
-    const clusterId = etcd.head.clusterId.toString(16);
+  #readRecords(other: WriterEntry, fence: FenceRecord | undefined, clusterId: string | undefined): FenceEvidence {
+    const { spec, clock } = this.#options;
+    const nowMs = clock.now();
+    return {
+      isLiftedByUser: fence !== undefined && spec.takeOver === fence.id,
+      isOtherRemoved: other.record.isRemoved === true && other.record.isSuspended !== true,
+      isOtherActive: isLiveWriter(other, nowMs) && nowMs <= renewalDueMs(other),
+      isEtcdReplaced: fence !== undefined && clusterId !== undefined && isEtcdReplaced(fence, { clusterId }),
+    };
+  }
+
+  async #compare(
+    { record, modifiedAtMs }: WriterEntry,
+    etcd: LocalEtcd,
+    state: 'free' | 'fenced',
+    { isOtherActive }: FenceEvidence,
+  ): Promise<FenceEvidence> {
+    if (state === 'free' && this.#options.fence !== 'record') return {};
+    if (state === 'fenced' && isOtherActive !== true) return { rows: (await etcd.compare())?.rows };
+    // A writer without deltas contacts etcd only for its full snapshots, so the time of its last renewal is used instead.
+    const report = record.deltaPeriodMs === 0 ? { ...record, seenAt: new Date(modifiedAtMs).toISOString() } : record;
+    return this.#divergence.isDue(report) ? { history: this.#divergence.judge(report, await etcd.compare()) } : {};
+  }
+
+  #createFence(
+    entries: readonly WriterEntry[],
+    other: WriterEntry,
+    { writer, clusterId }: { writer: string; clusterId: string },
+  ): FenceRecord {
+    const { spec, clock } = this.#options;
     const isOfThisEtcd = ({ record }: WriterEntry): boolean =>
       record.clusterId === clusterId && record.endpoints.some((endpoint) => spec.endpoints.includes(endpoint));
-    // A fleet has a new id after the loss of its NATS. The addresses say nothing if the rival has the same ones.
-    const wasDisplaced = entries.some(
-      (entry) =>
-        entry.record.state !== 'claims' && (entry.writer === writer || (isOfThisEtcd(entry) && !isOfThisEtcd(rival))),
-    );
-    // With a letter first, YAML reads the id as text.
+    // A fleet has a new id after it has lost its NATS data, so its earlier record is also recognised by etcd's addresses. That works only
+    // if the other writer has different addresses.
+    const isOwnEarlier = (entry: WriterEntry): boolean =>
+      entry.writer === writer || (isOfThisEtcd(entry) && !isOfThisEtcd(other));
+    const wasDisplaced = entries.some((entry) => entry.record.state !== 'claims' && isOwnEarlier(entry));
+    // The id begins with a letter, so that YAML reads it as a string.
     const id = `f${randomBytes(4).toString('hex')}`;
     return { version: 1, kind: 'fence', id, at: new Date(clock.now()).toISOString(), clusterId, wasDisplaced };
   }
-
-  async #reviewFenced(fence: FenceRecord, rival: WriterEntry, { etcd }: FenceReview): Promise<FenceRecord | undefined> {
-    const { spec, clock } = this.#options;
-    if (spec.takeOver === fence.id || hasLeft(rival)) return undefined;
-    if (etcd === undefined) return fence;
-    const clusterId = etcd.head.clusterId.toString(16);
-    const isAtWork = isLiveWriter(rival, clock.now()) && clock.now() <= renewalDueMs(rival);
-    // A rehearsal that is restored again beside its rival would be unfenced until the next proof.
-    if (isEtcdReplaced(fence, { clusterId })) return isAtWork ? { ...fence, clusterId } : undefined;
-    const history = isAtWork ? await this.#judge(rival, etcd) : (await etcd.compare())?.rows;
-    return history === 'same' ? undefined : fence;
-  }
-
-  async #judge({ record, modifiedAtMs }: WriterEntry, etcd: NonNullable<FenceReview['etcd']>) {
-    // A writer without deltas hears from etcd only at its fulls, so its renewals are its signs of life.
-    const heard = record.deltaPeriodMs === 0 ? { ...record, seenAt: new Date(modifiedAtMs).toISOString() } : record;
-    return this.#divergence.isDue(heard) ? this.#divergence.judge(heard, await etcd.compare()) : 'unknown';
-  }
-}
-
-/** Whoever removes the old backup has given the order for a move. */
-function hasLeft({ record }: WriterEntry): boolean {
-  return record.isRemoved === true && record.isSuspended !== true;
 }

@@ -3,6 +3,7 @@ import { describeError, repeatEvery } from '@etcd-ops/core';
 import { compareStoredEnd } from '../evidence/stored-end.ts';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ClusterClaim } from '../lease/cluster-claim.ts';
+import type { FenceKind } from '../fence-rules.ts';
 import { FenceReviewer } from './fence-reviewer.ts';
 
 const REVIEWS_PER_RENEWAL = 12;
@@ -11,17 +12,20 @@ export interface FollowFenceOptions {
   spec: ClusterSpec;
   context: ServiceContext;
   claim: ClusterClaim;
-  /** Whether this process is the one to do it. */
+  /** The fence that this installation uses for a diverged history. */
+  fence: FenceKind;
+  /** Returns whether this watcher, and not another one of its fleet, is responsible for the review. */
   isOurs?: () => boolean;
   signal: AbortSignal;
 }
 
-/** Reviews the fence of a cluster whenever it waits for its repository, until the signal is aborted. Never fails. */
-export async function followFence({ spec, context, claim, isOurs, signal }: FollowFenceOptions): Promise<void> {
+/** Reviews the fence record of a cluster while the watcher waits for the lease, until the signal is aborted. Never fails. */
+export async function followFence(options: FollowFenceOptions): Promise<void> {
+  const { spec, context, claim, fence, isOurs, signal } = options;
   const { bus, clock, logger } = context;
-  const reviewer = new FenceReviewer({ spec, clock, setsFence: context.uploadHold === undefined });
+  const reviewer = new FenceReviewer({ spec, clock, fence });
   const review = async (): Promise<void> => {
-    // Without deltas, no session finds the other writer.
+    // Without deltas there is no watch session that would notice another writer, so the review always runs until the lease is held.
     const waits = !claim.isHeld && (claim.isOpposed || spec.snapshots.deltaPeriodMs === 0);
     if (!waits || isOurs?.() === false) return reviewer.forget();
     const store = await context.openStore(spec.store);

@@ -20,15 +20,15 @@ import {
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
+import { findFenceRule } from '../fence-rules.ts';
 import { repositoryInUse } from './repository-in-use.ts';
 
 /**
- * Relation of the running cluster's rows to the history in the repository.
+ * How the local etcd relates to the history in the repository:
  *
- * - `same-cluster`: the cluster has rows that another writer captured after this one started to check, so both capture the same running
- *   cluster
- * - `unproven`: no contradiction; but a clone looks the same until it is written to
- * - `other-history`: the cluster does not continue what is stored
+ * - `same-cluster`: etcd has changes that another writer captured after this writer began to check, so both back up the same cluster.
+ * - `unproven`: nothing contradicts the backups, but a clone looks the same until a client writes to it.
+ * - `other-history`: etcd does not continue the backups.
  */
 export type Kinship = 'same-cluster' | 'unproven' | 'other-history';
 
@@ -45,7 +45,7 @@ export interface RepositoryClaimOptions {
   /** TTL of a record since its last renewal. */
   ttlMs: () => number;
   clock: Clock;
-  /** Called when the store does not accept the record: other writers then cannot detect this one. */
+  /** Called when the store does not accept the record. Other writers cannot detect this writer then. */
   onProblem?: (reason: string) => void;
   /** A clock that never goes back, in milliseconds. */
   monotonicMs?: () => number;
@@ -53,18 +53,18 @@ export interface RepositoryClaimOptions {
 
 /** TTL of a record in the state `claims`. */
 const CLAIM_TTL_MS = 30_000;
-/** Pause before the second check of another claim: by then, a writer that checked before this one claimed has written its record. */
+/** The pause before a competing claim is checked again. By then, a writer that began earlier has stored its record. */
 const SETTLE_MS = 2_000;
-/** The comparison of clocks must hold back neither the capture nor the next renewal. */
+/** The comparison of clocks has a short timeout, because it must delay neither capture nor the next renewal. */
 const STAT_TIMEOUT_MS = 3_000;
 
 /**
- * One backup daemon's (writer's) claim to a repository, which keeps two different clusters from sharing it. Each writer keeps its own
- * record with a TTL in the store, so no conditional put is needed. Its state goes from `claims` (checking for others) to `writes` to
+ * One writer's lease on a repository, which keeps two different clusters from sharing that repository. Each writer keeps its own record
+ * with a TTL in the store, so no conditional put is needed. The record goes from `claims` (checking for other writers) to `writes` to
  * `ended`.
  *
- * If two writers start at the same time, each writes its claim before it looks for others. So at least one sees the other, and the lower id
- * continues. Whether another writer is running is decided by the store's clock, which this writer reads from its own record.
+ * Each writer stores its claim before it looks for others. If two start at the same time, at least one therefore sees the other, and the
+ * lower id continues. Expiry is judged by the store's clock, which this writer derives from the modification time of its own record.
  */
 export class RepositoryClaim {
   readonly #options: RepositoryClaimOptions;
@@ -80,7 +80,7 @@ export class RepositoryClaim {
   /** This writer's record from before its first write; null when there was none. */
   #previousRecord: WriterRecord | null | undefined;
   #firstTimeline = Infinity;
-  /** True since another writer was found at work: this one then does not use its restart to take over. */
+  /** True since another active writer was found. This writer then also waits for a writer that is only restarting. */
   #wasRefused = false;
   /** Difference between the store's clock and the monotonic clock. */
   #storeAheadMs: number | undefined;
@@ -90,13 +90,13 @@ export class RepositoryClaim {
     this.#monotonicMs = options.monotonicMs ?? (() => performance.now());
   }
 
-  /** Whether this writer's record is valid, so that no other writer can have started. */
+  /** True while this writer's lease is valid, so that no other writer can have started. */
   get isHeld(): boolean {
-    // The monotonic clock stands still while the machine is suspended, so either clock can end the lease.
+    // The monotonic clock stops while the machine is suspended, so either clock can end the lease.
     return Math.max(this.#monotonicMs(), this.#options.clock.now() - this.#wallAheadMs) < this.#heldUntilMs;
   }
 
-  /** Whether this writer waits: it was refused, and has not written since. */
+  /** True if this writer was refused the lease, and has not written its record since. */
   get wasRefused(): boolean {
     return this.#wasRefused;
   }
@@ -112,7 +112,10 @@ export class RepositoryClaim {
     return aheadSeconds === undefined ? undefined : { host: this.#options.facts().host, aheadSeconds };
   }
 
-  /** Uses an existing record: a listing showed one of this writer, of this age, and no other valid one. */
+  /**
+   * Continues an existing lease without a request. The caller's listing must show this writer's record with this age, and no other live
+   * one.
+   */
   adopt(ageMs: number): void {
     this.#isConfirmed = false;
     this.#wallAheadMs = this.#options.clock.now() - this.#monotonicMs();
@@ -127,32 +130,26 @@ export class RepositoryClaim {
     if (this.isHeld && kinship !== 'other-history') return;
     const returning = !this.isHeld && (kinship === 'other-history' || this.#wasRefused);
     const found = await this.others(signal, { returning });
-    const isFenced = found.some(({ fence }) => fence !== undefined);
     const rivals = this.#rivalsIn(found, kinship);
     if (this.isHeld) {
-      // Two writers of one cluster notice its restore at the same time: the senior one starts the new timeline, the other one follows.
+      // Two writers of one cluster may notice its restore at the same time. The older writer starts the new timeline, and the other
+      // follows.
       const senior = rivals.filter(({ record }) => isSenior(record, this.#record('writes')));
       if (senior.length > 0) throw this.#inUse(senior);
       return;
     }
-    const mustWait = kinship !== 'same-cluster';
-    // Without its own record, this writer only estimates the store's time: the check after the claim then decides.
-    if (mustWait && rivals.length > 0 && (isFenced || this.#storeAheadMs !== undefined)) throw this.#inUse(rivals);
-    // Both have turned out to back up one cluster, and the fence would return with the next outage.
-    if (isFenced) await liftFence(this.#options.store, { ...this.#options.facts(), signal });
+    const isBlocked = kinship !== 'same-cluster' && rivals.length > 0;
+    if (found.some(({ fence }) => fence !== undefined)) {
+      // A fence record that stayed would block this writer again after the next outage.
+      const rule = findFenceRule('record', 'fenced', { history: isBlocked ? 'unknown' : 'same' });
+      if (rule?.to !== 'free') throw this.#inUse(rivals);
+      await liftFence(this.#options.store, { ...this.#options.facts(), signal });
+    }
+    // Without a record of its own, this writer can only estimate the store's time. The check after the claim then decides.
+    if (isBlocked && this.#storeAheadMs !== undefined) throw this.#inUse(rivals);
     await this.#write('claims', signal);
     try {
-      for (let poll = 1; ; poll++) {
-        const others = await this.others(signal, { returning });
-        const atWork = this.#rivalsIn(others, kinship);
-        if (mustWait && atWork.length > 0) throw this.#inUse(atWork);
-        const claims = others.filter(({ record }) => record.state === 'claims');
-        const { writer } = this.#options.facts();
-        const first = claims.filter((one) => one.writer < writer);
-        if (first.length > 0) throw this.#inUse(first);
-        if (claims.length === 0 || poll > 1) break;
-        await this.#options.clock.sleep(SETTLE_MS, signal);
-      }
+      await this.#confirmClaim(kinship, { returning, signal });
     } catch (error) {
       await this.#withdraw();
       throw error;
@@ -174,7 +171,7 @@ export class RepositoryClaim {
     await this.#writeAndCompareClocks(signal);
   }
 
-  /** Allows another writer to take over: one of another cluster after `graceMs`, because this writer may only be restarting. */
+  /** Releases the lease. A writer of a different cluster may take over only after `graceMs`, because this writer may only be restarting. */
   async end({ graceMs = 0, signal }: { graceMs?: number; signal?: AbortSignal } = {}): Promise<void> {
     if (!this.isHeld) return;
     this.#heldUntilMs = -Infinity;
@@ -182,7 +179,7 @@ export class RepositoryClaim {
   }
 
   /**
-   * This writer's record in the store; undefined when there is none that can be read.
+   * Returns this writer's record in the store, or undefined if there is no readable one.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */
   async own(signal?: AbortSignal): Promise<WriterRecord | undefined> {
@@ -194,8 +191,8 @@ export class RepositoryClaim {
   }
 
   /**
-   * Records of other writers that may be running; with `returning`, also of those that may only be restarting.
-   * For a fenced writer, the last of the others always counts.
+   * Returns the records of other writers that may be running, and with `returning` also of those that may only be restarting. For a writer
+   * with a fence record, the last other writer is always included.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */
   async others(signal?: AbortSignal, { returning = this.#wasRefused } = {}): Promise<WriterEntry[]> {
@@ -211,7 +208,28 @@ export class RepositoryClaim {
     return await withFencingWriter(store, { cluster, writer, signal }, { all, live });
   }
 
-  /** Returns the writers at work that may back up another cluster. */
+  /**
+   * Looks for other writers after this writer has stored its claim. Of two simultaneous claims, the one with the lower id wins.
+   * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
+   */
+  async #confirmClaim(
+    kinship: Kinship,
+    { returning, signal }: { returning: boolean; signal: AbortSignal | undefined },
+  ): Promise<void> {
+    for (let poll = 1; ; poll++) {
+      const others = await this.others(signal, { returning });
+      const rivals = this.#rivalsIn(others, kinship);
+      if (kinship !== 'same-cluster' && rivals.length > 0) throw this.#inUse(rivals);
+      const claims = others.filter(({ record }) => record.state === 'claims');
+      const { writer } = this.#options.facts();
+      const winners = claims.filter((one) => one.writer < writer);
+      if (winners.length > 0) throw this.#inUse(winners);
+      if (claims.length === 0 || poll > 1) return;
+      await this.#options.clock.sleep(SETTLE_MS, signal);
+    }
+  }
+
+  /** Returns the active writers that may back up a different cluster. */
   #rivalsIn(entries: readonly WriterEntry[], kinship: Kinship): WriterEntry[] {
     const own = this.#options.facts();
     return entries.filter(
@@ -248,12 +266,15 @@ export class RepositoryClaim {
         if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
       })) ?? null;
     this.#meter.period = this.#previousRecord?.skew;
-    // A claim is no proof that it wrote.
+    // A record in the state `claims` does not show that the writer uploaded anything.
     if (this.#previousRecord === null || this.#previousRecord.state === 'claims') return;
     this.#firstTimeline = this.#previousRecord.firstTimeline ?? this.#previousRecord.timeline;
   }
 
-  /** A new verdict about the clocks is stored at once, because a restore on another host has only the record. */
+  /**
+   * Renews the lease and measures the clock skew. A changed skew is stored at once, because a restore on another host can read it only
+   * there.
+   */
   async #writeAndCompareClocks(signal: AbortSignal | undefined): Promise<void> {
     const { store, facts } = this.#options;
     const began = await this.#write('writes', signal);
@@ -265,7 +286,7 @@ export class RepositoryClaim {
     if (hasChanged && this.isHeld) await this.#write('writes', signal);
   }
 
-  /** Returns when the request began, if it has renewed the claim. */
+  /** Writes the record. If that has renewed the lease, it returns the time at which the request began. */
   async #write(
     state: WriterRecord['state'],
     signal?: AbortSignal,
@@ -300,7 +321,7 @@ export class RepositoryClaim {
     return { wallMs, monotonicMs: atMs };
   }
 
-  /** Puts the record from before the claim back: it shows which timeline was this cluster's. */
+  /** Withdraws a refused claim. The earlier record is put back, because it shows which timeline belongs to this cluster. */
   async #withdraw(): Promise<void> {
     const { store, facts } = this.#options;
     const key = writerKey(facts());
@@ -318,7 +339,10 @@ export class RepositoryClaim {
   }
 }
 
-/** A revision that the new history has, too, may have been seen there before the fork was noticed. */
+/**
+ * Returns the last revision seen on the previous timeline. A revision that the new timeline has too is ignored, because it may have been
+ * seen after the restore.
+ */
 function formerHead(before: WriterRecord, now: WriterFacts): WriterRecord['former'] {
   const { timeline, headRevision = 0, seenAt, due } = before;
   const seen = due !== undefined && due.revision > headRevision ? due : { revision: headRevision, at: seenAt };

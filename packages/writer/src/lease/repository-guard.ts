@@ -26,34 +26,36 @@ export interface GuardedFull {
   clusterId: bigint;
   /** Lists the members for the writer record. */
   etcd?: Pick<EtcdCluster, 'memberList'>;
-  /** The full is a safety backup beside the writer of the repository, which runs elsewhere. */
+  /** True for a one-off full snapshot that is added to a repository whose writer runs elsewhere. */
   isGuest?: boolean | undefined;
   signal: AbortSignal;
 }
 
-/** How the full compares with the recorded history. */
+/** How a new full snapshot compares with the existing backups. */
 export interface FullAgainstHistory {
   timeline: number;
   /** This is the revision of the snapshot. */
   revision: number;
   /** The last revision that was backed up before this snapshot. */
   anchor: { revision: number } | undefined;
-  /** True when the file contains the rows recorded for the anchor. */
+  /** True if the snapshot contains the changes that were backed up for that revision. */
   compared: boolean;
   isWatched: boolean;
 }
 
-/** TTL of the writer record that a full creates for a cluster without deltas; after that the watchers renew it. */
+/** The TTL of the lease that a full snapshot acquires for a cluster without deltas. The watchers renew it afterwards. */
 const UNWATCHED_TTL_MS = 180_000;
-/** A guest waits for two deltas of the writer, but a repair must not wait long. */
+/** A one-off snapshot waits for two deltas of the active writer. The wait is capped, because a repair may depend on the snapshot. */
 const GUEST_WAIT_MS = { extra: 10_000, max: 60_000, poll: 1_000 };
-/** For each cluster without deltas, its revision when a rival was first seen. A clone shares earlier rows, so only later ones are proof. */
+/**
+ * For each cluster without deltas, its revision when another writer was first seen. A clone has the earlier changes too, so only later ones
+ * count.
+ */
 const FIRST_HEADS = new WeakMap<Bus, Map<string, number>>();
 
 /**
- * Keeps two different clusters, such as an original and its clone, from writing into one repository. Each installation announces itself
- * there with a writer record. While another writer (a rival) is active, a full snapshot is stored only if it adds no new revision, or if
- * both provably back up the same cluster. With deltas off, no watcher creates our writer record, so this does.
+ * Checks the lease before a full snapshot is uploaded. While another writer is active, the snapshot is allowed only if it adds no new
+ * revision, or if both writers are shown to back up the same cluster. Without deltas no watcher acquires the lease, so this function does.
  * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
  */
 export async function guardFull(full: FullAgainstHistory, options: GuardedFull): Promise<void> {
@@ -81,7 +83,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
   await claim.take('same-cluster', signal);
 }
 
-/** Returns the error for a full that does not continue the recorded history, when that history belongs to another active writer. */
+/** Returns the error for a full snapshot that does not continue the backups, if those belong to another active writer. */
 export async function refusalOfForeignCluster(options: GuardedFull): Promise<Error | undefined> {
   try {
     const rivals = await findRivals(options, { returning: true });
@@ -101,7 +103,8 @@ async function findRivals({ spec, bus, store, clock, signal }: GuardedFull, { re
 }
 
 /**
- * For clusters without deltas: true when the other writer has stored a full since this one first looked, and this file contains its rows.
+ * For clusters without deltas, returns whether the other writer has uploaded a full snapshot since the first check, and this snapshot
+ * contains its changes.
  */
 function provesOneCluster(
   { revision, anchor, compared, isWatched }: FullAgainstHistory,
@@ -116,9 +119,9 @@ function provesOneCluster(
 }
 
 /**
- * Returns whether the repository's writer backs up the cluster of this snapshot. The snapshot must contain the last stored rows, and the
- * writer must soon reach the snapshot's revision. A modified clone fails the first test if the original is busy, and the second if it is
- * idle.
+ * Returns whether the repository's writer backs up the cluster of this snapshot. The snapshot must contain the last uploaded changes, and
+ * the writer must soon reach the snapshot's revision. A modified clone fails the first test if the original is busy, and the second if the
+ * original is idle.
  */
 async function isCapturedByWriter(
   { revision, timeline, compared, isWatched }: FullAgainstHistory,

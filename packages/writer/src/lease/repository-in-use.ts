@@ -8,7 +8,7 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 
-/** Error that names both writers, and says how the wait of this one ends. */
+/** Returns the error that names both writers, and says how this writer's wait for the lease can end. */
 export function repositoryInUse(
   store: Pick<ObjectStore, 'description'>,
   own: Pick<WriterRecord, 'cluster' | 'host' | 'clusterId' | 'endpoints'>,
@@ -18,7 +18,7 @@ export function repositoryInUse(
   const { record, fence } = newestFirst.find((rival) => rival.fence !== undefined) ?? newestFirst[0]!;
   const { cluster } = own;
   const minutes = Math.ceil(record.ttlMs / 60_000);
-  // Equal ids prove nothing: clusters with default names share them.
+  // Equal cluster ids do not show that the clusters are the same, because clusters with default names share their ids.
   const isMaybeSame = record.clusterId === own.clusterId;
   const joining = isMaybeSame
     ? 'If both are the same cluster, this daemon joins after the next changes that the other one stores. Otherwise give'

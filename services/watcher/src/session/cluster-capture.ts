@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/core';
 import type { EtcdMember, MemberStatus } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
-import { followFence, type ClusterClaim } from '@etcd-ops/writer';
+import { followFence, type ClusterClaim, type FenceKind } from '@etcd-ops/writer';
 import { followAuth } from './auth-follower.ts';
 import { ClusterPoll } from './cluster-poll.ts';
 import { HealthFollower } from './health-follower.ts';
@@ -42,6 +42,7 @@ export interface ClusterCaptureOptions {
   /** This installation's right to write to the repository. */
   claim: ClusterClaim;
   recorder: ClusterRecorder;
+  fence: FenceKind;
   /** Returns true when the whole service stops, and no other watcher takes over. */
   isLast: () => boolean;
   /** Called when the capture fails for a new reason, which `facts` then has. */
@@ -138,11 +139,14 @@ export class ClusterCapture {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { spec, context, claim, isLast, settings, authPace, pollPace } = this.#options;
+    const { spec, context, claim, fence, isLast, settings, authPace, pollPace } = this.#options;
     using members = this.#members;
     const stop = new AbortController();
     const background = AbortSignal.any([signal, stop.signal]);
-    const keeping = Promise.all([claim.keep(background), followFence({ spec, context, claim, signal: background })]);
+    const keeping = Promise.all([
+      claim.keep(background),
+      followFence({ spec, context, claim, fence, signal: background }),
+    ]);
     const { logger, metrics } = this.#telemetry;
     const onFacts = (facts: EtcdFacts): void => void (this.#etcd = facts);
     const onDiverged = (endpoints: readonly string[]): void => this.#avoid(endpoints);

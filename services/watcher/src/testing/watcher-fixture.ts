@@ -115,7 +115,7 @@ export class Watcher implements AsyncDisposable {
     this.#stack = stack;
     this.context = context;
     this.settings = watcherSettings.parse({ ...FAST, ...settings });
-    this.service = createWatcherService(this.context, this.settings);
+    this.service = createWatcherService(this.context, this.settings, 'record');
     this.#done = this.service.run(this.#stop.signal);
   }
 
