@@ -11,7 +11,7 @@ const ENTRIES = {
   main: 'packages/cli/src/bundled.ts',
   start: 'packages/cli/src/start.ts',
   'code-cache': 'packages/cli/src/code-cache.ts',
-  'copy-thread': 'packages/core/src/base/file-copy/copy-thread.ts',
+  'copy-thread': 'packages/core/src/file-io/copy-thread.ts',
   'scan-thread': 'packages/core/src/operations/moments/scan-thread.ts',
   'sha256-worker': 'packages/core/src/operations/compact/sha256-worker.ts',
 };

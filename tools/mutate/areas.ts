@@ -133,8 +133,8 @@ export const AREAS: Readonly<Record<string, Area>> = {
   reserve: {
     files: [
       ...inFolder(
-        'packages/core/src/base',
-        'disk-reserve scratch-room cache-folders pod-limits shared-room require-memory',
+        'packages/core/src/disk',
+        'disk-reserve space-guard cache-folders pod-limits pod-jobs require-memory',
       ),
       'packages/core/src/storage/local/local-room.ts',
       ...inFolder(
@@ -144,7 +144,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ],
     tests: [
       'packages/core/src/**/{disk-reserve,scratch-room,pod-limits}.test.ts',
-      'packages/core/src/base/cache-folders.test.ts',
+      'packages/core/src/disk/cache-folders.test.ts',
       'packages/health/src/host-disk.test.ts',
       'packages/cli/src/share-disk.test.ts',
       'packages/daemon/src/run/{stream-guard,disk-observer}*.test.ts',
@@ -156,13 +156,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder('services/watcher/src/resume', 'resume-capture sample-backlog'),
       ...inFolder(
         'packages',
-        'core/src/base/disk-pace core/src/repository/pack-behind actions/src/verify/memory-obstacle',
+        'core/src/disk/disk-pace core/src/repository/pack-behind actions/src/verify/memory-obstacle',
       ),
     ],
     tests: [
       'services/uploader/src/{spooled-full,kept-fulls,snapshot-limits,await-defragmentation,service.quick}.test.ts',
       'services/watcher/src/resume/{resume-capture,sample-backlog}*.test.ts',
-      'packages/core/src/{base/disk-pace,repository/pack-behind}.test.ts',
+      'packages/core/src/{disk/disk-pace,repository/pack-behind}.test.ts',
       'packages/actions/src/verify/memory-obstacle.test.ts',
     ],
   },
@@ -188,14 +188,14 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: [
       ...inFolder('packages/actions/src/defrag', 'defrag-plan disk-room defragment-member defrag-and-disarm'),
       ...inFolder('packages/etcd-client/src', 'member-disk member-folders local-member'),
-      ...inFolder('packages/core/src/base', 'etcd-disk etcd-locks mounts'),
+      ...inFolder('packages/core/src/disk', 'etcd-disk etcd-locks mounts'),
       ...inFolder('services/maintainer/src', 'defrag-window running-full'),
     ],
     tests: [
       'packages/actions/src/defrag/*.test.ts',
       'packages/etcd-client/src/{member-disk,local-member}.test.ts',
       'packages/cli/src/init/record-disks.test.ts',
-      'packages/core/src/base/{etcd-disk,mounts}.test.ts',
+      'packages/core/src/disk/{etcd-disk,mounts}.test.ts',
       'services/maintainer/src/{defrag-window,running-full.quick}.test.ts',
     ],
   },

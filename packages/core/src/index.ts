@@ -4,15 +4,15 @@ export { firstIndex } from './base/first-index.ts';
 export { PackBehind } from './repository/pack-behind.ts';
 export { Random } from './base/random.ts';
 export { asBuffer, ByteSlice } from './base/byte-slice.ts';
-export { readFileAhead } from './base/file-copy/copy-with-hash.ts';
-export { fileDigest } from './base/file-digest.ts';
+export { readFileAhead } from './file-io/copy-with-hash.ts';
+export { fileDigest } from './file-io/file-digest.ts';
 export { tryParseJson, tryReadJson } from './base/lenient-json.ts';
 export { freeBuffer } from './base/free-buffer.ts';
-export { currentPace, paced, startWorkTimer } from './base/disk-pace.ts';
-export { SyncBehind } from './base/file-copy/sync-behind.ts';
+export { currentPace, paced, startWorkTimer } from './disk/disk-pace.ts';
+export { SyncBehind } from './file-io/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
 export { cleanUpFailures, firstFailure, noteCleanUps } from './base/first-failure.ts';
-export { writeFully } from './base/write-fully.ts';
+export { writeFully } from './file-io/write-fully.ts';
 export {
   describeError,
   EtcdOpsError,
@@ -128,7 +128,7 @@ export { type V2Key } from './operations/v2-store/v2-tree.ts';
 export { LocalStore } from './storage/local/local-store.ts';
 export { cancelled, monotonicMs, pause, SLEEP_MS_MAX, systemClock, type Clock } from './base/clock.ts';
 export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
-export { WAL_FILE_BYTES, WAL_START_BYTES } from './base/wal-room.ts';
+export { WAL_FILE_BYTES, WAL_START_BYTES } from './disk/wal-size.ts';
 export { isRetriable, retry, retryDelayMs, type RetryFailure, type RetryOptions } from './base/retry.ts';
 export {
   answerWithin,
@@ -188,7 +188,7 @@ export { hasPossiblePort } from './base/endpoint-port.ts';
 export { exitProcess } from './base/exit-process.ts';
 export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts';
 export { machineId, placeOfPids, processStart, UNKNOWN_START } from './base/process-start.ts';
-export { diskRecordPath, type DiskRecord, type EtcdFolders, type MemberFolders } from './base/disk-record.ts';
+export { diskRecordPath, type DiskRecord, type EtcdFolders, type MemberFolders } from './disk/disk-record.ts';
 export {
   currentDiskRecord,
   followDiskRecord,
@@ -196,8 +196,8 @@ export {
   isInUse,
   seesAllProcesses,
   USUAL_DATA_DIRS,
-} from './base/etcd-disk.ts';
-export { ETCD_PROGRAM, readEtcdLocks, SCRATCH_MEMBER } from './base/etcd-locks.ts';
+} from './disk/etcd-disk.ts';
+export { ETCD_PROGRAM, readEtcdLocks, SCRATCH_MEMBER } from './disk/etcd-locks.ts';
 export {
   hostPath,
   isSameFileSystem,
@@ -207,10 +207,10 @@ export {
   readMounts,
   resolveLinks,
   type Mount,
-} from './base/mounts.ts';
+} from './disk/mounts.ts';
 export { nearestName } from './base/nearest-name.ts';
 export { displacedFolder } from './repository/keys/displaced-key.ts';
-export { explainFullDisk, isDiskFull, makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
+export { explainFullDisk, isDiskFull, makeScratch, type ScratchDirectory } from './disk/scratch-directory.ts';
 export { isArchived } from './base/unavailable-object.ts';
 export { asDamageOf, blaming, DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
 export {
@@ -318,16 +318,16 @@ export {
   roomOf,
   type DiskRoom,
   type Shortage,
-} from './base/disk-reserve.ts';
-export { allocatedBytes, registerCache } from './base/cache-folders.ts';
-export { readDiskSpace } from './base/disk-space.ts';
-export { describeShortage, isLackOfRoom, tellsLackOfRoom } from './base/room-refusal.ts';
-export { bytesBelowLimit, usePodLimits, type PodLimit, type PodLimits } from './base/pod-limits.ts';
+} from './disk/disk-reserve.ts';
+export { allocatedBytes, registerCache } from './disk/cache-folders.ts';
+export { readDiskSpace } from './disk/disk-space.ts';
+export { describeShortage, isLackOfRoom, tellsLackOfRoom } from './disk/describe-shortage.ts';
+export { bytesBelowLimit, usePodLimits, type PodLimit, type PodLimits } from './disk/pod-limits.ts';
 export { Semaphore } from './base/semaphore.ts';
-export { sharingRoom } from './base/shared-room.ts';
-export { registerSpool, ScratchRoom } from './base/scratch-room.ts';
-export { systemFolderFor, useTemporaryPlace } from './base/temporary-folder.ts';
-export { isRecovery, workingFor, type Purpose } from './base/work-purpose.ts';
+export { sharingRoom } from './disk/pod-jobs.ts';
+export { registerSpool, ScratchRoom } from './disk/space-guard.ts';
+export { systemFolderFor, useTemporaryPlace } from './disk/temporary-folder.ts';
+export { isRecovery, workingFor, type Purpose } from './disk/work-purpose.ts';
 export { decodeWitness, type WitnessRecord } from './repository/proofs/witness-record.ts';
 export { openStoredDelta, readDeltaEnd, type OpenDeltaOptions } from './repository/delta-source.ts';
 export { canOpenNewest, requireIdentity, type NewestOpens } from './repository/can-open-newest.ts';

@@ -7,6 +7,8 @@ import type { Rule } from './structure-rules.ts';
 const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   'packages/core/src': [
     'base',
+    'disk',
+    'file-io',
     'formats/rows',
     'formats/bolt',
     'formats/mvcc',

@@ -15,7 +15,7 @@ import { sampleIdentities, sampleRecipients } from '../formats/encryption/testin
 import { LocalStore } from '../storage/local/local-store.ts';
 import { PackBehind } from './pack-behind.ts';
 import { putPacked, type Packing } from './packing.ts';
-import { ScratchRoom } from '../base/scratch-room.ts';
+import { ScratchRoom } from '../disk/space-guard.ts';
 
 const MIB = 1024 * 1024;
 const directory = mkdtempSync(join(tmpdir(), 'etcd-ops-pack-behind-'));

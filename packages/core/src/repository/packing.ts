@@ -5,8 +5,8 @@ import { pipeline } from 'node:stream/promises';
 import { cancelled } from '../base/clock.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
 import { crc32 } from '../base/crc32.ts';
-import { readFileAhead } from '../base/file-copy/copy-with-hash.ts';
-import { SyncBehind } from '../base/file-copy/sync-behind.ts';
+import { readFileAhead } from '../file-io/copy-with-hash.ts';
+import { SyncBehind } from '../file-io/sync-behind.ts';
 import { crc32Hex, RunChecker, type RunChecksums } from '../base/run-checksums.ts';
 import { compressStream } from '../formats/codec/codec-stream.ts';
 import type { Codec } from '../formats/codec/codec.ts';
@@ -16,7 +16,7 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { Encryption } from './keys/object-key.ts';
 import { asSpoolDamage } from './read-back.ts';
-import { ScratchRoom } from '../base/scratch-room.ts';
+import { ScratchRoom } from '../disk/space-guard.ts';
 
 /** Compression and encryption of stored snapshots. */
 export interface Packing {

@@ -1,5 +1,5 @@
-export { fakeDisk } from '../base/testing/fake-disk.ts';
-export { fakeHost, type FakeHostOptions } from '../base/testing/fake-host.ts';
+export { fakeDisk } from '../disk/testing/fake-disk.ts';
+export { fakeHost, type FakeHostOptions } from '../disk/testing/fake-host.ts';
 export { ManualClock } from '../base/testing/manual-clock.ts';
 export { Scratch } from '../formats/bolt/testing/scratch.ts';
 export { checkRaftFiles } from '../formats/datadir/testing/check-raft-files.ts';

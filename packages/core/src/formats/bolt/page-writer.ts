@@ -6,7 +6,7 @@ import type { BoltMeta } from './meta.ts';
 import { PAGE_HEADER_BYTES, writeUint64 } from './format.ts';
 import { WindowFlights, type Window } from './window-flights.ts';
 import type { Page } from './page.ts';
-import { ScratchRoom } from '../../base/scratch-room.ts';
+import { ScratchRoom } from '../../disk/space-guard.ts';
 
 /** Size of a write. Larger writes are slower, because the kernel looks for larger pieces of memory. */
 const WINDOW_BYTES = 1024 * 1024;

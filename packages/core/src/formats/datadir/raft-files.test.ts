@@ -10,7 +10,7 @@ import { computeMembership, memberByName } from './membership.ts';
 import { encodeRaftFiles, writeRaftFiles } from './raft-files.ts';
 import { decodeRaftSnapshot, readRaftSnapshot } from './raft-snapshot-reader.ts';
 import { FIRST_WAL_NAME, WalEncoder } from './wal-format.ts';
-import { WAL_FILE_BYTES } from '../../base/wal-room.ts';
+import { WAL_FILE_BYTES } from '../../disk/wal-size.ts';
 import { decodeWal, readWal } from './testing/wal-reader.ts';
 
 describe.each(GOLDEN_CLUSTERS)('raft files of $file', ({ file, token, member, initialCluster }) => {

@@ -6,7 +6,7 @@ import { memberJson, type Membership } from './membership.ts';
 import { ProtoWriter } from './proto-writer.ts';
 import { encodeConfState, encodeRaftSnapshot, raftSnapshotName } from './raft-snapshot.ts';
 import { ENTRY_CONFIG_CHANGE, FIRST_WAL_NAME, WAL_RECORD_TYPES, WalEncoder } from './wal-format.ts';
-import { WAL_FILE_BYTES } from '../../base/wal-room.ts';
+import { WAL_FILE_BYTES } from '../../disk/wal-size.ts';
 
 /** The raft term of the entries and the snapshot that a restore writes. */
 export const RESTORED_TERM = 1;

@@ -4,7 +4,7 @@ import { ELEMENT_BYTES, PAGE_HEADER_BYTES } from '../bolt/format.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { ROW_BUCKET } from './store-info.ts';
 import { encodeRevisionKey, type Revision } from '../rows/revision.ts';
-import type { PhaseProgress } from '../../base/phase-progress.ts';
+import type { PhaseProgress } from '../../file-io/phase-progress.ts';
 
 interface Entry {
   key: Buffer;

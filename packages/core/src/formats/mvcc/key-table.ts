@@ -1,4 +1,4 @@
-import { requireMemory } from '../../base/require-memory.ts';
+import { requireMemory } from '../../disk/require-memory.ts';
 
 const SEGMENTS = 64;
 const SEGMENT_SHIFT = 26;

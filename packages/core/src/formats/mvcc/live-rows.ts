@@ -1,4 +1,4 @@
-import { requireMemory } from '../../base/require-memory.ts';
+import { requireMemory } from '../../disk/require-memory.ts';
 import { KeyHash } from './key-table.ts';
 
 /** Records are addressed in units of 8 bytes: the chunk in the upper bits, the place in it in the lower 17. */

@@ -5,7 +5,7 @@
  * would have after a compaction at that revision and a defragmentation. Needs no etcd, and does not change the source.
  */
 import { open, stat } from 'node:fs/promises';
-import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
+import { SyncBehind } from '../../file-io/sync-behind.ts';
 import { createWriteThrottle } from '../restore/written-rows.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
@@ -17,7 +17,7 @@ import { markSupersededRows, type SupersededRows } from '../../formats/mvcc/supe
 import { copyOtherBuckets } from '../../formats/mvcc/copy-buckets.ts';
 import { copyRows } from './copy-rows.ts';
 import { NewFile } from './new-file.ts';
-import { PhaseProgress } from '../../base/phase-progress.ts';
+import { PhaseProgress } from '../../file-io/phase-progress.ts';
 import { appendSnapshotHash, checkSnapshotHash } from './snapshot-hash.ts';
 
 /** Pages are read in file order, or nearly so: a larger cache would not help. */

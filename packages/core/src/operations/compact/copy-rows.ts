@@ -6,7 +6,7 @@ import { hashEntries } from '../../formats/mvcc/hash-kv.ts';
 import { requireRowsInOrder } from '../../formats/mvcc/row-key.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import type { SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
-import type { PhaseProgress } from '../../base/phase-progress.ts';
+import type { PhaseProgress } from '../../file-io/phase-progress.ts';
 
 /**
  * Copies the rows that survive a compaction to the new database, taking adjacent rows of a bbolt leaf together. Checks the order of rows

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { fileDigest } from '../../base/file-digest.ts';
+import { fileDigest } from '../../file-io/file-digest.ts';
 import { RECEIPT_NAME } from '../../formats/datadir/receipt.ts';
 import { isBeingRestored } from '../restore/finish-killed.ts';
 import { Claim } from '../restore/stage-marker.ts';

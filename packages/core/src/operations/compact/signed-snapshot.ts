@@ -2,7 +2,7 @@ import { rename } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { firstFailure } from '../../base/first-failure.ts';
-import { fileDigest } from '../../base/file-digest.ts';
+import { fileDigest } from '../../file-io/file-digest.ts';
 import { readReceiptIn, writeReceiptIn } from '../../formats/datadir/receipt.ts';
 import { systemErrorCode } from '../../storage/common/local-errors.ts';
 import { StagedDirectory } from '../restore/staged-directory.ts';

@@ -3,9 +3,9 @@ import { open, type FileHandle } from 'node:fs/promises';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { SNAPSHOT_TRAILER_BYTES } from '../../formats/bolt/format.ts';
-import { readAhead } from '../../base/file-copy/copy-with-hash.ts';
+import { readAhead } from '../../file-io/copy-with-hash.ts';
 import { hashInWorker } from './hash-in-worker.ts';
-import type { PhaseProgress } from '../../base/phase-progress.ts';
+import type { PhaseProgress } from '../../file-io/phase-progress.ts';
 
 /** A check of the source that runs while the source is in use. Publish nothing made from it before `settle` resolves. */
 export interface HashCheck {

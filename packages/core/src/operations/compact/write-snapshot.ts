@@ -1,9 +1,9 @@
 import { open, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { makeScratch } from '../../base/scratch-directory.ts';
+import { makeScratch } from '../../disk/scratch-directory.ts';
 import { SNAPSHOT_TRAILER_BYTES } from '../../formats/bolt/format.ts';
 import { NewFile } from './new-file.ts';
-import { PhaseProgress } from '../../base/phase-progress.ts';
+import { PhaseProgress } from '../../file-io/phase-progress.ts';
 import { appendSnapshotHash } from './snapshot-hash.ts';
 
 export interface WrittenSnapshot {

@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { cloneOrCopy } from '../../base/file-copy/clone-file.ts';
+import { cloneOrCopy } from '../../file-io/clone-file.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { readMetaPages } from '../../formats/bolt/meta.ts';
 import type { LogEntry, SalvagedWal } from '../../formats/datadir/salvage-wal.ts';

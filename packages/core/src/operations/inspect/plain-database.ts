@@ -3,14 +3,14 @@ import { stat, utimes } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { firstFailure } from '../../base/first-failure.ts';
-import { newFileSink } from '../../base/new-file-sink.ts';
+import { newFileSink } from '../../file-io/new-file-sink.ts';
 import { decompressStream } from '../../formats/codec/codec-stream.ts';
 import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { unpackSnapshot } from '../layouts/packed-snapshot.ts';
 import type { RecognisedFile } from './recognise-file.ts';
-import { makeScratch } from '../../base/scratch-directory.ts';
-import { isLackOfRoom } from '../../base/room-refusal.ts';
+import { makeScratch } from '../../disk/scratch-directory.ts';
+import { isLackOfRoom } from '../../disk/describe-shortage.ts';
 
 export interface PlainDatabaseOptions extends Omit<RecognisedFile, 'kind'> {
   identities?: Identities | undefined;

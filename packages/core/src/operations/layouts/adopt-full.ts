@@ -12,8 +12,8 @@ import { readStoreInfo, type StoreInfo } from '../../formats/mvcc/store-info.ts'
 import { encodeManifest, type FullManifest } from '../../repository/full-manifest.ts';
 import { fullKey, manifestKey } from '../../repository/keys/object-key.ts';
 import { checksumFields, encryptionOfPacking, packFile } from '../../repository/packing.ts';
-import { cloneOrCopy } from '../../base/file-copy/clone-file.ts';
-import { readAhead, SnapshotHasher, TRAILER_BYTES, type SnapshotHashes } from '../../base/file-copy/copy-with-hash.ts';
+import { cloneOrCopy } from '../../file-io/clone-file.ts';
+import { readAhead, SnapshotHasher, TRAILER_BYTES, type SnapshotHashes } from '../../file-io/copy-with-hash.ts';
 import { blaming } from '../../base/damaged-object.ts';
 import type { AdoptTarget, ImportSource } from './adopt-delta.ts';
 import { decompressed, writeNewFile } from './foreign-bytes.ts';

@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { pipeline as pipelineToEnd } from 'node:stream/promises';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { newFileSink } from '../../base/new-file-sink.ts';
+import { newFileSink } from '../../file-io/new-file-sink.ts';
 import { decompressStream } from '../../formats/codec/codec-stream.ts';
 import { lzwDecompress } from './lzw-stream.ts';
 import type { ForeignCodec } from './snapshot-name.ts';

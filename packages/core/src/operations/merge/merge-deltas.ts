@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
+import { isSyncedBehind } from '../../file-io/sync-behind.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { firstFailure } from '../../base/first-failure.ts';
 import { freeBuffer } from '../../base/free-buffer.ts';
@@ -18,13 +18,13 @@ import { encodeLeaseRecords, type LeaseRecord } from '../../formats/mvcc/lease-r
 import { readStoredLeases } from '../../repository/stored-leases.ts';
 import type { DeltaEntry, LeaseEntry } from '../../repository/inventory.ts';
 import { deltaKey } from '../../repository/keys/object-key.ts';
-import { readFileAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
+import { readFileAhead, WriteBehind } from '../../file-io/copy-with-hash.ts';
 import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { fetchDeltas } from '../restore/fetch-deltas.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { checkDeltaObject } from '../verify/check-delta-object.ts';
 import type { MergeJob } from './plan-merges.ts';
-import { makeScratch } from '../../base/scratch-directory.ts';
+import { makeScratch } from '../../disk/scratch-directory.ts';
 
 export interface MergeOptions {
   store: ObjectStore;

@@ -1,6 +1,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { ScratchRoom } from '../../base/scratch-room.ts';
+import { ScratchRoom } from '../../disk/space-guard.ts';
 
 const BUFFER_BYTES = 1024 * 1024;
 /** Up to this length, a loop is faster than a call that copies. */

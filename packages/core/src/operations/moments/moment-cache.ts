@@ -6,10 +6,10 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { makeDirectoriesSync } from '../../base/make-directories.ts';
 import type { RunChecksums } from '../../base/run-checksums.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
-import { makeScratch, type ScratchDirectory } from '../../base/scratch-directory.ts';
-import { allocatedBytes, CACHE_ENTRY, registerCache } from '../../base/cache-folders.ts';
-import { makeRoom, readDiskRoom } from '../../base/disk-reserve.ts';
-import { readDiskSpaceSync } from '../../base/disk-space.ts';
+import { makeScratch, type ScratchDirectory } from '../../disk/scratch-directory.ts';
+import { allocatedBytes, CACHE_ENTRY, registerCache } from '../../disk/cache-folders.ts';
+import { makeRoom, readDiskRoom } from '../../disk/disk-reserve.ts';
+import { readDiskSpaceSync } from '../../disk/disk-space.ts';
 
 export interface MomentCacheOptions {
   /** Directory for opened moments, readable only by its owner. */

@@ -1,7 +1,7 @@
 import { on } from 'node:events';
 import { extname } from 'node:path';
 import type { Worker } from 'node:worker_threads';
-import { BESIDE_BYTES_MIN } from '../../base/file-copy/copy-beside.ts';
+import { BESIDE_BYTES_MIN } from '../../file-io/copy-beside.ts';
 import type { RunChecksums } from '../../base/run-checksums.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';

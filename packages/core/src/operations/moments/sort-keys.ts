@@ -1,4 +1,4 @@
-import { requireMemory } from '../../base/require-memory.ts';
+import { requireMemory } from '../../disk/require-memory.ts';
 import type { Yielder } from '../../base/yielding.ts';
 import type { UserKeys } from './user-keys.ts';
 

@@ -1,7 +1,7 @@
 import { compareBytes } from '../../base/compare-bytes.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { freeBuffer } from '../../base/free-buffer.ts';
-import { requireMemory } from '../../base/require-memory.ts';
+import { requireMemory } from '../../disk/require-memory.ts';
 import { KEY_BYTES, KEY_LENGTH, KEY_WORDS } from './index-format.ts';
 import { PACKED_BYTES, PACKED_HASH, PACKED_LENGTH, packKey, wordsFor } from './packed-key.ts';
 

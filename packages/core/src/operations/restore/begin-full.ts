@@ -5,7 +5,7 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { copyByRuns, isCopiedByRuns } from './copy-by-runs.ts';
 import { fetchFull, type FetchedFull, type FetchFullOptions } from './fetch-full.ts';
 import { createFullCheck } from './full-check.ts';
-import { ScratchRoom } from '../../base/scratch-room.ts';
+import { ScratchRoom } from '../../disk/space-guard.ts';
 
 export interface BeginFullOptions extends FetchFullOptions {
   /** Called when the whole full is copied and checked. */

@@ -1,10 +1,10 @@
 import type { FileHandle } from 'node:fs/promises';
-import { currentPace } from '../../base/disk-pace.ts';
-import { BESIDE_BYTES_MIN, copyBeside, type CopyBesideOptions } from '../../base/file-copy/copy-beside.ts';
-import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
+import { currentPace } from '../../disk/disk-pace.ts';
+import { BESIDE_BYTES_MIN, copyBeside, type CopyBesideOptions } from '../../file-io/copy-beside.ts';
+import { SyncBehind } from '../../file-io/sync-behind.ts';
 import type { RunChecker } from '../../base/run-checksums.ts';
 import type { FullCheck } from './full-check.ts';
-import { ScratchRoom } from '../../base/scratch-room.ts';
+import { ScratchRoom } from '../../disk/space-guard.ts';
 
 export interface CopyByRunsOptions extends Pick<CopyBesideOptions, 'bytes' | 'writtenBytes' | 'busyUntil' | 'signal'> {
   /** The path of the target, if anything is written. */

@@ -12,10 +12,10 @@ import type { Identities } from '../../formats/encryption/identities.ts';
 import { plainDeltaSource } from '../../repository/delta-source.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
-import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
+import { readAhead, WriteBehind } from '../../file-io/copy-with-hash.ts';
+import { isSyncedBehind } from '../../file-io/sync-behind.ts';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
-import { readFully } from '../../base/read-fully.ts';
+import { readFully } from '../../file-io/read-fully.ts';
 
 const MEMORY_BYTES_MAX = 16 * 1024 * 1024;
 /** The default number of large deltas, or of ranges of one, that are fetched ahead. */

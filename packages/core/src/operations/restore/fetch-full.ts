@@ -4,9 +4,9 @@ import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { callbackify } from 'node:util';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
-import { tryClone } from '../../base/file-copy/clone-file.ts';
-import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
-import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
+import { tryClone } from '../../file-io/clone-file.ts';
+import { readAhead, WriteBehind } from '../../file-io/copy-with-hash.ts';
+import { isSyncedBehind } from '../../file-io/sync-behind.ts';
 import { freeBuffer, freeMemoryOf } from '../../base/free-buffer.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
@@ -17,10 +17,10 @@ import type { Identities } from '../../formats/encryption/identities.ts';
 import type { FullEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { SingleRuns } from '../../base/run-checksums.ts';
-import { writeFully } from '../../base/write-fully.ts';
+import { writeFully } from '../../file-io/write-fully.ts';
 import { copyByRuns, isCopiedByRuns } from './copy-by-runs.ts';
 import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions } from './full-check.ts';
-import { ScratchRoom } from '../../base/scratch-room.ts';
+import { ScratchRoom } from '../../disk/space-guard.ts';
 
 /** The decompressor works ahead of the writes by this much. */
 const UNWRITTEN_BYTES_MAX = 1024 * 1024;

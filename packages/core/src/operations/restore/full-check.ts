@@ -1,7 +1,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { crc32 } from '../../base/crc32.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
-import { SnapshotHasher, TRAILER_BYTES } from '../../base/file-copy/copy-with-hash.ts';
+import { SnapshotHasher, TRAILER_BYTES } from '../../file-io/copy-with-hash.ts';
 import { crc32Hex, RunChecker } from '../../base/run-checksums.ts';
 import type { FullEntry } from '../../repository/inventory.ts';
 

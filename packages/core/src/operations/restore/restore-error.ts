@@ -1,7 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { firstFailure } from '../../base/first-failure.ts';
-import { isDiskFull } from '../../base/scratch-directory.ts';
-import { WAL_START_BYTES } from '../../base/wal-room.ts';
+import { isDiskFull } from '../../disk/scratch-directory.ts';
+import { WAL_START_BYTES } from '../../disk/wal-size.ts';
 import type { DatabaseOutcome } from './history/keep-history.ts';
 
 const MB = 1_000_000;

@@ -7,7 +7,7 @@ import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import { decodeAlarm, type StoredAlarm } from '../../formats/mvcc/store-info.ts';
 import { withReadCache } from '../../repository/read-cache.ts';
 import { checkDatabase, writeLastKeys, writeStoreBuckets } from './build-database.ts';
-import { cloneOrCopy, syncFile } from '../../base/file-copy/clone-file.ts';
+import { cloneOrCopy, syncFile } from '../../file-io/clone-file.ts';
 import { blaming } from '../../base/damaged-object.ts';
 import { appendToFull } from './append-to-full.ts';
 import { describeDatabase, outcomeWarnings } from './history/database-outcome.ts';

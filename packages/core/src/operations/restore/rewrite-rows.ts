@@ -2,7 +2,7 @@ import { blaming } from '../../base/damaged-object.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import { copyOtherBuckets } from '../../formats/mvcc/copy-buckets.ts';
-import { PhaseProgress } from '../../base/phase-progress.ts';
+import { PhaseProgress } from '../../file-io/phase-progress.ts';
 import { readFullFacts } from './build-database.ts';
 import { copyKeptRows } from './history/copy-kept-rows.ts';
 import { openChain } from './history/open-chain.ts';

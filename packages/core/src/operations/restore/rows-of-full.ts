@@ -7,7 +7,7 @@ import type { FullEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { asDamageOf } from '../../base/damaged-object.ts';
 import { fetchFull, isStoredPlain } from './fetch-full.ts';
-import { makeScratch } from '../../base/scratch-directory.ts';
+import { makeScratch } from '../../disk/scratch-directory.ts';
 
 interface FullOptions {
   scratchDir?: string | undefined;

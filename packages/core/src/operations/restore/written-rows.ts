@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { isSyncedBehind, SyncBehind } from '../../base/file-copy/sync-behind.ts';
+import { isSyncedBehind, SyncBehind } from '../../file-io/sync-behind.ts';
 import type { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import type { RightEdge } from '../../formats/bolt/right-edge.ts';
 import { encodeRevisionKey } from '../../formats/rows/revision.ts';

@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { startWorkTimer } from '../../base/disk-pace.ts';
+import { startWorkTimer } from '../../disk/disk-pace.ts';
 import { Yielder } from '../../base/yielding.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { checkBoltFile } from '../../formats/bolt/check.ts';
@@ -9,11 +9,11 @@ import { isTombstoneRow, rowMain } from '../../formats/mvcc/row-key.ts';
 import { leaseOfRow } from '../../formats/mvcc/row-value.ts';
 import { readStoreInfo, ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import type { FullEntry } from '../../repository/inventory.ts';
-import { readAhead, SnapshotHasher } from '../../base/file-copy/copy-with-hash.ts';
+import { readAhead, SnapshotHasher } from '../../file-io/copy-with-hash.ts';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { fetchFull, isStoredPlain, type UnpackedFull } from '../restore/fetch-full.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { makeScratch } from '../../base/scratch-directory.ts';
+import { makeScratch } from '../../disk/scratch-directory.ts';
 
 export interface CheckFullOptions {
   store: ObjectStore;

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { monotonicMs } from '../../base/clock.ts';
-import { startWorkTimer } from '../../base/disk-pace.ts';
+import { startWorkTimer } from '../../disk/disk-pace.ts';
 import { describeError, EtcdOpsError } from '../../base/errors.ts';
 import { firstFailure } from '../../base/first-failure.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
@@ -20,7 +20,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { compareHash, hashOfFull, unusableReason, type ExpectedHash } from './hash-comparison.ts';
 import { wasRemovedMeanwhile } from './removed-meanwhile.ts';
 import { isUnreadableHere } from './unreadable.ts';
-import { makeScratch } from '../../base/scratch-directory.ts';
+import { makeScratch } from '../../disk/scratch-directory.ts';
 
 export interface ProveChainOptions {
   store: ObjectStore;

@@ -25,7 +25,7 @@ import { SharedRevisions, type Disagreement } from './shared-revisions.ts';
 import { withoutObjectKey, isUnreadableHere, UNREADABLE_REMEDY, unreadableFinding } from './unreadable.ts';
 import { verdictOf, type Finding, type VerifyDepth, type VerifyReport } from './verify-report.ts';
 import { leasesOf, scopeOf, type ChainTarget, type Scoped, type VerifyScope } from './verify-scope.ts';
-import { makeScratch } from '../../base/scratch-directory.ts';
+import { makeScratch } from '../../disk/scratch-directory.ts';
 
 // A verification reads the backups, and a proof compares them with the cluster. Each depth includes the ones before it:
 //

@@ -4,7 +4,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { throwIfAborted } from './local-errors.ts';
 import type { StreamWriteOptions } from './object-store.ts';
 import { Semaphore } from '../../base/semaphore.ts';
-import { readFully } from '../../base/read-fully.ts';
+import { readFully } from '../../file-io/read-fully.ts';
 
 export interface Part {
   /** Number of the part, from 1. */

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { systemClock } from '../../base/clock.ts';
-import { readDiskRoom } from '../../base/disk-reserve.ts';
+import { readDiskRoom } from '../../disk/disk-reserve.ts';
 import { openStore } from '../open-store.ts';
-import { makeScratch } from '../../base/scratch-directory.ts';
-import { fakeDisk } from '../../base/testing/fake-disk.ts';
+import { makeScratch } from '../../disk/scratch-directory.ts';
+import { fakeDisk } from '../../disk/testing/fake-disk.ts';
 
 const BODY = Buffer.from('rows');
 let directory: string;

@@ -1,8 +1,8 @@
 import { lstat, open, type FileHandle } from 'node:fs/promises';
-import { paceFor, TRANSFER_BYTES_MIN } from '../../base/disk-pace.ts';
+import { paceFor, TRANSFER_BYTES_MIN } from '../../disk/disk-pace.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { tryClone } from '../../base/file-copy/clone-file.ts';
-import { readFully } from '../../base/read-fully.ts';
+import { tryClone } from '../../file-io/clone-file.ts';
+import { readFully } from '../../file-io/read-fully.ts';
 import { systemErrorCode, throwIfAborted } from '../common/local-errors.ts';
 import { withStreamParts } from '../common/part-reader.ts';
 import type { StreamWriteOptions, WriteOptions } from '../common/object-store.ts';

@@ -3,7 +3,7 @@ import { link, open, rename, unlink, type FileHandle } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { readFully } from '../../base/read-fully.ts';
+import { readFully } from '../../file-io/read-fully.ts';
 import { isNotThere, systemErrorCode } from '../common/local-errors.ts';
 
 /** An object opened for reading. */

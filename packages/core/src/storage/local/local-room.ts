@@ -1,10 +1,10 @@
-import { evictCaches } from '../../base/cache-folders.ts';
-import { judgeWrite, roomOf } from '../../base/disk-reserve.ts';
-import { readDiskSpace } from '../../base/disk-space.ts';
+import { evictCaches } from '../../disk/cache-folders.ts';
+import { judgeWrite, roomOf } from '../../disk/disk-reserve.ts';
+import { readDiskSpace } from '../../disk/disk-space.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { Remedy } from '../../base/remedy/remedy.ts';
-import { describeShortage } from '../../base/room-refusal.ts';
-import { currentPurpose } from '../../base/work-purpose.ts';
+import { describeShortage } from '../../disk/describe-shortage.ts';
+import { currentPurpose } from '../../disk/work-purpose.ts';
 
 /** A stream checks the free space again after this many bytes, because other processes write to the disk, too. */
 const POLL_BYTES = 16 * 1024 * 1024;

@@ -7,7 +7,7 @@ import type { WriteOptions } from '../common/object-store.ts';
 import type { PartReader } from '../common/part-reader.ts';
 import { abandonUpload } from './multipart-upload.ts';
 import type { RemoteBucket, UploadPiece, UploadTotal } from './remote-bucket.ts';
-import { readFully } from '../../base/read-fully.ts';
+import { readFully } from '../../file-io/read-fully.ts';
 
 const FILE_READ_BYTES = 1024 * 1024;
 /** Maximum number of consecutive pieces of which the store keeps nothing. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { blaming } from '../../../base/damaged-object.ts';
-import { PhaseProgress } from '../../../base/phase-progress.ts';
+import { PhaseProgress } from '../../../file-io/phase-progress.ts';
 import { Yielder } from '../../../base/yielding.ts';
 import type { RightEdge } from '../../../formats/bolt/right-edge.ts';
 import { isTombstoneRow, requireRowsInOrder, rowMain } from '../../../formats/mvcc/row-key.ts';

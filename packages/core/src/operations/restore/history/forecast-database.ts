@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../../base/errors.ts';
 import { firstFailure } from '../../../base/first-failure.ts';
-import { makeScratch } from '../../../base/scratch-directory.ts';
+import { makeScratch } from '../../../disk/scratch-directory.ts';
 import type { Warning } from '../../../base/warnings.ts';
 import { withReadCache } from '../../../repository/read-cache.ts';
 import { isStoredPlain } from '../fetch-full.ts';

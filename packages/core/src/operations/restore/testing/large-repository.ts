@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import { BESIDE_BYTES_MIN } from '../../../base/file-copy/copy-beside.ts';
+import { BESIDE_BYTES_MIN } from '../../../file-io/copy-beside.ts';
 import type { Scratch } from '../../../formats/bolt/testing/scratch.ts';
 import { rowsOfHistory, writeModelStore, type ModelRow } from '../../../formats/mvcc/testing/model-store.ts';
 import { TestRepository } from './repository-of.ts';

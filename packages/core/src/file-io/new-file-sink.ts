@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import { callbackify } from 'node:util';
-import { WriteBehind } from './file-copy/copy-with-hash.ts';
-import { isSyncedBehind } from './file-copy/sync-behind.ts';
+import { WriteBehind } from './copy-with-hash.ts';
+import { isSyncedBehind } from './sync-behind.ts';
 
 /**
  * Creates a private temporary file, and returns a stream that writes it within its room and at its job's pace. The file

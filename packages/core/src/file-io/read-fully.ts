@@ -1,5 +1,5 @@
 import type { FileHandle } from 'node:fs/promises';
-import { paceFor } from './disk-pace.ts';
+import { paceFor } from '../disk/disk-pace.ts';
 
 /** Fills `target` from `position` on, at the pace of the current job. Returns fewer bytes only at the end of the file. */
 export async function readFully(file: FileHandle, target: Buffer, position: number): Promise<number> {

@@ -1,7 +1,7 @@
 // Tells which disks of this host an etcd uses. "no" lifts safeguards, so it needs a full view: either this process sees
 // all others, or `init` has recorded etcd's folders, and etcd still uses them.
 import { statSync } from 'node:fs';
-import { monotonicMs } from './clock.ts';
+import { monotonicMs } from '../base/clock.ts';
 import { diskRecordPath, readDiskRecord, type DiskRecord, type EtcdFolders } from './disk-record.ts';
 import { readEtcdLocks, type EtcdLocks } from './etcd-locks.ts';
 import {

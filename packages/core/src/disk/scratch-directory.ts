@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
-import { EtcdOpsError, isEtcdOpsError } from './errors.ts';
-import { keepTouched } from './keep-touched.ts';
-import { makeDirectories } from './make-directories.ts';
-import { placeOfPids, processStart } from './process-start.ts';
+import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
+import { keepTouched } from '../base/keep-touched.ts';
+import { makeDirectories } from '../base/make-directories.ts';
+import { placeOfPids, processStart } from '../base/process-start.ts';
 import type { Shortage } from './disk-reserve.ts';
-import { adviseOtherFolder, describeShortage } from './room-refusal.ts';
-import { SCRATCH_PREFIX, ScratchRoom } from './scratch-room.ts';
+import { adviseOtherFolder, describeShortage } from './describe-shortage.ts';
+import { SCRATCH_PREFIX, ScratchRoom } from './space-guard.ts';
 import { systemFolderFor, temporaryFolder, temporarySettings } from './temporary-folder.ts';
 
 const NAME = new RegExp(`^${SCRATCH_PREFIX}[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`);

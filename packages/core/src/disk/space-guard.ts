@@ -8,9 +8,9 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { allocatedBytes, cacheFolders, evictCaches } from './cache-folders.ts';
 import { judgeWrite, roomOf, type Shortage } from './disk-reserve.ts';
 import { readDiskSpaceSync } from './disk-space.ts';
-import type { EtcdOpsError } from './errors.ts';
+import type { EtcdOpsError } from '../base/errors.ts';
 import { bytesBelowLimit, usableBytesOf, volumeAround } from './pod-limits.ts';
-import { holdRoom } from './shared-room.ts';
+import { holdRoom } from './pod-jobs.ts';
 import { systemFolderFor } from './temporary-folder.ts';
 import { currentPurpose } from './work-purpose.ts';
 

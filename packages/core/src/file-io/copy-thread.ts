@@ -1,6 +1,6 @@
 import { readSync, writeSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
-import { crc32 } from '../crc32.ts';
+import { crc32 } from '../base/crc32.ts';
 import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
 /** The bytes stay in the processor's cache from the read to the write. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { FileHandle } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { extname } from 'node:path';
-import { cancelled } from '../clock.ts';
+import { cancelled } from '../base/clock.ts';
 import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
 /** Same extension as this file: JavaScript in the bundle, TypeScript in the sources. */

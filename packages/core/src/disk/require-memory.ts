@@ -1,8 +1,8 @@
-import { EtcdOpsError } from './errors.ts';
-import { exposedGc } from './exposed-gc.ts';
+import { EtcdOpsError } from '../base/errors.ts';
+import { exposedGc } from '../base/exposed-gc.ts';
 import { podLimits } from './pod-limits.ts';
-import { formatBytes } from './remedy/format-bytes.ts';
-import { holdRoom, rivalsOf } from './shared-room.ts';
+import { formatBytes } from '../base/remedy/format-bytes.ts';
+import { holdRoom, rivalsOf } from './pod-jobs.ts';
 
 /** The rest of the limit is for all that does not ask. */
 const USABLE_SHARE = 0.9;

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { z } from 'zod';
-import { decodeLines } from './text-file.ts';
+import { decodeLines } from '../base/text-file.ts';
 
 /** Where a member keeps its files, in this host's paths. */
 export interface EtcdFolders {

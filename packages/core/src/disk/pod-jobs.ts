@@ -3,10 +3,10 @@
  * crowded out gives back all that it holds, waits for the others, and begins again. No job waits while it holds room.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { isEtcdOpsError } from './errors.ts';
-import { firstFailure } from './first-failure.ts';
+import { isEtcdOpsError } from '../base/errors.ts';
+import { firstFailure } from '../base/first-failure.ts';
 import { podLimits } from './pod-limits.ts';
-import { pollUntil } from './waiting.ts';
+import { pollUntil } from '../base/waiting.ts';
 
 const ATTEMPTS_MAX = 10;
 const WAIT = { everyMs: 250, timeoutMs: 30 * 60_000 };

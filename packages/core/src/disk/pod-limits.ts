@@ -4,7 +4,7 @@
  */
 import { resolve, sep } from 'node:path';
 import { allocatedBytes } from './cache-folders.ts';
-import type { LocalizedText } from './localized-text.ts';
+import type { LocalizedText } from '../base/localized-text.ts';
 
 /** This much of a volume stays free for small files, and for threads, which report their writes afterwards. */
 const MARGIN = { share: 0.05, bytesMax: 256 * 2 ** 20 };

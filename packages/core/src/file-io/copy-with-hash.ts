@@ -1,10 +1,10 @@
 import { createHash, type Hash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
-import { EtcdOpsError } from '../errors.ts';
-import { readFully } from '../read-fully.ts';
-import { writePartsFully } from '../write-fully.ts';
+import { EtcdOpsError } from '../base/errors.ts';
+import { readFully } from './read-fully.ts';
+import { writePartsFully } from './write-fully.ts';
 import { SyncBehind } from './sync-behind.ts';
-import { ScratchRoom } from '../scratch-room.ts';
+import { ScratchRoom } from '../disk/space-guard.ts';
 
 const READ_BYTES_DEFAULT = 512 * 1024;
 /** One buffer being read, one being hashed and written, one waiting for its write, one spare. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readFileAhead } from './file-copy/copy-with-hash.ts';
+import { readFileAhead } from './copy-with-hash.ts';
 
 /** Returns the SHA-256 of a whole file in hex, as `sha256sum` prints it. */
 export async function fileDigest(path: string, onBytes?: (read: number) => void): Promise<string> {

@@ -1,8 +1,8 @@
 import type { FileHandle } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { currentPace, DiskPace, paced } from './disk-pace.ts';
-import { isSyncedBehind, SyncBehind } from './file-copy/sync-behind.ts';
-import { readFully } from './read-fully.ts';
+import { isSyncedBehind, SyncBehind } from '../file-io/sync-behind.ts';
+import { readFully } from '../file-io/read-fully.ts';
 import { workingFor } from './work-purpose.ts';
 import { fakeHost, type FakeHostOptions } from './testing/fake-host.ts';
 

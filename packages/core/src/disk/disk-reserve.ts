@@ -13,10 +13,10 @@
 import { freemem } from 'node:os';
 import { evictCaches } from './cache-folders.ts';
 import { readDiskSpace, type DiskSpace } from './disk-space.ts';
-import { EtcdOpsError } from './errors.ts';
+import { EtcdOpsError } from '../base/errors.ts';
 import { holdsEtcd } from './etcd-disk.ts';
 import type { PodLimit } from './pod-limits.ts';
-import { WAL_FILE_BYTES } from './wal-room.ts';
+import { WAL_FILE_BYTES } from './wal-size.ts';
 import type { Purpose } from './work-purpose.ts';
 
 const MIB = 1024 * 1024;

@@ -1,5 +1,5 @@
-import { currentPace, PIECE_BYTES_MIN } from './disk-pace.ts';
-import { Yielder } from './yielding.ts';
+import { currentPace, PIECE_BYTES_MIN } from '../disk/disk-pace.ts';
+import { Yielder } from '../base/yielding.ts';
 
 export interface PhaseProgressOptions {
   signal?: AbortSignal | undefined;

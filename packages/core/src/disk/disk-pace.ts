@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { monotonicMs, systemClock, type Clock } from './clock.ts';
+import { monotonicMs, systemClock, type Clock } from '../base/clock.ts';
 import { isRecovery } from './work-purpose.ts';
 import { isHostWithoutEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import { Random } from '../random.ts';
+import { Random } from '../base/random.ts';
 import { copyBeside, type CopyBesideOptions } from './copy-beside.ts';
 import type { CopiedPiece } from './copy-job.ts';
 

@@ -4,8 +4,8 @@ import os from 'node:os';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { judgeWrite, type Write } from './disk-reserve.ts';
 import { readDiskSpaceSync } from './disk-space.ts';
-import { EtcdOpsError } from './errors.ts';
-import { adviseOtherFolder, describeShortage } from './room-refusal.ts';
+import { EtcdOpsError } from '../base/errors.ts';
+import { adviseOtherFolder, describeShortage } from './describe-shortage.ts';
 import { systemFolderFor } from './temporary-folder.ts';
 import { fakeHost } from './testing/fake-host.ts';
 

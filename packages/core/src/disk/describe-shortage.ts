@@ -1,8 +1,8 @@
 import { RESERVE_VARIABLE, type Shortage } from './disk-reserve.ts';
-import { isEtcdOpsError, type ErrorDetails, type EtcdOpsError } from './errors.ts';
-import type { LocalizedText } from './localized-text.ts';
-import { formatBytes } from './remedy/format-bytes.ts';
-import { renderOn, type Remedy } from './remedy/remedy.ts';
+import { isEtcdOpsError, type ErrorDetails, type EtcdOpsError } from '../base/errors.ts';
+import type { LocalizedText } from '../base/localized-text.ts';
+import { formatBytes } from '../base/remedy/format-bytes.ts';
+import { renderOn, type Remedy } from '../base/remedy/remedy.ts';
 
 /** Describes a write that has no room in `path`. `advice` says how this writer gets another place. */
 export function describeShortage(path: string, shortage: Shortage, advice: Remedy): ErrorDetails {

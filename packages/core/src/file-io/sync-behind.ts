@@ -1,6 +1,6 @@
 import type { FileHandle } from 'node:fs/promises';
-import { currentPace, paceFor, PIECE_BYTES_MIN, type DiskPace } from '../disk-pace.ts';
-import { sharesDeviceWithEtcd } from '../etcd-disk.ts';
+import { currentPace, paceFor, PIECE_BYTES_MIN, type DiskPace } from '../disk/disk-pace.ts';
+import { sharesDeviceWithEtcd } from '../disk/etcd-disk.ts';
 
 /** Bytes written between two syncs. Larger pieces delay the writes that follow them; smaller ones cost a commit each. */
 const SYNC_BYTES = 32 * 1024 * 1024;

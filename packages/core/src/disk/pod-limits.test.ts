@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { registerCache } from './cache-folders.ts';
-import { blaming } from './damaged-object.ts';
+import { blaming } from '../base/damaged-object.ts';
 import { usePodLimits } from './pod-limits.ts';
 import { requireMemory } from './require-memory.ts';
 import { makeScratch, type ScratchDirectory } from './scratch-directory.ts';
-import { ScratchRoom } from './scratch-room.ts';
-import { sharingRoom } from './shared-room.ts';
+import { ScratchRoom } from './space-guard.ts';
+import { sharingRoom } from './pod-jobs.ts';
 import { fakeDisk } from './testing/fake-disk.ts';
 import { workingFor } from './work-purpose.ts';
 
