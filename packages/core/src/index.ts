@@ -216,8 +216,9 @@ export { asDamageOf, blaming, DamagedObjectError, layeredIfSound } from './base/
 export {
   refusePartialBump,
   restoreAround,
-  type RestoreAroundOptions,
+  restorePlanned,
   type RestoreAroundReport,
+  type RestorePlannedOptions,
 } from './operations/restore/restore-around.ts';
 export {
   LEASE_MODES,
@@ -241,6 +242,7 @@ export { backedUpDigest } from './operations/restore/backed-up-digest.ts';
 export { planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';
 export {
   distinctWarnings,
+  newWarnings,
   sendWarnings,
   sentWarningsOn,
   Warning,
@@ -450,9 +452,10 @@ export {
   passwordHashOf,
   type PasswordMatch,
 } from './formats/datadir/user-passwords.ts';
+export { newClusterToken } from './formats/datadir/cluster-token.ts';
 export { recordUndone } from './operations/retention/record-undone.ts';
 export { areMostKeysLost, isOtherCluster, lostStates, openLosses, type LostState } from './repository/lost-state.ts';
-export { planRestoreFrom, resolveTime } from './repository/planning/resolve-time.ts';
+export { planRestoreFrom, resolveTime, withTimeOfObjects } from './repository/planning/resolve-time.ts';
 export { markedKeys } from './repository/read-retention-records.ts';
 export { decodeHold, decodeMark, decodePin, type PinRecord } from './repository/retention-records.ts';
 export { applyCollection, type CollectionReport } from './operations/retention/apply-collection.ts';

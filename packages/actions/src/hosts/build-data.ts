@@ -1,7 +1,15 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isEtcdOpsError, orError, planSafeBump, RECEIPT_NAME, targetOfVersion, RESTORED_TERM } from '@etcd-ops/core';
+import {
+  isEtcdOpsError,
+  newWarnings,
+  orError,
+  planSafeBump,
+  RECEIPT_NAME,
+  targetOfVersion,
+  RESTORED_TERM,
+} from '@etcd-ops/core';
 import { warningTexts, type LocalizedText } from '@etcd-ops/texts';
 import { AdvisedError } from '@etcd-ops/health/members';
 import { previousClusterId } from '@etcd-ops/health/recovery';
@@ -73,8 +81,7 @@ export async function buildData(
     },
     { signal, onProgress },
   );
-  const reported = plan.warnings.map(String);
-  for (const warning of report.warnings.filter((one) => !reported.includes(String(one)))) {
+  for (const warning of newWarnings(report.warnings, plan.warnings)) {
     plan.warnings.push(warning);
     await context.onProgress({ kind: 'note', text: warningTexts(warning) });
   }

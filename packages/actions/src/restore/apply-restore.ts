@@ -8,9 +8,10 @@ import {
 } from '@etcd-ops/core';
 import { kubernetesWarnings } from './applications/kubernetes-warnings.ts';
 import { planTerm, TERM_FALLS } from './applications/raft-term.ts';
-import type { PlannedRestore, RunOptions } from './plan-restore.ts';
+import { withWarnings, type PlannedRestore } from './plan-restore.ts';
 import type { RestoreContext } from './restore-request.ts';
 import { giveMembersTo, missingParents, type Owner } from './owner.ts';
+import { runEngine, type RunOptions } from './run-engine.ts';
 
 /** The data directories to write, and the options that depend on where they are written. The plan is the same for all of them. */
 export type RestorePlace = Pick<
@@ -28,7 +29,7 @@ const FILE_MEMBER = { name: 'default', peerUrls: ['http://localhost:2380'] };
 /**
  * Writes the data directories of a planned restore. They appear whole or not at all. The report has the warnings of the plan, too.
  * It waits through an outage of the store, and reports that as a phase.
- * @throws EtcdOpsError as `restoreAround`.
+ * @throws EtcdOpsError as `restorePlanned`.
  */
 export async function applyClusterRestore(
   planned: PlannedRestore,
@@ -44,7 +45,7 @@ export async function applyClusterRestore(
   });
   const parents = missingParents(place.dataDirs.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
   const report = await outlastOutages({ signal, onProgress }, () =>
-    planned.run({
+    runEngine(planned, {
       ...changes,
       ...place,
       raftTerm,
@@ -75,7 +76,7 @@ export async function applyRestoreToFile(
     onProgress: (done) => context.onProgress?.('hash', done, 0),
     restore: async (dataDir) =>
       await applyClusterRestore(
-        { ...planned, plan: { ...planned.plan, warnings: [...planned.plan.warnings, TERM_FALLS] } },
+        withWarnings(planned, [TERM_FALLS]),
         { dataDirs: [{ member: name, dataDir }], initialCluster: [FILE_MEMBER], token: name },
         context,
       ),

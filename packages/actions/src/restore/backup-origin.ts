@@ -18,6 +18,8 @@ export interface BackupOrigin {
   host?: string;
   /** Time of the cluster's last response; absent when not recorded. */
   lastSeen?: string;
+  /** Says that the restored members are not these. Only the JSON of a restore has it. */
+  otherMembers?: string;
 }
 
 /**

@@ -4,6 +4,7 @@ export { v2Warning } from './applications/v2-warning.ts';
 export { applyClusterRestore, applyRestoreToFile } from './apply-restore.ts';
 export { type BackupOrigin, describeOrigin } from './backup-origin.ts';
 export { checkRestore } from './check-restore.ts';
+export { chooseMembers } from './choose-members.ts';
 export { describeChosen } from './chosen.ts';
 export { describeRestore, describeRestorePlan, describeWarnings } from './describe-restore.ts';
 export { nearestExisting } from './disk-warnings.ts';
@@ -19,7 +20,8 @@ export { asFlags, type FormatOptions, otherMembersWarnings, sameRevisionWarnings
 export { nextStep } from './next-step.ts';
 export { parseOwner } from './owner.ts';
 export { comparePasswords, hashPasswords } from './passwords.ts';
-export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './plan-restore.ts';
+export { beforeDeleteInFile, planClusterRestore, type PlannedRestore, withWarnings } from './plan-restore.ts';
+export { previewInPlace, previewRestore } from './preview-restore.ts';
 export {
   type SayChange,
   pickChanges,
@@ -29,6 +31,7 @@ export {
 } from './restore-changes.ts';
 export type { RestoreBackups, WantedRestore } from './restore-request.ts';
 export { restorePlanSchema, restoreResultSchema } from './restore-result.ts';
+export { runEngine } from './run-engine.ts';
 export { deletedObjectsOf } from '../moment/settle-moment.ts';
 export { snapshotDownloads } from './snapshot-downloads.ts';
 export { FILE_CLUSTER, fileAsRepository } from './snapshot-file.ts';

@@ -14,20 +14,13 @@ import {
   recordedCluster,
   recordedVoters,
   requireIdentity,
-  restore,
-  restoreAround,
   Warning,
   type DatabaseForecast,
   type ForecastOptions,
-  type Inventory,
   type MemberSettings,
   type RecordedMember,
-  type RestoreAroundOptions,
-  type RestoreAroundReport,
   type RestoreOptions,
   type RestorePlan,
-  type RestoreTarget,
-  type SafeBump,
 } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 import { readDaemonRecords } from '../moment/daemon-records.ts';
@@ -41,13 +34,11 @@ import { formerNameLines } from './former-name.ts';
 import { refuseOpenLoss } from './open-loss.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
 import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-request.ts';
+import type { EngineJob, RunOptions } from './run-engine.ts';
 import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
 
-/** Options of the engine that the plan leaves open. */
-export type RunOptions = Omit<RestoreOptions, 'store' | 'plan' | 'receipt'> & Pick<RestoreAroundOptions, 'receipt'>;
-
 /** The snapshot and deltas that a restore will read, from our repository, from another tool's (`foreign`), or from a file. */
-interface RestoreSource extends AsyncDisposable {
+interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisposable {
   plan: RestorePlan;
   beforeDelete: BeforeDelete | undefined;
   /** Origin of the data; absent for a file and for backups of other tools. */
@@ -56,27 +47,22 @@ interface RestoreSource extends AsyncDisposable {
   freshness?: BackupFreshness;
   /** The voters that the cluster had last in the restored timeline, or else has now. */
   recordedMembers?: RecordedMember[] | undefined;
-  /** All that was captured; it shows how far the cluster went. Absent for a file. */
-  captured?: Inventory;
   /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */
   readSettings?: () => Promise<MemberSettings>;
   /** Estimates the size of the restored database. Absent for a preview of another tool's backups, which reads only their names. */
   forecast?(options: Omit<ForecastOptions, 'store' | 'plan'>): Promise<DatabaseForecast>;
   /** Where the objects of the plan are read; absent where `forecast` is. */
   objects?: Pick<RestoreOptions, 'store' | 'identities'>;
-  /** Refuses the options that `run` would refuse; absent for a file and for backups of other tools. */
+  /** Refuses the options that the engine would refuse; absent for a file and for backups of other tools. */
   checkOptions?: (options: Omit<RunOptions, 'receipt'>) => void;
   /** Refuses backups that no available key decrypts. It is absent if nothing is encrypted. */
   checkIdentity?: () => Promise<void>;
-  run(options: RunOptions): Promise<RestoreAroundReport>;
 }
 
 /** A restore that is ready to be applied. Disposing of it removes converted backups. */
-export interface PlannedRestore extends RestoreSource {
+export interface PlannedRestore extends RestoreSource, EngineJob {
   wanted: WantedRestore;
   changes: StateChanges;
-  /** The bump that would be chosen now. */
-  safeBump: SafeBump | undefined;
   bumped: { by: number; revision: number } | undefined;
   /**
    * What shows the present encryption keys of Kubernetes better than the newest backup: the configuration of the API servers, or the
@@ -90,7 +76,8 @@ export interface PlannedRestore extends RestoreSource {
 }
 
 /**
- * Resolves the wanted moment to a revision, and chooses the objects. Writes nothing but converted backups of other tools.
+ * Resolves the wanted moment to a revision, chooses the objects and computes the bump. `applyClusterRestore` takes all three from the
+ * result. Writes nothing but converted backups of other tools.
  * @throws EtcdOpsError USAGE, NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, LOSS_OPEN, and what reading throws.
  */
 export async function planClusterRestore(wanted: WantedRestore, context: RestoreContext): Promise<PlannedRestore> {
@@ -115,14 +102,23 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
     wanted,
     changes,
     safeBump,
+    plannedAtMs: nowMs,
     bumped: by === undefined ? undefined : { by, revision: revision + by },
   };
+}
+
+/** Returns a planned restore or its forecast with further warnings. */
+export function withWarnings<Planned extends { plan: RestorePlan }>(
+  planned: Planned,
+  warnings: readonly Warning[],
+): Planned {
+  return { ...planned, plan: { ...planned.plan, warnings: [...planned.plan.warnings, ...warnings] } };
 }
 
 type Backups<Kind> = Extract<RestoreBackups, { kind: Kind }>;
 
 async function planFromRepository(
-  { to, allowOlder, safeBump }: WantedRestore,
+  { to, allowOlder }: WantedRestore,
   backups: Backups<'repository'>,
   { signal, nowMs }: RestoreContext,
 ): Promise<RestoreSource> {
@@ -154,15 +150,9 @@ async function planFromRepository(
     objects: { store, identities },
     checkOptions: (options) => void checkRestoreOptions({ ...options, store, plan }),
     checkIdentity: () => requireIdentity(store, plan, { identities, signal }),
-    run: (options) =>
-      restoreAround({ ...options, store, inventory, identities, safeBump, restoreTo: fixedTarget(restoreTo, plan) }),
+    input: { kind: 'repository', store, inventory, identities, plan: found, chosenBy: restoreTo.kind },
     [Symbol.asyncDispose]: nothing,
   };
-}
-
-/** Fixes the target at the planned revision, so that bypassing a damaged object cannot change it. A named snapshot stays the target. */
-function fixedTarget(target: RestoreTarget, { revision, timeline }: RestorePlan): RestoreTarget {
-  return target.kind === 'snapshot' ? target : { kind: 'revision', revision, timeline };
 }
 
 /** Converts the needed part first, so that revisions, times and deletions inside its deltas can be selected as in ours. */
@@ -179,7 +169,6 @@ async function planFromForeign(
       plan: { ...plan, warnings: [...plan.warnings, new Warning('plannedByNames', {})] },
       beforeDelete: undefined,
       freshness: measureFreshness(captured, plan),
-      run: () => Promise.reject(new Error('a preview is only shown')),
       [Symbol.asyncDispose]: nothing,
     };
   }
@@ -199,18 +188,7 @@ async function planFromForeign(
       captured,
       forecast: (options) => forecastDatabase({ ...options, store, inventory, plan }),
       objects: { store },
-      run: async (options) => {
-        const bump = { safeBump: safeBump && { captured } };
-        const report = await restoreAround({
-          ...options,
-          ...bump,
-          store,
-          inventory,
-          restoreTo: fixedTarget(restoreTo, plan),
-        });
-        const full = { ...report.full, key: adopted.foreignKeyOf(report.full.key) };
-        return { ...report, full, damaged: [...damaged, ...report.damaged] };
-      },
+      input: { kind: 'repository', store, inventory, plan: found, chosenBy: restoreTo.kind, adopted },
       [Symbol.asyncDispose]: async () => await adopted[Symbol.asyncDispose](),
     };
   } catch (error) {
@@ -271,27 +249,10 @@ async function planFromFile(
     ...(settings && { readSettings: () => Promise.resolve(settings) }),
     forecast: (options) => forecastDatabase({ ...options, store, plan, verify: false }),
     objects: { store },
-    run: async ({ receipt, ...options }) => {
-      const whole = { plan, damaged: [] };
-      const signed = receipt && {
-        id: receipt.id,
-        resultOf: (built: Built) => receipt.resultOf({ ...built, ...whole }),
-      };
-      const report = await restore({
-        ...options,
-        store,
-        plan,
-        receipt: signed,
-        target: options.target ?? target,
-        verify: false,
-      });
-      return { ...report, ...whole };
-    },
+    input: { kind: 'file', store, plan, target },
     [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
 }
-
-type Built = Omit<RestoreAroundReport, 'phaseMs' | 'plan' | 'damaged'>;
 
 export async function beforeDeleteInFile(
   path: string,

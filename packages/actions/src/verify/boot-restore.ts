@@ -4,6 +4,7 @@ import { EtcdOpsError, targetOfVersion, SCRATCH_MEMBER } from '@etcd-ops/core';
 import type { Binary } from '@etcd-ops/local-servers';
 import type { PlannedRestore } from '../restore/plan-restore.ts';
 import type { OnRestoreProgress } from '../restore/restore-request.ts';
+import { runEngine } from '../restore/run-engine.ts';
 import { nearestEtcd } from './installed-etcd.ts';
 import { awaitRead } from './rehearse-recovery.ts';
 import { reserveAddress, spawnScratchEtcd, type ScratchAddress } from './scratch-etcd.ts';
@@ -34,7 +35,7 @@ export async function bootRestore(planned: PlannedRestore, options: BootOptions)
   const { path, version } = nearestEtcd(etcds, planned.plan.full.manifest.etcdVersion);
   const address = await reserveAddress(directory, { isOpen: false, tls });
   const dataDir = join(directory, 'restored');
-  await planned.run({
+  await runEngine(planned, {
     dataDirs: [{ member: SCRATCH_MEMBER, dataDir }],
     initialCluster: [{ name: SCRATCH_MEMBER, peerUrls: [address.peerUrl] }],
     token: `etcd-ops-${randomUUID()}`,

@@ -1,4 +1,4 @@
-import { beforeDeleteInFile } from '@etcd-ops/actions/restore';
+import { beforeDeleteInFile, runEngine } from '@etcd-ops/actions/restore';
 import {
   openFileMoment,
   openMoment,
@@ -98,7 +98,7 @@ async function openForeign(options: SourceOptions, context: Context, store: stri
       plan,
       origin: JSON.stringify([store, options.clusterName]),
       isCurrent: ({ full, fullSha256 }) => full === plan.full.key && fullSha256 === plan.full.manifest.storedSha256,
-      restore: (target) => source.run({ ...target, skipHashCheck: false }),
+      restore: (target) => runEngine(source, { ...target, skipHashCheck: false }),
     },
     context,
   );

@@ -1,10 +1,10 @@
 import {
   applyInPlace,
-  forecastRestore,
   openStoppedMember,
   parseOwner,
   planMemberDirectories,
   planInPlace,
+  previewInPlace,
 } from '@etcd-ops/actions/restore';
 import { ownText } from '@etcd-ops/texts';
 import { noteIdleFlags } from '../options/idle-flags.ts';
@@ -14,7 +14,7 @@ import { emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { emitPlan, emitReport } from './report.ts';
 import { planSource } from './restore-source.ts';
-import { withKeyWarning, withRefusalWarning } from './run-restore.ts';
+import { previewOptions } from './run-restore.ts';
 import type { RestoreOptions } from './restore-flags.ts';
 
 const MEMBERSHIP_FLAGS = {
@@ -32,7 +32,7 @@ const NEXT = {
  * because the flag is explicit and the old data is kept.
  */
 export async function runInPlace(options: RestoreOptions): Promise<void> {
-  const { output, verbose, tempDir, plan: isPreview } = options;
+  const { output, verbose, plan: isPreview } = options;
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
   const given = planMemberDirectories({ ...options, initialCluster: initialClusterOf(options) });
   using cancel = cancelOnSignal();
@@ -47,8 +47,7 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
     noteIdleFlags(options, MEMBERSHIP_FLAGS);
   }
   if (isPreview) {
-    const checked = await withKeyWarning(await withRefusalWarning(restore, old.inUse), options);
-    const forecast = await forecastRestore(checked, { isExact: true, tempDir, members: directories.members, signal });
+    const forecast = await previewInPlace(inPlace, previewOptions(options, signal));
     return emitPlan(forecast, directories, options);
   }
   const { report, movedTo } = await withProgress(options.progress, (onProgress) =>

@@ -272,9 +272,24 @@ export class Warning<Id extends WarningId = WarningId> {
   }
 }
 
-/** Joins lists of warnings, each warning once. */
+/** Joins lists of warnings. Those with the same id and facts count as one. */
 export function distinctWarnings(...lists: (readonly Warning[])[]): Warning[] {
-  return [...new Map(lists.flat().map((warning) => [warning.text, warning])).values()];
+  return [...new Map(lists.flat().map((warning) => [warningKey(warning), warning])).values()];
+}
+
+/** Returns the warnings whose id and facts are not among the `known` ones. */
+export function newWarnings(warnings: readonly Warning[], known: readonly Warning[]): Warning[] {
+  const keys = new Set(known.map(warningKey));
+  return warnings.filter((warning) => !keys.has(warningKey(warning)));
+}
+
+/** Identifies a warning, whatever the order of its facts. A fact that is undefined counts as absent. */
+function warningKey({ id, facts }: Warning): string {
+  return JSON.stringify([id, facts], (_name, value: unknown) =>
+    typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).toSorted(([left], [right]) => (left < right ? -1 : 1)))
+      : value,
+  );
 }
 
 /** Warnings as messages and answers carry them: English texts, and for each its id and facts, from which the receiver translates. */

@@ -1,12 +1,7 @@
 import { hostRestoreRequest, type PlanAnswer } from '@etcd-ops/bus';
+import { newClusterToken } from '@etcd-ops/core';
 import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
-import {
-  parseRestoreChanges,
-  equivalentCommand,
-  summarizePlan,
-  newClusterToken,
-  type CommandReach,
-} from './order-restore.ts';
+import { parseRestoreChanges, equivalentCommand, summarizePlan, type CommandReach } from './order-restore.ts';
 
 /**
  * Builds the NATS request `etcdops.plan` for a member that is restored on its own host. `order` is the console's form, and `pool` names the

@@ -1,14 +1,8 @@
-import { randomBytes } from 'node:crypto';
 import { type PlanAnswer, type PlanRequest, type RestoreChanges, restoreChangesSchema } from '@etcd-ops/bus';
 import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
 import { restoreCommandWords } from '@etcd-ops/texts';
-import { EtcdOpsError, issueTexts, joinTexts } from '@etcd-ops/core';
+import { EtcdOpsError, issueTexts, joinTexts, newClusterToken } from '@etcd-ops/core';
 import { natsCommand, type NatsReach } from './nats-command.ts';
-
-/** Returns a new initial cluster token, which gives the restored cluster a new id. With the old id, a surviving member would join it. */
-export function newClusterToken(): string {
-  return `restored-${randomBytes(4).toString('hex')}`;
-}
 
 /** Converts the console's restore form into a request to a restorer. */
 export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanRequest, 'passwordHashes'> {

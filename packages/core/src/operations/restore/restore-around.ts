@@ -13,26 +13,29 @@ import type { BuiltReport, RestoreOptions, RestoreReport } from './restore-optio
 import { planSafeBump, type SafeBump } from './safe-bump.ts';
 import { Warning } from '../../base/warnings.ts';
 
-export interface RestoreAroundOptions extends Omit<
-  RestoreOptions,
-  'plan' | 'leaseDeltas' | 'leaseObjects' | 'receipt'
-> {
+export interface RestorePlannedOptions extends Omit<RestoreOptions, 'leaseDeltas' | 'leaseObjects' | 'receipt'> {
+  /** The listing from which `plan` was made. */
   inventory: Inventory;
+  /** Exactly the full snapshot of the plan was requested, so no other objects may replace it. */
+  isFixed: boolean;
+  /** The bump to apply; excludes `bumpRevision`. */
+  safeBump?: SafeBump | undefined;
+  /** As for `restore`, plus what was chosen here. */
+  receipt?: WantedReceipt<Omit<RestoreAroundReport, 'phaseMs'>> | undefined;
+}
+
+export interface RestoreAroundOptions extends Omit<RestorePlannedOptions, 'plan' | 'isFixed' | 'safeBump'> {
   /** A revision, a time, a snapshot or the latest. */
   restoreTo: RestoreTarget;
   /** `latest` means the newest restorable state, even if the listing shows that more was captured. */
   allowOlder?: boolean | undefined;
   /** Bump the revision far enough that no watcher of the old cluster can be ahead of it; excludes `bumpRevision`. */
   safeBump?: boolean | WantedSafeBump | undefined;
-  /** As for `restore`, plus what was chosen here. */
-  receipt?: WantedReceipt<Omit<RestoreAroundReport, 'phaseMs'>> | undefined;
 }
 
 export interface WantedSafeBump {
   lagMsMin?: number;
   nowMs?: number;
-  /** Everything that was ever captured, if `inventory` is only the part that a restore needs. */
-  captured?: Inventory;
 }
 
 export interface DamageFound {
@@ -61,17 +64,29 @@ const PLAN_CODES: readonly ErrorCode[] = [
 ];
 
 /**
- * Plans and restores. If an object proves damaged, plans again without it, as long as another chain of the same timeline gives the same
- * revision. The first plan resolves `latest` or a time to a revision: damage may change the objects used, never silently the revision. An
- * older revision, or another timeline, is the operator's choice. Holds the objects that it reads, so that retention does not remove them
- * meanwhile.
- *
- * @throws DamagedObjectError the damage, when no other chain gives the revision: its remedy names the newest revision that can still be
- * restored; otherwise as `restore` and `planRestoreFrom`.
+ * Resolves a target and restores it, for a caller that has no plan yet.
+ * @throws as `planRestoreFrom` and `restorePlanned`.
  */
 export async function restoreAround(options: RestoreAroundOptions): Promise<RestoreAroundReport> {
-  const { inventory, restoreTo, allowOlder, safeBump: wanted, receipt, ...rest } = options;
-  if (wanted !== undefined && wanted !== false && rest.bumpRevision !== undefined) {
+  const { restoreTo, allowOlder, safeBump: wanted, ...rest } = options;
+  const { store, inventory, identities, signal } = options;
+  const plan = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
+  const safeBump = bumpFor(wanted, inventory, plan.revision);
+  return await restorePlanned({ ...rest, plan, isFixed: restoreTo.kind === 'snapshot', safeBump });
+}
+
+/**
+ * Restores a plan, and holds its objects so that retention does not remove them meanwhile.
+ *
+ * Two fallbacks choose other objects: `holdPlan` if retention has marked one since the listing, and `planWithout` if one proves damaged.
+ * Neither changes the revision, the timeline or the bump, because an older state is the operator's choice.
+ *
+ * @throws DamagedObjectError the damage, when no other chain gives the revision: its remedy names the newest revision that can still be
+ * restored; otherwise as `restore`.
+ */
+export async function restorePlanned(options: RestorePlannedOptions): Promise<RestoreAroundReport> {
+  const { inventory, isFixed, safeBump, receipt, ...rest } = options;
+  if (safeBump !== undefined && rest.bumpRevision !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: 'Either a bump is given, or a safe one is to be computed',
@@ -79,21 +94,18 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
       },
     });
   }
-  const { store, identities, signal } = options;
-  const exclude = new Set<string>();
-  const damaged: DamageFound[] = [];
-  let plan = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
-  const compared = plan.full.key;
-  const safeBump = bumpFor(wanted, inventory, plan.revision);
   if (safeBump !== undefined) refusePartialBump(safeBump, options);
   const bump = safeBump === undefined ? {} : { bumpRevision: safeBump.by };
+  const { store, signal } = options;
+  const exclude = new Set<string>();
+  const damaged: DamageFound[] = [];
+  let { plan } = options;
   for (;;) {
-    const isFixed = restoreTo.kind === 'snapshot';
     await using held = await holdPlan(store, inventory, { plan, purpose: 'restore', exclude, isFixed, signal });
     const used = held.plan;
     plan = used;
     // Only the first plan was checked for diverged deltas, and a plan with another full covers other revisions.
-    if (used.full.key !== compared) await requireOneHistory(store, inventory, used, options);
+    if (used.full.key !== options.plan.full.key) await requireOneHistory(store, inventory, used, options);
     const withChoices = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
       const chosen = safeBump === undefined ? {} : { safeBump };
@@ -130,8 +142,8 @@ function bumpFor(
   revision: number,
 ): SafeBump | undefined {
   if (wanted === undefined || wanted === false) return undefined;
-  const { lagMsMin, nowMs = Date.now(), captured = inventory }: WantedSafeBump = wanted === true ? {} : wanted;
-  return planSafeBump(captured, { revision, nowMs, lagMsMin });
+  const { lagMsMin, nowMs = Date.now() }: WantedSafeBump = wanted === true ? {} : wanted;
+  return planSafeBump(inventory, { revision, nowMs, lagMsMin });
 }
 
 /** A safe bump grows with time: members restored one by one would each get a different revision, and never be equal again. */
@@ -157,12 +169,12 @@ export function refusePartialBump(
  * Plans the same revision of the same timeline without the damaged objects. A single full that was requested exactly has no replacement.
  */
 function planWithout(
-  { inventory, restoreTo }: RestoreAroundOptions,
+  { inventory, isFixed }: RestorePlannedOptions,
   exclude: ReadonlySet<string>,
   { revision, timeline }: RestorePlan,
   damage: DamagedObjectError,
 ): RestorePlan {
-  if (restoreTo.kind === 'snapshot') throw damage;
+  if (isFixed) throw damage;
   try {
     return planRestore(inventory, { kind: 'revision', revision, timeline }, { exclude });
   } catch (error) {

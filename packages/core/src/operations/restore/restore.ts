@@ -37,7 +37,7 @@ import { bytesOfDeltas, type WrittenRows } from './written-rows.ts';
  * length of each live key.
  *
  * @throws EtcdOpsError USAGE, TARGET_OCCUPIED, DISK_FAILED, CANCELLED, what the store throws, and DamagedObjectError naming an object that
- * must not be used: plan again without it (restoreAround does).
+ * must not be used: plan again without it (`restorePlanned` does).
  */
 export async function restore(given: RestoreOptions): Promise<RestoreReport> {
   const options = { ...given, store: withReadCache(given.store) };

@@ -21,8 +21,8 @@ export interface HoldPlanOptions {
 }
 
 /**
- * Protects the objects of a restore plan from garbage collection, with a hold in the store. Plans the same revision again if some of them
- * were marked for removal since the inventory was read. Dispose the result after reading.
+ * Protects the objects of a restore plan from garbage collection, with a hold in the store. Dispose the result after reading.
+ * As a fallback, it chooses other objects for the same revision if retention has marked some for removal since the inventory was read.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function holdPlan(

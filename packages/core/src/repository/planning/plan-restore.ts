@@ -260,11 +260,8 @@ function buildPlan(
   warnings: readonly Warning[],
 ): RestorePlan {
   const deltaBytes = deltas.reduce((sum, delta) => sum + delta.bytes, 0);
-  const lastDelta = deltas.at(-1);
-  const endMs = lastDelta === undefined ? reachedMsOf(full) : lastDelta.lastObservedMs;
   const leases = plannedLeases(timeline, { from: full.revision, to: revision, deltas });
-  const isExact = revision === (lastDelta?.last ?? full.revision) && endMs > 0;
-  const observedMs = isExact ? endMs : earliestTimeReached(timeline, revision);
+  const observedMs = timeFromListing(timeline, { full, deltas, revision });
   return {
     cluster: inventory.cluster,
     timeline: timeline.timeline,
@@ -278,6 +275,17 @@ function buildPlan(
     warnings: [...warnings],
     ...(observedMs === undefined ? {} : { latestObservedMs: observedMs }),
   };
+}
+
+/** Returns a time by which the revision of a plan had been reached, as far as names and manifests show it. */
+export function timeFromListing(
+  timeline: TimelineInventory,
+  { full, deltas, revision }: Pick<RestorePlan, 'full' | 'deltas' | 'revision'>,
+): number | undefined {
+  const lastDelta = deltas.at(-1);
+  const endMs = lastDelta === undefined ? reachedMsOf(full) : lastDelta.lastObservedMs;
+  const isExact = revision === (lastDelta?.last ?? full.revision) && endMs > 0;
+  return isExact ? endMs : earliestTimeReached(timeline, revision);
 }
 
 /** The earliest known time at which a revision or a later one had been reached. */

@@ -9,6 +9,7 @@ import { reachedMsOf } from '../full-times.ts';
 import type { DeltaEntry, Inventory, TimelineInventory } from '../inventory.ts';
 import {
   planRestore,
+  timeFromListing,
   timelinesFor,
   without,
   type PlanOptions,
@@ -91,6 +92,23 @@ async function planWithTimes(
     latestObservedMs: observedMs,
     warnings: [...describeResolved(resolved), ...behind, ...plan.warnings],
   };
+}
+
+/**
+ * Dates a plan by its objects, as the plan for a revision is dated. The plan for a time has the last observation before that time instead,
+ * which is earlier if the cluster stayed at the revision.
+ */
+export async function withTimeOfObjects(
+  store: ObjectStore,
+  inventory: Inventory,
+  planned: RestorePlan,
+  options: Pick<ResolveTimeOptions, 'identities' | 'signal'>,
+): Promise<RestorePlan> {
+  const { latestObservedMs: _, ...plan } = planned;
+  const timeline = inventory.timelines.find((one) => one.timeline === plan.timeline)!;
+  const latestObservedMs = timeFromListing(timeline, plan);
+  const dated = latestObservedMs === undefined ? plan : { ...plan, latestObservedMs };
+  return await withPreciseTime(store, inventory, dated, options);
 }
 
 /** Refines the plan's `latestObservedMs` from the timestamps inside the delta that contains its revision. */
