@@ -7,6 +7,7 @@ import {
   type RestorePlan,
   type WriterEntry,
 } from '@etcd-ops/core';
+import { isLoopback } from '@etcd-ops/core/addresses';
 import { describeOrigin, originOf, writerOf } from '../restore/backup-origin.ts';
 import type { MemberPlan } from '../restore/member-directories.ts';
 
@@ -81,8 +82,4 @@ export function refuseForeignBackups(
     message: `${path}: the newest backups are of ${describeOrigin(originOf(plan, writers))}; ${reason}`,
     facts: { path },
   });
-}
-
-function isLoopback(endpoint: string): boolean {
-  return /^(?:https?:\/\/)?(?:localhost|127\.[\d.]+|\[::1\])(?::|\/|$)/.test(endpoint);
 }

@@ -1,11 +1,5 @@
-import {
-  askAddresses,
-  diagnoseLearner,
-  isLoopback,
-  urlsFromHere,
-  type Assessment,
-  type HashMode,
-} from '@etcd-ops/health/members';
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
+import { askAddresses, diagnoseLearner, urlsFromHere, type Assessment, type HashMode } from '@etcd-ops/health/members';
 import { learnSettings } from '../start-files/learn-settings.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
 import { findMember } from './find-member.ts';
@@ -87,7 +81,7 @@ async function checkJoin(cluster: Assessment, { access, onProgress }: MemberCont
   if (only === undefined || others.length > 0) return;
   const answers = [...(await askAddresses(urlsFromHere(only.peerUrls, access.endpoints))).values()];
   if (answers.includes('listens')) return;
-  if (answers.length > 0 && only.peerUrls.every(isLoopback)) throw notListening(only);
+  if (answers.length > 0 && only.peerUrls.every(dialsOwnHost)) throw notListening(only);
   const [at, update] = [only.peerUrls.join(', '), `\`members update ${only.word} --peer-urls <url>\``];
   const text = {
     en: `${only.word} cannot be reached from here at its peer URL ${at}. If that address is outdated, correct it first with ${update}.`,

@@ -1,4 +1,5 @@
 import { type EtcdOpsError, renderOn } from '@etcd-ops/core';
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import type { LocalizedText } from '@etcd-ops/texts';
 import {
   AdvisedError,
@@ -8,7 +9,6 @@ import {
   isAccessFailure,
   isAmong,
   isHealthy,
-  isLoopback,
   manual,
   memberName,
   plainEndpoint,
@@ -122,7 +122,7 @@ export function requireReachablePeers(cluster: Assessment, peerUrls: readonly st
   }
   const [only, ...others] = cluster.members;
   // etcd's default is the one loopback address that nobody chooses for several members on one host.
-  if (others.length === 0 && isAmong(DEFAULT_PEER_URL, only!.peerUrls) && !peerUrls.some(isLoopback)) {
+  if (others.length === 0 && isAmong(DEFAULT_PEER_URL, only!.peerUrls) && !peerUrls.some(dialsOwnHost)) {
     throw notListening(only!);
   }
 }

@@ -1,11 +1,11 @@
 import { EtcdOpsError, joinTexts, type RecordedMember } from '@etcd-ops/core';
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import type { LocalizedText } from '@etcd-ops/texts';
 import {
   AdvisedError,
   GIVE_ENDPOINTS,
   hasVote,
   isAccessFailure,
-  isLoopback,
   manual,
   MEMBER_PROBLEMS,
   ownClientUrls,
@@ -156,7 +156,7 @@ function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin
 
 /** Returns the client URLs on a member's own host. Others may be those of a balancer, at which it cannot listen. */
 export function keptClientUrls(member: RecordedMember, all: readonly RecordedMember[]): string[] | undefined {
-  const hostOf = (url: string): string | undefined => (isLoopback(url) ? 'localhost' : URL.parse(url)?.hostname);
+  const hostOf = (url: string): string | undefined => (dialsOwnHost(url) ? 'localhost' : URL.parse(url)?.hostname);
   const own = ownClientUrls(member, all).filter((url) => member.peerUrls.map(hostOf).includes(hostOf(url)));
   return own.length === 0 ? undefined : own;
 }

@@ -1,5 +1,7 @@
+import { isLoopback } from '@etcd-ops/core/addresses';
 import type { CommandLine } from '../command-line/command-line.ts';
-import { isLoopback, readRecordedEtcd } from '../store/recorded-etcd.ts';
+import { addressOf } from '../options/etcd-spec.ts';
+import { readRecordedEtcd } from '../store/recorded-etcd.ts';
 import { fromStore } from '../store/stored-clusters.ts';
 import { ownsEndpoints } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
@@ -15,7 +17,7 @@ export async function withoutForeignHosts(line: Line, host: Host): Promise<Line>
   const recorded = await fromStore(options, host, (store) => readRecordedEtcd(store, String(options['clusterName'])));
   const endpoints = options['endpoints'] as string[];
   // On this machine, a loopback address may be a tunnel to any cluster.
-  const members = recorded?.endpoints.filter((endpoint) => !isLoopback(endpoint));
+  const members = recorded?.endpoints.filter((endpoint) => !isLoopback(addressOf(endpoint)));
   const saved = file.findLast(({ key }) => key === 'endpoints')?.texts.flatMap((text) => text.split(',')) ?? [];
   if (ownsEndpoints({ etcd: { endpoints: [...saved, ...(members ?? [])] } }, endpoints)) {
     return line;

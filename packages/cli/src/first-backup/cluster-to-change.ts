@@ -1,13 +1,14 @@
 import { existsSync } from 'node:fs';
 import { clusterSpecSchema, storingIn, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { isLoopback } from '@etcd-ops/core/addresses';
 import { parseEndpoint } from '@etcd-ops/etcd-client';
 import { shellLine } from '@etcd-ops/texts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
 import { passwordFileOf } from '../daemon/password-file.ts';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import { etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';
+import { addressOf, etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';
 import { identitiesOf, recipientsSpecOf } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -16,7 +17,6 @@ import { storeSpec } from '../store/store-spec.ts';
 import { withoutMissingFiles } from '../store/daemon-specs.ts';
 import { connectFleet, readFleetSpec, type NatsOptions } from '@etcd-ops/daemon';
 import { isSamePlace, readStoredSpec } from '@etcd-ops/daemon/stored-specs';
-import { isLoopback } from '../store/recorded-etcd.ts';
 import { chooseEncryption, type EncryptionOptions } from '../store/choose-encryption.ts';
 
 type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions & EncryptionOptions;
@@ -135,7 +135,7 @@ async function readRecordedSpec(
     hasOwnTls &&
     (options.endpoints !== undefined ||
       (isVerified && spec.endpoints.every((one) => parseEndpoint(one, own.tls).secure)));
-  const isOnThisHost = hasOwnTls && spec.endpoints.every(isLoopback);
+  const isOnThisHost = hasOwnTls && spec.endpoints.map(addressOf).every(isLoopback);
   if ((own.auth ?? own.maintenanceAuth) !== undefined && !isUsersServer && !isOnThisHost) {
     const flags = shellLine([
       ...(options.endpoints === undefined ? ['--endpoints', spec.endpoints.join()] : []),

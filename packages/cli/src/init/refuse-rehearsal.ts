@@ -13,7 +13,7 @@ import {
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
-import { isLoopback } from '@etcd-ops/health/members';
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import { compareStoredEnd, isPossibleOriginal, ORIGINAL_BOOT_MS } from '@etcd-ops/writer';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { tell } from '../output/say.ts';
@@ -38,7 +38,7 @@ export async function refuseRehearsal(
   const writers = await readWriters(store, name, await listWriters(store, name, { signal }), { signal });
   const hasOtherEtcd = async (record: WriterRecord): Promise<boolean> => {
     const spec = clusterFromOptions({ ...(await draft.options()), clusterName: name });
-    const isElsewhere = isPossibleOriginal(record) && spec.endpoints.every(isLoopback) && !isOnThisMachine(record);
+    const isElsewhere = isPossibleOriginal(record) && spec.endpoints.every(dialsOwnHost) && !isOnThisMachine(record);
     if (isElsewhere || record.clusterId !== clusterId.toString(16)) return true;
     const end = await compareStoredEnd(store, spec, { signal }).catch(() => undefined);
     return end?.rows === 'other' && record.timeline === end.timeline;

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { readRecordedCluster, type ObjectStore } from '@etcd-ops/core';
+import { isLoopback } from '@etcd-ops/core/addresses';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import { addressOf } from '../options/etcd-spec.ts';
 import type { Options } from './places.ts';
@@ -35,14 +36,16 @@ export async function readRecordedEtcd(store: ObjectStore, name: string): Promis
   // Many members advertise etcd's default, localhost:2379, without listening there.
   const usable = ofMembers.filter((one) => !/\/\/(?:localhost:2379|0\.0\.0\.0)/.test(one));
   const endpoints = [...new Map([...usable, ...own].map((one) => [addressOf(one), one])).values()];
-  const isOnlyLocal = endpoints.every(isLoopback) && (recorded?.localEndpoints.length ?? 0) === 0;
+  const isOnlyLocal = endpoints.map(addressOf).every(isLoopback) && (recorded?.localEndpoints.length ?? 0) === 0;
   return { spec, clusterId: recorded?.clusterId.toString(16), endpoints, isOnlyLocal };
 }
 
 /** Versions up to 0.4 recorded only peer URLs. Members usually serve clients on the same host, and all on the same port. */
 function guessClientUrl(peerUrl: string, endpoint: string): string[] {
   const [peer, own] = [URL.parse(peerUrl), URL.parse(endpoint)];
-  return peer === null || own === null || isLoopback(peerUrl) ? [] : [`${own.protocol}//${peer.hostname}:${own.port}`];
+  return peer === null || own === null || isLoopback(addressOf(peerUrl))
+    ? []
+    : [`${own.protocol}//${peer.hostname}:${own.port}`];
 }
 
 export function sharesAddress(left: readonly string[], right: readonly string[]): boolean {
@@ -62,7 +65,7 @@ export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options)
     (one) => one.startsWith('https://') || !(hasOwnCredentials || spec.tls !== undefined),
   );
   // A loopback address is that of the daemon's host.
-  const remote = allowed.filter((one) => !isLoopback(one));
+  const remote = allowed.filter((one) => !isLoopback(addressOf(one)));
   if (allowed.length === 0) return undefined;
   const {
     caFile: cacert,
@@ -70,10 +73,6 @@ export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options)
     keyFile: key,
   } = (hasOwnCredentials ? undefined : withoutMissingFiles(spec).tls) ?? {};
   return { ...(cacert && { cacert }), ...(cert && { cert, key }), endpoints: remote.length > 0 ? remote : allowed };
-}
-
-export function isLoopback(endpoint: string): boolean {
-  return /^(?:127(?:\.\d+){3}|\[::1\])(?::\d+)?$/.test(addressOf(endpoint));
 }
 
 /** Returns whether a program of this host listens on etcd's default port, 094B in hex. Source of the table: proc_net(5). */

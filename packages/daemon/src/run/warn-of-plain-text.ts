@@ -1,4 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
+import { isLoopback } from '@etcd-ops/core/addresses';
 import { parseEndpoint } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
 
@@ -10,8 +11,4 @@ export function warnOfPlainText(cluster: ClusterSpec, logger: Logger): void {
     { cluster: cluster.name, endpoints: plain },
     'The connection to etcd is not encrypted: write https:// or give --cacert, --cert and --key',
   );
-}
-
-function isLoopback(endpoint: string): boolean {
-  return /^(?:http:\/\/)?(?:localhost|127\.[\d.]+|\[::1\])(?::|$)/.test(endpoint);
 }

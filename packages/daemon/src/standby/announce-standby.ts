@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { isLoopback } from '@etcd-ops/health/members';
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import { sharedSettings } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
@@ -69,7 +69,7 @@ export async function announceStandby(
 async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<string> {
   using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));
   const { memberId } = await member.linearizableRead({ signal });
-  const isAlone = cluster.endpoints.some(isLoopback) && (await member.memberList({ signal })).length === 1;
+  const isAlone = cluster.endpoints.some(dialsOwnHost) && (await member.memberList({ signal })).length === 1;
   return isAlone ? 'alone' : memberId.toString(16);
 }
 
@@ -93,5 +93,5 @@ async function enrol(
 
 /** A name may lead to another member at each connection, as that of a Kubernetes Service does. */
 function isOfOneMember({ endpoints: [first = ''] }: ClusterSpec): boolean {
-  return isLoopback(first) || /(?:^|\/\/)(?:\[|[\d.]+(?::|$))/.test(first);
+  return dialsOwnHost(first) || /(?:^|\/\/)(?:\[|[\d.]+(?::|$))/.test(first);
 }

@@ -1,10 +1,11 @@
 import { EtcdOpsError, isEtcdOpsError, orError, recordedVoters, type RecordedCluster } from '@etcd-ops/core';
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import { listMembers, type CallOptions, type EtcdAccess, type MemberInfo } from '@etcd-ops/etcd-client';
 import { manual } from './advice.ts';
 import type { Link } from './ask-endpoint.ts';
 import { readPeerCluster, probeHang, findListeningAddresses } from './ask-peers.ts';
 import { isAccessFailure, memberName, type ClusterFacts, type MemberFacts } from './member-facts.ts';
-import { isAmong, isLoopback, ownClientUrls, sharesPeerUrl, trustedUrls, urlsFromHere } from './member-urls.ts';
+import { isAmong, ownClientUrls, sharesPeerUrl, trustedUrls, urlsFromHere } from './member-urls.ts';
 import { AdvisedError } from './way-out.ts';
 
 /** A member whose peer URL does not answer within this time counts as frozen. */
@@ -56,7 +57,7 @@ export async function findEntryPoints(
   ];
   // A standby has never recorded its endpoint, so a loopback address with the port of a recorded member is accepted.
   const portOf = (url: string): string | undefined => /:(\d+)\/*$/.exec(url)?.[1];
-  const isOfStandby = (url: string): boolean => isLoopback(url) && local.some((one) => portOf(one) === portOf(url));
+  const isOfStandby = (url: string): boolean => dialsOwnHost(url) && local.some((one) => portOf(one) === portOf(url));
   const isRecordApplicable =
     (foreign.length === 0 && access.endpoints.some(isOfStandby)) ||
     given.some(isOurs) ||
@@ -72,7 +73,9 @@ export async function findEntryPoints(
   if (foreign.length > 0 ? !isAlive : others.length === 0) return { links: given, recorded };
   const kept = given
     // The loopback address of a daemon on another host means nothing here.
-    .filter(({ facts }) => facts.status !== undefined || !isLoopback(facts.endpoint) || isAmong(facts.endpoint, local))
+    .filter(
+      ({ facts }) => facts.status !== undefined || !dialsOwnHost(facts.endpoint) || isAmong(facts.endpoint, local),
+    )
     .map((link) => rejectOtherCluster(link, recorded.clusterId));
   return { links: [...kept, ...others], recorded, impostors };
 }

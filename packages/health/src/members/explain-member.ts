@@ -1,7 +1,8 @@
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import { readMemberFlags, type EtcdAccess, type MemberInfo } from '@etcd-ops/etcd-client';
 import { askAddresses, readPeerCluster, probeHang, findListeningAddresses } from './ask-peers.ts';
 import type { MemberFacts } from './member-facts.ts';
-import { isLoopback, sharesPeerUrl, urlsFromHere } from './member-urls.ts';
+import { sharesPeerUrl, urlsFromHere } from './member-urls.ts';
 
 export type Explanation = Pick<MemberFacts, 'peer' | 'isConnected' | 'isHanging' | 'otherClusterId'>;
 
@@ -46,8 +47,8 @@ export async function findActualPeerUrls(member: MemberFacts, access: EtcdAccess
   const earlier = [...former, ...members].findLast((one) => one.name === member.name && !sharesPeerUrl(one, member));
   const peerUrls = configured ?? earlier?.peerUrls ?? [];
   if (peerUrls.length === 0 || sharesPeerUrl(member, { peerUrls })) return undefined;
-  const isLocal = member.peerUrls.every(isLoopback);
-  if (isLocal && configured?.some(isLoopback) === false) return peerUrls;
+  const isLocal = member.peerUrls.every(dialsOwnHost);
+  if (isLocal && configured?.some(dialsOwnHost) === false) return peerUrls;
   const listens = async (urls: readonly string[]): Promise<boolean> =>
     (await findListeningAddresses(urlsFromHere(urls, access.endpoints))).length > 0;
   if (!(await listens(peerUrls))) return undefined;

@@ -26,7 +26,8 @@ export {
   isAccessFailure,
   type MemberFacts,
 } from './member-facts.ts';
-export { isLoopback, urlsFromHere, plainEndpoint, isAmong, sharesPeerUrl, ownClientUrls } from './member-urls.ts';
+export { dialsOwnHost as isLoopback } from '@etcd-ops/core/addresses';
+export { urlsFromHere, plainEndpoint, isAmong, sharesPeerUrl, ownClientUrls } from './member-urls.ts';
 export { QuotaCache } from './quota-cache.ts';
 export {
   tryReadRecordedCluster,

@@ -1,3 +1,4 @@
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import { parseEndpoint, type EtcdAccess, type MemberInfo } from '@etcd-ops/etcd-client';
 
 /**
@@ -17,16 +18,16 @@ export function trustedUrls(recorded: readonly string[], access: EtcdAccess): st
   const { auth, maintenanceAuth, tls } = access;
   const isVerified = tls?.caFile !== undefined && tls.insecureSkipVerify !== true;
   return usableUrls(recorded, access).filter(
-    (url) => (auth ?? maintenanceAuth) === undefined || isLoopback(url) || (isVerified && url.startsWith('https://')),
+    (url) => (auth ?? maintenanceAuth) === undefined || dialsOwnHost(url) || (isVerified && url.startsWith('https://')),
   );
 }
 
 /** Returns the valid URLs. Loopback URLs are left out, unless a given endpoint shows that etcd runs on this host. */
 export function urlsFromHere(advertised: readonly string[], given: readonly string[]): string[] {
-  const mayBeLocal = given.some(isLoopback);
+  const mayBeLocal = given.some(dialsOwnHost);
   return advertised
     .map(plainEndpoint)
-    .filter((url) => /^https?:\/\/[^/@?#]+$/.test(url) && URL.canParse(url) && (mayBeLocal || !isLoopback(url)));
+    .filter((url) => /^https?:\/\/[^/@?#]+$/.test(url) && URL.canParse(url) && (mayBeLocal || !dialsOwnHost(url)));
 }
 
 /** Returns the client URLs that no other member advertises. One that several do is that of a load balancer, or etcd's default. */
@@ -48,8 +49,4 @@ export function plainEndpoint(url: string): string {
 
 export function sharesPeerUrl(one: Pick<MemberInfo, 'peerUrls'>, other: Pick<MemberInfo, 'peerUrls'>): boolean {
   return one.peerUrls.some((url) => isAmong(url, other.peerUrls));
-}
-
-export function isLoopback(endpoint: string): boolean {
-  return /^(?:https?:\/\/)?(?:localhost|127\.[\d.]+|\[::1\]|0\.0\.0\.0|\[::\])(?:[:/]|$)/i.test(endpoint);
 }

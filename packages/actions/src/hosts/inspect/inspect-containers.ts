@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { tryParseJson } from '@etcd-ops/core';
+import { isLoopback } from '@etcd-ops/core/addresses';
 import { z } from 'zod';
 import type { HostShell } from '../host-shell.ts';
 import type { HostService } from './host-service.ts';
@@ -67,7 +68,9 @@ export async function inspectContainers(shell: HostShell, signal?: AbortSignal):
     const listening = etcd?.flags.get('listen-client-urls');
     // A configuration file in the image cannot be read, so etcd's usual port is tried.
     const urls = inside?.endpoints ?? ['http://127.0.0.1:2379'];
-    const isLocalOnly = etcd !== undefined && (listening ?? '//localhost:').split(',').every(isLoopback);
+    // Any scheme counts, because etcd also listens on sockets such as unix://localhost:2379.
+    const addresses = (listening ?? 'localhost').split(',').map((url) => url.replace(/^.*\/\//, ''));
+    const isLocalOnly = etcd !== undefined && addresses.every(isLoopback);
     const { address, endpoints } = fromOutside(urls, network, isLocalOnly);
     containers.push({
       name: name.replace(/^\//, ''),
@@ -86,10 +89,6 @@ function throughMounts(mounts: NonNullable<Inspected[2]>): HostService['onHost']
     const mount = deepestFirst.find(({ Destination }) => `${path}/`.startsWith(posix.join(Destination, '/')));
     return mount && posix.join(mount.Source, path.slice(mount.Destination.length));
   };
-}
-
-function isLoopback(url: string): boolean {
-  return /\/\/(?:127\.|localhost:|\[::1\])/.test(url);
 }
 
 function fromOutside(
