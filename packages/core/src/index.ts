@@ -129,6 +129,7 @@ export { LocalStore } from './storage/local/local-store.ts';
 export { cancelled, monotonicMs, pause, SLEEP_MS_MAX, systemClock, type Clock } from './base/clock.ts';
 export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
 export { WAL_FILE_BYTES, WAL_START_BYTES } from './disk/wal-size.ts';
+export { backoffMs, nextBackoffMs } from './base/backoff.ts';
 export { isRetriable, retry, retryDelayMs, type RetryFailure, type RetryOptions } from './base/retry.ts';
 export {
   answerWithin,

@@ -1,4 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
+import { backoffMs } from '@etcd-ops/core';
 
 export const ATTEMPTS_MAX = 3;
 /** Gives a member time to restart or catch up. */
@@ -23,7 +24,7 @@ export function windowEndOf(
 
 /** Returns the pause after an attempt that was refused, such as while a member is unhealthy. */
 export function pauseAfter(attempt: number): number {
-  return Math.min(FIRST_PAUSE_MS * 2 ** (attempt - 1), PAUSE_MS_MAX);
+  return backoffMs(attempt, { firstMs: FIRST_PAUSE_MS, maxMs: PAUSE_MS_MAX });
 }
 
 /** Returns how many attempts fit into the window. */

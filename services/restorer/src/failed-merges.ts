@@ -1,4 +1,11 @@
-import { DamagedObjectError, monotonicMs, windowName, type MergeDoubts, type MergeJob } from '@etcd-ops/core';
+import {
+  backoffMs,
+  DamagedObjectError,
+  monotonicMs,
+  windowName,
+  type MergeDoubts,
+  type MergeJob,
+} from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 
 interface Failed {
@@ -33,7 +40,7 @@ export class FailedMerges {
     const nowMs = monotonicMs(this.#clock);
     for (const [old, { untilMs }] of known) if (untilMs + FORGOTTEN_AFTER_MS < nowMs) known.delete(old);
     const failures = (known.get(name)?.failures ?? 0) + 1;
-    known.set(name, { failures, untilMs: nowMs + Math.min(PAUSE_MS * 2 ** (failures - 1), PAUSE_MS_MAX) });
+    known.set(name, { failures, untilMs: nowMs + backoffMs(failures, { firstMs: PAUSE_MS, maxMs: PAUSE_MS_MAX }) });
   }
 
   /** Removes a window that was merged after all. */

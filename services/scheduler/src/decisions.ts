@@ -1,5 +1,5 @@
 import type { LastDone, TaskResult } from '@etcd-ops/bus';
-import type { ErrorCode } from '@etcd-ops/core';
+import { backoffMs, type ErrorCode } from '@etcd-ops/core';
 import { recordOf } from './result-facts.ts';
 import { z } from 'zod';
 
@@ -66,7 +66,7 @@ const OUTAGES: ReadonlySet<unknown> = new Set<ErrorCode>([
 /** Returns the pause before a task is ordered again, after `count` of them were given up in a row. */
 function pauseAfterFailure({ summary }: Pick<LastDone, 'summary'>, count: number): number {
   const isOutage = OUTAGES.has(recordOf(summary['failure'])['code']);
-  return Math.min(FIRST_PAUSE_MS * 2 ** (count - 1), isOutage ? OUTAGE_PAUSE_MS_MAX : PAUSE_MS_MAX);
+  return backoffMs(count, { firstMs: FIRST_PAUSE_MS, maxMs: isOutage ? OUTAGE_PAUSE_MS_MAX : PAUSE_MS_MAX });
 }
 
 /** An upgrade replaces the schedulers and the workers together, and an old worker must not get the task. */

@@ -1,4 +1,4 @@
-import { EtcdOpsError, freeBuffer, stretched, systemClock } from '@etcd-ops/core';
+import { backoffMs, EtcdOpsError, freeBuffer, stretched, systemClock } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
 import {
   API_ERROR,
@@ -216,7 +216,7 @@ export class EventWriter {
         const blockedMs = performance.now() - begun;
         options.onBlocked?.({ reason: apiErrorText(error), blockedMs, isPartlyStored: headers.part > 1 });
         await systemClock.sleep(
-          Math.min(BLOCKED_PAUSE_MS * 2 ** Math.min(attempt, 10), BLOCKED_PAUSE_MS_MAX),
+          backoffMs(attempt + 1, { firstMs: BLOCKED_PAUSE_MS, maxMs: BLOCKED_PAUSE_MS_MAX }),
           options.signal,
         );
       }

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { endsWithin, systemClock } from '@etcd-ops/core';
+import { backoffMs, endsWithin, systemClock } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import type { Task } from '../messages/tasks/task.ts';
@@ -86,14 +86,14 @@ class TaskLoop<K extends Task['kind']> {
     this.#options = options;
     this.#signal = options.signal;
     this.#onEvent = options.onEvent ?? (() => {});
-    const { backoffMs = BACKOFF_MS } = options;
+    const { backoffMs: backoff = BACKOFF_MS } = options;
     this.#intake = new TaskIntake(options.intake ?? { tasks: options.concurrencyMax, patienceMs: PATIENCE_MS });
     this.#runner = new TaskRunner(bus, {
       kind: options.kind,
       handler: options.handler,
       findUnreported: options.findUnreported,
       attemptsMax: options.attemptsMax ?? ATTEMPTS_MAX,
-      backoffMs: typeof backoffMs === 'function' ? backoffMs : (attempt) => growingPause(attempt, backoffMs),
+      backoffMs: typeof backoff === 'function' ? backoff : (attempt) => growingPause(attempt, backoff),
       ackWaitMs: options.ackWaitMs ?? ACK_WAIT_MS,
       worker: options.worker ?? `${hostname()}/${process.pid}`,
       slots: new TaskSlots(options, systemClock),
@@ -217,7 +217,7 @@ class TaskLoop<K extends Task['kind']> {
 /** Pause after an attempt: `firstMs`, doubled each time. */
 export function growingPause(attempt: number, firstMs: number, maxMs = BACKOFF_MS_MAX): number {
   // Jitter spreads the retries of tasks that failed together.
-  return Math.min(firstMs * 2 ** (attempt - 1), maxMs) * (0.8 + Math.random() * 0.4);
+  return backoffMs(attempt, { firstMs, maxMs }) * (0.8 + Math.random() * 0.4);
 }
 
 /** A pause that ends early when the signal is aborted. */

@@ -1,3 +1,4 @@
+import { backoffMs } from './backoff.ts';
 import { cancelled, monotonicMs, systemClock, type Clock } from './clock.ts';
 import { isEtcdOpsError } from './errors.ts';
 import { firstFailure } from './first-failure.ts';
@@ -92,6 +93,6 @@ export function retryDelayMs(
   options: Pick<RetryOptions, 'delayMs' | 'delayMsMax' | 'random'> = {},
 ): number {
   const { delayMs = RETRY_DELAY_MS, delayMsMax = RETRY_DELAY_MS_MAX, random = Math.random } = options;
-  const whole = Math.min(delayMsMax, delayMs * 2 ** Math.min(attempt - 1, 30));
+  const whole = backoffMs(attempt, { firstMs: delayMs, maxMs: delayMsMax });
   return Math.round(whole / 2 + (random() * whole) / 2);
 }

@@ -3,6 +3,7 @@ import {
   isEtcdOpsError,
   keyText,
   monotonicMs,
+  nextBackoffMs,
   prefixRange,
   repeatEvery,
   sideBySide,
@@ -152,7 +153,7 @@ export class ScheduledComparison {
     const { revision, source } = checkpoint;
     const wanted = { kind: 'revision', revision, timeline: source.timeline } as const;
     const deadline = monotonicMs(clock) + STORED_WAIT_MS;
-    for (let pollMs = STORED_POLL_MS; ; pollMs = Math.min(pollMs * 2, STORED_POLL_MS_MAX)) {
+    for (let pollMs = STORED_POLL_MS; ; pollMs = nextBackoffMs(pollMs, STORED_POLL_MS_MAX)) {
       try {
         const point = await states.find(wanted, { signal });
         if (point === undefined) return this.#warnOfWait(revision);

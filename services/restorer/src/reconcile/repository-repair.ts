@@ -12,6 +12,7 @@ import {
   type LastDone,
 } from '@etcd-ops/bus';
 import {
+  backoffMs,
   clusterRecordKey,
   encodeClusterRecord,
   encodeTimelineRecord,
@@ -119,7 +120,7 @@ export class RepositoryRepair {
     // `gap` is the nearest cause that uploaders of 0.5 accept. With `request`, they would write into the mount point of a lost disk.
     const outcome = await dispatchTask(bus, { version: 1, id, kind: 'full', cluster, cause: 'gap', createdAt });
     if (outcome !== 'accepted') return undefined;
-    const pauseMs = Math.min(FULL_PAUSE_MS.first * 2 ** count, FULL_PAUSE_MS.max);
+    const pauseMs = backoffMs(count + 1, { firstMs: FULL_PAUSE_MS.first, maxMs: FULL_PAUSE_MS.max });
     this.#fullBackoff = { count: count + 1, nextMs: monotonicMs(clock) + pauseMs };
     logger.info({ cluster, invariant, task: id }, 'Requested a full snapshot to repair the backups');
     // A failed proof is a problem of its own.

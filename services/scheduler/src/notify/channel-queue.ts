@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { NotifiedEvent } from '@etcd-ops/bus';
-import { describeError, monotonicMs } from '@etcd-ops/core';
+import { backoffMs, describeError, monotonicMs } from '@etcd-ops/core';
 import { retryDelayMs, type Clock, type Logger } from '@etcd-ops/service-kit';
 import type { Channel } from './deliver.ts';
 import { DeliveryError } from './delivery-error.ts';
@@ -97,7 +97,8 @@ export class ChannelQueue {
       } catch (error) {
         if (signal.aborted) return [];
         const attempt = ++this.#failedOffers;
-        const pauseMs = rateLimitPauseMs(error, attempt) ?? Math.min(1_000 * 2 ** attempt, OFFER_PAUSE_MS_MAX);
+        const pauseMs =
+          rateLimitPauseMs(error, attempt) ?? backoffMs(attempt, { firstMs: 2_000, maxMs: OFFER_PAUSE_MS_MAX });
         this.#pausedUntilMs = monotonicMs(this.#options.clock) + pauseMs;
         // The attempts have no end, so ever fewer of them are logged.
         if (Number.isInteger(Math.log2(attempt))) this.#logRetry(events, { attempt, reason: describeError(error) });
@@ -189,9 +190,9 @@ function isPermanent(error: unknown): boolean {
 /** Returns the backoff after a rate limit. Four such pauses outlast the ten minutes for which DingTalk blocks a robot. */
 function rateLimitPauseMs(error: unknown, attempt: number): number | undefined {
   const limitedMs = error instanceof DeliveryError ? error.limitedMs : undefined;
-  return limitedMs === undefined
-    ? undefined
-    : Math.min(limitedMs || RATE_LIMIT_PAUSE_MS_FIRST * 4 ** (attempt - 1), RATE_LIMIT_PAUSE_MS_MAX);
+  if (limitedMs === undefined) return undefined;
+  if (limitedMs) return Math.min(limitedMs, RATE_LIMIT_PAUSE_MS_MAX);
+  return backoffMs(attempt, { firstMs: RATE_LIMIT_PAUSE_MS_FIRST, maxMs: RATE_LIMIT_PAUSE_MS_MAX, factor: 4 });
 }
 
 function notificationId(events: readonly NotifiedEvent[]): string {

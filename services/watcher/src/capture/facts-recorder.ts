@@ -3,6 +3,7 @@ import {
   encodeFacts,
   FACT_SAMPLES_MAX,
   monotonicMs,
+  nextBackoffMs,
   responseTimeout,
   type FactSample,
   type FactsRecord,
@@ -100,7 +101,7 @@ export class FactsRecorder {
       this.#isIdle = !hadRows;
       await this.#sample(signal);
       if (monotonicMs(clock) - this.#storedAtMs >= this.#periodMs) await this.#store(signal);
-      pauseMs = hadRows || this.#pending.length > 0 ? this.#periodMs : Math.min(2 * pauseMs, IDLE_MS_MAX);
+      pauseMs = hadRows || this.#pending.length > 0 ? this.#periodMs : nextBackoffMs(pauseMs, IDLE_MS_MAX);
       // A cluster that is idle from the start goes to the longest interval at once. The random part spreads those of a fleet.
       const isIdleFromStart = isFirst && !hadRows && this.#latest !== undefined && this.#pending.length === 0;
       if (isIdleFromStart) pauseMs = this.#periodMs + (IDLE_MS_MAX - this.#periodMs) * Math.random();

@@ -1,3 +1,4 @@
+import { nextBackoffMs } from '@etcd-ops/core';
 import { LeaseQueue } from './lease-queue.ts';
 
 /** Time until the next attempt; longer while etcd does not answer at all. */
@@ -23,7 +24,7 @@ export class UnknownLeases {
   add(id: bigint, nowMs: number): void {
     if (this.#queue.size === 0) {
       this.#dueMs = nowMs + this.#retryMs;
-      this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+      this.#retryMs = nextBackoffMs(this.#retryMs, RETRY_MS_MAX);
     }
     if (this.#queue.push(id)) this.#reported.add(id);
   }

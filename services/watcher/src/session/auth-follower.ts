@@ -6,6 +6,7 @@ import {
   isEtcdOpsError,
   monotonicMs,
   newestFullOf,
+  nextBackoffMs,
   readInventory,
   withFreshEnd,
   type AuthState,
@@ -73,7 +74,7 @@ export class AuthFullPauses {
       if (waitedMs < (authDiffers(state, last.state) ? last.pauseMs : FULL_PAUSE_MS_MAX)) return false;
     }
     const isSeries = last !== undefined && waitedMs < Math.min(4 * last.pauseMs, 2 * FULL_PAUSE_MS_MAX);
-    const pauseMs = isSeries ? Math.min(2 * last.pauseMs, FULL_PAUSE_MS_MAX) : this.#firstMs;
+    const pauseMs = isSeries ? nextBackoffMs(last.pauseMs, FULL_PAUSE_MS_MAX) : this.#firstMs;
     this.#last = { state, atMs: nowMs, pauseMs };
     return true;
   }

@@ -1,3 +1,4 @@
+import { backoffMs } from '../../base/backoff.ts';
 import type { HoldRecord } from '../../repository/retention-records.ts';
 import { parseObjectKey, type ParsedKey } from '../../repository/keys/object-key.ts';
 import { markedKeys, type RetentionRecords, type StoredRecord } from '../../repository/read-retention-records.ts';
@@ -88,7 +89,7 @@ function retryTimes({ marks }: RetentionRecords): Map<string, number> {
   for (const mark of marks) {
     const prefix = mark.key.slice(0, mark.key.indexOf('/') + 1);
     for (const { key, at, times } of mark.record.refused ?? []) {
-      const waitMs = Math.min(REFUSED_RETRY_MS * 2 ** Math.max(0, times - 1), REFUSED_RETRY_MS_MAX);
+      const waitMs = backoffMs(Math.max(1, times), { firstMs: REFUSED_RETRY_MS, maxMs: REFUSED_RETRY_MS_MAX });
       retry.set(prefix + key, Math.max(retry.get(prefix + key) ?? 0, Date.parse(at) + waitMs));
     }
   }

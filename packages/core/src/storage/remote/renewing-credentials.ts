@@ -1,3 +1,4 @@
+import { nextBackoffMs } from '../../base/backoff.ts';
 import { monotonicMs, type Clock } from '../../base/clock.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { answerWithin } from '../../base/response-timer.ts';
@@ -26,7 +27,7 @@ export function renewingCredentials(inner: RemoteBucket, clock: Clock): RemoteBu
 
   const renew = async (): Promise<void> => {
     const isNewTrouble = monotonicMs(clock) - dueMs > PAUSE_MS_MAX;
-    pauseMs = isNewTrouble ? PAUSE_MS_MIN : Math.min(2 * pauseMs, PAUSE_MS_MAX);
+    pauseMs = isNewTrouble ? PAUSE_MS_MIN : nextBackoffMs(pauseMs, PAUSE_MS_MAX);
     dueMs = Infinity;
     // If the source fails, the caller gets the store's refusal.
     if (await answerWithin(credentials.renew(), RENEWAL_MS_MAX).catch(() => false)) generation++;
