@@ -80,8 +80,7 @@ export async function preflightRestore(
     // Skip the warnings about the objects of Kubernetes. They may need the whole full, and the restore's result has them anyway.
     const { objects: _, ...quick } = planned;
     const members = isHere ? task.dataDirs : [];
-    await FORECASTS.acquire(signal);
-    const forecast = await forecastRestore(quick, { members, signal }).finally(() => FORECASTS.release());
+    const forecast = await FORECASTS.run(() => forecastRestore(quick, { members, signal }), signal);
     warnings = [...settled([...forecast.plan.warnings, ...own]), ...ofWatches];
   };
   const expire = async (): Promise<never> => {

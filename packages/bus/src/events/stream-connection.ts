@@ -110,8 +110,7 @@ async function isStillThere(
   if (known.timeline === expected.timeline && known.revision >= expected.revision) return false;
   const isSameFront = facts.firstSequence === seen.firstSequence && facts.lastSequence >= last.sequence;
   if (!isSameFront || !hasNoHole(facts)) return false;
-  await WHOLE_READS.acquire(signal);
-  const stored = await messageAtLeader(bus, cluster, last.sequence).finally(() => WHOLE_READS.release());
+  const stored = await WHOLE_READS.run(() => messageAtLeader(bus, cluster, last.sequence), signal);
   try {
     const found = decodeHeaders(stored?.headers);
     return (

@@ -9,8 +9,27 @@ export class Semaphore {
     this.#free = slots;
   }
 
-  /** @throws EtcdOpsError CANCELLED when the signal is aborted while waiting. */
-  async acquire(signal?: AbortSignal): Promise<void> {
+  /**
+   * Waits for a slot, and holds it until the result is first disposed of.
+   * @throws EtcdOpsError CANCELLED when the signal is aborted while waiting.
+   */
+  async take(signal?: AbortSignal): Promise<Disposable> {
+    await this.#acquire(signal);
+    let isHeld = true;
+    const release = (): void => {
+      if (isHeld) this.#release();
+      isHeld = false;
+    };
+    return { [Symbol.dispose]: release };
+  }
+
+  /** Runs work in a slot. */
+  async run<Result>(work: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
+    using _slot = await this.take(signal);
+    return await work();
+  }
+
+  async #acquire(signal?: AbortSignal): Promise<void> {
     if (signal?.aborted === true) throw cancelled(signal.reason);
     if (this.#free > 0) {
       this.#free--;
@@ -30,7 +49,7 @@ export class Semaphore {
     });
   }
 
-  release(): void {
+  #release(): void {
     const [next] = this.#waiting;
     if (next === undefined) {
       this.#free++;

@@ -70,6 +70,7 @@ export async function withFreshEnd(store: ObjectStore, cluster: string, signal?:
 export class ListingCache {
   readonly #store: ObjectStore;
   readonly #cluster: string;
+  /** One caller lists at a time, so that an older answer never replaces a newer one. */
   readonly #turn = new Semaphore(1);
   readonly #folders = new Map<string, PackedNames>();
   /** When the last listing of each part began, by the monotonic clock. */
@@ -118,7 +119,7 @@ export class ListingCache {
   /** Lists what is older than allowed. Returns a store for reading that takes listings and small records from memory. */
   async view(ages: ListingAges, signal?: AbortSignal): Promise<ObjectStore> {
     const askedMs = performance.now();
-    using _turn = await this.#takeTurn(signal);
+    using _turn = await this.#turn.take(signal);
     const isOlder = (part: Part | 'whole', ageMs = Infinity): boolean => askedMs - this.#lastMs(part) >= ageMs;
     const due = PARTS.filter((part) => isOlder(part, ages[part] ?? ages.others));
     const needsWhole =
@@ -133,7 +134,7 @@ export class ListingCache {
 
   /** Lists the deltas, leases and summaries of a timeline again, from a revision on. */
   async listFrom({ timeline, first }: { timeline: number; first: number }, signal?: AbortSignal): Promise<void> {
-    using _turn = await this.#takeTurn(signal);
+    using _turn = await this.#turn.take(signal);
     const folders = ['deleted', 'delta', 'lease'].map((name) => `${timelinePrefix(this.#cluster, timeline)}${name}/`);
     await settleAll(folders.map((folder) => this.#listFolder(folder, this.#startOf(folder, first), signal)));
   }
@@ -143,7 +144,7 @@ export class ListingCache {
    * and from time to time all from that revision on. A difference shows in `state`.
    */
   async probe(keys: readonly string[], deltasFrom: number | undefined, signal: AbortSignal): Promise<void> {
-    using _turn = await this.#takeTurn(signal);
+    using _turn = await this.#turn.take(signal);
     if (this.#isSmall) return await this.#listWhole(signal);
     const listing = deltasFrom === undefined ? [] : [this.#listChain(deltasFrom, signal)];
     await settleAll([...listing, ...keys.map((key) => this.#compare(key, signal))]);
@@ -298,12 +299,6 @@ export class ListingCache {
 
   #lastMs(part: Part | 'whole' | 'chain'): number {
     return this.#listedMs.get(part) ?? this.#listedMs.get('whole') ?? -Infinity;
-  }
-
-  /** One caller lists at a time, so that an older answer never replaces a newer one. */
-  async #takeTurn(signal: AbortSignal | undefined): Promise<Disposable> {
-    await this.#turn.acquire(signal);
-    return { [Symbol.dispose]: () => this.#turn.release() };
   }
 }
 

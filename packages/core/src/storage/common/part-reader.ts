@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import type { FileHandle } from 'node:fs/promises';
 import { cancelled } from '../../base/clock.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
@@ -36,17 +37,13 @@ export class PartReader {
    * @throws errors of the source; CANCELLED.
    */
   async next(buffer: Buffer, signal: AbortSignal | undefined): Promise<Part | undefined> {
-    await this.#turn.acquire(signal);
-    try {
-      if (this.#held !== undefined) return this.#giveHeld(buffer);
-      if (this.#ended) return undefined;
-      const filled = await this.#fill(buffer, signal);
-      this.#ended = filled < buffer.length;
-      this.bytes += filled;
-      return filled === 0 ? undefined : { partNumber: ++this.#parts, body: buffer.subarray(0, filled) };
-    } finally {
-      this.#turn.release();
-    }
+    using _turn = await this.#turn.take(signal);
+    if (this.#held !== undefined) return this.#giveHeld(buffer);
+    if (this.#ended) return undefined;
+    const filled = await this.#fill(buffer, signal);
+    this.#ended = filled < buffer.length;
+    this.bytes += filled;
+    return filled === 0 ? undefined : { partNumber: ++this.#parts, body: buffer.subarray(0, filled) };
   }
 
   /** Returns the whole remaining content if it is shorter than the buffer. Otherwise returns undefined and keeps the content for `next`. */
@@ -124,23 +121,16 @@ function streamParts(source: AsyncIterator<Uint8Array>, bytesMax: number): PartR
   });
 }
 
-/** @throws CANCELLED as soon as the signal is aborted; the promise itself continues. */
-export async function unlessAborted<Result>(coming: Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
+/** @throws CANCELLED, or the error of `toError`, as soon as the signal is aborted; the promise itself continues. */
+export async function unlessAborted<Result>(
+  coming: Promise<Result>,
+  signal: AbortSignal | undefined,
+  toError: (reason: unknown) => Error = cancelled,
+): Promise<Result> {
   if (signal === undefined) return await coming;
-  const settled = new AbortController();
-  try {
-    return await Promise.race([coming, rejectWhenAborted(signal, settled.signal)]);
-  } finally {
-    settled.abort();
-  }
-}
-
-async function rejectWhenAborted(signal: AbortSignal, settled: AbortSignal): Promise<never> {
-  return await new Promise((_, reject) => {
-    const aborted = (): void => reject(cancelled(signal.reason));
-    if (signal.aborted) aborted();
-    signal.addEventListener('abort', aborted, { once: true, signal: settled });
-  });
+  const aborted = Promise.withResolvers<never>();
+  using _listener = addAbortListener(signal, () => aborted.reject(toError(signal.reason)));
+  return await Promise.race([coming, aborted.promise]);
 }
 
 function tooLong(bytesMax: number): EtcdOpsError {

@@ -23,8 +23,7 @@ export function mountLimit(folder: string, onRequest: OpenStoreOptions['onReques
   return async (work, signal) => {
     const onEnd = onRequest?.();
     try {
-      await slots.acquire(signal);
-      const result = await work().finally(() => slots.release());
+      const result = await slots.run(work, signal);
       onEnd?.();
       return result;
     } catch (error) {

@@ -1,9 +1,10 @@
-import { addAbortListener, setMaxListeners } from 'node:events';
+import { setMaxListeners } from 'node:events';
 import { systemClock, type Clock } from '../../base/clock.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { READS_AHEAD } from '../../base/prefetch.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { Semaphore } from '../../base/semaphore.ts';
+import { unlessAborted } from '../common/part-reader.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';
 import { Bandwidth } from './bandwidth.ts';
 import { aroundEachRequest } from './each-request.ts';
@@ -87,9 +88,7 @@ function untilAborted(inner: RemoteBucket, signal: AbortSignal | undefined): Rem
     new EtcdOpsError('CANCELLED', { message: 'The process stops', facts: { stopping: 'process' } });
   return aroundEachRequest(inner, async (_, send) => {
     if (signal.aborted) throw stopping();
-    const aborted = Promise.withResolvers<never>();
-    using _listener = addAbortListener(signal, () => aborted.reject(stopping()));
-    return await Promise.race([send(), aborted.promise]);
+    return await unlessAborted(send(), signal, stopping);
   });
 }
 
@@ -104,7 +103,7 @@ function limitedBucket(inner: RemoteBucket, limits: BucketLoadLimits): RemoteBuc
   return aroundEachRequest(inner, async ({ bytes, signal }, send) => {
     // Wait for bandwidth first: a waiting request must not hold a slot that a small one could use.
     await bandwidth?.take(bytes, signal);
-    await slots.acquire(signal);
+    using _slot = await slots.take(signal);
     const onEnd = limits.onRequest?.();
     try {
       const result = await send();
@@ -113,8 +112,6 @@ function limitedBucket(inner: RemoteBucket, limits: BucketLoadLimits): RemoteBuc
     } catch (error) {
       onEnd?.(error);
       throw error;
-    } finally {
-      slots.release();
     }
   });
 }

@@ -115,12 +115,7 @@ function testPages(store: () => ObjectStore, pageVersions: number): void {
         (_, at) => `pages/${at % 2 === 0 ? 'a' : 'z'}${1e6 + at}`,
       );
       const slots = new Semaphore(8);
-      const writeSingles = single.map(async (key) => {
-        await slots.acquire();
-        await store()
-          .put(key, Buffer.from(key))
-          .finally(() => slots.release());
-      });
+      const writeSingles = single.map((key) => slots.run(() => store().put(key, Buffer.from(key))));
       const sizes = Array.from({ length: pageVersions + 7 }, (_, at) => at + 1);
       const writeMany = async (): Promise<void> => {
         for (const bytes of sizes) await store().put('pages/many', Buffer.alloc(bytes));
