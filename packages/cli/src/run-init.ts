@@ -21,8 +21,8 @@
  * - A host that joins adopts the retention policy of the others, because its daemon may one day run the garbage collection.
  */
 import { mkdtempDisposable } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
-import { EtcdOpsError, isEtcdOpsError, systemFolderFor } from '@etcd-ops/core';
+import { resolve } from 'node:path';
+import { EtcdOpsError, isEtcdOpsError, secretFolderPrefix } from '@etcd-ops/core';
 import { processEnvironment, withOffsiteFlags } from '@etcd-ops/service-kit';
 import { terminalLanguage } from '@etcd-ops/texts';
 import type { InitOptions } from './options/init-options.ts';
@@ -65,7 +65,7 @@ export async function runInit(given: InitOptions): Promise<number | void> {
 
 async function planAndApply(given: InitOptions): Promise<number | void> {
   using cancel = cancelOnSignal();
-  await using scratch = await mkdtempDisposable(join(systemFolderFor('small files'), 'etcd-ops-init-'));
+  await using scratch = await mkdtempDisposable(secretFolderPrefix('init'));
   const shell = { ...processEnvironment() };
   const { user, system } = defaultConfigPaths({ environment: shell, service: SERVICE_FOLDERS });
   const isRoot = process.getuid?.() === 0;

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { accessSync, constants, readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 /** The programs that tests run, with the arguments that print their version. */
@@ -55,7 +55,7 @@ export function findBinaries(name: BinaryName, { withBuilt = false } = {}): Bina
   const byVersion = new Map<string, Binary>();
   for (const directory of directories) {
     const path = join(directory, name);
-    const version = isExecutable(path) ? askVersion(name, path) : undefined;
+    const version = existsSync(path) ? askVersion(name, path) : undefined;
     if (version === undefined || (name === 'etcd' && compareVersions(version, OLDEST_ETCD) < 0)) continue;
     if (!byVersion.has(version)) byVersion.set(version, { path, version });
   }
@@ -108,7 +108,7 @@ function searchedDirectories(name: BinaryName, withBuilt: boolean): string[] {
   const servers = join(toolsDirectory(), 'servers');
   const path = (process.env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
   // Whoever puts the fetched servers on PATH has chosen them over those behind them, as `bin/test` does.
-  const isChosen = path.includes(servers) && isExecutable(join(servers, name));
+  const isChosen = path.includes(servers) && existsSync(join(servers, name));
   return [...suites, servers, ...built, ...(isChosen ? path.slice(0, path.indexOf(servers)) : path)];
 }
 
@@ -117,15 +117,6 @@ function listDirectory(path: string): string[] {
     return readdirSync(path).toSorted();
   } catch {
     return [];
-  }
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
   }
 }
 

@@ -12,7 +12,7 @@ import {
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { isShorter } from './compare-retentions.ts';
-import { endHeldRetentions, endRetentionWarnings, retentionInForce } from './held-retention.ts';
+import { endHeldRetentions, retentionInForce } from './held-retention.ts';
 import { recordSpec, settleRetention } from './kept-spec.ts';
 import { addActiveWriter } from './testing/active-writer.ts';
 
@@ -420,8 +420,8 @@ test('the end of the warnings of retention ends no hold, and no warning of encry
   const store = await begin(dir.path);
   await recordSpec(store, { ...keepingInEach(10, 20), encryption: { recipientsFile: '/keys' } }, arrival('a'));
   await recordSpec(store, keepingInEach(1), arrival('b'));
-  expect(await endRetentionWarnings(store, 'prod', 0)).toBe(true);
-  expect(await endRetentionWarnings(store, 'prod', 0)).toBe(false);
+  expect(await endHeldRetentions(store, 'prod', [], { allWarningsAtMs: 0 })).toBe(true);
+  expect(await endHeldRetentions(store, 'prod', [], { allWarningsAtMs: 0 })).toBe(false);
   const record = (await readClusterRecord(store, 'prod'))!;
   expect(record.weakened).toMatchObject([{ what: 'encryption' }]);
   expect(standingRetentions(record, 0)).toHaveLength(1);

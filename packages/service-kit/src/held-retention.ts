@@ -163,16 +163,29 @@ export function retentionInForce(
 }
 
 /**
- * Ends these held retentions and their warnings. One that has been recorded since the caller read them stays.
+ * Ends these held retentions and their warnings, in one write. One that has been recorded since the caller read them stays.
+ *
+ * With `allWarningsAtMs`, it also ends the other warnings of a shorter retention or a removed destination that stand at that time, and
+ * returns whether there were any. What is held stays held, with its own warning.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED
  */
 export async function endHeldRetentions(
   store: ObjectStore,
   cluster: string,
   confirmed: readonly HeldRetention[],
-): Promise<void> {
-  const record = await readClusterRecord(store, cluster);
-  if (record?.heldRetentions === undefined) return;
+  { allWarningsAtMs }: { allWarningsAtMs?: number | undefined } = {},
+): Promise<boolean> {
+  const stored = await readClusterRecord(store, cluster);
+  if (stored === undefined) return false;
+  const released = withoutHolds(stored, confirmed);
+  const record = allWarningsAtMs === undefined ? released : withoutRetentionWarnings(released, allWarningsAtMs);
+  if (record !== stored) await store.put(clusterRecordKey(cluster), encodeClusterRecord(record));
+  return record !== released;
+}
+
+/** Returns the same record if there is nothing to end. */
+function withoutHolds(record: ClusterRecord, confirmed: readonly HeldRetention[]): ClusterRecord {
+  if (record.heldRetentions === undefined || confirmed.length === 0) return record;
   const heldRetentions = record.heldRetentions.map((held) =>
     confirmed.some((one) => isDeepStrictEqual(one, held)) ? ended(held) : held,
   );
@@ -180,22 +193,14 @@ export async function endHeldRetentions(
     confirmed.map(({ destination }) => (destination === undefined ? 'retention' : 'destinations')),
   );
   const weakened = (record.weakened ?? []).filter(({ what }) => !kinds.has(what));
-  await store.put(clusterRecordKey(cluster), encodeClusterRecord({ ...record, heldRetentions, weakened }));
+  return { ...record, heldRetentions, weakened };
 }
 
-/**
- * Ends the warnings of a shorter retention and of a removed destination. What is held stays held, with its own warning.
- * Returns whether there was any.
- * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED
- */
-export async function endRetentionWarnings(store: ObjectStore, cluster: string, nowMs: number): Promise<boolean> {
-  const record = await readClusterRecord(store, cluster);
-  if (record === undefined) return false;
+/** Returns the same record if no such warning stands. */
+function withoutRetentionWarnings(record: ClusterRecord, nowMs: number): ClusterRecord {
   const standing = standingWeakenings(record, nowMs);
   const weakened = standing.filter(({ what }) => what !== 'retention' && what !== 'destinations');
-  if (weakened.length === standing.length) return false;
-  await store.put(clusterRecordKey(cluster), encodeClusterRecord({ ...record, weakened }));
-  return true;
+  return weakened.length === standing.length ? record : { ...record, weakened };
 }
 
 /** Returns the first store of a cluster, and then its destinations. */

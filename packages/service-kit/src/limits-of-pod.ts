@@ -1,4 +1,4 @@
-import type { LocalizedText, PodLimit, PodLimits } from '@etcd-ops/core';
+import { containerMemoryLimit, type LocalizedText, type PodLimit, type PodLimits } from '@etcd-ops/core';
 import type { BaseSettings } from './config/base-settings.ts';
 
 /** Logs count as ephemeral storage, and the kubelet keeps five files of 10 MiB by default. */
@@ -10,7 +10,7 @@ type Settings = Pick<BaseSettings, 'spoolDir' | 'spoolSizeLimit' | 'ephemeralSto
 export function limitsOfPod(
   service: string,
   { spoolDir: folder, spoolSizeLimit, ephemeralStorageLimit }: Settings,
-  memoryBytes = process.constrainedMemory(),
+  memoryBytes = containerMemoryLimit(),
 ): PodLimits | undefined {
   const valueOf = (name: string): string => (service === 'operator' ? `operator.${name}` : `fleet.${name}.${service}`);
   const limits = `${valueOf('resources')}.limits`;
@@ -28,8 +28,7 @@ export function limitsOfPod(
     });
   }
   const [lowest] = volumes.toSorted((left, right) => left.bytes - right.bytes);
-  // Without a limit, Node reports 0 or the largest value of a cgroup.
-  const memory = memoryBytes > 0 ? { bytes: memoryBytes, advice: raise(`${limits}.memory`) } : undefined;
+  const memory = memoryBytes === undefined ? undefined : { bytes: memoryBytes, advice: raise(`${limits}.memory`) };
   return lowest && { volume: { ...lowest, folder }, memory };
 }
 

@@ -1,5 +1,5 @@
 import { nameThisMachine, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, makeDirectories, type ObjectStore } from '@etcd-ops/core';
+import { containerMemoryLimit, EtcdOpsError, makeDirectories, type ObjectStore } from '@etcd-ops/core';
 import { busSpecSource } from './bus-spec-source.ts';
 import { ClusterRegistry, type SpecSource } from './cluster-registry.ts';
 import { systemClock, type Clock } from './clock.ts';
@@ -110,8 +110,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
   const stopMeasuring = measure(metrics, { core: bus, ops: options.ops ?? bus }, clusters);
   const { machine } = options;
   const named = machine === undefined ? undefined : nameThisMachine(machine);
-  // Without a limit, Node reports 0 or the largest value of a cgroup.
-  const memoryLimit = process.constrainedMemory();
+  const memoryLimit = containerMemoryLimit();
   return {
     machine,
     bus,
@@ -126,7 +125,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     breakers,
     successesOf: (store) => stores.successesOf(store),
     secrets,
-    memoryBytes: memoryLimit > 0 && memoryLimit <= Number.MAX_SAFE_INTEGER ? memoryShare * memoryLimit : undefined,
+    memoryBytes: memoryLimit === undefined ? undefined : memoryShare * memoryLimit,
     stateDir: options.stateDir,
     spoolDir: options.spoolDir,
     async [Symbol.asyncDispose]() {

@@ -1,5 +1,6 @@
 import type { TempDir } from '@etcd-ops/test-kit';
 import { startCli, type RunningCli } from '../fixture/index.ts';
+import { metricsPortIn } from '../fixture/metrics-port.ts';
 
 export interface ServiceProcess extends RunningCli {
   readonly name: string;
@@ -10,8 +11,7 @@ export interface ServiceProcess extends RunningCli {
 /** Starts one service as a separate process, as a container does. */
 export function startService(name: string, environment: Readonly<Record<string, string>>): ServiceProcess {
   const service = startCli(['service', name], { env: { ETCD_OPS_HTTP_HOST: '127.0.0.1', ...environment } });
-  const port = (): string | false =>
-    /"port":(\d+)[^\n]*"Health and metrics are served"/.exec(service.errors())?.[1] ?? false;
+  const port = (): string | false => metricsPortIn(service.errors()) ?? false;
   return { ...service, name, httpAddress: async () => `127.0.0.1:${await service.until(port)}` };
 }
 

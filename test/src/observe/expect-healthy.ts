@@ -1,6 +1,7 @@
 import { eventually } from '@etcd-ops/test-kit';
 import { expect } from 'vitest';
 import type { CliResult } from '../fixture/index.ts';
+import { metricsPortIn } from '../fixture/metrics-port.ts';
 import { firingAlerts, parseSamples, type Sample } from './firing-alerts.ts';
 import { missingPrometheus } from './prometheus.ts';
 
@@ -61,9 +62,8 @@ export async function scrape(target: MetricsTarget): Promise<Sample[]> {
   return parseSamples(await response.text());
 }
 
-/** A daemon opens a new port whenever its role changes. */
 function metricsUrl(log: string): string {
-  const port = [...log.matchAll(/"port":(\d+)[^\n]*"Health and metrics are served"/g)].at(-1)?.[1];
+  const port = metricsPortIn(log);
   if (port === undefined) throw new Error(`The process serves no metrics:\n${log.slice(-2_000)}`);
   return `http://127.0.0.1:${port}/metrics`;
 }

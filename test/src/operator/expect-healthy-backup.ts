@@ -1,5 +1,6 @@
 import { eventually } from '@etcd-ops/test-kit';
 import { expect } from 'vitest';
+import { metricsPortIn } from '../fixture/metrics-port.ts';
 import { scrape } from '../observe/expect-healthy.ts';
 import { firingAlerts } from '../observe/firing-alerts.ts';
 import { missingPrometheus } from '../observe/prometheus.ts';
@@ -20,7 +21,7 @@ export async function expectHealthyBackup(chart: InstalledChart, namespace: stri
   const isOwn = (labels: string): boolean => labels.includes(`cluster="${namespace}_etcd"`);
   const urls = [...chart.services.values()].flatMap(({ address, containers }) =>
     [...containers.values()].map((container) => {
-      const port = /"port":(\d+)[^\n]*"Health and metrics are served"/.exec(container.log())?.[1];
+      const port = metricsPortIn(container.log());
       return `http://${address}:${port}/metrics`;
     }),
   );

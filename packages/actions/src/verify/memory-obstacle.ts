@@ -1,5 +1,5 @@
 import { freemem, totalmem } from 'node:os';
-import type { FullManifest } from '@etcd-ops/core';
+import { containerMemoryLimit, type FullManifest } from '@etcd-ops/core';
 
 const MB = 1_000_000;
 const EMPTY_ETCD_BYTES = 64 * MB;
@@ -8,7 +8,7 @@ const INDEX_BYTES_PER_KEY = 300;
 
 /** `process.availableMemory` is of no use here: in a container it counts the page cache, which a proof has just filled, as used. */
 function readMemory(): { hostBytes: number; containerBytes: number } {
-  const limit = process.constrainedMemory() || Infinity;
+  const limit = containerMemoryLimit() ?? Infinity;
   // Other systems report only unused memory, which their caches keep near zero.
   return {
     hostBytes: process.platform === 'linux' ? freemem() : totalmem(),

@@ -1,5 +1,5 @@
-import { EtcdOpsError } from '@etcd-ops/core';
-import { access, constants, readdir, stat } from 'node:fs/promises';
+import { EtcdOpsError, isExecutable } from '@etcd-ops/core';
+import { readdir } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { processEnv } from './process-env.ts';
 
@@ -14,13 +14,13 @@ const SYSTEM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/
 export async function findNatsServer(env: NodeJS.ProcessEnv = processEnv()): Promise<string> {
   const named = env['ETCD_OPS_NATS_SERVER'];
   if (named !== undefined && named !== '') {
-    if (await isExecutable(named)) return named;
+    if (isExecutable(named)) return named;
     throw missing(`ETCD_OPS_NATS_SERVER names ${named}, which is not a program`);
   }
   const path = (env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
   for (const directory of [...path, ...SYSTEM_DIRECTORIES, ...(await toolDirectories(env['ETCD_OPS_TOOLS_DIR']))]) {
     const candidate = join(directory, NAME);
-    if (await isExecutable(candidate)) return candidate;
+    if (isExecutable(candidate)) return candidate;
   }
   throw missing('There is no nats-server on PATH');
 }
@@ -32,16 +32,6 @@ async function toolDirectories(tools: string | undefined): Promise<string[]> {
   const suites = await readdir(root).catch(() => []);
   const newestFirst = suites.toSorted((left, right) => (left < right ? 1 : -1));
   return [join(tools, 'servers'), ...newestFirst.map((suite) => join(root, suite, 'usr', 'sbin'))];
-}
-
-async function isExecutable(path: string): Promise<boolean> {
-  try {
-    await access(path, constants.X_OK);
-    // A directory passes the check above.
-    return (await stat(path)).isFile();
-  } catch {
-    return false;
-  }
 }
 
 function missing(message: string): EtcdOpsError {

@@ -1,6 +1,6 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EtcdOpsError, systemFolderFor } from '@etcd-ops/core';
+import { EtcdOpsError, secretFolderPrefix } from '@etcd-ops/core';
 import { ownText } from '@etcd-ops/texts';
 import { askHidden, type Conversation } from '../output/ask-hidden.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
@@ -46,7 +46,7 @@ export async function passwordFileOf(
       terminal,
     ));
   if (given === undefined) return withoutTemporaryFile({});
-  const directory = await mkdtemp(join(systemFolderFor('small files'), 'etcd-ops-secret-'));
+  const directory = await mkdtemp(secretFolderPrefix('password'));
   const path = join(directory, 'password');
   await writeFile(path, given, { mode: OWNER_ONLY });
   return {

@@ -1,7 +1,6 @@
-import { accessSync, constants } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import type { DestinationSpec } from '@etcd-ops/bus';
-import { commandWords, type StoreSpec } from '@etcd-ops/core';
+import { commandWords, isExecutable, type StoreSpec } from '@etcd-ops/core';
 import { shellLine } from '@etcd-ops/texts';
 import type { InitContext } from './init-context.ts';
 import type { PackagedService } from './packaged-service.ts';
@@ -56,14 +55,5 @@ export function refuseHiddenPaths(
     const path = words.find((word) => HIDDEN.test(`${word}/`) && !/^\/dev\/(?:null|std)/.test(word));
     if (path === undefined) continue;
     throw missingAnswer({ en: `systemd hides ${path} from the service`, zh: `systemd 不允许服务访问 ${path}` }, flag);
-  }
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
   }
 }

@@ -24,7 +24,7 @@ export async function confirm({
   output = process.stderr,
 }: ConfirmOptions): Promise<void> {
   if (yes) return;
-  if (!canAsk(input, output)) {
+  if (!isTerminal(input, output)) {
     throw new EtcdOpsError('USAGE', {
       message: { en: `Confirmation needed: ${what.en}`, zh: `没有终端，无法请求确认：${what.zh}` },
       cause: new Error('Without a terminal, the command cannot ask for confirmation.'),
@@ -35,10 +35,12 @@ export async function confirm({
   throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was not yes' });
 }
 
-export function canAsk(
-  input: { isTTY?: boolean } = process.stdin,
-  output: { isTTY?: boolean } = process.stderr,
-): boolean {
+/** Returns whether the user can be asked the questions that --yes does not answer. */
+export function canAsk({ yes }: { yes: boolean }): boolean {
+  return !yes && isTerminal(process.stdin, process.stderr);
+}
+
+function isTerminal(input: { isTTY?: boolean }, output: { isTTY?: boolean }): boolean {
   return input.isTTY === true && output.isTTY === true;
 }
 

@@ -17,7 +17,7 @@ import { flagName } from '../options/define-command.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { flagWords } from '../options/flag-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { askYesOrNo, confirm } from '../output/confirm.ts';
+import { askYesOrNo, canAsk, confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { readKeptPasswords } from '../restore/kept-passwords.ts';
@@ -126,13 +126,12 @@ export async function runReplacement(members: readonly string[], options: HostsO
 async function withHosts(options: HostsOptions, work: (context: HostsContext) => Promise<void>): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
-  const canAsk = !options.yes && process.stdin.isTTY && process.stderr.isTTY;
   const { fromFile: path, tempDir } = options;
   const { endpoints: _, ...credentials } = etcdSpecOf(options);
   await withProgress(options.progress, (onRestoreProgress, line) =>
     work({
       ...sshConnector(options),
-      ...(canAsk && { confirmStopped }),
+      ...(canAsk(options) && { confirmStopped }),
       storeAsOfMs: options.storeAsOf,
       credentials,
       obtainRecoveryKey: (opens) => obtainRecoveryKey(options, opens),

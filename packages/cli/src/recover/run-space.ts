@@ -28,7 +28,7 @@ export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
   await runRecovery(given, async ({ options, cluster, context }) => {
     const { hash, skipDiskCheck } = options;
     // A person who is asked sees the gain first, but a timer does not.
-    const isAsked = !options.yes && canAsk();
+    const isAsked = canAsk(options);
     const defragment = options.defragment || isAsked;
     const request = { defragTimeoutMs: cluster.timeouts.defragMs, hash, defragment, skipDiskCheck };
     const plan = await planSpaceRecovery(request, context);

@@ -2,7 +2,6 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { readClusterRecord, standingRetentions, type ObjectStore } from '@etcd-ops/core';
 import {
   endHeldRetentions,
-  endRetentionWarnings,
   isSameRetention,
   parseRecordedSpec,
   retentionInForce,
@@ -50,14 +49,11 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
   if (waiting.length > 0) {
     const what = inEachLanguage((language) => changes.map((change) => change[language]).join('\n'));
     await confirm({ what, yes: options.yes });
-    await endHeldRetentions(
-      store,
-      cluster,
-      waiting.map(({ held }) => held),
-    );
   }
-  // That deletes nothing, so it needs no question.
-  const hadWarning = only === undefined && (await endRetentionWarnings(store, cluster, Date.now()));
+  const holds = waiting.map(({ held }) => held);
+  // The end of a warning deletes nothing, so it needs no question.
+  const allWarningsAtMs = only === undefined ? Date.now() : undefined;
+  const hadWarning = await endHeldRetentions(store, cluster, holds, { allWarningsAtMs });
   if (options.output === 'json') {
     return emitJson({ cluster, confirmed: waiting.map(({ destination, retention }) => ({ destination, retention })) });
   }

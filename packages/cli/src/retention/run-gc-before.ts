@@ -140,7 +140,7 @@ async function planOffsite(
 ): Promise<Offsite | undefined> {
   const { offsite: spec, destination, keepOffsite, includeOffsite, yes } = context.options;
   if (spec === undefined || destination !== undefined || keepOffsite) return undefined;
-  const willAsk = action === 'apply' && !yes && canAsk();
+  const willAsk = action === 'apply' && canAsk({ yes });
   if (!includeOffsite && !willAsk) return undefined;
   const found = await orError(async () => {
     const store = await openGivenStore(spec.store);

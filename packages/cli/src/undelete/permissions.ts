@@ -1,14 +1,9 @@
 import type { UndeleteResult } from '@etcd-ops/actions/undelete';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { inEachLanguage } from '@etcd-ops/texts';
-import { confirm } from '../output/confirm.ts';
+import { canAsk, confirm } from '../output/confirm.ts';
 import type { UndoCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
-
-/** Whether the user can be asked the questions that --yes does not answer. */
-export function canAsk({ yes }: { yes: boolean }): boolean {
-  return !yes && process.stdin.isTTY && process.stderr.isTTY;
-}
 
 /** Asks whether the backups may be written into another cluster than their own, and returns the request with the answer. */
 export async function askOtherCluster<Request extends { allowOtherCluster?: boolean }>(

@@ -2,8 +2,7 @@ import type { UndeleteResult } from '@etcd-ops/actions/undelete';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { prefixesOfCluster, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { ownText, shellWord, type LocalizedText } from '@etcd-ops/texts';
-import { choose } from '../output/confirm.ts';
-import { canAsk } from './permissions.ts';
+import { canAsk, choose } from '../output/confirm.ts';
 import { writeStderr } from '../output/say.ts';
 
 type Others = NonNullable<UndeleteResult['otherRegistries']>;

@@ -1,9 +1,9 @@
 import type { UndeleteResult, VolumeDialog, VolumeReport } from '@etcd-ops/actions/undelete';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
-import { confirm } from '../output/confirm.ts';
+import { canAsk, confirm } from '../output/confirm.ts';
 import { writeStderr } from '../output/say.ts';
-import { askOtherCluster, canAsk, requireWriter, type WriterNames } from './permissions.ts';
+import { askOtherCluster, requireWriter, type WriterNames } from './permissions.ts';
 import { reportOf, type Report } from './report-undelete.ts';
 import { endangeredLines, volumeOutcomeLines } from './report-volumes.ts';
 import type { UndoCommandOptions } from './undelete-options.ts';

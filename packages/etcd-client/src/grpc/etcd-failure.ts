@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { EtcdOpsError, isTimedOut, type LocalizedText, type SpecificCode } from '@etcd-ops/core';
+import { EtcdOpsError, isInSecretFolder, isTimedOut, type LocalizedText, type SpecificCode } from '@etcd-ops/core';
 
 /** Result of a call that ended with a status other than OK: gRPC's code and message. */
 export interface CallStatus {
@@ -56,8 +56,6 @@ const TLS_TEXT =
  */
 const TOKEN_TEXT = /invalid auth token|revision (in header|of auth store) is old|user name is empty/;
 const WRONG_PASSWORD = /authentication failed|user name not found/;
-/** The command line keeps a typed password in such a folder until it ends, so nobody can correct it there. */
-const TEMPORARY_FILE = /\/etcd-ops-(?:secret|init)-\w{6}\/[^/]+$/;
 
 /** Translates a failed call into the project's error codes; the message names the endpoint and the call. */
 export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError {
@@ -78,7 +76,8 @@ export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError
 }
 
 function passwordRemedy({ passwordFile }: CallPlace): LocalizedText {
-  if (passwordFile === undefined || TEMPORARY_FILE.test(passwordFile)) {
+  // A typed password lies in a temporary file, where the user cannot correct it.
+  if (passwordFile === undefined || isInSecretFolder(passwordFile)) {
     return { en: 'Check the name of the user, and its password.', zh: '请检查用户名及其密码。' };
   }
   return {

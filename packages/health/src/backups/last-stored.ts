@@ -1,5 +1,11 @@
 import type { ClusterReport } from '@etcd-ops/bus';
-import { hasUnreadableProof, isNewestTimelineRestored, type Inventory, type Proofs } from '@etcd-ops/core';
+import {
+  hasUnreadableProof,
+  isNewestTimelineRestored,
+  type DeltaEntry,
+  type Inventory,
+  type Proofs,
+} from '@etcd-ops/core';
 import { isInFuture } from '@etcd-ops/texts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
 
@@ -23,7 +29,7 @@ export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: 
   }
 
   const deltas = newest === undefined ? [] : splitByDate(newest, nowMs).dated.deltas;
-  const delta = deltas.toSorted((left, right) => left.last - right.last || left.first - right.first).at(-1);
+  const delta = deltas.length === 0 ? undefined : deltas.reduce(laterDelta);
   if (delta !== undefined && isCredible(delta.lastObservedMs)) {
     last.delta = { timeMs: delta.lastObservedMs, revision: delta.last, bytes: delta.bytes };
   } else if ((newest?.deltas.length ?? 0) === 0) last.delta = NONE;
@@ -39,4 +45,9 @@ export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: 
     } else if (isCredible(Date.parse(proof.record.provedAt))) last[field] = Date.parse(proof.record.provedAt);
   }
   return last;
+}
+
+/** Returns the delta that ends later. Of two with the same end, that is the one that begins later. */
+function laterDelta(left: DeltaEntry, right: DeltaEntry): DeltaEntry {
+  return (left.last - right.last || left.first - right.first) > 0 ? left : right;
 }

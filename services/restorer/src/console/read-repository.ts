@@ -15,7 +15,7 @@ import type { IdentityLoader, ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
 import { ChainProbe } from '../reconcile/chain-probe.ts';
 import { mayRepair, RepositoryRepair } from '../reconcile/repository-repair.ts';
-import type { RepositorySource } from './repository-readings.ts';
+import { LASTING, type RepositorySource } from './repository-readings.ts';
 
 /** Timeout for inspecting one repository. The other repositories in the same store wait meanwhile. */
 const READING_TIMEOUT_MS = 120_000;
@@ -26,7 +26,7 @@ const DAMAGED_LISTING_MS = 10 * 60_000;
 const ORDER_AGAIN_MS = 6 * 3_600_000;
 /** Tolerance for the time of a proof. A proof is dated by the clock of another host, and stored a little later. */
 const PROOF_DELAY_MS = 5 * 60_000;
-const WAITING = new Set(['nothing-proven', 'settings-weakened', 'gap', 'backups-lost']);
+const WAITING = new Set(['nothing-proven', 'settings-weakened', ...LASTING]);
 
 /**
  * Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` decides when. A reading (`read`)

@@ -10,7 +10,7 @@ const PERIOD_MS_PER_CLUSTER = 3_600;
 /** The shorter interval for a repository with a problem, so that a repair shows soon. */
 const TROUBLED_PERIOD_MS = 60_000;
 /** These problems end only with time, so they do not shorten the interval. */
-const LASTING = new Set(['gap', 'backups-lost']);
+export const LASTING = new Set(['gap', 'backups-lost']);
 /** A repository that has got new deltas is probed this many times in a period. */
 const PROBES_IN_PERIOD = 12;
 /** The heartbeat waits for the first reading of every repository, and a probe is cheap, so those follow each other closely. */

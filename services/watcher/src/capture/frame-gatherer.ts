@@ -138,11 +138,15 @@ export class FrameGatherer implements RevisionTarget {
 
   /** Discards all rows that wait. The watch must have ended, because later rows would follow a hole. */
   discard(): void {
-    this.abandon();
     this.#discardedObservedMs = this.oldestObservedMs ?? this.#observedMs;
-    for (let frame = this.take(); frame !== undefined; frame = this.take()) freeBuffer(frame.rowBlock);
+    for (const frame of this.#closed.splice(0)) freeBuffer(frame.rowBlock);
+    this.#builder.discard();
+    this.#first = 0;
+    this.#last = 0;
+    this.#partRow = -1;
+    this.#closedBytes = 0;
     this.#takenBytes = 0;
-    this.freeIfEmpty();
+    if (this.#paused) this.#setPaused(false);
   }
 
   freeIfEmpty(): void {

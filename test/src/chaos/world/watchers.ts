@@ -1,3 +1,4 @@
+import { metricsPortIn } from '../../fixture/metrics-port.ts';
 import type { ChaosWorld } from './chaos-world.ts';
 import type { ServiceProcess } from './service-process.ts';
 
@@ -26,9 +27,7 @@ function readiness(watcher: Asked): Promise<string> {
 }
 
 async function answerOf(watcher: Asked, path: string): Promise<string> {
-  const port = /"port":(\d+),"msg":"Health and metrics are served"(?![\s\S]*Health and metrics are served)/.exec(
-    watcher.log(),
-  )?.[1];
+  const port = metricsPortIn(watcher.log());
   if (port === undefined || !watcher.running || watcher.paused) return '';
   const answer = await fetch(`http://127.0.0.1:${port}/${path}`, { signal: AbortSignal.timeout(2_000) });
   return await answer.text();

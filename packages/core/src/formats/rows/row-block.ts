@@ -79,6 +79,13 @@ export class RowBlockBuilder {
     return block;
   }
 
+  /** Drops all rows, and frees their buffers. */
+  discard(): void {
+    this.#count = 0;
+    this.#used = 0;
+    this.freeIfEmpty();
+  }
+
   /** Frees the buffers that an empty builder keeps for its next block. */
   freeIfEmpty(): void {
     if (this.#count > 0) return;

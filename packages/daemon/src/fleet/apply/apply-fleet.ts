@@ -59,7 +59,7 @@ export async function applyFleet(
 ): Promise<ClusterChanges> {
   await using ops =
     opsOptions(options) === undefined ? undefined : await connect(opsAccess(options, fleet), fleet, 'operator-ops');
-  await using core = await connect(options, fleet, 'operator');
+  await using core = await connectForApply(options, fleet);
   // A cluster that an EtcdBackup resource registered is never pruned: it is removed when that resource is deleted.
   const isPruned = (_: string, spec: ClusterSpec | undefined): boolean =>
     options.prune && (spec === undefined || backupOfCluster(spec) === undefined);
@@ -105,14 +105,14 @@ export async function applyFleet(
 /** Makes a failure a problem of the fleet until an `apply` succeeds. The file may be unreadable, so flags name NATS. */
 export async function recordApplyFailure(options: ApplyFleetOptions, failure: LastApply['failure']): Promise<void> {
   const empty: Fleet = { settings: { version: 1 }, clusters: [], unsized: [] };
-  await using core = await connect(options, empty, 'operator');
+  await using core = await connectForApply(options, empty);
   // Without streams, the services would never become ready, and could not report the failure.
   const isNew = await fleetId(core).then(() => false, isStreamMissing);
   if (isNew) await applyFleet({ ...options, prune: false }, empty, () => undefined);
   await recordApply(core, failure);
 }
 
-/** Connects as `apply` does, for `keepFleet`. */
+/** Connects with the role that `apply` has in the account of the events. */
 export async function connectForApply(options: NatsOptions, fleet: Fleet): Promise<Bus> {
   return await connect(options, fleet, 'operator');
 }
