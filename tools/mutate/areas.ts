@@ -143,7 +143,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ),
     ],
     tests: [
-      'packages/core/src/**/{disk-reserve,scratch-room,pod-limits}.test.ts',
+      'packages/core/src/**/{disk-reserve,space-guard,pod-limits}.test.ts',
       'packages/core/src/disk/cache-folders.test.ts',
       'packages/health/src/host-disk.test.ts',
       'packages/cli/src/share-disk.test.ts',

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { registerCache, registerSpool, useTemporaryPlace, workingFor } from '@etcd-ops/core';
+import { registerCache, registerSpool, useTemporaryFolder, workingFor } from '@etcd-ops/core';
 import { defaultCacheDirectory } from './moments/cache-env.ts';
 import type { Command } from './options/define-command.ts';
 
@@ -25,7 +25,7 @@ export async function sharingDisk<Result>(
   }
   if (typeof stateDir === 'string') registerSpool(join(stateDir, 'spool'));
   const named = Object.entries(FOLDER_FLAGS).flatMap(([key, flag]) => (key in flags ? flag : []));
-  using _ = useTemporaryPlace({
+  using _ = useTemporaryFolder({
     folder: () => watched['tempDir'] as string | undefined,
     settings: 'tempDir' in flags ? named : ['TMPDIR', ...named],
   });

@@ -132,6 +132,7 @@ export { WAL_FILE_BYTES, WAL_START_BYTES } from './disk/wal-size.ts';
 export { backoffMs, nextBackoffMs } from './base/backoff.ts';
 export { containerMemoryLimit } from './base/container-memory.ts';
 export { isInSecretFolder, secretFolderPrefix } from './disk/secret-folder.ts';
+export { readFreeSpace as readDiskRoom } from './disk/disk-reserve.ts';
 export { isExecutable } from './base/is-executable.ts';
 export { isRetriable, retry, retryDelayMs, type RetryFailure, type RetryOptions } from './base/retry.ts';
 export {
@@ -319,20 +320,20 @@ export { encodeFacts, FACT_SAMPLES_MAX, type FactSample, type FactsRecord } from
 export {
   configuredReserve,
   isCriticallyFull,
-  makeRoom,
-  readDiskRoom,
-  roomOf,
-  type DiskRoom,
+  freeUpSpace,
+  readFreeSpace,
+  withReserve,
+  type FreeSpace,
   type Shortage,
 } from './disk/disk-reserve.ts';
 export { allocatedBytes, registerCache } from './disk/cache-folders.ts';
 export { readDiskSpace } from './disk/disk-space.ts';
-export { describeShortage, isLackOfRoom, tellsLackOfRoom } from './disk/describe-shortage.ts';
+export { describeShortage, isOutOfSpace, isOutOfSpaceFailure } from './disk/describe-shortage.ts';
 export { bytesBelowLimit, usePodLimits, type PodLimit, type PodLimits } from './disk/pod-limits.ts';
 export { Semaphore } from './base/semaphore.ts';
-export { sharingRoom } from './disk/pod-jobs.ts';
-export { registerSpool, ScratchRoom } from './disk/space-guard.ts';
-export { systemFolderFor, useTemporaryPlace } from './disk/temporary-folder.ts';
+export { runAsPodJob } from './disk/pod-jobs.ts';
+export { registerSpool, SpaceGuard } from './disk/space-guard.ts';
+export { systemFolderFor, useTemporaryFolder } from './disk/temporary-folder.ts';
 export { isRecovery, workingFor, type Purpose } from './disk/work-purpose.ts';
 export { decodeWitness, type WitnessRecord } from './repository/proofs/witness-record.ts';
 export { openStoredDelta, readDeltaEnd, type OpenDeltaOptions } from './repository/delta-source.ts';

@@ -6,7 +6,7 @@ import {
   isSameFileSystem,
   isWithin,
   mountAt,
-  readDiskRoom,
+  readFreeSpace,
   readEtcdLocks,
   readMounts,
   resolveLinks,
@@ -102,7 +102,7 @@ async function readFreeBytes(directory: string, mounts: Mount[]): Promise<number
   const others = isWithin(directory, '/proc') ? [] : [...parents, ...pointsOf(device, mounts)];
   for (const path of [directory, ...others]) {
     try {
-      const { freeBytes } = await readDiskRoom(path);
+      const { freeBytes } = await readFreeSpace(path);
       return Number.isFinite(freeBytes) ? freeBytes : undefined;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EACCES') return undefined;

@@ -7,8 +7,8 @@ import {
   holdsEtcd,
   isCriticallyFull,
   readDiskSpace,
-  roomOf,
-  type DiskRoom,
+  withReserve,
+  type FreeSpace,
 } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { readEvictionPercent } from './kubelet-eviction.ts';
@@ -18,7 +18,7 @@ import type { HealthProblem } from './problems/problem.ts';
 const WORK = { databases: 2, bytes: 128_000_000 };
 const NEARLY_FULL_SHARE = 0.9;
 
-export interface HostDisk extends DiskRoom {
+export interface HostDisk extends FreeSpace {
   path: string;
   totalBytes: number;
   /** Running jobs and caches hold this much, which the next job gets again. */
@@ -35,7 +35,7 @@ export async function readHostDisk(stateDir: string, givenReserve?: number): Pro
   try {
     const [stats, reserveBytes] = [await readDiskSpace(existing), givenReserve ?? configuredReserve()];
     return {
-      ...roomOf(stats, existing),
+      ...withReserve(stats, existing),
       path,
       totalBytes: stats.totalBytes,
       spooledBytes: allocatedBytes(join(path, 'spool')),

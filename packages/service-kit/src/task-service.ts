@@ -10,7 +10,7 @@ import {
   type TaskEvent,
   type WaitReason,
 } from '@etcd-ops/bus';
-import { ERROR_CODES, paced, sharingRoom, workingFor, type Purpose } from '@etcd-ops/core';
+import { ERROR_CODES, paced, runAsPodJob, workingFor, type Purpose } from '@etcd-ops/core';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import type { ServiceContext } from './service-context.ts';
@@ -91,7 +91,7 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
           ...taskOptions,
           ...capacity,
           handler(task, taskContext) {
-            const run = () => sharingRoom(async () => await options.handler(task, taskContext), taskContext);
+            const run = () => runAsPodJob(async () => await options.handler(task, taskContext), taskContext);
             const purpose = recoveryOf(task);
             return purpose === undefined ? paced(run) : workingFor(purpose, run);
           },

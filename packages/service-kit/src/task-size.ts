@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { lastDone, lastDoneKey, type Bus, type TaskSize } from '@etcd-ops/bus';
-import { bytesBelowLimit, readDiskRoom } from '@etcd-ops/core';
+import { bytesBelowLimit, readFreeSpace } from '@etcd-ops/core';
 
 /**
  * Estimates the size of a task as that of the cluster's last full snapshot, which NATS has recorded, so neither etcd nor the store is
@@ -18,7 +18,7 @@ export async function estimateByLastFull(bus: Bus, cluster: string, directory: s
 /** Returns the free bytes above the disk's reserve and within a pod's limit. If the directory does not exist yet, its nearest parent is measured. */
 async function readUsableBytes(directory: string): Promise<number | undefined> {
   try {
-    const { freeBytes, reserveBytes } = await readDiskRoom(directory);
+    const { freeBytes, reserveBytes } = await readFreeSpace(directory);
     return Math.min(freeBytes - reserveBytes, bytesBelowLimit(directory));
   } catch {
     return dirname(directory) === directory ? undefined : await readUsableBytes(dirname(directory));

@@ -15,7 +15,7 @@ import {
   EtcdOpsError,
   makeScratch,
   registerCache,
-  useTemporaryPlace,
+  useTemporaryFolder,
   type ObjectStore,
   type Rehearsal,
 } from '@etcd-ops/core';
@@ -104,7 +104,7 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
     async run(signal) {
       // The /tmp of a container is too small for a database.
       const folder = (): string => scratchRootOf(context, settings);
-      using _place = useTemporaryPlace({ folder, settings: ['ETCD_OPS_SCRATCH_DIR'] });
+      using _place = useTemporaryFolder({ folder, settings: ['ETCD_OPS_SCRATCH_DIR'] });
       using memory = new ProgressMemory(context.ops);
       await using reads = openReads(context, settings);
       const identitiesAtHand = createIdentityLoader(context, settings);

@@ -1,5 +1,5 @@
 import { growingPause } from '@etcd-ops/bus';
-import { EtcdOpsError, isLackOfRoom } from '@etcd-ops/core';
+import { EtcdOpsError, isOutOfSpace } from '@etcd-ops/core';
 import type { UploaderSettings } from './settings.ts';
 
 type Pauses = Pick<UploaderSettings, 'spoolFullBackoffMs' | 'taskBackoffMs'>;
@@ -18,7 +18,7 @@ export function fullBackoffMs(attempt: number, code: string, { spoolFullBackoffM
  * queue, so a full that waited there would keep out that of a recovery, which may use more room.
  */
 export function endWithoutRoom(error: unknown, attempt: number, { spoolFullBackoffMs }: Pauses): unknown {
-  if (!isLackOfRoom(error) || attempt < ATTEMPTS_WITHOUT_ROOM || spoolFullBackoffMs > 0) return error;
+  if (!isOutOfSpace(error) || attempt < ATTEMPTS_WITHOUT_ROOM || spoolFullBackoffMs > 0) return error;
   const { code, message, remedy, facts, cause } = error;
   return EtcdOpsError.relayed(code, { message, remedy, facts, cause, isFinal: true });
 }

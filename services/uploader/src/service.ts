@@ -11,7 +11,7 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
-import { useTemporaryPlace, type Identities } from '@etcd-ops/core';
+import { useTemporaryFolder, type Identities } from '@etcd-ops/core';
 import { awaitDefragmentation } from './await-defragmentation.ts';
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { extendLateCut, flushTask, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
@@ -49,7 +49,7 @@ function createUploader(context: ServiceContext, settings: UploaderOptions): Ser
     async run(signal) {
       // This comes before any wait, so that in a daemon the place of the restorer is the newer one.
       let folder = context.spoolDir;
-      using _place = useTemporaryPlace({ folder: () => folder, settings: ['ETCD_OPS_SPOOL_DIR'] });
+      using _place = useTemporaryFolder({ folder: () => folder, settings: ['ETCD_OPS_SPOOL_DIR'] });
       await using spool = await Spool.open(folder);
       folder = spool.directory;
       const metrics = createUploaderMetrics(context.metrics);

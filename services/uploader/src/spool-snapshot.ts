@@ -1,4 +1,4 @@
-import { EtcdOpsError, RunSummer, ScratchRoom, SyncBehind, writeFully, type RunChecksums } from '@etcd-ops/core';
+import { EtcdOpsError, RunSummer, SpaceGuard, SyncBehind, writeFully, type RunChecksums } from '@etcd-ops/core';
 import { createHash, type Hash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
 import { spoolFailure } from './spool-failure.ts';
@@ -35,7 +35,7 @@ export interface SpoolOptions {
 export async function spoolSnapshot(blobs: AsyncIterable<Buffer>, options: SpoolOptions): Promise<SpooledSnapshot> {
   const { path, expectedBytes, bytesMax } = options;
   if (expectedBytes > bytesMax) throw tooLarge(path, expectedBytes, bytesMax);
-  ScratchRoom.of(path)?.expect(expectedBytes);
+  SpaceGuard.around(path)?.expect(expectedBytes);
   const file = await open(path, 'wx', 0o600).catch((cause: unknown) => {
     throw spoolFailure(path, cause);
   });
@@ -52,7 +52,7 @@ async function copyAndHash(
   { path, bytesMax, now, onProgress, signal }: SpoolOptions,
 ): Promise<SpooledSnapshot> {
   const content = createHash('sha256');
-  const room = ScratchRoom.of(path);
+  const room = SpaceGuard.around(path);
   const runs = new RunSummer();
   await using syncing = new SyncBehind(file);
   let beganMs = 0;

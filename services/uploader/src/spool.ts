@@ -1,11 +1,11 @@
 import {
   bytesBelowLimit,
   EtcdOpsError,
-  isLackOfRoom,
+  isOutOfSpace,
   makeDirectories,
   orError,
   readDiskSpace,
-  ScratchRoom,
+  SpaceGuard,
 } from '@etcd-ops/core';
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rm, stat, utimes } from 'node:fs/promises';
@@ -56,7 +56,7 @@ export class Spool implements AsyncDisposable {
 
   async isRoomShort(): Promise<boolean> {
     await using probe = this.file('probe');
-    return isLackOfRoom(await orError(async () => probe.room.require(SPARE_BYTES)));
+    return isOutOfSpace(await orError(async () => probe.room.require(SPARE_BYTES)));
   }
 
   /** Returns the bytes now in the directory, and the free space of its file system or volume. */
@@ -82,12 +82,12 @@ export class Spool implements AsyncDisposable {
 
 export class SpoolFile implements AsyncDisposable {
   readonly path: string;
-  readonly room: ScratchRoom;
+  readonly room: SpaceGuard;
 
   constructor(path: string, kind?: 'snapshot') {
     this.path = path;
     const root = dirname(dirname(path));
-    this.room = new ScratchRoom(path, (shortage) => spoolRefusal(root, shortage), kind);
+    this.room = new SpaceGuard(path, (shortage) => spoolRefusal(root, shortage), kind);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

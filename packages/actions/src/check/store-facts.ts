@@ -7,7 +7,7 @@ import {
   orError,
   PART_BYTES_MIN,
   probeStore,
-  readDiskRoom,
+  readFreeSpace,
   type ObjectInfo,
   type ObjectStore,
   type StoreSpec,
@@ -177,7 +177,7 @@ function clockSkewMs(modifiedAtMs: number, startedMs: number, endedMs: number): 
 async function readFreeBytes(directory: string): Promise<number | undefined> {
   for (let path = directory; ; path = dirname(path)) {
     try {
-      const { freeBytes, reserveBytes } = await readDiskRoom(path);
+      const { freeBytes, reserveBytes } = await readFreeSpace(path);
       return freeBytes === Infinity ? undefined : Math.max(0, freeBytes - reserveBytes);
     } catch {
       if (path === dirname(path)) return undefined;

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { readDiskRoom, Warning, type DatabaseOutcome } from '@etcd-ops/core';
+import { readFreeSpace, Warning, type DatabaseOutcome } from '@etcd-ops/core';
 
 /**
  * Warns of each disk that lacks space for the data directories to be restored on it. Each directory needs `bytes`. The disk of the first
@@ -15,7 +15,7 @@ export async function diskWarnings(
   for (const onDisk of Map.groupBy(places, (path) => statSync(path).dev).values()) {
     const path = onDisk[0]!;
     const neededBytes = Math.max(bytes * onDisk.length, path === places[0] ? bytes + unpackedBytes : 0);
-    const { freeBytes } = await readDiskRoom(path);
+    const { freeBytes } = await readFreeSpace(path);
     if (neededBytes > freeBytes) warnings.push(new Warning('diskTooSmall', { path, neededBytes, freeBytes }));
   }
   return warnings;

@@ -2,7 +2,7 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { makeThrowawayCertificate, writeCertificate } from './throwaway-certificate.ts';
-import { SCRATCH_MEMBER, ScratchRoom } from '@etcd-ops/core';
+import { SCRATCH_MEMBER, SpaceGuard } from '@etcd-ops/core';
 
 /** etcd allocates two WAL files of 64 MB when it starts. */
 const WAL_BYTES = 128_000_000;
@@ -36,7 +36,7 @@ export async function spawnScratchEtcd(
   { access: { endpoints, tls }, peerUrl }: ScratchAddress,
   { dataDir, quotaBytes }: { dataDir: string; quotaBytes: number },
 ): Promise<GuardedProcess> {
-  ScratchRoom.of(dataDir)?.require(WAL_BYTES);
+  SpaceGuard.around(dataDir)?.require(WAL_BYTES);
   const secured = (side: string): string[] =>
     tls === undefined
       ? []

@@ -6,23 +6,24 @@ export const CACHE_ENTRY = /^m-[0-9a-f]{32}$/;
 /** Unit of `blocks`. Source: stat(3type). */
 const BLOCK_BYTES = 512;
 
-const folders = new Set<string>();
+const registeredFolders = new Set<string>();
 
-/** Lets the cache in `directory` give way to all other writes of this process. Returns the folder of its entries. */
+/** Registers the cache in `directory`, so that its entries are evicted when a write of this process needs the space. Returns the folder of its entries. */
 export function registerCache(directory: string): string {
   const folder = join(resolve(directory), CACHE_FOLDER);
-  folders.add(folder);
+  registeredFolders.add(folder);
   return folder;
 }
 
 export function cacheFolders(): Iterable<string> {
-  return folders;
+  return registeredFolders;
 }
 
 /** Removes about `bytes` of cache entries from the disk of `path`, the oldest first. Returns whether any is gone. */
 export function evictCaches(path: string, bytes: number): boolean {
+  if (bytes <= 0) return false;
   let freedBytes = 0;
-  for (const folder of bytes > 0 ? folders : []) {
+  for (const folder of registeredFolders) {
     try {
       if (statSync(folder).dev !== statSync(path).dev) continue;
       const entries = readdirSync(folder).flatMap((name) => (CACHE_ENTRY.test(name) ? join(folder, name) : []));
@@ -38,7 +39,7 @@ export function evictCaches(path: string, bytes: number): boolean {
   return freedBytes > 0;
 }
 
-/** Returns the disk space of a file, or of all below a folder, without holes. It is 0 if the path cannot be read. */
+/** Returns the disk space of a file, or of all files below a folder, without holes. It is 0 if the path cannot be read. */
 export function allocatedBytes(path: string): number {
   try {
     return (statSync(path).isFile() ? [''] : readdirSync(path, { recursive: true, encoding: 'utf8' }))

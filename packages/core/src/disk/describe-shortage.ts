@@ -4,9 +4,9 @@ import type { LocalizedText } from '../base/localized-text.ts';
 import { formatBytes } from '../base/remedy/format-bytes.ts';
 import { renderOn, type Remedy } from '../base/remedy/remedy.ts';
 
-/** Describes a write that has no room in `path`. `advice` says how this writer gets another place. */
+/** Describes a write that does not fit in `path`. `advice` says how the user chooses another folder. */
 export function describeShortage(path: string, shortage: Shortage, advice: Remedy): ErrorDetails {
-  const { neededBytes, usableBytes, freeBytes, reserveBytes, purpose, isOfMemory, limit, crowdedBy } = shortage;
+  const { neededBytes, usableBytes, freeBytes, reserveBytes, purpose, isMemoryLimited, limit, crowdedBy } = shortage;
   const [needed, usable, free, reserve] = [neededBytes, usableBytes, freeBytes, reserveBytes].map(formatBytes);
   const facts = { path, neededBytes, reserveBytes, purpose, ...(crowdedBy !== undefined && { crowdedBy }) };
   const because = (why: LocalizedText): LocalizedText => ({
@@ -23,14 +23,14 @@ export function describeShortage(path: string, shortage: Shortage, advice: Remed
       isFinal,
     };
   }
-  const why = isOfMemory
+  const why = isMemoryLimited
     ? { en: 'because that folder is memory', zh: '因为该目录位于内存中' }
     : {
         en: `because the disk has ${free} free and a reserve of ${reserve}`,
         zh: `因为磁盘剩余 ${free}，预留空间为 ${reserve}`,
       };
-  const lifting =
-    isOfMemory || neededBytes >= freeBytes
+  const reserveHint =
+    isMemoryLimited || neededBytes >= freeBytes
       ? { en: '', zh: '' }
       : {
           en: ` If etcd can spare the room, ${RESERVE_VARIABLE}=0 turns the reserve off.`,
@@ -40,7 +40,7 @@ export function describeShortage(path: string, shortage: Shortage, advice: Remed
     message: because(why),
     remedy: (say) => {
       const { en, zh } = renderOn(advice, say);
-      return { en: en + lifting.en, zh: zh + lifting.zh };
+      return { en: en + reserveHint.en, zh: zh + reserveHint.zh };
     },
     facts,
   };
@@ -53,11 +53,11 @@ export function adviseOtherFolder(settings: readonly string[]): LocalizedText {
   };
 }
 
-export function isLackOfRoom(error: unknown): error is EtcdOpsError {
-  return isEtcdOpsError(error) && tellsLackOfRoom(error);
+export function isOutOfSpace(error: unknown): error is EtcdOpsError {
+  return isEtcdOpsError(error) && isOutOfSpaceFailure(error);
 }
 
-/** As `isLackOfRoom`, for a failure that another process has recorded. */
-export function tellsLackOfRoom({ code, facts = {} }: { code?: string; facts?: object }): boolean {
+/** As `isOutOfSpace`, for a failure that another process has recorded. */
+export function isOutOfSpaceFailure({ code, facts = {} }: { code?: string; facts?: object }): boolean {
   return code === 'SPOOL_FULL' || 'reserveBytes' in facts;
 }

@@ -5,7 +5,7 @@ import { isHostWithoutEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 
 // etcd syncs its log before it answers a write, and that sync waits behind all that the disk was given before. So
 // background work gives the disk one short piece at a time, and rests in proportion to the time that the piece took.
-// The pace belongs to the job and not to a file or store, because proofs and recoveries run the same code.
+// The pace belongs to the job and not to a file or store, because test restores and recoveries run the same code.
 
 const MIB = 1024 * 1024;
 /** The time that one piece should keep the disk busy: a quarter of etcd's heartbeat interval. */
@@ -85,7 +85,8 @@ export class DiskPace {
 
   /** Waits for what is left of the rests. Time that the job has spent on other work counts towards them. */
   async rest(): Promise<void> {
-    const [nowMs, untilMs] = [monotonicMs(this.#clock), this.#restsUntilMs];
+    const nowMs = monotonicMs(this.#clock);
+    const untilMs = this.#restsUntilMs;
     if (untilMs - nowMs < 1 || this.isHurried()) return;
     // Several files of a job may wait for the same rest.
     this.#restedMs += untilMs - Math.max(nowMs, this.#restedUntilMs);
@@ -120,14 +121,15 @@ export function currentPace(): DiskPace | undefined {
   return isRecovery() ? undefined : paces.getStore();
 }
 
-const isApart = new WeakMap<object, boolean>();
+/** Caches for each open file whether its disk is known to hold no etcd. */
+const isOnOtherDisk = new WeakMap<object, boolean>();
 
 /** Returns the pace of the current job, unless the file's disk is known to hold no etcd. */
 export function paceFor(file: { fd: number }): DiskPace | undefined {
   const pace = currentPace();
   if (pace === undefined) return undefined;
-  if (!isApart.has(file)) isApart.set(file, sharesDeviceWithEtcd(file) === 'no');
-  return isApart.get(file) === true ? undefined : pace;
+  if (!isOnOtherDisk.has(file)) isOnOtherDisk.set(file, sharesDeviceWithEtcd(file) === 'no');
+  return isOnOtherDisk.get(file) === true ? undefined : pace;
 }
 
 /** Starts a stopwatch that leaves out the rests of the current job, and so shows about the time of unpaced work. */

@@ -1,5 +1,5 @@
-// `init` runs as root, and records what the daemon's unit hides. The record is a file of its own beside the settings,
-// because earlier releases refuse a setting that they do not know.
+// Reads which folders etcd uses. `init` records them as root, because the daemon's systemd unit hides other processes.
+// The record is a separate file beside the settings, because earlier releases refuse a setting that they do not know.
 import { readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { z } from 'zod';
@@ -18,7 +18,7 @@ export interface MemberFolders extends EtcdFolders {
 }
 
 export interface DiskRecord {
-  /** It is empty if no member runs on this host, and absent if `init` could not tell. */
+  /** It is empty if no member runs on this host, and absent if `init` could not find out. */
   members?: MemberFolders[] | undefined;
   /** The kubelet's setting of that name. */
   evictionHard?: Record<string, string> | undefined;
@@ -31,7 +31,7 @@ export function diskRecordPath(configPath: string): string {
   return join(dir, `${name}.disks.json`);
 }
 
-/** A record that is missing or damaged says nothing. */
+/** Returns an empty record if the file is missing or damaged. */
 export function readDiskRecord(path: string): DiskRecord {
   try {
     const value: unknown = JSON.parse(decodeLines(readFileSync(path)));

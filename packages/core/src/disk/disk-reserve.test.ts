@@ -97,7 +97,7 @@ test('temporary files take at most half of the available memory', () => {
   expect(largestMib(3_000, {}, true)).toBe(25);
   expect(largestMib(3_000, { heldBytes: () => 10 * MIB }, true)).toBe(20);
   expect(largestMib(3_000, { kind: 'stored' }, true)).toBe(952);
-  expect(judge(3_000, 26, {}, true).shortage).toMatchObject({ isOfMemory: true });
+  expect(judge(3_000, 26, {}, true).shortage).toMatchObject({ isMemoryLimited: true });
 });
 
 test('a refusal offers to turn the reserve off only if the work would fit then', () => {

@@ -1,14 +1,14 @@
 /**
- * The rule for room on a disk that may be etcd's own. All work may fill a disk up to its reserve. Inside a reserve that
- * the user has set, only a restore goes on. Inside the default reserve, the most generous row that applies counts:
+ * Decides whether a write fits on a disk that etcd may use. All work may fill a disk up to its reserve. Inside a reserve that
+ * the user has set, only a restore continues. Inside the default reserve, the most generous row that applies counts:
  *
- * | work                    | may take                                                                          |
- * | ----------------------- | --------------------------------------------------------------------------------- |
- * | temporary files         | together a tenth of the free space, but not the room of etcd's last WAL file      |
- * | an object of a store    | a tenth of the free space, but not the space of two WAL files                     |
- * | a repair                | all but two WAL files                                                             |
- * | any, where etcd is not  | all but a margin                                                                  |
- * | the files of a restore  | all                                                                               |
+ * | work                       | may use                                                                      |
+ * | -------------------------- | ---------------------------------------------------------------------------- |
+ * | temporary files            | together a tenth of the free space, but not the space of one more WAL file   |
+ * | an object of a local store | a tenth of the free space, but not the space of two WAL files                |
+ * | a repair                   | all but the space of two WAL files                                           |
+ * | any, if etcd is elsewhere  | all but a small margin                                                       |
+ * | the files of a restore     | all                                                                          |
  */
 import { freemem } from 'node:os';
 import { evictCaches } from './cache-folders.ts';
@@ -27,17 +27,17 @@ const MIB = 1024 * 1024;
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
 /** The space for one WAL file and the growth of the database meanwhile. */
-const WAL_ROOM = { bytes: 64 * MIB, shareMax: 0.125 };
+const WAL_SPACE = { bytes: 64 * MIB, shareMax: 0.125 };
 const SHARE_OF_FREE = 0.1;
 /** On a disk without etcd, this much stays free for a daemon's NATS and for records. */
 const MARGIN_BYTES = 16 * MIB;
-/** Files in memory count for no process, so the kernel would kill others for them. */
+/** Files in a tmpfs may use this share of the free memory. They are charged to no process, so the kernel would kill others for them. */
 const SHARE_OF_MEMORY = 0.5;
 /** With only this much of the reserve left, something else is filling the disk. */
 const CRITICAL = { share: 0.75, bytesMax: 512 * MIB };
 export const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
 
-export interface DiskRoom {
+export interface FreeSpace {
   freeBytes: number;
   /** Backups leave this much free, because the disk may be etcd's own. */
   reserveBytes: number;
@@ -49,16 +49,17 @@ export interface Write {
   /** A `snapshot` is a temporary file without which there is no backup. What is `stored` stays on the disk. */
   kind: 'scratch' | 'snapshot' | 'stored';
   purpose: Purpose;
-  /** Measures what counts together with this write and is on the disk already. It is called only where that matters. */
+  /** Measures the existing files that share one limit with this write. It reads folders, so it is called only inside the reserve or in a tmpfs. */
   heldBytes: () => number;
 }
 
-/** The facts of a refused write. All sizes include what was held already. */
-export interface Shortage extends DiskRoom {
+/** Describes a refused write. All sizes include the existing files that share its limit. */
+export interface Shortage extends FreeSpace {
   neededBytes: number;
   usableBytes: number;
   purpose: Purpose;
-  isOfMemory: boolean;
+  /** The folder is a tmpfs, and free memory is the lower limit. */
+  isMemoryLimited: boolean;
   /** Set if the limit of a pod's volume refuses the write, and not the disk. */
   limit?: PodLimit;
   /** The number of other jobs in the pod, if the write would fit without them. */
@@ -69,73 +70,80 @@ export interface Shortage extends DiskRoom {
  * Reads the free space of the disk that holds `directory`.
  * @throws EtcdOpsError CONFIG_INVALID; errors of `statfs`.
  */
-export async function readDiskRoom(directory: string): Promise<DiskRoom> {
-  return roomOf(await readDiskSpace(directory), directory);
+export async function readFreeSpace(directory: string): Promise<FreeSpace> {
+  return withReserve(await readDiskSpace(directory), directory);
 }
 
-/** The reserve of a small disk has room for two WAL files. A snapshot may take that of one, because it is soon gone. */
-export function roomOf(space: DiskSpace, folder: string, kind?: Write['kind']): DiskRoom {
+/** Adds the reserve to a reading of a disk. It covers at least two WAL files, or one for a snapshot, which is soon deleted. */
+export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind']): FreeSpace {
   const { freeBytes, totalBytes } = space;
   if (totalBytes === 0) return { freeBytes, reserveBytes: 0 };
-  const least = walRoom(space, folder) * (kind === 'snapshot' ? 1 : 2);
-  const usual = Math.floor(Math.min(Math.max(least, totalBytes * RESERVE_SHARE), RESERVE_BYTES_MAX));
-  return { freeBytes, reserveBytes: configuredReserve() ?? usual };
+  const minimumBytes = walSpaceBytes(space, folder) * (kind === 'snapshot' ? 1 : 2);
+  const defaultBytes = Math.floor(Math.min(Math.max(minimumBytes, totalBytes * RESERVE_SHARE), RESERVE_BYTES_MAX));
+  return { freeBytes, reserveBytes: configuredReserve() ?? defaultBytes };
 }
 
-/** A tiny disk keeps a share of its size instead of a WAL file, unless etcd is known to use it. */
-function walRoom({ totalBytes }: DiskSpace, folder: string): number {
-  const shareBytes = totalBytes * WAL_ROOM.shareMax;
-  return shareBytes < WAL_ROOM.bytes && holdsEtcd(folder) !== 'yes' ? shareBytes : WAL_ROOM.bytes;
+/** Returns the space to keep for one WAL file. A tiny disk keeps a share of its size instead, unless etcd is known to use it. */
+function walSpaceBytes({ totalBytes }: DiskSpace, folder: string): number {
+  const shareBytes = totalBytes * WAL_SPACE.shareMax;
+  return shareBytes < WAL_SPACE.bytes && holdsEtcd(folder) !== 'yes' ? shareBytes : WAL_SPACE.bytes;
 }
 
 /** Returns whether so little of the reserve is left that an etcd on this disk may soon fail. */
-export function isCriticallyFull({ freeBytes, reserveBytes }: DiskRoom): boolean {
+export function isCriticallyFull({ freeBytes, reserveBytes }: FreeSpace): boolean {
   return freeBytes <= Math.min(reserveBytes * CRITICAL.share, CRITICAL.bytesMax);
 }
 
-/** Reads the free space, after caches have given way to a write of `bytes` that would take from the reserve. */
-export async function makeRoom(directory: string, bytes: number): Promise<DiskRoom> {
-  const room = await readDiskRoom(directory);
-  return evictCaches(directory, bytes + room.reserveBytes - room.freeBytes) ? await readDiskRoom(directory) : room;
+/** Evicts cache entries if a write of `bytes` would use the reserve, and returns the free space after that. */
+export async function freeUpSpace(directory: string, bytes: number): Promise<FreeSpace> {
+  const space = await readFreeSpace(directory);
+  return evictCaches(directory, bytes + space.reserveBytes - space.freeBytes) ? await readFreeSpace(directory) : space;
 }
 
-/** Applies the rule. After a write that passes, at least `leftBytes` more would. */
-export function judgeWrite(space: DiskSpace, write: Write): { leftBytes: number; shortage?: Shortage } {
+export interface WriteVerdict {
+  /** At least this much more would fit after the write. */
+  leftBytes: number;
+  /** It is set if the write is refused. */
+  shortage?: Shortage;
+}
+
+/** Applies the table at the top of this file to one write. */
+export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
   const { folder, bytes, kind, purpose } = write;
   if (purpose === 'restore' && kind !== 'stored') return { leftBytes: Infinity };
-  const { reserveBytes } = roomOf(space, folder, kind);
-  const isDefault = configuredReserve() === undefined;
-  const sparesMemory = isDefault && space.isInMemory && kind !== 'stored';
+  const { reserveBytes } = withReserve(space, folder, kind);
+  const isDefaultReserve = configuredReserve() === undefined;
+  const usesMemory = isDefaultReserve && space.isInMemory && kind !== 'stored';
   const leftBytes = space.freeBytes - reserveBytes - bytes;
-  if (leftBytes >= 0 && !sparesMemory) return { leftBytes };
+  if (leftBytes >= 0 && !usesMemory) return { leftBytes };
 
-  // What we hold counts as free, so that the limit stays the same while our files grow.
+  // Our own files count as free space, so that the limit stays the same while they grow.
   const heldBytes = write.heldBytes();
   const freeBytes = space.freeBytes + heldBytes;
   const neededBytes = bytes + heldBytes;
-  const inReserve = isDefault ? usableInReserve({ ...space, freeBytes }, write) : -Infinity;
-  const onDisk = Math.max(freeBytes - reserveBytes, inReserve);
-  const inMemory = sparesMemory ? (freemem() + heldBytes) * SHARE_OF_MEMORY : Infinity;
-  const usableBytes = Math.floor(Math.min(onDisk, inMemory));
+  const withinReserveBytes = isDefaultReserve ? usableInReserve({ ...space, freeBytes }, write) : -Infinity;
+  const diskLimitBytes = Math.max(freeBytes - reserveBytes, withinReserveBytes);
+  const memoryLimitBytes = usesMemory ? (freemem() + heldBytes) * SHARE_OF_MEMORY : Infinity;
+  const usableBytes = Math.floor(Math.min(diskLimitBytes, memoryLimitBytes));
   if (neededBytes <= usableBytes) return { leftBytes: usableBytes - neededBytes };
-  const isOfMemory = inMemory < onDisk;
+  const isMemoryLimited = memoryLimitBytes < diskLimitBytes;
   return {
     leftBytes: 0,
-    shortage: { neededBytes, usableBytes: Math.max(0, usableBytes), freeBytes, reserveBytes, purpose, isOfMemory },
+    shortage: { neededBytes, usableBytes: Math.max(0, usableBytes), freeBytes, reserveBytes, purpose, isMemoryLimited },
   };
 }
 
+/** Returns how much a write may use inside the default reserve. */
 function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): number {
   const { freeBytes } = space;
   const tenth = freeBytes * SHARE_OF_FREE;
-  const aboveTwoWalFiles = freeBytes - 2 * walRoom(space, folder);
-  // Where no WAL file fits even without us, a refusal would gain etcd nothing.
-  const temporary = freeBytes < WAL_FILE_BYTES ? tenth : Math.min(tenth, freeBytes - WAL_FILE_BYTES);
-  return Math.max(
-    kind === 'stored' ? Math.min(tenth, aboveTwoWalFiles) : temporary,
-    purpose === 'routine' ? 0 : aboveTwoWalFiles,
-    holdsEtcd(folder) === 'no' ? freeBytes - Math.min(MARGIN_BYTES, tenth) : 0,
-  );
+  const aboveTwoWalFiles = freeBytes - 2 * walSpaceBytes(space, folder);
+  // If no WAL file fits even without our files, a refusal would not help etcd.
+  const forTemporaryFiles = freeBytes < WAL_FILE_BYTES ? tenth : Math.min(tenth, freeBytes - WAL_FILE_BYTES);
+  const byKind = kind === 'stored' ? Math.min(tenth, aboveTwoWalFiles) : forTemporaryFiles;
+  const forRecovery = purpose === 'routine' ? 0 : aboveTwoWalFiles;
+  const withoutEtcd = holdsEtcd(folder) === 'no' ? freeBytes - Math.min(MARGIN_BYTES, tenth) : 0;
+  return Math.max(byKind, forRecovery, withoutEtcd);
 }
 
 /** Reads the disk reserve from the environment. It belongs to the host, so all stores and spools of the process share it. */

@@ -13,16 +13,16 @@ export interface DiskSpace {
 
 /** Reads the file system that holds a path. It throws the errors of the system. */
 export async function readDiskSpace(path: string): Promise<DiskSpace> {
-  return spaceOf(await statfs(path));
+  return toDiskSpace(await statfs(path));
 }
 
 /** As `readDiskSpace`. A mount that hangs would hold up the process, so this is not for the folder of a store. */
 export function readDiskSpaceSync(path: string): DiskSpace {
-  return spaceOf(statfsSync(path));
+  return toDiskSpace(statfsSync(path));
 }
 
 /** Blocks have the size `frsize` (statvfs(3)). In a folder of Docker Desktop, `bsize` is 256 times that. */
-function spaceOf({ type, bavail, blocks, bsize, frsize }: StatsFs & { frsize?: number }): DiskSpace {
+function toDiskSpace({ type, bavail, blocks, bsize, frsize }: StatsFs & { frsize?: number }): DiskSpace {
   const blockBytes = frsize || bsize;
   return {
     freeBytes: blocks === 0 ? Infinity : bavail * blockBytes,

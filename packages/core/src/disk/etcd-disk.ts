@@ -1,5 +1,5 @@
-// Tells which disks of this host an etcd uses. "no" lifts safeguards, so it needs a full view: either this process sees
-// all others, or `init` has recorded etcd's folders, and etcd still uses them.
+// Finds out which disks of this host an etcd uses. The answer "no" turns safeguards off, so it needs a full view: either this
+// process sees all others, or `init` has recorded etcd's folders, and etcd still uses them.
 import { statSync } from 'node:fs';
 import { monotonicMs } from '../base/clock.ts';
 import { diskRecordPath, readDiskRecord, type DiskRecord, type EtcdFolders } from './disk-record.ts';
@@ -12,7 +12,7 @@ import {
   readHostFile,
   readMounts,
   resolveLinks,
-  wholeDisksOf,
+  wholeDisksBelow,
   type Mount,
 } from './mounts.ts';
 
@@ -24,53 +24,61 @@ const SURVEY_MS = 60_000;
 type Answer = 'yes' | 'no' | 'unknown';
 type FileSystem = Pick<Mount, 'device' | 'type'>;
 
+/** One reading of the mounts, the locks and the record of `init`. */
 interface Survey {
   root: string;
   atMs: number;
   mounts: Mount[];
+  /** A running etcd uses these. */
   certain: FileSystem[];
   /** An etcd may use these, or may come back to them. */
   possible: FileSystem[];
   /** All that were ever certain, because an etcd that restarts holds no lock. */
   seen: Map<string, FileSystem>;
+  /** No etcd can use a file system that is not among the possible ones. */
   isComplete: boolean;
 }
 
 let recordPath: string | undefined;
-let latest: Survey | undefined;
+let latestSurvey: Survey | undefined;
 
 /** Lets this process use the record that `init` has written beside a file of settings. */
 export function followDiskRecord(configPath: string | undefined): void {
   recordPath = configPath && diskRecordPath(configPath);
-  if (latest !== undefined) latest.atMs = -Infinity;
+  if (latestSurvey !== undefined) latestSurvey.atMs = -Infinity;
 }
 
-/** It is read each time, so that a running daemon learns from a repeated `init`. */
+/** Returns the record of `init`. It is read each time, so that a running daemon learns from a repeated `init`. */
 export function currentDiskRecord(): DiskRecord {
   return recordPath === undefined ? {} : readDiskRecord(recordPath);
 }
 
-/** Tells whether it is certain that no etcd uses any disk of this host. */
+/** Returns whether it is certain that no etcd uses any disk of this host. */
 export function isHostWithoutEtcd(): boolean {
   const { isComplete, possible } = currentSurvey();
   return isComplete && possible.length === 0;
 }
 
-/** Tells whether the file system of a path holds the data or the WAL of an etcd. The path need not exist yet. */
+/** Returns whether the file system of a path holds the data or the WAL of an etcd. The path need not exist yet. */
 export function holdsEtcd(path: string): Answer {
   const survey = currentSurvey();
-  return judge(mountAt(resolveLinks(path), survey.mounts), survey, (device) => [device]);
+  return compareWithEtcd(mountAt(resolveLinks(path), survey.mounts), survey, (device) => [device]);
 }
 
-/** Tells whether a path or an open file competes with an etcd for a disk's time, as all partitions and volumes of that disk do. */
+/** Returns whether a path or an open file competes with an etcd for a disk's time, as all partitions and volumes of that disk do. */
 export function sharesDeviceWithEtcd(file: string | { fd: number }): Answer {
   const survey = currentSurvey();
   const mount =
     typeof file === 'string' ? mountAt(resolveLinks(file), survey.mounts) : mountOfOpenFile(file, survey.mounts);
-  return judge(mount, survey, (device) => wholeDisksOf(device, survey.mounts));
+  return compareWithEtcd(mount, survey, (device) => wholeDisksBelow(device, survey.mounts));
 }
 
-function judge(own: FileSystem | undefined, survey: Survey, partsOf: (device: string) => string[] | undefined): Answer {
+/** Compares a file system with those of etcd. `partsOf` maps a device to what the two must not share, or to undefined if that is unknown. */
+function compareWithEtcd(
+  own: FileSystem | undefined,
+  survey: Survey,
+  partsOf: (device: string) => string[] | undefined,
+): Answer {
   const overlaps = (other: FileSystem): boolean | undefined => {
     if (own?.device === other.device) return true;
     if (own === undefined || isLayered(own) || isLayered(other)) return undefined;
@@ -81,7 +89,7 @@ function judge(own: FileSystem | undefined, survey: Survey, partsOf: (device: st
   return survey.isComplete && survey.possible.every((other) => overlaps(other) === false) ? 'no' : 'unknown';
 }
 
-/** Tells whether recorded folders are still in use. A move to another disk may leave a copy, but no lock. */
+/** Returns whether recorded folders are still in use. A move to another disk may leave a copy, but no lock. */
 export function isInUse({ dataDir, walDir }: EtcdFolders, mounts: Mount[], locks: EtcdLocks | undefined): boolean {
   if (!mayExist(dataDir) || !mayExist(walDir)) return false;
   const [data, wal] = [dataDir, walDir].map((path) => mountAt(resolveLinks(path), mounts)?.device);
@@ -89,7 +97,7 @@ export function isInUse({ dataDir, walDir }: EtcdFolders, mounts: Mount[], locks
   return locks.possibleWals.includes(wal) && locks.possibleDatabases?.includes(data) !== false;
 }
 
-/** Below a closed folder, anything may exist. */
+/** Returns whether a folder exists, or may exist below a folder that this user cannot read. */
 function mayExist(path: string): boolean {
   try {
     return statSync(path).isDirectory();
@@ -99,33 +107,41 @@ function mayExist(path: string): boolean {
 }
 
 function currentSurvey(): Survey {
-  if (latest?.root !== hostPath('/')) latest = takeSurvey(new Map());
-  else if (monotonicMs() - latest.atMs >= SURVEY_MS) latest = takeSurvey(latest.seen);
-  return latest;
+  if (latestSurvey?.root !== hostPath('/')) latestSurvey = takeSurvey(new Map());
+  else if (monotonicMs() - latestSurvey.atMs >= SURVEY_MS) latestSurvey = takeSurvey(latestSurvey.seen);
+  return latestSurvey;
 }
 
 function takeSurvey(seen: Survey['seen']): Survey {
-  const [mounts, locks, recorded] = [readMounts(), readEtcdLocks(), currentDiskRecord().members];
-  const at = (path: string): FileSystem | [] => mountAt(resolveLinks(path), mounts) ?? [];
-  const ofFolders = ({ dataDir, walDir }: EtcdFolders): FileSystem[] => [dataDir, walDir].flatMap(at);
-  const ofDevice = (device: string, among: Mount[]): FileSystem =>
-    among.find((mount) => mount.device === device) ?? { device, type: '' };
-  const inUse = recorded?.filter((folders) => isInUse(folders, mounts, locks)) ?? [];
-  const running = locks?.databases.map(({ pid, device }) => ofDevice(device, readMounts(pid))) ?? [];
-  const certain = [...inUse.flatMap(ofFolders), ...running];
-  for (const one of certain) seen.set(one.device, one);
-  const isRecordCurrent = inUse.length === recorded?.length;
+  const mounts = readMounts();
+  const locks = readEtcdLocks();
+  const recorded = currentDiskRecord().members;
+  const fileSystemAt = (path: string): FileSystem | [] => mountAt(resolveLinks(path), mounts) ?? [];
+  const fileSystemsOfMember = ({ dataDir, walDir }: EtcdFolders): FileSystem[] =>
+    [dataDir, walDir].flatMap(fileSystemAt);
+
+  const recordedInUse = recorded?.filter((folders) => isInUse(folders, mounts, locks)) ?? [];
+  const lockedByEtcd = locks?.databases.map(({ pid, device }) => findDevice(device, readMounts(pid))) ?? [];
+  const certain = [...recordedInUse.flatMap(fileSystemsOfMember), ...lockedByEtcd];
+  for (const fileSystem of certain) seen.set(fileSystem.device, fileSystem);
+
+  const usualDataDirs = recordedInUse.length > 0 ? [] : USUAL_DATA_DIRS.filter((path) => mayExist(hostPath(path)));
   const possible = [
     ...seen.values(),
-    ...(recorded ?? []).flatMap(ofFolders),
-    ...(locks?.likelyWals ?? []).map((device) => ofDevice(device, mounts)),
-    ...(inUse.length > 0 ? [] : USUAL_DATA_DIRS.filter((path) => mayExist(hostPath(path))).flatMap(at)),
+    ...(recorded ?? []).flatMap(fileSystemsOfMember),
+    ...(locks?.likelyWals ?? []).map((device) => findDevice(device, mounts)),
+    ...usualDataDirs.flatMap(fileSystemAt),
   ];
+  const isRecordCurrent = recordedInUse.length === recorded?.length;
   const isComplete = locks !== undefined && (isRecordCurrent || seesAllProcesses());
   return { root: hostPath('/'), atMs: monotonicMs(), mounts, certain, possible, seen, isComplete };
 }
 
-/** The kernel's own threads show neither in a container nor under `hidepid`. */
+function findDevice(device: string, mounts: readonly Mount[]): FileSystem {
+  return mounts.find((mount) => mount.device === device) ?? { device, type: '' };
+}
+
+/** Returns whether /proc lists all processes of the host. The kernel's own threads show neither in a container nor under `hidepid`. */
 export function seesAllProcesses(): boolean {
   return readHostFile('/proc/2/comm') === 'kthreadd';
 }

@@ -6,7 +6,7 @@ import { hostPath, readHostFile } from './mounts.ts';
 
 /** The names of the processes that have an etcd in them. */
 export const ETCD_PROGRAM = /^(?:etcd(?!ctl|utl|-ops)|k3s|microshift)/;
-/** The name of the etcd that a proof or `at` starts. It needs no protection. */
+/** The name of the etcd that a test restore or `at` starts. It needs no protection. */
 export const SCRATCH_MEMBER = 'rehearsal';
 /** Outside all containers, the namespace of process ids has this number (`PROC_PID_INIT_INO` in Linux). */
 const HOST_PIDS = 'pid:[4026531836]';
@@ -16,7 +16,7 @@ const WAL_LOCKS_MIN = 2;
 export interface EtcdLocks {
   /** The databases of the etcds whose processes can be seen. */
   databases: { pid: string; device: string }[];
-  /** No other device has the database of a running etcd. A container cannot tell. */
+  /** No other device has the database of a running etcd. It is undefined in a container, which does not see all locks. */
   possibleDatabases: string[] | undefined;
   /** No other device has the WAL of a running etcd. */
   possibleWals: string[];

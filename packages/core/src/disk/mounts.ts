@@ -1,4 +1,4 @@
-// Reads what Linux tells of file systems in /proc and /sys. That works below closed folders, and never waits for a share that hangs.
+// Reads the file systems from Linux's /proc and /sys. That needs no permission for their folders, and never waits for a hanging share.
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
@@ -70,7 +70,7 @@ export function mountOfOpenFile({ fd }: { fd: number }, mounts: readonly Mount[]
   return mounts.find((mount) => mount.id === id);
 }
 
-/** Resolves the links of a path, as far as they can be read. A link is also followed into a folder that is closed or missing. */
+/** Resolves the links of a path, as far as they can be read. A link is also followed into a folder that is unreadable or missing. */
 export function resolveLinks(path: string, linksLeft = LINKS_MAX): string {
   try {
     return realpathSync.native(path);
@@ -100,20 +100,20 @@ export function isLayered({ type }: Pick<Mount, 'type'>): boolean {
   return LAYERED_TYPES.has(type);
 }
 
-/** Returns the whole disks below a partition, a volume, an array or a loop device. It is undefined where /sys does not tell. */
-export function wholeDisksOf(device: string, mounts: readonly Mount[], above: string[] = []): string[] | undefined {
+/** Returns the whole disks below a partition, a volume, an array or a loop device. It is undefined if /sys does not show them. */
+export function wholeDisksBelow(device: string, mounts: readonly Mount[], above: string[] = []): string[] | undefined {
   // The major number 0 is that of file systems without a block device, such as NFS and tmpfs.
   if (device.startsWith('0:')) return [device];
   // The file of a loop device may be hidden by that device's own mount.
   if (above.includes(device)) return undefined;
-  const disks = lowerDevicesOf(device, mounts)?.map((lower) =>
-    lower === undefined ? undefined : wholeDisksOf(lower, mounts, [...above, device]),
+  const disks = devicesBelow(device, mounts)?.map((lower) =>
+    lower === undefined ? undefined : wholeDisksBelow(lower, mounts, [...above, device]),
   );
   if (disks?.length === 0) return [device];
   return disks?.every((list) => list !== undefined) ? disks.flat() : undefined;
 }
 
-function lowerDevicesOf(device: string, mounts: readonly Mount[]): (string | undefined)[] | undefined {
+function devicesBelow(device: string, mounts: readonly Mount[]): (string | undefined)[] | undefined {
   const folder = `/sys/dev/block/${device}`;
   const image = readHostFile(`${folder}/loop/backing_file`);
   if (image !== undefined) {

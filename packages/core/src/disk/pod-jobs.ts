@@ -1,6 +1,7 @@
 /**
- * Lets the jobs of a pod share its volume and its memory. The need of a job shows only while it runs. So one that is
- * crowded out gives back all that it holds, waits for the others, and begins again. No job waits while it holds room.
+ * Lets the jobs of a pod share its volume and its memory. How much a job needs shows only while it runs. So a job that fails
+ * because of other jobs releases its files and memory, waits for those jobs, and starts again. It never waits while it
+ * uses space, so jobs cannot deadlock.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { isEtcdOpsError } from '../base/errors.ts';
@@ -12,53 +13,61 @@ const ATTEMPTS_MAX = 10;
 const WAIT = { everyMs: 250, timeoutMs: 30 * 60_000 };
 
 /** One attempt of a job, or a scratch directory outside of any job. */
-export interface Holder {
+export interface PodJob {
   holdsMemory?: boolean;
   hasEnded?: boolean;
 }
 
-const jobs = new AsyncLocalStorage<Holder>();
-const holders = new Set<Holder>();
-/** The job that has begun again. Two at once would crowd each other out again. */
-let repeating: Holder | undefined;
+const currentJob = new AsyncLocalStorage<PodJob>();
+/** The jobs that use disk space or memory. */
+const activeJobs = new Set<PodJob>();
+/** The job that has started again. Only one may do so at a time, because two would exceed the limit together again. */
+let retryingJob: PodJob | undefined;
 
-/** Notes that the calling job holds room until it ends. Outside of a job, that lasts until the result is disposed of. */
-export function holdRoom(): { holder: Holder } & Disposable {
-  const job = jobs.getStore();
-  const holder = job === undefined || job.hasEnded === true ? {} : job;
-  if (podLimits() !== undefined) holders.add(holder);
-  return { holder, [Symbol.dispose]: () => void (holder !== job && holders.delete(holder)) };
+/** Records that the calling job uses disk space or memory until it ends. Outside of a job, that lasts until the result is disposed of. */
+export function markJobActive(): { job: PodJob } & Disposable {
+  const running = currentJob.getStore();
+  const job = running === undefined || running.hasEnded === true ? {} : running;
+  if (podLimits() !== undefined) activeJobs.add(job);
+  const dispose = (): void => {
+    if (job !== running) activeJobs.delete(job);
+  };
+  return { job, [Symbol.dispose]: dispose };
 }
 
-export function rivalsOf(own: Holder): Holder[] {
-  return [...holders].filter((holder) => holder !== own);
+export function otherActiveJobs(own: PodJob): PodJob[] {
+  return [...activeJobs].filter((job) => job !== own);
 }
 
 /** Runs work that is safe to repeat as one job. Within another job, it is a part of that one. */
-export async function sharingRoom<Result>(
+export async function runAsPodJob<Result>(
   work: () => Promise<Result>,
   { signal }: { signal: AbortSignal },
 ): Promise<Result> {
-  if (podLimits() === undefined || jobs.getStore()?.hasEnded === false) return await work();
+  if (podLimits() === undefined || currentJob.getStore()?.hasEnded === false) return await work();
   for (let attempt = 1; ; attempt++) {
-    const job: Holder = { hasEnded: false };
+    const job: PodJob = { hasEnded: false };
     try {
       if (attempt > 1) await awaitTurn(job, signal);
-      return await jobs.run(job, work);
+      return await currentJob.run(job, work);
     } catch (thrown) {
       const error = firstFailure(thrown);
       if (attempt === ATTEMPTS_MAX || !isEtcdOpsError(error) || !('crowdedBy' in error.facts)) throw error;
     } finally {
       job.hasEnded = true;
-      holders.delete(job);
-      if (repeating === job) repeating = undefined;
+      activeJobs.delete(job);
+      if (retryingJob === job) retryingJob = undefined;
     }
   }
 }
 
-/** Jobs that begin meanwhile are not awaited, because a busy service always has some. */
-async function awaitTurn(job: Holder, signal: AbortSignal): Promise<void> {
-  const rivals = rivalsOf(job);
-  const takeTurn = (): boolean => !rivals.some((rival) => holders.has(rival)) && (repeating ??= job) === job;
+/** Waits until the active jobs have ended and no other job is retrying. Later jobs are not awaited, because a busy service always has some. */
+async function awaitTurn(job: PodJob, signal: AbortSignal): Promise<void> {
+  const others = otherActiveJobs(job);
+  const takeTurn = (): boolean => {
+    if (others.some((other) => activeJobs.has(other))) return false;
+    retryingJob ??= job;
+    return retryingJob === job;
+  };
   await pollUntil(takeTurn, { ...WAIT, signal });
 }

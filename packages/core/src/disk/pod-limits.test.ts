@@ -7,8 +7,8 @@ import { blaming } from '../base/damaged-object.ts';
 import { usePodLimits } from './pod-limits.ts';
 import { requireMemory } from './require-memory.ts';
 import { makeScratch, type ScratchDirectory } from './scratch-directory.ts';
-import { ScratchRoom } from './space-guard.ts';
-import { sharingRoom } from './pod-jobs.ts';
+import { SpaceGuard } from './space-guard.ts';
+import { runAsPodJob } from './pod-jobs.ts';
 import { fakeDisk } from './testing/fake-disk.ts';
 import { workingFor } from './work-purpose.ts';
 
@@ -44,7 +44,7 @@ test.for(['routine', 'repair', 'restore'] as const)('a %s beyond the volume fail
   await using other = await makeScratch(spool);
   write(other, 1);
   const work = writing(6, 6);
-  await expect(workingFor(purpose, () => sharingRoom(work, { signal }))).rejects.toMatchObject({
+  await expect(workingFor(purpose, () => runAsPodJob(work, { signal }))).rejects.toMatchObject({
     message: expect.stringMatching(/needs at least 13 MB .* limited to 10 MB/),
     remedy: 'Raise the volume.',
     facts: { podLimitBytes: 10 * MIB },
@@ -64,20 +64,20 @@ test('a cache gives way, and other files count', async () => {
   for (const folder of [entry, spool]) writeFileSync(join(folder, 'db'), Buffer.alloc(4 * MIB, 1));
   await writing(5)();
   expect(existsSync(entry)).toBe(false);
-  await expect(sharingRoom(writing(6), { signal })).rejects.toThrow(/may take 5\.\d MB/);
+  await expect(runAsPodJob(writing(6), { signal })).rejects.toThrow(/may take 5\.\d MB/);
 });
 
 test('jobs that fit only one at a time all succeed', async () => {
   const works = [writing(3, 3, 3), writing(3, 3, 3), writing(3, 3, 3)];
-  await Promise.all(works.map((work) => sharingRoom(work, { signal })));
+  await Promise.all(works.map((work) => runAsPodJob(work, { signal })));
   expect(Math.max(...works.map(({ mock }) => mock.calls.length))).toBe(2);
 });
 
 test('a job waits for room that was promised to another, until it is cancelled', async () => {
   await using other = await makeScratch(spool);
-  ScratchRoom.of(other.path)!.expect(6 * MIB);
+  SpaceGuard.around(other.path)!.expect(6 * MIB);
   const [work, stop] = [writing(6), new AbortController()];
-  const waiting = sharingRoom(work, stop);
+  const waiting = runAsPodJob(work, stop);
   await vi.waitUntil(() => work.mock.settledResults[0]?.type === 'rejected', 30_000);
   stop.abort();
   await expect(waiting).rejects.toMatchObject({ code: 'CANCELLED' });
@@ -95,9 +95,9 @@ test('tables that exceed the memory together take turns, and one that does alone
       usedMib -= mib;
     });
   const [first, second, huge] = [taking(600), taking(600), taking(900)];
-  await Promise.all([first, second].map((work) => sharingRoom(work, { signal })));
+  await Promise.all([first, second].map((work) => runAsPodJob(work, { signal })));
   // A refusal while a backup is read says nothing about that backup.
-  await expect(blaming('full', () => sharingRoom(huge, { signal }))).rejects.toMatchObject({
+  await expect(blaming('full', () => runAsPodJob(huge, { signal }))).rejects.toMatchObject({
     code: 'MEMORY_FULL',
     remedy: 'Raise the memory.',
     retriable: false,

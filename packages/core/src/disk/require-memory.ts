@@ -2,28 +2,28 @@ import { EtcdOpsError } from '../base/errors.ts';
 import { exposedGc } from '../base/exposed-gc.ts';
 import { podLimits } from './pod-limits.ts';
 import { formatBytes } from '../base/remedy/format-bytes.ts';
-import { holdRoom, rivalsOf } from './pod-jobs.ts';
+import { markJobActive, otherActiveJobs } from './pod-jobs.ts';
 
-/** The rest of the limit is for all that does not ask. */
+/** Tables may fill this share of the memory limit. The rest is for allocations that are not checked. */
 const USABLE_SHARE = 0.9;
-/** A small table must not fail for the large one of another job. */
+/** A table below this size is not checked, so that it does not fail because of another job's large table. */
 const UNCHECKED_BYTES = 16 * 2 ** 20;
 
 /**
- * Admits `bytes` more for a table that grows with the number of keys, and has `heldBytes` so far.
+ * Checks that `bytes` more fit for a table that grows with the number of keys. The table has `heldBytes` so far.
  * @throws EtcdOpsError MEMORY_FULL near the memory limit of a pod.
  */
 export function requireMemory(bytes: number, heldBytes: number): void {
   const limit = podLimits()?.memory;
   if (limit === undefined || bytes + heldBytes < UNCHECKED_BYTES) return;
-  using held = holdRoom();
-  held.holder.holdsMemory = true;
+  using active = markJobActive();
+  active.job.holdsMemory = true;
   const fits = (): boolean => process.memoryUsage.rss() + bytes <= limit.bytes * USABLE_SHARE;
   if (fits()) return;
   // The tables of ended jobs count until they are collected.
   exposedGc()();
   if (fits()) return;
-  const crowdedBy = rivalsOf(held.holder).filter(({ holdsMemory }) => holdsMemory).length;
+  const crowdedBy = otherActiveJobs(active.job).filter(({ holdsMemory }) => holdsMemory).length;
   throw new EtcdOpsError('MEMORY_FULL', {
     message: {
       en: `The keys of this database need more memory than the container's limit of ${formatBytes(limit.bytes)}`,

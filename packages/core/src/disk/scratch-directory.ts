@@ -7,7 +7,7 @@ import { makeDirectories } from '../base/make-directories.ts';
 import { placeOfPids, processStart } from '../base/process-start.ts';
 import type { Shortage } from './disk-reserve.ts';
 import { adviseOtherFolder, describeShortage } from './describe-shortage.ts';
-import { SCRATCH_PREFIX, ScratchRoom } from './space-guard.ts';
+import { SCRATCH_PREFIX, SpaceGuard } from './space-guard.ts';
 import { systemFolderFor, temporaryFolder, temporarySettings } from './temporary-folder.ts';
 
 const NAME = new RegExp(`^${SCRATCH_PREFIX}[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`);
@@ -30,14 +30,14 @@ interface Marker {
   place: string;
 }
 
-/** The owner of a job's temporary files. All that is written below `path` is held to its room, and removed with it. */
+/** The owner of a job's temporary files. The size of the files below `path` is limited, and they are deleted when it is disposed of. */
 export interface ScratchDirectory extends AsyncDisposable {
   readonly path: string;
   /** Returns the path for a file in it. */
   file(name: string): string;
   /** @throws EtcdOpsError DISK_FAILED unless this much more fits. */
   require(bytes: number): void;
-  /** Runs work, and aborts it with DISK_FAILED when the writes of others have taken its room. */
+  /** Runs work, and aborts it with DISK_FAILED when other writers have used up the free space. */
   watch<Result>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
 }
 
@@ -49,8 +49,8 @@ export interface ScratchDirectory extends AsyncDisposable {
 export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDirectory> {
   const root = resolve(folder);
   const path = join(root, `${SCRATCH_PREFIX}${randomUUID()}`);
-  const outer = ScratchRoom.of(root);
-  if (outer === undefined) lastRoot = root;
+  const outerGuard = SpaceGuard.around(root);
+  if (outerGuard === undefined) lastRoot = root;
   const advice = adviseOtherFolder(temporarySettings());
   try {
     await makeDirectories(path, 0o700);
@@ -67,31 +67,31 @@ export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDi
   await removeLeftBehind(root, path);
   const heartbeat = keepTouched(join(path, MARKER), HEARTBEAT_MS);
   const refuse = (shortage: Shortage) => new EtcdOpsError('DISK_FAILED', describeShortage(root, shortage, advice));
-  const room = outer ?? new ScratchRoom(path, refuse);
+  const guard = outerGuard ?? new SpaceGuard(path, refuse);
   return {
     path,
     file: (name) => join(path, name),
-    require: (bytes) => room.require(bytes),
-    watch: (signal, work) => watchRoom(room, signal, work),
+    require: (bytes) => guard.require(bytes),
+    watch: (signal, work) => abortWhenFull(guard, signal, work),
     async [Symbol.asyncDispose]() {
       heartbeat[Symbol.dispose]();
-      // The files count as those of this job until they are gone.
-      using _room = room === outer ? undefined : room;
+      // The guard is disposed of last, so that the files count for this job until they are deleted.
+      using _guard = guard === outerGuard ? undefined : guard;
       await rm(path, { recursive: true, force: true });
     },
   };
 }
 
-async function watchRoom<Result>(
-  room: ScratchRoom,
+async function abortWhenFull<Result>(
+  guard: SpaceGuard,
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
-  room.require(0);
+  guard.require(0);
   const full = new AbortController();
   using _ = setInterval(() => {
     try {
-      room.require(0);
+      guard.require(0);
     } catch (error) {
       full.abort(error);
     }
@@ -103,11 +103,12 @@ async function watchRoom<Result>(
   }
 }
 
-/** Names the folder and the way out if a command has run out of room for its temporary files. Returns other errors unchanged. */
+/** Names the folder and the remedy if the disk of a command's temporary files is full. Returns other errors unchanged. */
 export function explainFullDisk(error: unknown): unknown {
-  const ofSystem = resolve(systemFolderFor('databases'));
-  const isOfScratch = isEtcdOpsError(error, 'DISK_FAILED') && error.message.includes(join(ofSystem, SCRATCH_PREFIX));
-  const cause = isOfScratch ? error.cause : error;
+  const systemFolder = resolve(systemFolderFor('databases'));
+  const isScratchFailure =
+    isEtcdOpsError(error, 'DISK_FAILED') && error.message.includes(join(systemFolder, SCRATCH_PREFIX));
+  const cause = isScratchFailure ? error.cause : error;
   if (!isDiskFull(cause)) return error;
   const isElsewhere = cause.path !== undefined && !cause.path.startsWith(`${lastRoot}${sep}`);
   const path = isElsewhere ? dirname(cause.path!) : lastRoot;
@@ -117,7 +118,7 @@ export function explainFullDisk(error: unknown): unknown {
         ? { en: 'A disk is full', zh: '磁盘已满' }
         : { en: `There is not enough room in ${path}`, zh: `${path} 的空间不足` },
     remedy:
-      path === ofSystem
+      path === systemFolder
         ? {
             en: 'Free space there, or set TMPDIR to a folder with room for the database.',
             zh: '请在那里腾出空间，或把 TMPDIR 设为能容纳数据库的目录。',

@@ -7,28 +7,28 @@ const ON_DISK = '/var/tmp';
 /** A host with less available memory can spare none for files. */
 const MEMORY_BYTES_MIN = 512 * 2 ** 20;
 
-/** Where the program in this process wants its temporary files. */
-export interface TemporaryPlace {
-  /** Without an answer, the system's folder is taken. */
+/** Says where the command or service of this process keeps its temporary files. */
+export interface TemporaryFolderSetting {
+  /** If it returns undefined, the system's folder is used. */
   folder: () => string | undefined;
-  /** The flags or variables with which its user moves all of them to another disk. */
+  /** The flags or environment variables that move all temporary files to another disk. */
   settings: readonly string[];
 }
 
-const places = new Set<TemporaryPlace>();
+const folderSettings = new Set<TemporaryFolderSetting>();
 
-/** Sets the place until the result is disposed of. The newest counts, as that of a service within a command does. */
-export function useTemporaryPlace(place: TemporaryPlace): Disposable {
-  places.add(place);
-  return { [Symbol.dispose]: () => void places.delete(place) };
+/** Sets the folder until the result is disposed of. The newest setting wins, such as that of a service within a command. */
+export function useTemporaryFolder(setting: TemporaryFolderSetting): Disposable {
+  folderSettings.add(setting);
+  return { [Symbol.dispose]: () => void folderSettings.delete(setting) };
 }
 
 export function temporarySettings(): readonly string[] {
-  return [...places].at(-1)?.settings ?? ['TMPDIR'];
+  return [...folderSettings].at(-1)?.settings ?? ['TMPDIR'];
 }
 
 export function temporaryFolder(): string {
-  return [...places].at(-1)?.folder() ?? systemFolderFor('databases');
+  return [...folderSettings].at(-1)?.folder() ?? systemFolderFor('databases');
 }
 
 /**

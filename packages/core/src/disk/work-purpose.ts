@@ -1,9 +1,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /**
- * Why a job uses the disk, which decides its room and its pace. Repairs and restores are the recoveries.
- * - `routine` can wait, as a proof or a read can.
- * - `repair` mends an etcd that still runs: an undelete, a rollback, or a backup for a recovery.
+ * Why a job uses the disk, which decides how much space it may use, and how fast. Repairs and restores are the recoveries.
+ * - `routine` can wait, as a test restore or a read can.
+ * - `repair` repairs an etcd that still runs: an undelete, a rollback, or a backup for a recovery.
  * - `restore` brings back the etcd for which the reserve was kept.
  */
 export type Purpose = 'routine' | 'repair' | 'restore';

@@ -4,7 +4,7 @@ import { EtcdOpsError } from '../base/errors.ts';
 import { readFully } from './read-fully.ts';
 import { writePartsFully } from './write-fully.ts';
 import { SyncBehind } from './sync-behind.ts';
-import { ScratchRoom } from '../disk/space-guard.ts';
+import { SpaceGuard } from '../disk/space-guard.ts';
 
 const READ_BYTES_DEFAULT = 512 * 1024;
 /** One buffer being read, one being hashed and written, one waiting for its write, one spare. */
@@ -118,14 +118,14 @@ export async function* readFileAhead(
  * data is also synced in the meantime, which leaves little for a final sync.
  */
 export class WriteBehind implements AsyncDisposable {
-  readonly #room: ScratchRoom | undefined;
+  readonly #room: SpaceGuard | undefined;
   readonly #file: FileHandle;
   readonly #syncing: SyncBehind | undefined;
   #pending: Promise<unknown> = Promise.resolve();
   #position = 0;
 
   private constructor(path: string, file: FileHandle, syncBehind: boolean) {
-    this.#room = ScratchRoom.of(path);
+    this.#room = SpaceGuard.around(path);
     this.#file = file;
     this.#syncing = syncBehind ? new SyncBehind(file) : undefined;
   }

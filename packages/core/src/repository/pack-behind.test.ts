@@ -15,7 +15,7 @@ import { sampleIdentities, sampleRecipients } from '../formats/encryption/testin
 import { LocalStore } from '../storage/local/local-store.ts';
 import { PackBehind } from './pack-behind.ts';
 import { putPacked, type Packing } from './packing.ts';
-import { ScratchRoom } from '../disk/space-guard.ts';
+import { SpaceGuard } from '../disk/space-guard.ts';
 
 const MIB = 1024 * 1024;
 const directory = mkdtempSync(join(tmpdir(), 'etcd-ops-pack-behind-'));
@@ -120,7 +120,7 @@ test('a packed copy that would take from the reserve is given up, unless it is n
   const path = join(directory, 'without-room');
   const target = `${path}.packed`;
   writeFileSync(path, plain);
-  using _room = new ScratchRoom(target, () => new EtcdOpsError('SPOOL_FULL', { message: 'full' }));
+  using _room = new SpaceGuard(target, () => new EtcdOpsError('SPOOL_FULL', { message: 'full' }));
   const options = { target, packing: { codec: 'zstd' }, signal: new AbortController().signal } as const;
   await using optional = new PackBehind(path, { ...options, shareMax: 0.25 });
   expect([await optional.finish(runsOf(plain)), existsSync(target)]).toEqual([undefined, false]);

@@ -16,7 +16,7 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { Encryption } from './keys/object-key.ts';
 import { asSpoolDamage } from './read-back.ts';
-import { ScratchRoom } from '../disk/space-guard.ts';
+import { SpaceGuard } from '../disk/space-guard.ts';
 
 /** Compression and encryption of stored snapshots. */
 export interface Packing {
@@ -114,7 +114,7 @@ export async function packChunks(
   options: PackOptions & { hasRuns: boolean; onPacked?: (bytes: number) => void },
 ): Promise<PackedFile> {
   const { target, onPacked } = options;
-  const room = ScratchRoom.of(target);
+  const room = SpaceGuard.around(target);
   const file = await open(target, 'wx', 0o600);
   // One sync of the whole file would hold up the syncs of an etcd on the same disk.
   await using syncing = new SyncBehind(file);

@@ -13,11 +13,11 @@ import {
   configuredReserve,
   EtcdOpsError,
   holdsEtcd,
-  makeRoom,
+  freeUpSpace,
   monotonicMs,
   repeatEvery,
   WAL_FILE_BYTES,
-  type DiskRoom,
+  type FreeSpace,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { noteDrop } from './state-problems.ts';
@@ -54,13 +54,13 @@ export function dropSavesEtcd(freeBytes: number, waitingBytes: number): boolean 
 
 export class StreamGuard {
   readonly #context: ServiceContext;
-  readonly #readRoom: (directory: string, bytes: number) => Promise<DiskRoom>;
+  readonly #readRoom: (directory: string, bytes: number) => Promise<FreeSpace>;
   readonly #holdsEtcd: typeof holdsEtcd;
   /** The size of the frame that was refused, for each paused cluster. */
   readonly #refusedBytes = new Map<string, number>();
   #warnedMs = -Infinity;
 
-  constructor(context: ServiceContext, readRoom = makeRoom, isOfEtcd = holdsEtcd) {
+  constructor(context: ServiceContext, readRoom = freeUpSpace, isOfEtcd = holdsEtcd) {
     this.#context = context;
     this.#readRoom = readRoom;
     this.#holdsEtcd = isOfEtcd;

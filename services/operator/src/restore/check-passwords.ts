@@ -1,5 +1,5 @@
 import { comparePasswords, hashPasswords } from '@etcd-ops/actions/restore';
-import { isEtcdOpsError, parseObjectKey, readManifest, sharingRoom, type PasswordMatch } from '@etcd-ops/core';
+import { isEtcdOpsError, parseObjectKey, readManifest, runAsPodJob, type PasswordMatch } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import { taskCommand } from '../control/task-command.ts';
 import type { TaskPlan } from '../resources/etcd-task.ts';
@@ -37,7 +37,7 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
     const idle = `restore.keepPassword has no effect, because ${namedIn} names no user.`;
     return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [idle] : [] };
   }
-  const comparison = lastComparison.then(() => sharingRoom(() => compareWithFull(run, full), run.operator));
+  const comparison = lastComparison.then(() => runAsPodJob(() => compareWithFull(run, full), run.operator));
   lastComparison = comparison.catch(() => undefined);
   const { keepPassword } = run.task.spec.restore!;
   try {

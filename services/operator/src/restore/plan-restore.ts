@@ -1,4 +1,4 @@
-import { isEtcdOpsError, sharingRoom } from '@etcd-ops/core';
+import { isEtcdOpsError, runAsPodJob } from '@etcd-ops/core';
 import { describeFreshness } from '@etcd-ops/texts';
 import { describeThrown } from '../control/conditions.ts';
 import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
@@ -63,7 +63,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     sentence,
     warnings: targetWarnings,
   } = await (source === undefined ? planTarget : planSourceTarget)(run, { api: operator.api, set, members, pods });
-  const chosen = await (source === undefined ? planFromBackup(run) : sharingRoom(() => planFromSource(run), operator));
+  const chosen = await (source === undefined ? planFromBackup(run) : runAsPodJob(() => planFromSource(run), operator));
   const {
     timeline,
     revision,

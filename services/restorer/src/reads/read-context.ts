@@ -4,7 +4,7 @@ import {
   EtcdOpsError,
   openMoment,
   distinctWarnings,
-  sharingRoom,
+  runAsPodJob,
   type MomentCacheOptions,
   type RestorePlan,
   type RestoreTarget,
@@ -126,7 +126,7 @@ export async function openPlanned(
       onProgress: (phase, bytesDone, bytesTotal) => report({ phase, bytesDone, bytesTotal }),
     });
   const source = { cluster: inventory.cluster, store: store.description, bytes: full.manifest.plainBytes };
-  return await sharingRoom(() => moments.use({ name: JSON.stringify(name), ...source }, open, onProgress), { signal });
+  return await runAsPodJob(() => moments.use({ name: JSON.stringify(name), ...source }, open, onProgress), { signal });
 }
 
 /**

@@ -19,7 +19,7 @@ import {
   type ApiEndpoint,
   type DeletedRequest,
 } from '@etcd-ops/bus';
-import { sharingRoom } from '@etcd-ops/core';
+import { runAsPodJob } from '@etcd-ops/core';
 import { z } from 'zod';
 import { answerDiff, answerGet, answerHistory, answerUsage } from './answer-reads.ts';
 import { openRepository, type ReadContext } from './read-context.ts';
@@ -124,7 +124,7 @@ async function* allAtOnce(
   answer: () => Promise<ReadPart[]>,
   { signal }: ReadContext,
 ): AsyncGenerator<ReadPart, void, undefined> {
-  yield* await sharingRoom(answer, { signal });
+  yield* await runAsPodJob(answer, { signal });
 }
 
 interface ReadEndpoint<Request> {
@@ -150,7 +150,7 @@ async function* readDeleted(request: DeletedRequest, context: ReadContext): Asyn
       signal,
       onBytes: (bytesDone, bytesTotal) => onProgress({ phase: 'history', bytesDone, bytesTotal }),
     });
-  const { deletions, gaps, ...list } = await sharingRoom(read, { signal });
+  const { deletions, gaps, ...list } = await runAsPodJob(read, { signal });
   yield { facts: { list } };
   for (const entry of deletions) yield { list: 'deletions', entry };
   for (const entry of gaps) yield { list: 'gaps', entry };

@@ -4,7 +4,7 @@ import {
   findFullBeyond,
   pollUntil,
   readInventory,
-  tellsLackOfRoom,
+  isOutOfSpaceFailure,
   type FullBeyond,
   type Inventory,
   type Revision,
@@ -74,7 +74,7 @@ export async function catchUpByFull(
     if (found !== undefined) return found;
     hasEnded ||= done !== undefined && done.taskId === taskId;
     // The scheduler repeats a full that had no room. Each new request would fail at once, and send a notification.
-    if (hasEnded && !tellsLackOfRoom(failureIn(done!))) return notCaughtUp(done!);
+    if (hasEnded && !isOutOfSpaceFailure(failureIn(done!))) return notCaughtUp(done!);
     await onWaiting();
     return undefined;
   };

@@ -6,7 +6,7 @@ import type { BoltMeta } from './meta.ts';
 import { PAGE_HEADER_BYTES, writeUint64 } from './format.ts';
 import { WindowFlights, type Window } from './window-flights.ts';
 import type { Page } from './page.ts';
-import { ScratchRoom } from '../../disk/space-guard.ts';
+import { SpaceGuard } from '../../disk/space-guard.ts';
 
 /** Size of a write. Larger writes are slower, because the kernel looks for larger pieces of memory. */
 const WINDOW_BYTES = 1024 * 1024;
@@ -28,7 +28,7 @@ export interface NewPage {
 export class PageWriter implements PageSource {
   readonly path: string;
   readonly pageSize: number;
-  readonly #room: ScratchRoom | undefined;
+  readonly #room: SpaceGuard | undefined;
   readonly #descriptor: number;
   readonly #cache: BlockCache;
   readonly #flights: WindowFlights | undefined;
@@ -43,7 +43,7 @@ export class PageWriter implements PageSource {
     { writeBehind, lower }: { writeBehind?: boolean | undefined; lower?: LowerReader | undefined } = {},
   ) {
     this.path = path;
-    this.#room = ScratchRoom.of(path);
+    this.#room = SpaceGuard.around(path);
     this.pageSize = meta.pageSize;
     this.#descriptor = descriptor;
     this.#windowPage = meta.highWaterMark;

@@ -10,7 +10,7 @@ import type { Identities } from '../../formats/encryption/identities.ts';
 import { unpackSnapshot } from '../layouts/packed-snapshot.ts';
 import type { RecognisedFile } from './recognise-file.ts';
 import { makeScratch } from '../../disk/scratch-directory.ts';
-import { isLackOfRoom } from '../../disk/describe-shortage.ts';
+import { isOutOfSpace } from '../../disk/describe-shortage.ts';
 
 export interface PlainDatabaseOptions extends Omit<RecognisedFile, 'kind'> {
   identities?: Identities | undefined;
@@ -68,7 +68,7 @@ async function unpack(path: string, plain: string, options: PlainDatabaseOptions
       throw new EtcdOpsError('CANCELLED', { message: 'The operation was cancelled', cause: error });
     }
     if (isEtcdOpsError(error) && (error.code === 'IDENTITY_MISSING' || error.facts['path'] === path)) throw error;
-    if (isLackOfRoom(error)) throw error;
+    if (isOutOfSpace(error)) throw error;
     if (isEtcdOpsError(error)) {
       throw EtcdOpsError.relayed(error.code, { message: `${path}: ${error.message}`, cause: error.cause });
     }

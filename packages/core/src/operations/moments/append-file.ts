@@ -1,6 +1,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { ScratchRoom } from '../../disk/space-guard.ts';
+import { SpaceGuard } from '../../disk/space-guard.ts';
 
 const BUFFER_BYTES = 1024 * 1024;
 /** Up to this length, a loop is faster than a call that copies. */
@@ -13,14 +13,14 @@ export class AppendFile implements Disposable {
   offset = 0;
   view: DataView;
   buffer: Buffer;
-  readonly #room: ScratchRoom | undefined;
+  readonly #room: SpaceGuard | undefined;
   #used = 0;
   #descriptor: number | undefined;
 
   /** The file must not exist. */
   constructor(path: string) {
     this.path = path;
-    this.#room = ScratchRoom.of(path);
+    this.#room = SpaceGuard.around(path);
     this.buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
     this.view = new DataView(this.buffer.buffer);
     try {

@@ -8,7 +8,7 @@ import type { RunChecksums } from '../../base/run-checksums.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { makeScratch, type ScratchDirectory } from '../../disk/scratch-directory.ts';
 import { allocatedBytes, CACHE_ENTRY, registerCache } from '../../disk/cache-folders.ts';
-import { makeRoom, readDiskRoom } from '../../disk/disk-reserve.ts';
+import { freeUpSpace, readFreeSpace } from '../../disk/disk-reserve.ts';
 import { readDiskSpaceSync } from '../../disk/disk-space.ts';
 
 export interface MomentCacheOptions {
@@ -101,7 +101,7 @@ export class MomentCache {
     }
     await this.tidy(path);
     // A cache outlasts its command, and cannot give way then. So it leaves a second reserve for etcd and the daemon.
-    await makeRoom(this.directory, (await readDiskRoom(this.directory)).reserveBytes);
+    await freeUpSpace(this.directory, (await readFreeSpace(this.directory)).reserveBytes);
   }
 
   /** Removes moments that are too old or exceed the size limit. A process that has a file open can still read it. */

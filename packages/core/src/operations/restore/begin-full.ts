@@ -5,7 +5,7 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { copyByRuns, isCopiedByRuns } from './copy-by-runs.ts';
 import { fetchFull, type FetchedFull, type FetchFullOptions } from './fetch-full.ts';
 import { createFullCheck } from './full-check.ts';
-import { ScratchRoom } from '../../disk/space-guard.ts';
+import { SpaceGuard } from '../../disk/space-guard.ts';
 
 export interface BeginFullOptions extends FetchFullOptions {
   /** Called when the whole full is copied and checked. */
@@ -39,7 +39,7 @@ export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
     onWhole();
     return { ...fetched, pages, finish: async () => undefined, [Symbol.asyncDispose]: async () => undefined };
   }
-  ScratchRoom.of(options.path)?.expect(pages.bytes);
+  SpaceGuard.around(options.path)?.expect(pages.bytes);
   const stop = new AbortController();
   // The copy leaves a CPU core to the caller until the caller waits in `finish`.
   const { promise: busyUntil, resolve: markIdle } = Promise.withResolvers<void>();

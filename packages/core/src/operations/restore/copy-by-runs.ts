@@ -4,7 +4,7 @@ import { BESIDE_BYTES_MIN, copyBeside, type CopyBesideOptions } from '../../file
 import { SyncBehind } from '../../file-io/sync-behind.ts';
 import type { RunChecker } from '../../base/run-checksums.ts';
 import type { FullCheck } from './full-check.ts';
-import { ScratchRoom } from '../../disk/space-guard.ts';
+import { SpaceGuard } from '../../disk/space-guard.ts';
 
 export interface CopyByRunsOptions extends Pick<CopyBesideOptions, 'bytes' | 'writtenBytes' | 'busyUntil' | 'signal'> {
   /** The path of the target, if anything is written. */
@@ -30,7 +30,7 @@ export async function copyByRuns(
   { path, bytes, writtenBytes, busyUntil, signal, isDurable = true, onBytes }: CopyByRunsOptions,
 ): Promise<number> {
   await using syncing = isDurable ? new SyncBehind(target) : undefined;
-  const room = path === undefined ? undefined : ScratchRoom.of(path);
+  const room = path === undefined ? undefined : SpaceGuard.around(path);
   let done = 0;
   await copyBeside(source, target, {
     bytes,

@@ -20,7 +20,7 @@ import { SingleRuns } from '../../base/run-checksums.ts';
 import { writeFully } from '../../file-io/write-fully.ts';
 import { copyByRuns, isCopiedByRuns } from './copy-by-runs.ts';
 import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions } from './full-check.ts';
-import { ScratchRoom } from '../../disk/space-guard.ts';
+import { SpaceGuard } from '../../disk/space-guard.ts';
 
 /** The decompressor works ahead of the writes by this much. */
 const UNWRITTEN_BYTES_MAX = 1024 * 1024;
@@ -141,7 +141,7 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
   }
   let bytes = 0;
   const needsNoCopy = cloned || isLayered;
-  if (!needsNoCopy) ScratchRoom.of(path)?.expect(size);
+  if (!needsNoCopy) SpaceGuard.around(path)?.expect(size);
   if (!needsNoCopy && isCopiedByRuns(check, size)) {
     await using target = await open(path, 'wx', 0o600);
     bytes = await copyByRuns(source, target, check.runs, { ...options, bytes: size });
@@ -195,7 +195,7 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
       yield chunk;
     }
   }
-  ScratchRoom.of(options.path)?.expect(manifest.plainBytes);
+  SpaceGuard.around(options.path)?.expect(manifest.plainBytes);
   await using target = await WriteBehind.create(options.path, { syncBehind: isSyncedBehind(options.path, options) });
   const isEncrypted = manifest.encryption !== undefined;
   const opened = isEncrypted ? decryptStage(full.key, options.identities)(source()) : source();

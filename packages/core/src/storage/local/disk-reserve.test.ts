@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { systemClock } from '../../base/clock.ts';
-import { readDiskRoom } from '../../disk/disk-reserve.ts';
+import { readFreeSpace } from '../../disk/disk-reserve.ts';
 import { openStore } from '../open-store.ts';
 import { makeScratch } from '../../disk/scratch-directory.ts';
 import { fakeDisk } from '../../disk/testing/fake-disk.ts';
@@ -73,7 +73,7 @@ test('scratch work ends when the disk reaches the reserve', async () => {
 
 test('there is a reserve by default, and a wrong setting is named', async () => {
   reserve('');
-  expect((await readDiskRoom(directory)).reserveBytes).toBeGreaterThan(0);
+  expect((await readFreeSpace(directory)).reserveBytes).toBeGreaterThan(0);
   reserve('much');
-  await expect(readDiskRoom(directory)).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
+  await expect(readFreeSpace(directory)).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
 });

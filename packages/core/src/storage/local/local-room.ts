@@ -1,5 +1,5 @@
 import { evictCaches } from '../../disk/cache-folders.ts';
-import { judgeWrite, roomOf } from '../../disk/disk-reserve.ts';
+import { judgeWrite, withReserve } from '../../disk/disk-reserve.ts';
 import { readDiskSpace } from '../../disk/disk-space.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { Remedy } from '../../base/remedy/remedy.ts';
@@ -24,7 +24,7 @@ interface Target {
  */
 export async function requireObjectRoom({ key, folder }: Target, bytes: number, writtenBytes = 0): Promise<number> {
   let space = await readDiskSpace(folder);
-  const lackingBytes = bytes + roomOf(space, folder).reserveBytes - space.freeBytes;
+  const lackingBytes = bytes + withReserve(space, folder).reserveBytes - space.freeBytes;
   if (evictCaches(folder, lackingBytes)) space = await readDiskSpace(folder);
   const write = { folder, bytes, kind: 'stored', purpose: currentPurpose(), heldBytes: () => writtenBytes } as const;
   const { leftBytes, shortage } = judgeWrite(space, write);

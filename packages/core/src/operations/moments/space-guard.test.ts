@@ -7,7 +7,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeDisk } from '../../disk/testing/fake-disk.ts';
 import { registerCache } from '../../disk/cache-folders.ts';
-import { isCriticallyFull, makeRoom, roomOf } from '../../disk/disk-reserve.ts';
+import { isCriticallyFull, freeUpSpace, withReserve } from '../../disk/disk-reserve.ts';
 import { WriteBehind } from '../../file-io/copy-with-hash.ts';
 import { makeScratch } from '../../disk/scratch-directory.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
@@ -15,7 +15,7 @@ import { packChunks } from '../../repository/packing.ts';
 import { AppendFile } from './append-file.ts';
 import { newFileSink } from '../../file-io/new-file-sink.ts';
 import { workingFor } from '../../disk/work-purpose.ts';
-import { registerSpool, ScratchRoom } from '../../disk/space-guard.ts';
+import { registerSpool, SpaceGuard } from '../../disk/space-guard.ts';
 import { requireObjectRoom, withinRoom } from '../../storage/local/local-room.ts';
 
 const MIB = 2 ** 20;
@@ -79,7 +79,7 @@ test('cached moments give way only when room is short, and other files never', a
     mkdirSync(folder);
     writeFileSync(join(folder, 'db'), 'rows');
   }
-  await makeRoom(dir.path, 1);
+  await freeUpSpace(dir.path, 1);
   expect(folders.map(existsSync)).toEqual([true, true]);
   reserveWholeDisk();
   expect(() => scratch.require(1)).toThrow(`not enough room in ${cache}`);
@@ -93,13 +93,15 @@ test.for([
   [500_000, 2_048],
 ] as const)('a disk of %d MiB has a reserve of %d', ([blocks, reserve]) => {
   vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '');
-  expect(roomOf({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }, '/').reserveBytes).toBe(reserve * MIB);
+  expect(withReserve({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }, '/').reserveBytes).toBe(
+    reserve * MIB,
+  );
 });
 
 test('a snapshot has a smaller reserve only on a small disk', () => {
   vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '');
   const reserves = [200, 600, 10_000].map((blocks) =>
-    roomOf({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }, '/', 'snapshot'),
+    withReserve({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }, '/', 'snapshot'),
   );
   expect(reserves.map(({ reserveBytes }) => reserveBytes / MIB)).toEqual([25, 64, 1_000]);
 });
@@ -107,7 +109,7 @@ test('a snapshot has a smaller reserve only on a small disk', () => {
 const GUARDS: Record<string, (chunks: AsyncIterable<Buffer>, path: string) => AsyncIterable<Uint8Array>> = {
   async *'a temporary file'(chunks, path) {
     for await (const chunk of chunks) {
-      ScratchRoom.of(path)!.take(chunk.length);
+      SpaceGuard.around(path)!.take(chunk.length);
       yield chunk;
     }
   },
@@ -135,7 +137,7 @@ test.for(Object.entries(GUARDS))(
 );
 
 test.for<[string, (path: string, bytes: number) => unknown]>([
-  ['a temporary file', (path, bytes) => ScratchRoom.of(path)!.require(bytes)],
+  ['a temporary file', (path, bytes) => SpaceGuard.around(path)!.require(bytes)],
   ['a backup', (folder, bytes) => requireObjectRoom({ key: 'full', folder }, bytes)],
 ])('%s gets the room of the cache, but only if it needs that', async ([, require]) => {
   await using dir = tempDir();
@@ -166,7 +168,7 @@ test('jobs share the tenth from the moment at which one announces its file', asy
   using _disk = fakeDisk(() => 900e6);
   {
     await using first = await makeScratch(dir.file('first'));
-    const room = ScratchRoom.of(first.file('db'))!;
+    const room = SpaceGuard.around(first.file('db'))!;
     room.expect(60e6);
     room.require(60e6);
     second.require(29e6);
