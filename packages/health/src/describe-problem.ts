@@ -1,7 +1,7 @@
 import { renderOn, shellSurface } from '@etcd-ops/core';
 import { INVARIANT_IDS, shellLine, TRUTHS, type Language } from '@etcd-ops/texts';
 import { z } from 'zod';
-import { SEVERITIES } from './problems/problem-kind.ts';
+import { adviceWithLead, SEVERITIES } from './problems/problem-kind.ts';
 import { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
 
 export const describedProblemSchema = z.object({
@@ -27,6 +27,8 @@ export interface DescribeOptions {
   flags?: ((command: readonly string[]) => readonly string[]) | undefined;
   /** The backups are encrypted, and only the reader knows where the key is. */
   lacksKey?: boolean | undefined;
+  /** The text is for the report of `check`, so advice to run `check` is left out. */
+  omitsCheck?: boolean | undefined;
 }
 
 /** The advised commands that decrypt backups. */
@@ -64,7 +66,10 @@ export function fleetReach(flags: readonly string[]): (command: readonly string[
 export function describeProblem({ id, since, facts }: HealthProblem, options: DescribeOptions): DescribedProblem {
   const { language, cluster } = options;
   const { severity, page, describe } = kindOf(id);
-  const { message, advice, command } = describe(facts);
+  const texts = describe(facts);
+  const { message, command } = texts;
+  const omitsCommand = options.omitsCheck === true && command[0] === 'check';
+  const advice = omitsCommand ? texts.advice : adviceWithLead(texts);
   const name = cluster === undefined ? [] : ['--cluster-name', cluster];
   const flagsFor = (words: readonly string[]): string[] => [
     ...(words.includes('--cluster-name') ? [] : name),
@@ -77,7 +82,7 @@ export function describeProblem({ id, since, facts }: HealthProblem, options: De
     ...(since === undefined ? {} : { since }),
     message: message[language],
     advice: `${needsKey ? ADD_KEY[language] : ''}${renderOn(advice, shellSurface(flagsFor))[language]}`,
-    command: ['etcd-ops', ...command, ...flagsFor(command)],
+    command: omitsCommand ? [] : ['etcd-ops', ...command, ...flagsFor(command)],
     manual: `${PAGE_FOLDERS[language]}/${page}`,
   };
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ClusterReport, ProblemGroup, StoreLocation } from '@etcd-ops/bus';
 import { renderOn } from '@etcd-ops/core';
 import { formatCount, type Language } from '@etcd-ops/texts';
+import { adviceWithLead } from './problems/problem-kind.ts';
 import { kindOf, type HealthProblem } from './problems/problem.ts';
 import { isStoreOutage } from './report/store-outages.ts';
 
@@ -29,8 +30,9 @@ export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGro
   }
   if (SERVICE_CODES.has(code)) return { key: `services/${code}`, isOneCause: true };
   if (ALIKE_CODES.test(code)) return { key: `failure/${code}`, isOneCause: false };
-  const { message, advice, command } = kindOf(id).describe(facts);
-  const words = createHash('sha256').update(JSON.stringify([message.en, renderOn(advice).en, command]));
+  const texts = kindOf(id).describe(facts);
+  const advice = renderOn(adviceWithLead(texts));
+  const words = createHash('sha256').update(JSON.stringify([texts.message.en, advice.en, texts.command]));
   // Unstored changes without a failure have one cause in all clusters: the uploaders are behind.
   return { key: `${id}/${words.digest('hex').slice(0, 12)}`, isOneCause: id === 'not-stored' && failure === undefined };
 }

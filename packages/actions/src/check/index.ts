@@ -3,4 +3,3 @@ export { CHECK_LEVELS, type CheckFinding } from './check-finding.ts';
 export type { OffsiteStore } from './check-offsite.ts';
 export { isOnlyHint } from './probe-problems.ts';
 export { requireWritableStore } from './writable-store.ts';
-export { withoutLead } from './own-advice.ts';

@@ -12,7 +12,6 @@ import {
   type RepositoryContext,
 } from '@etcd-ops/health';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
-import { withoutLead } from './own-advice.ts';
 
 /** The findings about backups by their id, in the order of the report. */
 const SUBJECTS = {
@@ -70,7 +69,7 @@ export function judgeBackups(facts: BackupFacts, context: RepositoryContext): Ch
       };
       const remedy: Remedy = (say) => {
         const [{ en, zh }, line] = [renderOn(advice, say), say.command(...command)];
-        if (command[0] === 'check') return { en: withoutLead(en), zh: withoutLead(zh) };
+        if (command[0] === 'check') return { en, zh };
         return { en: `${en} ${line}.`, zh: `${zh}${line}。` };
       };
       return level({ ...about, why, remedy, code });

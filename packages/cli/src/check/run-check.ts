@@ -4,7 +4,6 @@ import {
   CHECK_LEVELS,
   checkCluster,
   isOnlyHint,
-  withoutLead,
   type CheckFinding,
   type CheckResult,
   type OffsiteStore,
@@ -149,20 +148,23 @@ export function renderCheck(cluster: string, result: CheckResult, language: Lang
   const ofInvariants = invariantRows(result.invariants, language, { off: result.unconfigured });
   const table = `${renderTable(columns, rows)}\n\n${renderTable(['', invariant], ofInvariants)}`;
   if (problems.length === 0) return table;
-  const described = describeAll(cluster, result, language).map((problem) =>
-    problem.command[1] === 'check' ? { ...problem, advice: withoutLead(problem.advice), command: [] } : problem,
-  );
+  const described = describeAll(cluster, result, language, { omitsCheck: true });
   return `${table}\n\n${renderProblems(cluster, described, { nowMs: Date.now(), language })}`;
 }
 
-function describeAll(cluster: string, { problems, lacksKey }: CheckResult, language: Language): DescribedProblem[] {
+function describeAll(
+  cluster: string,
+  { problems, lacksKey }: CheckResult,
+  language: Language,
+  { omitsCheck = false } = {},
+): DescribedProblem[] {
   // The command that starts a service takes no name of a cluster.
   return problems.flatMap((problem) =>
     describeProblems(
       [problem],
       problem.id === 'service-missing' && !problem.facts.isOfDaemon ? undefined : cluster,
       language,
-      { lacksKey },
+      { lacksKey, omitsCheck },
     ),
   );
 }

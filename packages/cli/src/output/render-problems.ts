@@ -38,12 +38,12 @@ export function describeProblems(
   problems: readonly HealthProblem[],
   cluster: string | undefined,
   language: Language,
-  { lacksKey = false }: { lacksKey?: boolean } = {},
+  { lacksKey = false, omitsCheck = false }: { lacksKey?: boolean; omitsCheck?: boolean } = {},
 ): DescribedProblem[] {
   // A known cluster is named by `describeProblem`.
   const flags = (words: readonly string[]): string[] =>
     reachFlags(cluster === undefined ? words : [...words, '--cluster-name']);
-  return problems.map((problem) => describeProblem(problem, { language, cluster, flags, lacksKey }));
+  return problems.map((problem) => describeProblem(problem, { language, cluster, flags, lacksKey, omitsCheck }));
 }
 
 /** Returns the verdict, and a paragraph for each problem. */

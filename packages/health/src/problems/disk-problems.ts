@@ -21,9 +21,10 @@ function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
       zh: `主机 ${host} 的私有 NATS 数据无法使用，已移至 ${path}。`,
     },
     advice: {
-      en: 'The daemon catches up from etcd by itself. Remove that folder if the backups have no new gap. To look for one:',
-      zh: '守护进程会自动从 etcd 追赶。若备份没有新的缺口，请删除该目录。查找缺口：',
+      en: 'The daemon catches up from etcd by itself. Remove that folder if the backups have no new gap.',
+      zh: '守护进程会自动从 etcd 追赶。若备份没有新的缺口，请删除该目录。',
     },
+    lead: { en: 'To look for one:', zh: '查找缺口：' },
     command: ['check'],
   };
 }
@@ -35,9 +36,10 @@ function describeSetAsideBacklog({ host, path }: SetAsideFacts): ProblemTexts {
       zh: `主机 ${host} 捕获的变更在备份中找不到，或无法与备份比较，已移至 ${path}。`,
     },
     advice: {
-      en: 'If etcd was restored since, that folder may hold the only copy of those writes. Otherwise they are captured from etcd again, so remove the folder if the backups have no new gap. To test the backups:',
-      zh: '若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则会从 etcd 重新捕获它们，若备份没有新的缺口，请删除该目录。检查备份：',
+      en: 'If etcd was restored since, that folder may hold the only copy of those writes. Otherwise they are captured from etcd again, so remove the folder if the backups have no new gap.',
+      zh: '若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则会从 etcd 重新捕获它们，若备份没有新的缺口，请删除该目录。',
     },
+    lead: { en: 'To test the backups:', zh: '检查备份：' },
     command: ['check'],
   };
 }
@@ -53,9 +55,10 @@ export const DISK_PROBLEMS = {
         zh: `主机 ${host} 上 ${path} 所在的磁盘即将不够 etcd 使用，因此丢弃了 ${formatBytes(bytes)} 待存变更。`,
       },
       advice: {
-        en: 'They are captured again unless etcd has compacted them. Free space there. Then test the store:',
-        zh: '若 etcd 尚未压缩这些变更，它们会被重新捕获。请腾出空间。然后检查存储：',
+        en: 'They are captured again unless etcd has compacted them. Free space there.',
+        zh: '若 etcd 尚未压缩这些变更，它们会被重新捕获。请腾出空间。',
       },
+      lead: { en: 'Then test the store:', zh: '然后检查存储：' },
       command: ['check'],
     }),
   }),

@@ -124,7 +124,8 @@ export const INVARIANT_PROBLEMS = {
       return (
         UNEXPLAINED[invariant] ?? {
           message: { en: `It is not true that ${en}, and the cause is unknown.`, zh: `“${zh}”不成立，原因未知。` },
-          advice: { en: 'Test etcd and the store:', zh: '请检查 etcd 与存储：' },
+          advice: { en: '', zh: '' },
+          lead: { en: 'Test etcd and the store:', zh: '请检查 etcd 与存储：' },
           command: ['check'],
         }
       );
@@ -149,9 +150,10 @@ export const INVARIANT_PROBLEMS = {
     describe: ({ what }) => ({
       message: LOSSES[what] ?? LOSSES['chain']!,
       advice: {
-        en: 'The daemon makes the present state restorable again, and this warning ends by itself. Find the cause, such as a lifecycle rule. To test the store:',
-        zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明原因，例如生命周期规则。检查存储：',
+        en: 'The daemon makes the present state restorable again, and this warning ends by itself. Find the cause, such as a lifecycle rule.',
+        zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明原因，例如生命周期规则。',
       },
+      lead: { en: 'To test the store:', zh: '检查存储：' },
       command: ['check'],
     }),
   }),
@@ -165,9 +167,10 @@ export const INVARIANT_PROBLEMS = {
         zh: '记录 cluster.json 缺失或已损坏，新机器无法找到这些备份的设置。',
       },
       advice: {
-        en: 'A restore does not need it, and a running daemon writes it again. Test the rights and the lifecycle rules of the store:',
-        zh: '恢复不需要该记录，运行中的守护进程会将其重新写入。请检查存储的权限和生命周期规则：',
+        en: 'A restore does not need it, and a running daemon writes it again.',
+        zh: '恢复不需要该记录，运行中的守护进程会将其重新写入。',
       },
+      lead: { en: 'Test the rights and the lifecycle rules of the store:', zh: '请检查存储的权限和生命周期规则：' },
       command: ['check'],
     }),
   }),

@@ -34,8 +34,10 @@ export type ClusterState = (typeof CLUSTER_STATES)[number];
 export interface ProblemTexts {
   /** One sentence that says what is wrong. It has no age in it, so it stays the same for as long as the facts do. */
   message: LocalizedText;
-  /** What to do. It ends with a colon, because the command follows. */
+  /** What to do. Unless there is a `lead`, it ends with a colon, because the command follows. */
   advice: Remedy;
+  /** The last sentence of the advice if the command is `check`. It ends with a colon, and the report of `check` leaves it out. */
+  lead?: LocalizedText;
   /** The words after `etcd-ops`, without the flags that lead to the cluster. */
   command: readonly string[];
 }
@@ -70,10 +72,11 @@ export function describeCause(failure: Failure): { cause: LocalizedText; remedy:
   return { cause, remedy: (say) => failureTexts(error, say).remedy };
 }
 
-/** Returns a remedy, followed by the sentence that leads to the problem's command. */
-export function followedBy(remedy: Remedy, lead: LocalizedText): Remedy {
+/** Returns the whole advice of a problem, up to the colon before its command. */
+export function adviceWithLead({ advice, lead }: ProblemTexts): Remedy {
+  if (lead === undefined) return advice;
   return (say) => {
-    const { en, zh } = renderOn(remedy, say);
-    return { en: `${en} ${lead.en}`, zh: `${zh}${lead.zh}` };
+    const { en, zh } = renderOn(advice, say);
+    return { en: en === '' ? lead.en : `${en} ${lead.en}`, zh: `${zh}${lead.zh}` };
   };
 }

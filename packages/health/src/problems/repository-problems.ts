@@ -3,7 +3,7 @@ import type { Remedy, ClockSkew } from '@etcd-ops/core';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
 import type { FoundDamage } from '../backups/found-damage.ts';
 import { describeDamage } from './describe-damage.ts';
-import { describeCause, problemKind, followedBy } from './problem-kind.ts';
+import { describeCause, problemKind } from './problem-kind.ts';
 
 const BROKEN_PAGE = 'restore.md#the-newest-state-cannot-be-restored';
 const CHECK_PAGE = 'monitoring.md#check-everything-check';
@@ -23,7 +23,8 @@ function probeKind(severity: 'critical' | 'warning') {
     page: CHECK_PAGE,
     describe: ({ check, message, remedy }) => ({
       message,
-      advice: followedBy(remedy, { en: 'Then check again:', zh: '然后重新检查：' }),
+      advice: remedy,
+      lead: { en: 'Then check again:', zh: '然后重新检查：' },
       command: check.startsWith('recovery.') ? ['check', '--recovery'] : ['check'],
     }),
   });
@@ -38,7 +39,8 @@ export const REPOSITORY_PROBLEMS = {
       const { cause, remedy } = describeCause(failure);
       return {
         message: { en: `The backups cannot be read from here: ${cause.en}.`, zh: `无法从本机读取备份：${cause.zh}。` },
-        advice: followedBy(remedy, { en: 'Then test the store:', zh: '然后检查存储：' }),
+        advice: remedy,
+        lead: { en: 'Then test the store:', zh: '然后检查存储：' },
         command: ['check', '--no-etcd'],
       };
     },
@@ -205,9 +207,10 @@ export const REPOSITORY_PROBLEMS = {
           zh: `${host} 的时钟比存储${aheadSeconds > 0 ? '快' : '慢'} ${seconds} 秒。`,
         },
         advice: {
-          en: 'Either may be wrong, so synchronise both (NTP). Choose a state of this period by its revision, not by its time. Compare the clocks on that host:',
-          zh: '两者都可能不准，请同步两边的时钟（NTP）。这段时间内的状态请按 revision 选择，不要按时间。在该主机上比较时钟：',
+          en: 'Either may be wrong, so synchronise both (NTP). Choose a state of this period by its revision, not by its time.',
+          zh: '两者都可能不准，请同步两边的时钟（NTP）。这段时间内的状态请按 revision 选择，不要按时间。',
         },
+        lead: { en: 'Compare the clocks on that host:', zh: '在该主机上比较时钟：' },
         command: ['check'],
       };
     },

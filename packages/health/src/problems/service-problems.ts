@@ -2,7 +2,7 @@ import { disputePin, type Dispute } from '@etcd-ops/core';
 import type { Failure, StandingFailure } from '@etcd-ops/bus';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
 import { generalTexts } from '@etcd-ops/texts/failures';
-import { describeCause, problemKind, type ProblemTexts, followedBy } from './problem-kind.ts';
+import { describeCause, problemKind, type ProblemTexts } from './problem-kind.ts';
 
 const STILL_PAGE = 'monitoring.md#backups-stand-still';
 const CAPTURE_PAGE = 'monitoring.md#capture-falls-behind';
@@ -47,11 +47,13 @@ const QUEUED = {
  * Prepends advice about a full NATS disk to a problem without a known cause. The services cannot report that cause while NATS refuses
  * writes.
  */
+const NATS_DISK_ADVICE = {
+  en: "If the disk of a fleet's NATS was full, make room and restart nats-server.",
+  zh: '若多集群服务的 NATS 磁盘曾写满，请释放空间并重启 nats-server。',
+};
+
 function withNatsDiskAdvice({ en, zh }: LocalizedText): LocalizedText {
-  return {
-    en: `If the disk of a fleet's NATS was full, make room and restart nats-server. ${en}`,
-    zh: `若多集群服务的 NATS 磁盘曾写满，请释放空间并重启 nats-server。${zh}`,
-  };
+  return { en: `${NATS_DISK_ADVICE.en} ${en}`, zh: `${NATS_DISK_ADVICE.zh}${zh}` };
 }
 
 const SERVICES_SILENT = {
@@ -75,17 +77,19 @@ const STANDING_BY: ProblemTexts = {
     zh: '本机的守护进程处于待命状态，且没有其他守护进程续期其记录，新的变更可能没有备份。',
   },
   advice: {
-    en: `It takes over by itself, but only while the store takes writes and etcd answers. ${CHECK.en}`,
-    zh: `它会自行接管，前提是存储可以写入且 etcd 有响应。${CHECK.zh}`,
+    en: 'It takes over by itself, but only while the store takes writes and etcd answers.',
+    zh: '它会自行接管，前提是存储可以写入且 etcd 有响应。',
   },
+  lead: CHECK,
   command: ['check'],
 };
 const FLEET_SILENT: ProblemTexts = {
   message: { en: `${SERVICES_SILENT.en}.`, zh: `${SERVICES_SILENT.zh}。` },
   advice: withNatsDiskAdvice({
-    en: `Otherwise make sure that NATS and a restorer run. ${CHECK.en}`,
-    zh: `否则请确认 NATS 与 restorer 正在运行。${CHECK.zh}`,
+    en: 'Otherwise make sure that NATS and a restorer run.',
+    zh: '否则请确认 NATS 与 restorer 正在运行。',
   }),
+  lead: CHECK,
   command: ['check'],
 };
 /** The states in which the start of a daemon would not help. */
@@ -103,9 +107,10 @@ const NO_DAEMON: ProblemTexts = {
     zh: '此处没有守护进程响应，新的变更可能没有备份。',
   },
   advice: (say) => ({
-    en: `Start \`etcd-ops snapshot\` or its service again, on the host that backs up. If the cluster is lost, ${say.command('restore')} needs only the backups. To compare them with etcd:`,
-    zh: `请在执行备份的主机上重新启动 \`etcd-ops snapshot\` 或其服务。若集群已丢失，${say.command('restore')} 只需要备份即可恢复。将备份与 etcd 比较：`,
+    en: `Start \`etcd-ops snapshot\` or its service again, on the host that backs up. If the cluster is lost, ${say.command('restore')} needs only the backups.`,
+    zh: `请在执行备份的主机上重新启动 \`etcd-ops snapshot\` 或其服务。若集群已丢失，${say.command('restore')} 只需要备份即可恢复。`,
   }),
+  lead: { en: 'To compare them with etcd:', zh: '将备份与 etcd 比较：' },
   command: ['check'],
 };
 
@@ -114,7 +119,8 @@ function withCause(subject: LocalizedText, failure: Failure): ProblemTexts {
   const { cause, remedy } = describeCause(failure);
   return {
     message: { en: `${subject.en}: ${cause.en}.`, zh: `${subject.zh}：${cause.zh}。` },
-    advice: followedBy(remedy, CHECK),
+    advice: remedy,
+    lead: CHECK,
     command: ['check'],
   };
 }
@@ -286,7 +292,8 @@ export const SERVICE_PROBLEMS = {
           en: `The backups are gone from their folder, so ${left.en} can be restored and nothing new is stored.`,
           zh: `备份已从其目录中消失，因此${left.zh}恢复，也不会保存新的备份。`,
         },
-        advice: { en: `${remedy.en} ${CHECK.en}`, zh: `${remedy.zh}${CHECK.zh}` },
+        advice: remedy,
+        lead: CHECK,
         command: ['check'],
       };
     },
@@ -347,7 +354,8 @@ export const SERVICE_PROBLEMS = {
         en: 'The watcher of this cluster does not report, so its present state is unknown.',
         zh: '该集群的 watcher 没有报告，其当前状态未知。',
       },
-      advice: withNatsDiskAdvice(CHECK),
+      advice: NATS_DISK_ADVICE,
+      lead: CHECK,
       command: ['check'],
     }),
   }),

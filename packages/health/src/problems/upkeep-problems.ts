@@ -17,7 +17,8 @@ export const UPKEEP_PROBLEMS = {
       const { message, remedy } = describeMistakenFolder(folder, mistakenFor);
       return {
         message,
-        advice: { en: `${remedy.en} Then test the store:`, zh: `${remedy.zh}然后检查存储：` },
+        advice: remedy,
+        lead: { en: 'Then test the store:', zh: '然后检查存储：' },
         command: ['check'],
       };
     },
@@ -34,9 +35,10 @@ export const UPKEEP_PROBLEMS = {
           zh: `${zh}的有效期止于 ${formatTime(endsAt)}。`,
         },
         advice: {
-          en: 'Renew it, because new connections fail after that time. Then test the connections:',
-          zh: '此后将无法建立新的连接，请续期该证书。然后检查连接：',
+          en: 'Renew it, because new connections fail after that time.',
+          zh: '此后将无法建立新的连接，请续期该证书。',
         },
+        lead: { en: 'Then test the connections:', zh: '然后检查连接：' },
         command: ['check'],
       };
     },
