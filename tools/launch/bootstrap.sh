@@ -272,66 +272,47 @@ ensure_test_servers() {
   ensure_test_server
 }
 
-# The age tool, which tests hold encrypted backups against; skipped like the rest where it cannot be had.
+# Fetches Debian packages for the tests. Where they cannot be had, the tests that need them are skipped.
+#   $1  a command that succeeds once they are there
+#   $2  their name for people; the further arguments are those of fetch_packages after the release
+fetch_for_tests() {
+  is_fetched=$1 fetched_title=$2
+  shift 2
+  if $is_fetched || ! can_unpack_debian; then return 0; fi
+  lock
+  if ! $is_fetched; then
+    say "fetching $fetched_title for the tests (one time) ..."
+    host_suite=$(host_release)
+    fetch_packages "${host_suite#* }" "$@" || not_fetched "$fetched_title"
+  fi
+  unlock
+}
+
+is_unpacked() { [ -d "$tools/deb/$1" ]; }
+
+# Tests check encrypted backups with the age tool.
 ensure_test_age() {
-  if has_server age age-keygen || ! can_unpack_debian; then return 0; fi
-  lock
-  if ! has_server age age-keygen; then
-    say 'fetching the age tool for the tests (one time) ...'
-    host_suite=$(host_release)
-    fetch_packages "${host_suite#* }" age age || not_fetched "age"
-  fi
-  unlock
+  fetch_for_tests 'has_server age age-keygen' age age age
 }
 
-# Prometheus, which scrapes a fleet, with its promtool, which tries the alert rules; skipped like the rest where they cannot be had.
+# Prometheus scrapes a fleet, and its promtool tests the alert rules.
 ensure_test_prometheus() {
-  if has_server prometheus promtool || ! can_unpack_debian; then return 0; fi
-  lock
-  if ! has_server prometheus promtool; then
-    say 'fetching Prometheus for the tests (one time) ...'
-    host_suite=$(host_release)
-    fetch_packages "${host_suite#* }" prometheus prometheus || not_fetched "Prometheus"
-  fi
-  unlock
+  fetch_for_tests 'has_server prometheus promtool' Prometheus prometheus prometheus
 }
 
-# zsh and fish, which completions are tried in; skipped like the rest where they cannot be had.
+# Completions are tested in zsh and fish.
 ensure_test_shells() {
-  if [ -d "$tools/deb/shells" ] || ! can_unpack_debian; then return 0; fi
   ! { command -v zsh && command -v fish; } >/dev/null 2>&1 || return 0
-  lock
-  if [ ! -d "$tools/deb/shells" ]; then
-    say 'fetching zsh and fish for the tests (one time) ...'
-    host_suite=$(host_release)
-    fetch_packages "${host_suite#* }" shells zsh zsh-common fish fish-common libpcre2-32-0 ||
-      not_fetched "zsh and fish"
-  fi
-  unlock
+  fetch_for_tests 'is_unpacked shells' 'zsh and fish' shells zsh zsh-common fish fish-common libpcre2-32-0
 }
 
 # BusyBox has the shell and the tools of the images in which Compose checks the health of its servers.
 ensure_test_busybox() {
-  if [ -d "$tools/deb/busybox" ] || ! can_unpack_debian; then return 0; fi
-  lock
-  if [ ! -d "$tools/deb/busybox" ]; then
-    say 'fetching BusyBox for the tests (one time) ...'
-    host_suite=$(host_release)
-    fetch_packages "${host_suite#* }" busybox busybox || not_fetched BusyBox
-  fi
-  unlock
+  fetch_for_tests 'is_unpacked busybox' BusyBox busybox busybox
 }
 
 # Chromium without a window, in which the pages of the console are tried; skipped like the rest where it cannot be had.
 ensure_test_browser() {
-  if [ -d "$tools/deb/chromium" ] || ! can_unpack_debian; then return 0; fi
   ! { command -v chromium-headless-shell || command -v chromium; } >/dev/null 2>&1 || return 0
-  lock
-  if [ ! -d "$tools/deb/chromium" ]; then
-    say 'fetching Chromium for the tests (one time) ...'
-    host_suite=$(host_release)
-    with_libraries=1 fetch_packages "${host_suite#* }" chromium chromium-headless-shell fonts-dejavu-core ||
-      not_fetched "Chromium"
-  fi
-  unlock
+  with_libraries=1 fetch_for_tests 'is_unpacked chromium' Chromium chromium chromium-headless-shell fonts-dejavu-core
 }

@@ -110,6 +110,7 @@ export {
   clusterSpecFields,
   clusterSpecSchema,
   CRON_PATTERN,
+  DEFRAG_GAIN_MIN,
   type ClusterSpec,
   type ClusterSpecInput,
 } from './messages/cluster-spec.ts';

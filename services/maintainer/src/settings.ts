@@ -1,3 +1,4 @@
+import { DEFRAG_GAIN_MIN } from '@etcd-ops/bus';
 import { concurrencySetting, integerSetting } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 
@@ -9,7 +10,7 @@ export const maintainerSettings = z.object({
   maintainerWitnessConcurrency: concurrencySetting(1_024).describe(
     'Clusters asked for witnesses at the same time, which mostly wait for compactions; default: up to 80.',
   ),
-  maintainerReclaimPercentMin: integerSetting({ min: 0, max: 100, default: 20 }).describe(
+  maintainerReclaimPercentMin: integerSetting({ min: 0, max: 100, default: DEFRAG_GAIN_MIN.percent }).describe(
     'A member is defragmented only if at least this share of its file would be freed.',
   ),
   maintainerLagEntriesMax: integerSetting({ min: 0, max: 1_000_000, default: 1_000 }).describe(

@@ -1,4 +1,5 @@
 // Keeps tests away from the clusters, settings and credentials of the person who runs them.
+import { TIMEOUT_FACTOR } from './real-timeouts.ts';
 
 /** The network of a test node has no way out, so the servers on its default ports are the test's own. */
 const PORT_GUARDS = process.env['ETCD_OPS_TEST_OWN_NETWORK'] === '1' ? [] : ['refuse-default-ports.ts'];
@@ -28,8 +29,8 @@ export const COMMAND_VARIABLES = {
   ALIBABA_CLOUD_ECS_METADATA_DISABLED: 'true',
   NODE_OPTIONS: GUARD_NODE_FLAGS.join(' '),
   /** It is read at each start, because a test of timeouts has another factor than its neighbours. */
-  get ETCD_OPS_TEST_TIMEOUT_FACTOR(): string {
-    return process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'] ?? '1';
+  get [TIMEOUT_FACTOR](): string {
+    return process.env[TIMEOUT_FACTOR] ?? '1';
   },
 } as const;
 

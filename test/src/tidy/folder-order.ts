@@ -43,7 +43,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'operations/v2-store',
     'operations/inspect',
   ],
-  'packages/kubernetes/src': ['api', 'objects', 'encryption', 'tables', 'serve'],
+  'packages/kubernetes/src': ['api', 'magic', 'objects', 'encryption', 'tables', 'serve'],
   'packages/undo/src': ['undelete', 'rollback', 'deletions'],
   'packages/writer/src': ['evidence', 'lease', 'fence-file', 'fence-record', 'failover'],
   'packages/cli/src': [

@@ -1,3 +1,4 @@
+import { DEFRAG_GAIN_MIN } from '@etcd-ops/bus';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import {
   accessFailureOf,
@@ -17,8 +18,7 @@ export const RECLAIM_BYTES_MIN = 1024 * 1024;
 
 type Gain = Pick<DefragLimits, 'reclaimBytesMin' | 'reclaimRatioMin'>;
 const ANY_GAIN: Gain = { reclaimBytesMin: RECLAIM_BYTES_MIN, reclaimRatioMin: 0 };
-/** These are also the defaults of the scheduled defragmentation. */
-const WORTH_A_PAUSE: Gain = { reclaimBytesMin: 64 * 1024 * 1024, reclaimRatioMin: 0.2 };
+const WORTH_A_PAUSE: Gain = { reclaimBytesMin: DEFRAG_GAIN_MIN.bytes, reclaimRatioMin: DEFRAG_GAIN_MIN.percent / 100 };
 
 export interface SpaceSteps {
   /** A member that would gain less is left alone. */

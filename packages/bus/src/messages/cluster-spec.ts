@@ -80,11 +80,14 @@ const snapshotsSchema = snapshotsFields.refine(
   },
 );
 
+/** By default, a member is defragmented only if that frees this many bytes, and this share of its file. */
+export const DEFRAG_GAIN_MIN = { bytes: 64 * 1024 * 1024, percent: 20 };
+
 const defragSchema = z.strictObject({
   schedule: cronSchema.default(SPEC_DEFAULTS['defrag.schedule']),
   enabled: z.boolean().default(false),
   /** Members that would reclaim less are skipped. */
-  minReclaimBytes: bytesSchema.default(64 * 1024 * 1024),
+  minReclaimBytes: bytesSchema.default(DEFRAG_GAIN_MIN.bytes),
   /** Members of whose file a smaller share would be freed are skipped; default: the maintainer's setting. */
   minReclaimPercent: z.number().int().min(0).max(100).exactOptional(),
   /**

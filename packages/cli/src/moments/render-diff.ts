@@ -1,13 +1,18 @@
 import { diffLines, linesOfText } from '@etcd-ops/actions/reads';
 import { asText } from '@etcd-ops/core';
+import { CBOR_MAGIC, FRAME_MAGIC, PROTOBUF_MAGIC } from '@etcd-ops/kubernetes/magic';
 import { terminalLanguage } from '@etcd-ops/texts';
 import { forTerminal } from './shown-bytes.ts';
 import { withoutManagers } from './shown-object.ts';
 
 /** How an API server stores built-in objects, compressed ones, and custom ones as JSON or CBOR. */
-const OBJECT_STARTS = ['k8s\0', '\0k8s', '{"apiVersion":"', '{"kind":"', '\u00d9\u00d9\u00f7'].map((start) =>
-  Buffer.from(start, 'latin1'),
-);
+const OBJECT_STARTS = [
+  PROTOBUF_MAGIC,
+  FRAME_MAGIC,
+  Buffer.from('{"apiVersion":"'),
+  Buffer.from('{"kind":"'),
+  CBOR_MAGIC,
+];
 
 /** Returns the changes of a value as text below the line of its key. */
 export async function diffText(before: Uint8Array | undefined, after: Uint8Array | undefined): Promise<string> {

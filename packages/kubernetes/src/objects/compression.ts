@@ -5,8 +5,8 @@
  */
 import { inflateRawSync, type InflateRaw } from 'node:zlib';
 import { crc32c, type LocalizedText } from '@etcd-ops/core';
+import { FRAME_MAGIC } from '../magic/magic-bytes.ts';
 
-export const FRAME_MAGIC = Buffer.from('\0k8s');
 const [ALGORITHM_AT, CHECKSUM_AT, BODY_AT] = [4, 5, 9];
 const [STORED, DEFLATE] = [0, 1];
 /** An API server neither compresses nor inflates more. Source: MaxPlaintextBytes in its pkg/internal/storagecompression. */

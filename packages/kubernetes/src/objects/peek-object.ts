@@ -2,12 +2,11 @@
  * Tests of stored values that run for every captured row, and so allocate only for compressed values. Values are `bytes` from `start` to
  * `end`.
  */
-import { FRAME_MAGIC, withoutCompression } from './compression.ts';
+import { CBOR_MAGIC, FRAME_MAGIC, PROTOBUF_MAGIC } from '../magic/magic-bytes.ts';
+import { withoutCompression } from './compression.ts';
 
 export type ObjectForm = 'protobuf' | 'encrypted' | 'compressed' | 'text';
 
-const CBOR = Buffer.of(0xd9, 0xd9, 0xf7);
-const PROTOBUF = Buffer.from('k8s\0');
 const ENCRYPTED = Buffer.from('k8s:enc:');
 /** Custom objects have their fields in alphabetical order, built-in ones in that of their Go types. */
 const [CUSTOM_JSON, BUILT_IN_JSON] = [Buffer.from('{"apiVersion"'), Buffer.from('{"kind"')];
@@ -25,12 +24,12 @@ const DELETION_TIMESTAMP_PATH = [2, 1, 9];
 /** Returns how an API server would have stored the value; `text` is JSON or CBOR. Undefined for any other value. */
 export function objectFormOf(bytes: Buffer, start: number, end: number): ObjectForm | undefined {
   const first = bytes[start];
-  if (first === PROTOBUF[0]) {
-    if (beginsWith(bytes, start, end, PROTOBUF)) return 'protobuf';
+  if (first === PROTOBUF_MAGIC[0]) {
+    if (beginsWith(bytes, start, end, PROTOBUF_MAGIC)) return 'protobuf';
     return beginsWith(bytes, start, end, ENCRYPTED) ? 'encrypted' : undefined;
   }
   if (first === FRAME_MAGIC[0]) return beginsWith(bytes, start, end, FRAME_MAGIC) ? 'compressed' : undefined;
-  if (first === CBOR[0]) return beginsWith(bytes, start, end, CBOR) ? 'text' : undefined;
+  if (first === CBOR_MAGIC[0]) return beginsWith(bytes, start, end, CBOR_MAGIC) ? 'text' : undefined;
   return beginsWith(bytes, start, end, CUSTOM_JSON) || beginsWith(bytes, start, end, BUILT_IN_JSON)
     ? 'text'
     : undefined;
@@ -40,10 +39,15 @@ export function objectFormOf(bytes: Buffer, start: number, end: number): ObjectF
 export function mayBeMarked(bytes: Buffer, start: number, end: number, form: ObjectForm): boolean {
   if (form === 'compressed') {
     const plain = withoutCompression(bytes.subarray(start, end));
-    return mayBeMarked(plain, 0, plain.length, beginsWith(plain, 0, plain.length, PROTOBUF) ? 'protobuf' : 'text');
+    return mayBeMarked(
+      plain,
+      0,
+      plain.length,
+      beginsWith(plain, 0, plain.length, PROTOBUF_MAGIC) ? 'protobuf' : 'text',
+    );
   }
   if (form !== 'protobuf') return form === 'text' && bytes.subarray(start, end).includes(FIELD_NAME);
-  let [at, limit, depth] = [start + PROTOBUF.length, end, 0];
+  let [at, limit, depth] = [start + PROTOBUF_MAGIC.length, end, 0];
   // Kubernetes writes fields in ascending order, and all of these have tags of one byte.
   while (at < limit) {
     const tag = bytes[at++]!;
