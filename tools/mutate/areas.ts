@@ -268,10 +268,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ],
   },
   hosts: {
-    files: inFolder(
-      'packages/actions/src/hosts',
-      'host-steps plan-rebuild apply-rebuild find-hosts known-backups host-record host-services replace-member build-data inspect/read-disk',
-    ),
+    files: [
+      ...inFolder(
+        'packages/actions/src/hosts',
+        'plan-rebuild apply-rebuild find-hosts known-backups host-services replace-member build-data inspect/read-disk',
+      ),
+      ...inFolder('packages/health/src/recovery', 'host-steps host-record'),
+    ],
     tests: ['packages/actions/src/hosts/*.test.ts', 'test/src/hosts/hosts.quick.test.ts'],
   },
   members: {
