@@ -132,7 +132,6 @@ export { WAL_FILE_BYTES, WAL_START_BYTES } from './disk/wal-size.ts';
 export { backoffMs, nextBackoffMs } from './base/backoff.ts';
 export { containerMemoryLimit } from './base/container-memory.ts';
 export { isInSecretFolder, secretFolderPrefix } from './disk/secret-folder.ts';
-export { readFreeSpace as readDiskRoom } from './disk/disk-reserve.ts';
 export { isExecutable } from './base/is-executable.ts';
 export { isRetriable, retry, retryDelayMs, type RetryFailure, type RetryOptions } from './base/retry.ts';
 export {

@@ -1,4 +1,4 @@
-import { readDiskRoom } from '@etcd-ops/core';
+import { readFreeSpace } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import type { HandoverHost, Lack } from '@etcd-ops/writer';
@@ -8,8 +8,8 @@ const TIMEOUT_MS = 5_000;
 
 export async function findDiskLack(stateDir: string): Promise<Lack | undefined> {
   if (!(await hasRoomForNats(stateDir))) return 'disk';
-  const room = await readDiskRoom(stateDir).catch(() => undefined);
-  return room !== undefined && room.freeBytes < room.reserveBytes ? 'reserve' : undefined;
+  const space = await readFreeSpace(stateDir).catch(() => undefined);
+  return space !== undefined && space.freeBytes < space.reserveBytes ? 'reserve' : undefined;
 }
 
 /** Returns what keeps this host from capturing. A watch that runs shows that it has an etcd, and has caught up. */

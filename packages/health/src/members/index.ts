@@ -26,7 +26,6 @@ export {
   isAccessFailure,
   type MemberFacts,
 } from './member-facts.ts';
-export { dialsOwnHost as isLoopback } from '@etcd-ops/core/addresses';
 export { urlsFromHere, plainEndpoint, isAmong, sharesPeerUrl, ownClientUrls } from './member-urls.ts';
 export { QuotaCache } from './quota-cache.ts';
 export {

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { isLoopback } from '@etcd-ops/health/members';
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import type { WriterRecord } from '@etcd-ops/core';
 
 /** A possible clone waits this long for its original host to boot and keep the repository. A renamed host also waits this long, once. */
@@ -10,5 +10,5 @@ export const ORIGINAL_BOOT_MS = 120_000;
  * container gets a new name at each start. But a single-member etcd on loopback is cloned together with its daemon, and keeps running.
  */
 export function isPossibleOriginal({ host, endpoints, members = [] }: WriterRecord): boolean {
-  return host !== hostname() && members.length <= 1 && endpoints.some(isLoopback);
+  return host !== hostname() && members.length <= 1 && endpoints.some(dialsOwnHost);
 }

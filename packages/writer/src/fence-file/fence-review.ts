@@ -11,7 +11,7 @@ import {
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
-import { isLoopback } from '@etcd-ops/health/members';
+import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import { isEtcdReplaced, type StoredEnd } from '../evidence/stored-end.ts';
 import { findFenceRule, type FenceEvidence, type FenceStep } from '../fence-rules.ts';
 import { fenceStateOf, type FenceFiles, type Fencing, type WriterState } from './fence-files.ts';
@@ -76,7 +76,7 @@ async function observeFence({ store, cluster, files, end, nowMs, fencing, other 
       reason: fencing.reason,
       isProven: fencing.isProven === true,
       otherSilentMs: nowMs - (other?.modifiedAtMs ?? 0),
-      isOtherOnLoopback: other?.record.endpoints.some(isLoopback) === true,
+      isOtherOnLoopback: other?.record.endpoints.some(dialsOwnHost) === true,
     },
   };
 }
