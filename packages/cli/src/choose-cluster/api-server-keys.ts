@@ -4,7 +4,7 @@ import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
 import { readConfigFile } from '../command-line/config-file.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { isForPrograms } from '../options/understood-time.ts';
 import type { Options } from './command-uses.ts';
 import { namesOtherBackups } from './default-config.ts';

@@ -57,7 +57,7 @@ export async function withDefaultConfig(
   const path = Object.values(defaultConfigPaths(host)).find(isReadable);
   if (path === undefined) return line;
 
-  const { snapshotCommand } = await import('../commands/snapshot.ts');
+  const { snapshotCommand } = await import('../snapshot/snapshot-command.ts');
   const { readConfigFile } = await import('../command-line/config-file.ts');
   const file = await readConfigFile(path, snapshotCommand);
   if (file.problems.length > 0) throw new UsageError(file.problems);

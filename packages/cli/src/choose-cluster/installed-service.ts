@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { readFleetFile, stateDirectory } from '@etcd-ops/daemon';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';

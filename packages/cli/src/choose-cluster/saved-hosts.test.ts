@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { recoverCommand } from '../commands/recover.ts';
+import { recoverCommand } from '../recover/recover-command.ts';
 import { withoutForeignHosts } from './saved-hosts.ts';
 
 test.each([

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { recoverCommand } from '../commands/recover.ts';
+import { recoverCommand } from '../recover/recover-command.ts';
 import { explainFleetPaths } from './with-fleet-paths.ts';
 
 const cluster = {

@@ -1,5 +1,5 @@
 import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import type { Command } from '../options/define-command.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { retentionFlags } from '../options/retention-options.ts';

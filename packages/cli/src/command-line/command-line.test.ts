@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { restoreCommand } from '../commands/restore.ts';
-import { serviceCommand } from '../commands/service.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { restoreCommand } from '../restore/restore-command.ts';
+import { serviceCommand } from '../daemon/service-command.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { COMMANDS } from '../commands/command-list.ts';
 import { localize, UsageError } from '@etcd-ops/texts';
 import { readCommandLine } from './command-line.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../commands/command-list.ts';
-import { restoreCommand } from '../commands/restore.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { restoreCommand } from '../restore/restore-command.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { resolveOptions } from '../options/resolve-options.ts';
 import { localize, UsageError } from '@etcd-ops/texts';

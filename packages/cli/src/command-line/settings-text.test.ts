@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { readConfigFile, type ConfigFile } from './config-file.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 
 async function read(bytes: Buffer): Promise<ConfigFile> {
   await using dir = tempDir();

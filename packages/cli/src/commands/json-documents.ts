@@ -17,7 +17,7 @@ import { protectResultSchema } from '@etcd-ops/actions/versions';
 import { deletedListSchema } from '@etcd-ops/bus';
 import { demoSchema } from '@etcd-ops/demo';
 import { z } from 'zod';
-import { initResultSchema } from './init-result.ts';
+import { initResultSchema } from '../init/init-result.ts';
 import {
   applySchema,
   clusterChangesSchema,
@@ -28,7 +28,7 @@ import {
 import { INSPECT_DOCUMENTS } from '../inspect/inspect-documents.ts';
 import { exportPlanSchema, exportSchema, importPlanSchema, importSchema } from '../layouts/layout-documents.ts';
 import { diffSchema, getSchema, historySchema, usageSchema } from '../moments/moment-documents.ts';
-import { listSchema } from '../restore/list-document.ts';
+import { listSchema } from '../list/list-document.ts';
 import {
   gcAppliedSchema,
   gcConfirmedSchema,

@@ -5,7 +5,7 @@ import { encodeManifest, fullKey, LocalStore, manifestKey, writeProof, type Full
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { compactCommand } from '../commands/compact.ts';
+import { compactCommand } from './compact-command.ts';
 import { runCompact } from './run-compact.ts';
 import type { CompactOptions } from './compact-flags.ts';
 

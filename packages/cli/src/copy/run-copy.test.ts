@@ -3,11 +3,11 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createPin, Identities } from '@etcd-ops/core';
 import { TestRepository } from '@etcd-ops/core/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { mergeCommand } from '../commands/merge.ts';
-import { verifyCommand } from '../commands/verify.ts';
+import { mergeCommand } from '../merge/merge-command.ts';
+import { verifyCommand } from '../verify/verify-command.ts';
 import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
 import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
-import { copyCommand } from '../commands/copy.ts';
+import { copyCommand } from './copy-command.ts';
 import { restoreCommand } from './restore-command.ts';
 
 let backups: ForkedBackups;

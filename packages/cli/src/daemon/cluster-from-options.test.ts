@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { clusterCommand } from '../commands/cluster.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { clusterCommand } from '../fleet/cluster-command.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import type { Command } from '../options/define-command.ts';
 import { parseClusters } from '@etcd-ops/daemon';

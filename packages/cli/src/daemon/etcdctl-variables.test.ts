@@ -1,7 +1,7 @@
 import { clusterRecordKey, encodeClusterRecord, LocalStore } from '@etcd-ops/core';
 import { tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { withEtcdctlVariables } from './etcdctl-variables.ts';

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { verifyCommand } from '../commands/verify.ts';
+import { verifyCommand } from '../verify/verify-command.ts';
 import { withCopy } from './with-copy.ts';
 
 test.for([

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { natsOrSkip, tempDir } from '@etcd-ops/test-kit';
 import { afterEach, expect, test, vi } from 'vitest';
-import { applyCommand } from '../commands/apply.ts';
+import { applyCommand } from './apply-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { findTargets } from '../members/members-targets.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';

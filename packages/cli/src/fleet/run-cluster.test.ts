@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clusterCommand } from '../commands/cluster.ts';
+import { clusterCommand } from './cluster-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { runCluster, type ClusterAction } from './run-cluster.ts';
 import type { ClusterCommandOptions } from './cluster-flags.ts';

@@ -11,7 +11,7 @@ import { daemonEnvironment, isConnectionVariable } from './daemon-environment.ts
 import { runSealFiles } from '../daemon/run-seal-files.ts';
 import { confirmDelivery } from './confirm-delivery.ts';
 import type { InitContext } from './init-context.ts';
-import type { InitStep } from '../commands/init-result.ts';
+import type { InitStep } from './init-result.ts';
 import { installService } from './install-service.ts';
 import { CommandFailure, runOwnCommand } from './own-command.ts';
 import { configureService } from './packaged-service.ts';

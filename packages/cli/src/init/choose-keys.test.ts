@@ -15,7 +15,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test } from 'vitest';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { compactCommand } from '../commands/compact.ts';
+import { compactCommand } from '../compact/compact-command.ts';
 import type { InitOptions } from '../options/init-options.ts';
 import { confirmRecipients, recipientsFingerprint } from '../store/confirm-recipients.ts';
 import { endorse, openHostSecrets, withMacs } from '../store/host-secrets.ts';

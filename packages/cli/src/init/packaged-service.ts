@@ -3,7 +3,7 @@ import { chownSync, existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseAssignments } from '@etcd-ops/actions/hosts';
 import { EtcdOpsError, makeDirectories, tryParseJson, writeFileAtomic } from '@etcd-ops/core';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { variablesOf } from '../options/resolve-options.ts';
 import { readVariables } from '../choose-cluster/read-variables.ts';

@@ -2,7 +2,7 @@ import type { StoreSpec } from '@etcd-ops/core';
 import { renderTable, shellLine, type Language } from '@etcd-ops/texts';
 import { parseUrlFile } from '@etcd-ops/scheduler';
 import { flagName } from '../options/define-command.ts';
-import type { InitResult } from '../commands/init-result.ts';
+import type { InitResult } from './init-result.ts';
 import { UNIT, VARIABLES_FILE } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
 import { recipientsFingerprint } from '../store/confirm-recipients.ts';

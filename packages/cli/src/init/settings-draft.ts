@@ -3,7 +3,7 @@ import { join, parse, relative } from 'node:path';
 import { decodeLines } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { flagName } from '../options/define-command.ts';
 import type { SnapshotOptions } from '../daemon/snapshot-flags.ts';
 

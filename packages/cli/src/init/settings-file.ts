@@ -3,7 +3,7 @@ import { readYaml } from '@etcd-ops/service-kit/settings-files';
 import { ownText, UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { isMap, isScalar, Pair, Scalar, YAMLMap, type Document } from 'yaml';
 import { readConfigFile, readConfigText } from '../command-line/config-file.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { flagName } from '../options/define-command.ts';
 import { flagsOf, settingsByName } from '../options/flag-index.ts';
 import type { Settings } from './settings-draft.ts';

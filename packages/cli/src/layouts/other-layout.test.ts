@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url';
 import type { ForeignRepository } from '@etcd-ops/core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { importCommand } from '../commands/import.ts';
-import { listCommand } from '../commands/list.ts';
-import { restoreCommand } from '../commands/restore.ts';
+import { importCommand } from './import-command.ts';
+import { listCommand } from '../list/list-command.ts';
+import { restoreCommand } from '../restore/restore-command.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { describeOther, type OtherLayout } from './other-layout.ts';
 

@@ -4,7 +4,7 @@ import { describeError } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { tryCommand } from '../command-line/testing/type-command.ts';
-import { importCommand } from '../commands/import.ts';
+import { importCommand } from './import-command.ts';
 
 const GOLDEN = fileURLToPath(new URL('../../../core/src/formats/bolt/golden/etcd-3.4.23-snapshot.db', import.meta.url));
 

@@ -3,8 +3,8 @@ import { Identities } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { forkedBackups, keysIn, restorableIn, VALUE } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { compactCommand } from '../commands/compact.ts';
-import { mergeCommand } from '../commands/merge.ts';
+import { compactCommand } from '../compact/compact-command.ts';
+import { mergeCommand } from './merge-command.ts';
 
 test('merge and compact only add objects, and never store in clear what is encrypted', async () => {
   await using backups = await forkedBackups();

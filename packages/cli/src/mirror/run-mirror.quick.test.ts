@@ -3,7 +3,7 @@ import { eventually, missingServers, skipFor, startEtcd } from '@etcd-ops/test-k
 import { describe, expect, test } from 'vitest';
 import { forkedBackups, VALUE } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { mirrorCommand } from '../commands/mirror.ts';
+import { mirrorCommand } from './mirror-command.ts';
 import { openSource } from './open-target.ts';
 
 describe('the flags of a mirror', skipFor(missingServers()), () => {

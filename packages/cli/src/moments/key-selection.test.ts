@@ -1,6 +1,6 @@
 import { selectKeys } from '@etcd-ops/actions/selection';
 import { describe, expect, test } from 'vitest';
-import { getCommand } from '../commands/get.ts';
+import { getCommand } from './get-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { withDeletion } from './key-selection.ts';
 import { settleWords, type WordOptions } from './selection-words.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { diffCommand } from '../commands/diff.ts';
-import { pinCommand } from '../commands/pin.ts';
+import { diffCommand } from './diff-command.ts';
+import { pinCommand } from '../retention/pin-command.ts';
 
 test('a diff with a name or with --values leaves out the keys that were written with their old value', async () => {
   await using backups = await forkedBackups();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { withoutSecrets } from './hide-secrets.ts';
 
 test.each([

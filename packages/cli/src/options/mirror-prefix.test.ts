@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { mirrorCommand } from '../commands/mirror.ts';
+import { mirrorCommand } from '../mirror/mirror-command.ts';
 
 interface Call {
   line?: string;

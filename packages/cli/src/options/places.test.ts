@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import type { Command } from './define-command.ts';
-import { copyCommand } from '../commands/copy.ts';
+import { copyCommand } from '../copy/copy-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { oldBucket, parsePlace } from '@etcd-ops/texts/parse';
 import { localize, UsageError, ValueError } from '@etcd-ops/texts';
-import { exportCommand } from '../commands/export.ts';
+import { exportCommand } from '../layouts/export-command.ts';
 
 test.each([
   ['backups', undefined, { provider: 'Local', bucket: 'backups' }],

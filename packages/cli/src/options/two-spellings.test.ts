@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { restoreCommand } from '../commands/restore.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { restoreCommand } from '../restore/restore-command.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import type { Command } from './define-command.ts';
 import { localize, UsageError } from '@etcd-ops/texts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { restoreCommand } from '../commands/restore.ts';
+import { restoreCommand } from './restore-command.ts';
 import { runRestore } from './run-restore.ts';
 import type { RestoreOptions } from './restore-flags.ts';
 

@@ -1,7 +1,7 @@
 import { COMMAND_ONLY_OPTIONS, restoreRequestSchema } from '@etcd-ops/bus';
 import { durationMs } from '@etcd-ops/core';
 import { expect, test, vi } from 'vitest';
-import { restoreCommand } from '../commands/restore.ts';
+import { restoreCommand } from './restore-command.ts';
 
 /** The fields of a request that the command lacks, each with its reason. */
 const REQUEST_ONLY = {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BoltFile, ROW_BUCKET } from '@etcd-ops/core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { restoreCommand } from '../commands/restore.ts';
+import { restoreCommand } from './restore-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { planSource, type SourceOptions } from './restore-source.ts';
 

@@ -4,8 +4,8 @@ import { holdLock } from '@etcd-ops/core';
 import { findBinary, missingBinary, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { importCommand } from '../commands/import.ts';
-import { restoreCommand } from '../commands/restore.ts';
+import { importCommand } from '../layouts/import-command.ts';
+import { restoreCommand } from './restore-command.ts';
 
 const TWO = ['--name', 'a', '--initial-cluster', 'a=http://a.invalid:2380,b=http://b.invalid:2380'];
 

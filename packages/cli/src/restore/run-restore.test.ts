@@ -5,8 +5,8 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { importCommand } from '../commands/import.ts';
-import { restoreCommand } from '../commands/restore.ts';
+import { importCommand } from '../layouts/import-command.ts';
+import { restoreCommand } from './restore-command.ts';
 
 const GOLDEN = fileURLToPath(new URL('../../../core/src/formats/bolt/golden/etcd-3.4.23-snapshot.db', import.meta.url));
 

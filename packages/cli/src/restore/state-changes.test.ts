@@ -2,7 +2,7 @@ import { settleChanges, type StateChanges } from '@etcd-ops/actions/restore';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
 import { describe, expect, test } from 'vitest';
-import { restoreCommand } from '../commands/restore.ts';
+import { restoreCommand } from './restore-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { describeBeforeDelete } from './before-delete.ts';
 import { wantedChangesOf } from './state-changes.ts';

@@ -5,9 +5,9 @@ import { recordSpec } from '@etcd-ops/service-kit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { forkedBackups, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
 import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
-import { gcCommand } from '../commands/gc.ts';
-import { listCommand } from '../commands/list.ts';
-import { listSchema } from '../restore/list-document.ts';
+import { gcCommand } from './gc-command.ts';
+import { listCommand } from '../list/list-command.ts';
+import { listSchema } from '../list/list-document.ts';
 
 let backups: ForkedBackups;
 beforeEach(async ({ signal }) => {

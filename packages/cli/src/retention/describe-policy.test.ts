@@ -1,7 +1,7 @@
 import { policyNameOf } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { gcCommand } from '../commands/gc.ts';
+import { gcCommand } from './gc-command.ts';
 import type { RetentionFlagOptions } from '../options/retention-options.ts';
 import { describePolicy } from '@etcd-ops/texts/retention';
 import { checkedRetention } from './run-gc.ts';

@@ -14,7 +14,7 @@ import {
 } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { restoreCommand } from '../commands/restore.ts';
+import { restoreCommand } from '../restore/restore-command.ts';
 import {
   forkedBackups,
   keysIn,
@@ -23,9 +23,9 @@ import {
   type ForkedBackups,
 } from '../command-line/testing/forked-backups.ts';
 import { tryCommand, typeCommand, withOptions } from '../command-line/testing/type-command.ts';
-import { gcCommand } from '../commands/gc.ts';
-import { pinCommand } from '../commands/pin.ts';
-import { unpinCommand } from '../commands/unpin.ts';
+import { gcCommand } from './gc-command.ts';
+import { pinCommand } from './pin-command.ts';
+import { unpinCommand } from './unpin-command.ts';
 import { gcAppliedSchema, gcPlanSchema } from './retention-documents.ts';
 
 let backups: ForkedBackups;

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { readCommandLine } from '../command-line/command-line.ts';
 import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { gcCommand } from '../commands/gc.ts';
+import { gcCommand } from './gc-command.ts';
 import { gcPlanSchema } from './retention-documents.ts';
 
 const HOUR_MS = 3_600_000;

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { forkedBackups, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { pinCommand } from '../commands/pin.ts';
-import { unpinCommand } from '../commands/unpin.ts';
+import { pinCommand } from './pin-command.ts';
+import { unpinCommand } from './unpin-command.ts';
 import { pinSchema } from './retention-documents.ts';
-import { diffCommand } from '../commands/diff.ts';
-import { getCommand } from '../commands/get.ts';
-import { restoreCommand } from '../commands/restore.ts';
+import { diffCommand } from '../moments/diff-command.ts';
+import { getCommand } from '../moments/get-command.ts';
+import { restoreCommand } from '../restore/restore-command.ts';
 
 let backups: ForkedBackups;
 beforeAll(async () => void (backups = await forkedBackups()));

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
+import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { offsiteSpec } from './offsite-spec.ts';
 

@@ -4,7 +4,7 @@ import { FileUsers } from '@etcd-ops/gateway';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterEach, expect, test, vi } from 'vitest';
 import { typeCommand } from '../command-line/testing/type-command.ts';
-import { uiUserCommand } from '../commands/ui-user.ts';
+import { uiUserCommand } from './ui-user-command.ts';
 import { clusterAccess } from './cluster-access.ts';
 import { openKubeTarget } from './open-kube-target.ts';
 

@@ -2,8 +2,8 @@ import { rollbackCommand, type RollbackRequest } from '@etcd-ops/actions/rollbac
 import { undeleteCommand, type UndeleteRequest } from '@etcd-ops/actions/undelete';
 import { expect, test } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { rollbackCommand as rollback } from '../commands/rollback.ts';
-import { undeleteCommand as undelete } from '../commands/undelete.ts';
+import { rollbackCommand as rollback } from '../rollback/rollback-command.ts';
+import { undeleteCommand as undelete } from './undelete-command.ts';
 import type { Command } from '../options/define-command.ts';
 import { rollbackRequestOf } from '../rollback/rollback-options.ts';
 import { undeleteRequestOf } from './undelete-options.ts';

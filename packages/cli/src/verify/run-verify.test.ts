@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { forkedBackups, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
 import { readCall } from '../command-line/testing/read-call.ts';
 import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
-import { verifyCommand } from '../commands/verify.ts';
+import { verifyCommand } from './verify-command.ts';
 import { setCurrentCall } from '../options/current-call.ts';
 
 /** Returns the code of the failure, or `sound`. */

@@ -1,5 +1,5 @@
 import { typeCommand } from '../../command-line/testing/type-command.ts';
-import { atCommand, atFlags } from '../../commands/at.ts';
+import { atCommand, atFlags } from '../at-command.ts';
 import { defineCommand } from '../../options/define-command.ts';
 import type { AtOptions } from '../at-options.ts';
 

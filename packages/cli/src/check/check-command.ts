@@ -1,0 +1,52 @@
+import { defineCommand } from '../options/define-command.ts';
+import { checkFlags } from './check-flags.ts';
+
+/** `etcd-ops check`: checks that everything is in place, and that the backups are recent enough. */
+export const checkCommand = defineCommand({
+  name: 'check',
+  task: 'monitor',
+  summary: {
+    en: 'check etcd, the store and the age of backups, for monitoring',
+    zh: '检查 etcd、存储与备份是否正常，可用于监控',
+  },
+  description: {
+    en: 'Checks each endpoint of etcd, the store with its settings, and the backups: age, gaps, cluster, decryption, newest proof, deletions and replacements by others, protection by locks. Also reads the off-site copy, and warns if it is unreachable, empty, damaged or overdue. Prints one line for each check: OK, SKIP (could not be checked), WARN or FAIL, with cause and remedy. Needs no daemon; writes and deletes one object of 64 bytes. Exit code of the first FAIL: 8 etcd, 9 store, 6 no recent backup, 11 a failed proof or backups of another cluster, 13 decryption, 12 disk space, 4 damaged objects. Without a FAIL it is 0, also beside a CRITICAL problem, unless --fail-on-critical is given.',
+    zh: '检查 etcd 的每个 endpoint（版本、告警、法定人数、成员、复制延迟、权限、时钟）、存储（列表、写入、读取、条件写入、删除；版本控制、对象锁、生命周期规则、时钟、剩余空间）以及备份（时效、缺口、是否属于该集群、提供的密钥能否解密、最近一次恢复验证、他人的删除与替换、锁定保护）。还会读取异地副本，并在其无法访问、为空、损坏或延误时给出警告。每项一行，标为 OK、SKIP（无法检查）、WARN 或 FAIL，并给出对象、原因和处理方法。有无守护进程均可运行；除一个随即删除的 64 字节探测对象外不做任何改动。退出码：没有 FAIL 时为 0；否则为第一个 FAIL 的退出码：8 etcd，9 存储，6 没有足够新的备份，11 验证失败或备份属于其他集群，13 密钥，12 磁盘空间，4 对象损坏。使用 --strict 时，警告也视为失败。没有 FAIL 的严重问题只在给出 --fail-on-critical 时才改变退出码。',
+  },
+  flags: checkFlags,
+  help: {
+    about: {
+      en: 'Checks etcd, the store and the backups, and prints one line for each check, with cause and remedy. Only a FAIL changes the exit code; a stopped daemon needs --fail-on-critical.',
+      zh: '检查 etcd、存储与备份，每项一行，并给出原因和处理办法。只有 FAIL 会改变退出码；守护进程停止等问题需加 --fail-on-critical。',
+    },
+    flags: ['maxAge', 'maxDeltaAge', 'maxProofAge', 'etcd', 'fullProbe', 'recovery', 'strict', 'failOnCritical'],
+    instead: [
+      { command: 'status', en: 'for a short answer that people read', zh: '想得到供人阅读的简短结论' },
+      { command: 'verify', en: 'to read every backup and test a restore', zh: '要读取全部备份并试做恢复' },
+    ],
+  },
+  examples: [
+    { command: 'etcd-ops check', en: 'beside the daemon', zh: '在守护进程所在的主机上' },
+    {
+      command: 'etcd-ops check --max-age 25h --max-delta-age 5m --fail-on-critical',
+      en: 'for monitoring: also fail on old backups and on critical problems',
+      zh: '用于监控：备份过旧或有严重问题时也失败',
+    },
+    {
+      command: 'etcd-ops check --no-etcd --bucket /var/backups/etcd --cluster-name prod',
+      en: 'from a host without access to etcd',
+      zh: '在无法访问 etcd 的主机上',
+    },
+    {
+      command:
+        'etcd-ops check --endpoints https://10.0.0.1:2379 --cacert ca.crt --bucket /var/backups/etcd --cluster-name prod',
+      en: 'everything',
+      zh: '各项是否正常？',
+    },
+  ],
+  exitCodes: [4, 5, 6, 8, 9, 11, 12, 13],
+  run: async (options) => {
+    const { runCheck } = await import('./run-check.ts');
+    await runCheck(options);
+  },
+});

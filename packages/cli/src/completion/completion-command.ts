@@ -1,0 +1,39 @@
+import { SHELLS } from './shells.ts';
+import { defineCommand, type Command, type RunnableCommand } from '../options/define-command.ts';
+
+/**
+ * `etcd-ops completion SHELL`: prints a script that completes commands, flags and their values. `commands`: all commands, including this
+ * one.
+ */
+export function completionCommand(commands: () => readonly Command[]): RunnableCommand {
+  return defineCommand({
+    name: 'completion',
+    task: 'shell',
+    summary: { en: 'print a completion script for bash, zsh or fish', zh: '输出 bash、zsh 或 fish 的补全脚本' },
+    description: {
+      en: 'Prints a shell script that completes commands, flags and values without running etcd-ops.',
+      zh: '输出补全脚本；由 shell 加载后可补全子命令、参数和取值。',
+    },
+    argument: { name: 'shell', required: true, choices: SHELLS, en: 'for which shell', zh: 'shell 类型' },
+    flags: {},
+    help: { flags: [] },
+    examples: [
+      // The bash 3.2 of macOS silently ignores `source <(...)`.
+      { command: 'eval "$(etcd-ops completion bash)"', en: 'bash, this session', zh: 'bash，当前会话' },
+      { command: 'etcd-ops completion zsh > "${fpath[1]}/_etcd-ops"', en: 'zsh, for good', zh: 'zsh，长期生效' },
+      {
+        command: 'etcd-ops completion fish > ~/.config/fish/completions/etcd-ops.fish',
+        en: 'fish, for good',
+        zh: 'fish，长期生效',
+      },
+    ],
+    run: async (_, shell) => {
+      const [{ completionScript }, { emitText }] = await Promise.all([
+        import('./completion-script.ts'),
+        import('../output/emit.ts'),
+      ]);
+      // The parser refuses anything but the choices.
+      emitText(completionScript(shell as (typeof SHELLS)[number], commands()));
+    },
+  });
+}

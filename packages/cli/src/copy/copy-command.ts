@@ -1,0 +1,53 @@
+import { defineCommand } from '../options/define-command.ts';
+import { copyFlags } from './copy-flags.ts';
+
+/** `etcd-ops copy`: copies a repository, or a part of it, into another store. */
+export const copyCommand = defineCommand({
+  name: 'copy',
+  task: 'maintain',
+  summary: { en: 'copy backups into another store', zh: '将备份复制到另一个存储' },
+  description: {
+    en: 'Copies the missing backups of a cluster into another store of any kind: all, one chain, or all needed since a time. Can be interrupted, repeated and scheduled; the target is restorable throughout. Damaged objects are listed instead of copied (exit code 4). Deletes no backup and never overwrites a different one (exit code 9). Encrypted backups need no key. Exit code 0 also when nothing was missing.',
+    zh: '将一个集群的备份复制到另一个存储（任意提供商之间）：全部、一条链，或自某一时刻起的全部内容。只复制目标缺少的对象，因此可随时中断后继续，也可定时运行。复制过程中目标始终可用于恢复：先复制最新的链，全量备份先于其增量备份。复制时校验大小以及清单与增量备份的校验和。不删除任何备份，也绝不覆盖内容不同的同名备份（退出码 9）。加密的备份原样复制，不需要密钥。损坏的对象不复制并会列出（退出码 4）。没有需要复制的内容时退出码为 0。不需要 etcd。',
+  },
+  flags: copyFlags,
+  help: {
+    about: {
+      en: 'Copies the backups that another store lacks. It can be interrupted and repeated, deletes nothing, and needs no key for encrypted backups.',
+      zh: '复制另一个存储中缺少的备份。可以中断和重复执行，不删除任何内容；加密的备份无需密钥。',
+    },
+    flags: ['toBucket', 'newest', 'since', 'bandwidth', 'dryRun'],
+    instead: [
+      { command: 'import, export', en: 'for the format of another tool', zh: '涉及其他工具的格式时' },
+      { command: 'mirror', en: 'to copy keys into another etcd', zh: '要把 key 复制到另一个 etcd' },
+    ],
+  },
+  examples: [
+    {
+      command: 'etcd-ops copy --to-bucket s3://off-site',
+      en: 'everything that is missing there',
+      zh: '复制目标中缺少的全部内容',
+    },
+    {
+      command: 'etcd-ops copy --newest --to-bucket /mnt/usb --bandwidth 10Mi',
+      en: 'the newest state onto a disk, with limited bandwidth',
+      zh: '限速把最新状态复制到磁盘',
+    },
+    {
+      command: 'etcd-ops copy --since 7d --to-bucket s3://off-site --dry-run',
+      en: 'show how much the last week needs',
+      zh: '查看最近一周所需的数据量',
+    },
+    {
+      command:
+        'etcd-ops copy --kept-only --keep-daily 30 --bucket /var/backups/etcd --cluster-name prod --to-storage-provider S3 --to-bucket off-site',
+      en: 'keep one full a day for a month off-site, independently of the source',
+      zh: '异地按天保留一个月，与本地保留策略无关',
+    },
+  ],
+  exitCodes: [4, 5, 6, 9],
+  run: async (options) => {
+    const { runCopy } = await import('./run-copy.ts');
+    await runCopy(options);
+  },
+});

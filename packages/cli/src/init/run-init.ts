@@ -1,0 +1,194 @@
+/**
+ * `init` writes one configuration file from what it detects and what the user answers, and then tests that file. It parses settings as
+ * other commands do, so its folder builds on theirs, and this file connects the two.
+ *
+ * The plan (`init/plan-init.ts`) fills a draft. Flags come first, then an earlier file, then the bucket, and last this machine and the defaults.
+ * 1. It reaches the store, and lists its clusters.
+ * 2. It finds the etcd of this machine, which makes it a host. Any other machine is a workstation.
+ * 3. A new cluster gets two keys. For a known one, the user's recovery key decrypts and authenticates the daemons' key and receivers.
+ * 4. On a Kubernetes host, it finds the certificates, keys and manifests to back up. Only the recovery key decrypts those.
+ * The steps of `init/apply-init.ts` write the files, and run ordinary commands with them. A workstation then rehearses a recovery.
+ *
+ * This always holds:
+ * - The plan changes nothing, and each of its questions has a flag.
+ * - Of hosts that start together, one claims the cluster (`init/claim-cluster.ts`). The others plan again, and join it.
+ * - No private key is removed, not even by a rotation, and no setting is replaced without consent.
+ * - The steps run with the environment variables of the daemon (`init/daemon-environment.ts`).
+ * - The file has no secret, and names private files instead.
+ * - A machine with a key or a fingerprint encrypts only to recipients that these confirm (`store/confirm-recipients.ts`).
+ * - No host joins silently without a receiver where the others have one, because it may be the only one that survives.
+ * - The address of the off-site copy is never taken from an unauthenticated record, and a rehearsal does not write there.
+ * - A host that joins adopts the retention policy of the others, because its daemon may one day run the garbage collection.
+ */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { EtcdOpsError, isEtcdOpsError, secretFolderPrefix } from '@etcd-ops/core';
+import { processEnvironment, withOffsiteFlags } from '@etcd-ops/service-kit';
+import { terminalLanguage } from '@etcd-ops/texts';
+import type { InitOptions } from '../options/init-options.ts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { emitJson, emitText } from '../output/emit.ts';
+import { say, writeStderr } from '../output/say.ts';
+import { defaultConfigPaths } from '../choose-cluster/default-config.ts';
+import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
+import { applyInit, dueSteps } from './apply-init.ts';
+import { chooseVariables } from './choose-variables.ts';
+import { describeShellOnly, plannedEnvironment } from './daemon-environment.ts';
+import { withNote } from '../failure/with-note.ts';
+import { offsiteSpec } from '../store/offsite-spec.ts';
+import { isNetworkVariable, replaceVariables } from '../store/store-env.ts';
+import { ClaimLost } from './claim-cluster.ts';
+import type { InitContext } from './init-context.ts';
+import type { InitResult } from './init-result.ts';
+import { CommandFailure } from './own-command.ts';
+import { findPackagedService, readUnitEnvironment } from './packaged-service.ts';
+import { planInit, type InitPlan } from './plan-init.ts';
+import { declined, missingAnswer, NON_INTERACTIVE, TERMINAL } from './questions.ts';
+import { rehearseSsh } from './rehearse-ssh.ts';
+import { renderOutcome, renderPlan, renderWarning } from './render-init.ts';
+import { SettingsDraft } from './settings-draft.ts';
+import { readSettings } from './settings-file.ts';
+import { warnOfSmallDisk } from './choose-state-dir.ts';
+
+/** Runs `etcd-ops init`. If a command fails on the new settings, its exit code is returned. */
+export async function runInit(given: InitOptions): Promise<number | void> {
+  try {
+    return await planAndApply(given);
+  } catch (error) {
+    if (!(error instanceof ClaimLost)) throw error;
+    if (given.output !== 'json') {
+      say({ en: 'Another host was first, so this one joins it.', zh: '另一台主机已先完成登记，本机将加入它。' });
+    }
+    return await planAndApply(given);
+  }
+}
+
+async function planAndApply(given: InitOptions): Promise<number | void> {
+  using cancel = cancelOnSignal();
+  await using scratch = await mkdtempDisposable(secretFolderPrefix('init'));
+  const shell = { ...processEnvironment() };
+  const { user, system } = defaultConfigPaths({ environment: shell, service: SERVICE_FOLDERS });
+  const isRoot = process.getuid?.() === 0;
+  const path = resolve(given.config ?? (isRoot ? system : (user ?? system)));
+  const service = isRoot && path === system ? findPackagedService() : undefined;
+  const hasService = given.role !== 'workstation' && (service !== undefined || (isRoot && given.installService));
+  const earlier = new Map([
+    ...(await readSettings(service?.variables['ETCD_OPS_CONFIG'] || path)),
+    ...(service?.settings ?? []),
+  ]);
+  const context: InitContext = {
+    given,
+    environment: { ...service?.variables, ...shell },
+    serviceVariables: service?.variables,
+    unitEnvironment: hasService ? readUnitEnvironment() : {},
+    draft: new SettingsDraft(path, earlier, scratch.path),
+    ask: !given.yes && process.stdin.isTTY && process.stderr.isTTY ? TERMINAL : NON_INTERACTIVE,
+    warnings: [],
+    signal: cancel.signal,
+  };
+  const { notTaken } = context.draft;
+  chooseVariables(context);
+  using _network = replaceVariables(plannedEnvironment(context), isNetworkVariable);
+  const plan = await planInit(context, service).catch(async (error: unknown) => {
+    if (given.output !== 'json') for (const note of notTaken) say(note);
+    // The mistake may be in the settings themselves.
+    throw withOffsiteFlags(
+      error,
+      await context.draft
+        .options()
+        .then(offsiteSpec)
+        .catch(() => undefined),
+    );
+  });
+  context.warnings.push(...notTaken);
+  try {
+    await warnOfSmallDisk(plan, context);
+    const result = resultOf(plan, context);
+    const language = terminalLanguage();
+    const show = (text: string): void => (given.output === 'json' ? undefined : emitText(text));
+    show(`${renderPlan(plan, result, language)}\n`);
+    let shown = 0;
+    const showWarnings = (): void => {
+      for (const warning of context.warnings.slice(shown)) show(`${renderWarning(warning[language], language)}\n`);
+      shown = context.warnings.length;
+    };
+    showWarnings();
+    if (!given.plan) {
+      await requireConsent(result, context);
+      // A warning of the probe may explain why a later step fails.
+      await applyInit(plan, context).finally(showWarnings);
+    }
+    const config = path === user || path === system ? [] : ['--config', path];
+    const ssh = await rehearseSsh(plan, context, config);
+    showWarnings();
+    if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config })}`);
+    if (given.output === 'json') emitJson({ ...result, ssh, warnings: context.warnings.map(({ en }) => en) });
+  } catch (error) {
+    const note = plan.service && describeShellOnly(context);
+    if (!(error instanceof CommandFailure)) {
+      const isOfAccess = isEtcdOpsError(error) && /^(?:STORE_|HOST_FAILED)/.test(error.code);
+      throw withNote(withOffsiteFlags(error, plan.offsite), isOfAccess ? note : undefined);
+    }
+    writeStderr(error.message);
+    if (note !== undefined && /\((?:STORE_|NOTIFICATION_|IDENTITY_COMMAND_)/.test(error.message)) say(note);
+    say({
+      en: `The set-up is not complete. Its settings are in ${path}, and init continues with them.`,
+      zh: `设置尚未完成。已有的设置保存在 ${path}，再次运行 init 即可继续。`,
+    });
+    return error.exitCode;
+  } finally {
+    await plan.store.close?.();
+  }
+}
+
+function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): InitResult {
+  return {
+    applied: !given.plan,
+    role: plan.etcd === undefined ? 'workstation' : 'host',
+    cluster: plan.name,
+    container: plan.container,
+    isNew: plan.stored === undefined,
+    bucket: draft.get('bucket')!,
+    offsiteBucket: plan.offsite && draft.get('offsiteBucket'),
+    config: draft.path,
+    recipients: [...(draft.values.get('encryptionRecipients') ?? [])],
+    recoveryKeyFile: plan.recoveryKey?.path,
+    controlPlaneFiles: plan.hostFiles ?? [],
+    variables: plan.service && [...draft.variables.keys()],
+    replaced: draft.replaced(),
+    steps: dueSteps(plan),
+    warnings: warnings.map(({ en }) => en),
+  };
+}
+
+async function requireConsent({ replaced, config, role }: InitResult, { given, ask }: InitContext): Promise<void> {
+  // These flags ask for the replacement themselves.
+  const requested = [
+    ...(given.rotateKey === undefined ? [] : ['encryption-recipients', 'files-recipients']),
+    ...(given.controlPlaneFiles === undefined ? [] : ['control-plane-files', 'sealed-files']),
+  ];
+  if (replaced.some((name) => !requested.includes(name)) && !given.overwrite) {
+    const what = {
+      en: `This replaces ${replaced.join(', ')} in ${config}`,
+      zh: `这会替换 ${config} 中的 ${replaced.join('、')}`,
+    };
+    const answer = await ask.yesOrNo({ en: `${what.en}. Go on?`, zh: `${what.zh}。是否继续？` }, false);
+    if (answer === undefined) {
+      const remedy = {
+        en: 'Add --overwrite, or write the file of another cluster with --config.',
+        zh: '请加上 --overwrite，或用 --config 为另一个集群另写一个文件。',
+      };
+      throw new EtcdOpsError('USAGE', { message: what, remedy });
+    }
+    if (!answer) throw declined();
+  } else if (role === 'host' && !given.yes) {
+    const answer = await ask.yesOrNo({ en: 'Set this up?', zh: '是否按此设置？' }, true);
+    if (answer === undefined) {
+      throw missingAnswer(
+        { en: 'Without a terminal, nobody can confirm the set-up', zh: '没有终端，无法请求确认' },
+        '--yes',
+      );
+    }
+    if (!answer) throw declined();
+  }
+}

@@ -1,0 +1,47 @@
+import { defineCommand } from '../options/define-command.ts';
+import { inspectFlags } from './inspect-flags.ts';
+
+/** `etcd-ops inspect`: describes any file or directory that etcd or etcd-ops writes, without its repository. */
+export const inspectCommand = defineCommand({
+  name: 'inspect',
+  task: 'look',
+  summary: {
+    en: 'show the content of a file or data directory, and whether it is sound',
+    zh: '检查一个文件或数据目录：内容是什么，是否完好',
+  },
+  description: {
+    en: 'Describes and fully checks a full (also compressed, a file of `etcdctl snapshot save`, or a copied db), delta, manifest, write-ahead log, raft snapshot or data directory. Warns of data of the old v2 API, which no v3 backup includes. Exit code 4: not sound.',
+    zh: '识别全量备份（包括压缩的、etcdctl snapshot save 的文件、拷贝的 db）、增量备份、清单、WAL、raft 快照或数据目录，说明其内容并完整校验。若含有 v3 备份不会包含的 v2 API 数据也会指出。不完好时退出码为 4。只读。',
+  },
+  argument: { name: 'file', required: true, completes: 'file', en: 'a file or a directory', zh: '文件或目录' },
+  flags: inspectFlags,
+  help: {
+    flags: ['walDir', 'identityFile', 'output'],
+    instead: [
+      { command: 'verify', en: 'to check a whole repository', zh: '要校验整个仓库' },
+      { command: 'get --from-file', en: 'to read the keys of a file', zh: '要读取文件中的 key' },
+    ],
+  },
+  examples: [
+    {
+      command: 'etcd-ops inspect snapshot.db',
+      en: 'a file of `etcdctl snapshot save`',
+      zh: 'etcdctl snapshot save 的文件',
+    },
+    {
+      command: 'etcd-ops inspect /var/lib/etcd',
+      en: 'the data directory of an etcd that is stopped',
+      zh: '已停止的 etcd 的数据目录',
+    },
+    {
+      command: 'etcd-ops inspect /var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal -o json',
+      en: 'one segment of a log, for programs',
+      zh: '单个 WAL 文件，JSON 输出',
+    },
+  ],
+  exitCodes: [4, 7, 9, 12, 13],
+  run: async (options, argument) => {
+    const { runInspect } = await import('./run-inspect.ts');
+    await runInspect(options, argument!);
+  },
+});

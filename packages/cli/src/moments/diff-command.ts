@@ -1,0 +1,55 @@
+import { defineCommand } from '../options/define-command.ts';
+import { diffFlags } from './diff-flags.ts';
+
+/** `etcd-ops diff`: shows what changed between two moments, or between one and the live cluster. */
+export const diffCommand = defineCommand({
+  name: 'diff',
+  task: 'look',
+  summary: { en: 'show which keys changed between two moments', zh: '比较两个时刻，列出变化的 key' },
+  description: {
+    en: 'Lists the keys created, changed and deleted between two moments: a time, a revision, a revision of a timeline (`184467@2`), `latest`, or `live` for the cluster now. Within one timeline it reads only the deltas in between; --values restores a moment into the cache.',
+    zh: '列出从一个时刻到另一个时刻之间新建、修改和删除的 key。时刻可以是时间、revision、某时间线的 revision（`184467@2`）、`latest`，或表示当前集群的 `live`。同一时间线的两个 revision 之间只读取其间的增量备份；--values 会把时刻恢复到缓存。',
+  },
+  argument: {
+    name: 'from',
+    required: false,
+    more: 1000,
+    en: 'the earlier moment (a time, a revision or a named backup), and behind it the later one (`latest` unless told); then a key, or objects as for kubectl. Without a moment, --from-file is compared with `live`',
+    zh: '较早的时刻（时间、revision 或备份的名称），其后为较晚的时刻（默认 `latest`）；再其后可给出 key，或按 kubectl 的写法给出的对象。未给出时刻时，将 --from-file 与 `live` 比较',
+  },
+  flags: diffFlags,
+  help: {
+    about: {
+      en: 'Lists the keys created, changed and deleted between two moments. A moment is a time, a revision, `latest`, or `live` for the running cluster.',
+      zh: '列出两个时刻之间新建、修改和删除的 key。时刻可以是时间、revision、`latest`，或表示运行中集群的 `live`。',
+    },
+    flags: ['values', 'prefix', 'namespace', 'output'],
+    instead: [
+      { command: 'history', en: 'to see each change on the way', zh: '想查看其间的每次变更' },
+      { command: 'rollback', en: 'to undo the changes', zh: '要撤销这些变化' },
+    ],
+  },
+  examples: [
+    { command: 'etcd-ops diff 1h', en: 'the changes of the last hour', zh: '最近一小时的变化' },
+    {
+      command: 'etcd-ops diff 06:00 07:00 -n shop',
+      en: 'those of one namespace between two times',
+      zh: '某个命名空间在两个时刻之间的变化',
+    },
+    {
+      command: 'etcd-ops diff 1h live --prefix /config/ --values',
+      en: 'the running cluster compared with an hour ago, with values',
+      zh: '比较运行中的集群与一小时前的值',
+    },
+    {
+      command: 'etcd-ops diff --from-file nightly.db -n shop --kubeconfig admin.conf',
+      en: 'what has changed since a snapshot, without access to etcd',
+      zh: '无需访问 etcd，查看某个快照之后的变化',
+    },
+  ],
+  exitCodes: [4, 5, 6, 8, 9, 12, 13],
+  run: async (options, from, more) => {
+    const { runDiff } = await import('./run-diff.ts');
+    await runDiff(options, from, more);
+  },
+});

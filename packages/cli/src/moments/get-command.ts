@@ -1,0 +1,59 @@
+import { defineCommand } from '../options/define-command.ts';
+import { getFlags } from './get-flags.ts';
+
+/** `etcd-ops get`: reads keys and values of any moment, with the flags and formats of `etcdctl get`. */
+export const getCommand = defineCommand({
+  name: 'get',
+  task: 'look',
+  summary: { en: 'read keys and values as they were at any moment', zh: '读取任意时刻的 key 与 value' },
+  description: {
+    en: 'Reads keys from backups, a snapshot file or a stopped data directory, with the flags and formats of `etcdctl get` and without an etcd. The first call restores the moment into a cache, which makes the next ones quick. Binary values are escaped on a terminal, unchanged in a file or pipe.',
+    zh: '从备份、快照文件或已停止的数据目录中读取 key，参数与输出格式同 `etcdctl get`，无需 etcd。首次调用会把该时刻恢复到缓存，之后只读取所需内容。在终端上，非文本字节会被转义；写入文件或管道时保持原样。',
+  },
+  argument: {
+    name: 'key',
+    required: false,
+    more: 1000,
+    en: 'a key, and perhaps the key before which reading ends, or objects as for kubectl; bytes that are no text as \\x2f, as `etcdctl get --hex` prints them',
+    zh: '一个 key，其后可再给出结束 key（不含），或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
+  },
+  flags: getFlags,
+  help: {
+    about: {
+      en: 'Reads keys as they were at any moment, with the flags and formats of `etcdctl get`. Needs only the backups or a snapshot file.',
+      zh: '读取任意时刻的 key，参数与输出格式同 `etcdctl get`。只需要备份或快照文件。',
+    },
+    flags: ['time', 'snapshot', 'prefix', 'namespace', 'keysOnly', 'live', 'fromFile'],
+    instead: [
+      { command: 'history', en: 'to see each change of a key', zh: '想查看某个 key 的每次变更' },
+      { command: 'undelete', en: 'to write deleted keys back', zh: '要把被删除的 key 写回集群' },
+    ],
+  },
+  examples: [
+    {
+      command: 'etcd-ops get /config/limits --time "yesterday 14:00"',
+      en: 'a value as it was',
+      zh: '某个 key 当时的值',
+    },
+    {
+      command: 'etcd-ops get --prefix /config/ --keys-only --before-delete',
+      en: 'the keys before their deletion',
+      zh: '删除之前有哪些 key',
+    },
+    {
+      command: 'etcd-ops get deploy -n shop --time 1h -o yaml',
+      en: 'Kubernetes objects an hour ago, as in kubectl',
+      zh: '一小时前的 Kubernetes 对象，形式同 kubectl',
+    },
+    {
+      command: 'etcd-ops get --prefix /config/ --from-file snapshot.db -w json',
+      en: 'from a file of `etcdctl snapshot save`, for programs',
+      zh: '从 etcdctl snapshot save 的文件读取，JSON 输出',
+    },
+  ],
+  exitCodes: [4, 5, 6, 9, 12, 13],
+  run: async (options, argument, more) => {
+    const { runGet } = await import('./run-get.ts');
+    await runGet(options, argument === undefined ? [] : [argument, ...more]);
+  },
+});

@@ -1,0 +1,199 @@
+import { UsageError } from '@etcd-ops/texts';
+import { defineCommand, flagName } from '../options/define-command.ts';
+import { clusterFlags, recoverFlags } from './recover-flags.ts';
+
+/** Checks that only `recover cluster` is given a restore point such as --time, and that `cluster` and `undo` have --ssh. */
+function checkFlagsOfAction(action: string | undefined, options: Readonly<Record<string, unknown>>): void {
+  const [moment] =
+    Object.entries(clusterFlags).find(([key, { defaultValue }]) => (options[key] ?? defaultValue) !== defaultValue) ??
+    [];
+  if (action !== 'cluster' && moment !== undefined) {
+    const flag = `--${flagName(moment)}`;
+    const message = { en: `recover ${action} takes no ${flag}`, zh: `recover ${action} 不接受 ${flag}` };
+    const remedy = {
+      en: '`etcd-ops recover cluster` returns to a chosen state.',
+      zh: '`etcd-ops recover cluster` 可以回到指定的状态。',
+    };
+    throw new UsageError([{ message, remedy }]);
+  }
+  if ((action === 'cluster' || action === 'undo') && options['ssh'] === undefined) {
+    const message = { en: `recover ${action} needs a host of the cluster`, zh: `recover ${action} 需要集群的一台主机` };
+    const remedy = {
+      en: 'Add --ssh user@host. Without ssh, `etcd-ops restore` writes the data directories.',
+      zh: '请加上 --ssh user@host。没有 ssh 时，可用 `etcd-ops restore` 生成数据目录。',
+    };
+    throw new UsageError([{ message, remedy }]);
+  }
+}
+
+/** `etcd-ops recover`: repairs a cluster, or returns it to an earlier state. */
+export const recoverCommand = defineCommand({
+  name: 'recover',
+  task: 'recover',
+  summary: {
+    en: 'repair a cluster: a full database, a lost member, a lost quorum',
+    zh: '修复集群：数据库已满、成员丢失、失去法定人数',
+  },
+  description: {
+    en: 'Repairs a running etcd; `compact` works on backups. space, when the database is full: takes a full, compacts the history that is in the backups, defragments each member, disarms the alarm and tests a write. member <name>...: replaces lost or damaged members with the data of a sound leader, and prints the commands for their hosts. quorum, when most members are lost: backs up what a live member still has and, once all old members are stopped, restores the newest state of the backups or their data directories for all members of a new cluster, through the restorers on their hosts or here, and compares them once they run. With --ssh, member and quorum also do the steps on the hosts. cluster returns all members to a state of the backups in that way, and undo puts the old data back. Shows its plan first, and continues after an interruption. Backups are compressed and encrypted as before. Needs an etcd user with the role root. Exit code 3: nothing to do.',
+    zh: '修复运行中的 etcd；`compact` 处理的是备份。space（数据库已满）：先做全量备份，再压缩备份中已有的历史，逐个成员进行碎片整理，解除告警并测试写入。member <名称>...：用完好的 leader 的数据更换丢失或损坏的成员，并给出要在其主机上执行的命令。quorum（多数成员丢失）：先备份存活成员的最后状态；所有旧成员停止后，把备份或其数据目录中最新的状态恢复为包含全部成员的新集群（由各主机上的 restorer 或在本机进行），并在其运行后比较数据。使用 --ssh 时，member 与 quorum 还会完成各主机上的步骤；cluster 以同样的方式让全部成员回到备份中的某个状态，undo 则放回旧数据。执行前先显示计划；中断后重复执行同一命令即可继续。压缩与加密方式与已有备份相同。需要具有 root 角色的 etcd 用户。无事可做时退出码为 3。',
+  },
+  argument: {
+    name: 'action',
+    required: true,
+    choices: ['space', 'member', 'quorum', 'cluster', 'undo'],
+    more: 7,
+    en: 'what to repair: space, member (with one name or several), quorum or cluster; or undo',
+    zh: '要修复的问题：space、member（加一个或多个成员名）、quorum 或 cluster；或 undo',
+  },
+  flags: recoverFlags,
+  help: {
+    about: {
+      en: 'Repairs an etcd cluster. Each repair shows its plan and asks first, and continues after an interruption. `etcd-ops status` tells which one is needed.',
+      zh: '修复 etcd 集群。每种修复都先显示计划并请求确认，中断后可以继续。`etcd-ops status` 会指出需要哪一种。',
+    },
+    flags: ['ssh', 'plan', 'yes'],
+    instead: [
+      { command: 'undelete', en: 'when the cluster works, but keys are gone', zh: '集群正常，只是 key 被删除时' },
+      { command: 'restore', en: 'to go back to an earlier moment in a new cluster', zh: '要在新集群中回到较早的时刻' },
+    ],
+    actions: {
+      space: {
+        summary: { en: 'the database is full, or you want to defragment it now', zh: '数据库已满，或想立即整理碎片' },
+        about: {
+          en: 'Frees a full database: takes a backup, compacts the history that is in the backups, defragments each member, disarms the alarm NOSPACE, and tests a write. No current key is deleted. Below 80 % of the quota, it only defragments.',
+          zh: '释放已满的数据库：先备份，再压缩备份中已有的历史，逐个成员整理碎片，解除 NOSPACE 告警并测试写入。不删除任何现存的 key。低于配额的 80 % 时只做碎片整理。',
+        },
+        flags: ['plan', 'yes', 'defragment', 'endpoints'],
+        instead: [{ command: 'usage', en: 'to see which keys fill the database', zh: '想知道哪些 key 占满了数据库' }],
+      },
+      member: {
+        argument: '<name>...',
+        summary: {
+          en: 'a member is lost or damaged, and the majority still runs',
+          zh: '有成员丢失或损坏，多数成员仍在运行',
+        },
+        about: {
+          en: 'Replaces lost or damaged members with the data of a sound leader. It restarts them over --ssh or prints the commands for that, waits until they have caught up, and gives them their vote back.',
+          zh: '用完好的 leader 的数据更换丢失或损坏的成员：通过 --ssh 重启它们或给出相应命令，等待数据同步完成，再恢复其投票权。',
+        },
+        flags: ['ssh', 'plan', 'startFiles', 'startDataDir', 'memberConfig', 'peerUrls', 'timeout', 'yes'],
+        instead: [
+          { command: 'recover quorum', en: 'when most members are lost', zh: '多数成员已丢失时' },
+          { command: 'members add', en: 'to make the cluster larger', zh: '要扩大集群' },
+        ],
+      },
+      quorum: {
+        summary: { en: 'most or all members are lost', zh: '多数或全部成员已丢失' },
+        about: {
+          en: 'Builds a new cluster from the newest state there is: that of a surviving member, its disk, or the backups. With --ssh it does all steps on the hosts. Otherwise it writes scripts for them.',
+          zh: '用现存最新的状态（幸存的成员、其磁盘或备份）建立新集群。使用 --ssh 时完成各主机上的全部步骤；否则为每台主机生成脚本。',
+        },
+        flags: ['ssh', 'plan', 'startFiles', 'memberConfig', 'stopped', 'fromDataDir'],
+        instead: [
+          { command: 'recover member', en: 'when the majority still runs', zh: '多数成员仍在运行时' },
+          { command: 'recover cluster', en: 'to go back to an earlier moment', zh: '要回到较早的时刻' },
+        ],
+      },
+      cluster: {
+        summary: { en: 'all members must return to a state of the backups', zh: '全部成员需要回到备份中的某个状态' },
+        about: {
+          en: 'Returns all members to a moment of the backups, by default the newest. Over ssh, it prepares the data on each host, stops etcd and the API servers, swaps the data, starts them, and checks the result. The old data stays.',
+          zh: '让全部成员回到备份中的某个时刻，默认为最新。它通过 ssh 在各主机上准备数据，停止 etcd 与 API server，更换数据后重新启动，并检查结果。旧数据会保留。',
+        },
+        flags: ['ssh', 'time', 'revision', 'snapshot', 'fromFile', 'stopped', 'plan', 'yes'],
+        instead: [
+          { command: 'recover quorum', en: 'to keep the newest writes on the disks', zh: '要保留磁盘上最新的写入' },
+        ],
+      },
+      undo: {
+        summary: { en: 'put the data from before a recovery back', zh: '放回恢复之前的数据' },
+        about: {
+          en: 'Undoes the last recover cluster or recover quorum with --ssh, also an interrupted one. Each host gets its old data back, and keeps the new data beside it.',
+          zh: '撤销最近一次带 --ssh 的 recover cluster 或 recover quorum，包括被中断的。各主机换回旧数据，新数据保留在旁边。',
+        },
+        flags: ['ssh', 'stopped', 'plan', 'yes'],
+        instead: [{ command: 'rollback', en: 'to undo changes of keys', zh: '要撤销对 key 的变更' }],
+      },
+    },
+  },
+  examples: [
+    {
+      command: 'etcd-ops recover space',
+      en: 'etcd says "database space exceeded"',
+      zh: 'etcd 报告 "database space exceeded"',
+    },
+    { command: 'etcd-ops recover member m3 --ssh admin@cp1', en: 'the disk of m3 is lost', zh: 'm3 的磁盘损坏' },
+    {
+      command: 'etcd-ops recover quorum --ssh admin@cp1',
+      en: 'two of three members are lost',
+      zh: '三个成员丢失了两个',
+    },
+    {
+      command: 'etcd-ops recover space --plan',
+      en: 'show what would be compacted and freed',
+      zh: '查看将压缩和释放多少空间',
+    },
+    {
+      command: 'etcd-ops recover space --endpoints 10.0.0.1:2379 --bucket /var/backups/etcd --cluster-name prod',
+      en: 'without a daemon on this host',
+      zh: '本机没有守护进程时',
+    },
+    { command: 'etcd-ops recover member m3 --plan', en: 'show the steps first', zh: '先查看步骤' },
+    {
+      command: 'etcd-ops recover member m3 --peer-urls https://10.0.0.9:2380',
+      en: 'm3 returns on another host',
+      zh: 'm3 换到另一台主机',
+    },
+    { command: 'etcd-ops recover quorum --plan', en: 'show the steps first', zh: '先查看步骤' },
+    {
+      command: 'etcd-ops recover quorum --stopped m2,m3 --from-data-dir m1.etcd',
+      en: 'the hosts of m2 and m3 are off; keep the writes in a copy of the data of m1',
+      zh: 'm2、m3 的主机已停机；保留 m1 数据副本中的写入',
+    },
+    { command: 'etcd-ops recover cluster --time 10m --ssh admin@cp1', en: 'go back ten minutes', zh: '回到十分钟前' },
+    {
+      command: 'etcd-ops recover cluster --ssh admin@cp1 --plan',
+      en: 'show the hosts and the steps',
+      zh: '查看各主机与步骤',
+    },
+    {
+      command: 'etcd-ops recover cluster --from-file snapshot.db --ssh admin@cp1',
+      en: 'from a snapshot file',
+      zh: '从快照文件恢复',
+    },
+    { command: 'etcd-ops recover undo --ssh admin@cp1', en: 'it was the wrong moment', zh: '选错了时刻' },
+    { command: 'etcd-ops recover undo --ssh admin@cp1 --plan', en: 'show the steps first', zh: '先查看步骤' },
+    {
+      command: 'etcd-ops recover undo --ssh admin@cp1 --stopped m3',
+      en: 'the host of m3 is off',
+      zh: 'm3 的主机已停机',
+    },
+  ],
+  purpose: () => 'restore',
+  exitCodes: [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
+  run: async (options, action, members) => {
+    checkFlagsOfAction(action, options);
+    const { ssh } = options;
+    if (ssh !== undefined && (action === 'cluster' || action === 'quorum' || action === 'undo')) {
+      const { runRebuild } = await import('./run-on-hosts.ts');
+      return await runRebuild(action, { ...options, ssh });
+    }
+    if (ssh !== undefined && action === 'member' && members.length > 0) {
+      const { runReplacement } = await import('./run-on-hosts.ts');
+      return await runReplacement(members, { ...options, ssh });
+    }
+    if (action === 'quorum') {
+      const { runRecoverQuorum } = await import('./run-quorum.ts');
+      return await runRecoverQuorum(options);
+    }
+    // These two back up the running cluster, so they need the store as it is.
+    const { storeAsOf: _, ...present } = options;
+    if (action === 'member') {
+      const { runRecoverMember } = await import('./run-member.ts');
+      return await runRecoverMember(present, members);
+    }
+    const { runRecoverSpace } = await import('./run-space.ts');
+    await runRecoverSpace(present);
+  },
+});

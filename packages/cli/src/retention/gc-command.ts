@@ -1,0 +1,108 @@
+import { defineCommand } from '../options/define-command.ts';
+import { gcFlags } from './gc-flags.ts';
+
+/** `etcd-ops gc plan|apply`: shows what retention would remove and why, or removes it; works on a repository without a daemon. */
+export const gcCommand = defineCommand({
+  name: 'gc',
+  task: 'maintain',
+  summary: {
+    en: 'remove old backups, by rules or all before a moment',
+    zh: '按规则删除旧备份，或删除某时刻之前的全部备份',
+  },
+  description: {
+    en: 'plan shows each decision with its reason, and what would become unrestorable. apply marks backups for removal, and removes those marked at least the grace period ago. The newest chain, the last proven chain, pinned revisions and locked objects always stay. Needs only the store. Pass the same policy flags as to the daemon, best in a configuration file.',
+    zh: 'plan 显示每个备份保留或删除的原因，以及删除后无法再恢复的范围，不做任何改动。apply 标记要删除的备份，并删除标记已超过宽限期的备份。只需要存储。最新的链、最近一次验证过的链、被 pin 的 revision 以及被锁定的对象始终保留。策略以参数为准：请与守护进程使用相同的参数，最好写在配置文件中。',
+  },
+  argument: {
+    name: 'action',
+    required: true,
+    choices: ['plan', 'apply', 'confirm'],
+    en: 'plan: only show it; apply: do it; confirm: allow a shorter retention',
+    zh: 'plan：仅预览；apply：执行；confirm：允许更短的保留策略',
+  },
+  flags: gcFlags,
+  help: {
+    about: {
+      en: 'Applies retention rules to the backups by hand; the daemon does that by itself. The newest backups and pinned ones always stay. To get rid of a value, delete it in etcd, take a `backup`, and give --before latest. The report says what still holds it.',
+      zh: '手动对备份应用保留规则；守护进程会自动执行。最新的和被固定的备份始终保留。要彻底清除某个值，请先在 etcd 中删除它，执行 `backup`，再给出 --before latest；报告会列出仍含有它的地方。',
+    },
+    flags: ['before', 'keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
+    instead: [
+      { command: 'pin', en: 'to keep one moment regardless of the rules', zh: '要不受规则影响地保留某个时刻' },
+      { command: 'recover space', en: 'to free space in etcd itself', zh: '要释放 etcd 自身的空间' },
+    ],
+    actions: {
+      plan: {
+        summary: { en: 'show what would be removed, and why', zh: '显示将删除的内容及原因' },
+        about: {
+          en: 'Shows which backups the rules would remove, and which moments could then no longer be restored. It changes nothing.',
+          zh: '显示规则将删除哪些备份，以及哪些时刻将无法再恢复。不做任何改动。',
+        },
+        flags: ['before', 'preset', 'keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
+      },
+      apply: {
+        summary: { en: 'remove it', zh: '执行删除' },
+        about: {
+          en: 'Marks backups for removal, and removes those that were marked at least the grace period ago. Give it the same rules as the daemon.',
+          zh: '标记要删除的备份，并删除标记已超过宽限期的备份。请使用与守护进程相同的规则。',
+        },
+        flags: [
+          'before',
+          'preset',
+          'keepDaily',
+          'keepWithin',
+          'pointInTimeWindow',
+          'maxBackups',
+          'garbageCollectionGrace',
+          'yes',
+        ],
+        instead: [{ command: 'gc plan', en: 'to see the effect first', zh: '想先查看效果' }],
+      },
+      confirm: {
+        summary: { en: 'allow a shorter retention that is held back', zh: '允许被暂缓的更短保留策略生效' },
+        about: {
+          en: 'A shorter retention that comes with another host or a new NATS waits for a week. This shows both retentions, and lets the daemon apply the shorter one now. It also ends the warning after your own edit.',
+          zh: '随另一台主机或新的 NATS 而来的更短保留策略会暂缓一周。本命令显示前后两种策略，并允许守护进程现在就应用较短的那个。它也会结束你自己修改后出现的警告。',
+        },
+        flags: ['yes'],
+      },
+    },
+  },
+  examples: [
+    {
+      command: 'etcd-ops gc plan --keep-hourly 24 --keep-daily 7',
+      en: 'show what these rules would remove',
+      zh: '查看这些规则将删除什么',
+    },
+    {
+      command: 'etcd-ops gc apply --keep-daily 30 --point-in-time-window 7d',
+      en: 'keep one full a day for a month, and every moment of a week',
+      zh: '每天一份全量保留一个月，一周内任意时刻可恢复',
+    },
+    {
+      command: 'etcd-ops gc apply --before "yesterday 14:00"',
+      en: 'remove all that was deleted or overwritten by then',
+      zh: '清除到那时为止已被删除或覆盖的全部内容',
+    },
+    {
+      command: 'etcd-ops gc plan --config etcd-ops.yaml',
+      en: 'with the settings file of the daemon',
+      zh: '使用守护进程的配置文件',
+    },
+    {
+      command: 'etcd-ops gc confirm',
+      en: 'allow the shorter retention that status reports',
+      zh: '允许 status 所报告的更短保留策略',
+    },
+  ],
+  exitCodes: [4, 5, 6, 9, 11, 12, 13],
+  run: async (options, action) => {
+    if (action === 'confirm') return await (await import('./confirm-retention.ts')).runGcConfirm(options);
+    const step = action === 'apply' ? 'apply' : 'plan';
+    if (options.before !== undefined) {
+      return await (await import('./run-gc-before.ts')).runGcBefore(options, options.before, step);
+    }
+    const { runGc } = await import('./run-gc.ts');
+    await runGc(options, step);
+  },
+});

@@ -1,0 +1,43 @@
+import { defineCommand } from '../options/define-command.ts';
+import { upFlags } from './up-flags.ts';
+
+/** `etcd-ops up`: runs all services for all clusters of a file. */
+export const upCommand = defineCommand({
+  name: 'up',
+  task: 'backup',
+  summary: { en: 'back up the clusters of a file, in one process', zh: '在一个进程中备份配置文件里的多个集群' },
+  description: {
+    en: 'Runs all services in one process for the clusters of a YAML file, with a private NATS server or a given one. Changes of the file apply without a restart, also after SIGHUP; an invalid file changes nothing. SIGTERM stores the last deltas first.',
+    zh: '在一个进程中为 YAML 文件中的所有集群运行全部服务，使用内置或指定的 NATS。SIGHUP 或文件变化会热加载；文件有误时保持原状。SIGTERM 会写完最后的增量备份。',
+  },
+  flags: upFlags,
+  help: {
+    flags: ['config', 'preset', 'check', 'ui', 'http'],
+    instead: [
+      {
+        command: 'snapshot',
+        en: 'for one cluster, with flags in place of a file',
+        zh: '只有一个集群，且想用参数代替文件',
+      },
+      { command: 'apply', en: 'when the services run as separate processes', zh: '各服务以独立进程运行时' },
+    ],
+  },
+  examples: [
+    {
+      command: 'etcd-ops up --config clusters.yaml --preset recommended',
+      en: 'back up all clusters of the file',
+      zh: '备份文件中的所有集群',
+    },
+    {
+      command: 'etcd-ops up --config clusters.yaml --ui --write-clusters staging',
+      en: 'with the console, which may change one cluster',
+      zh: '同时提供控制台，仅可修改一个集群',
+    },
+    { command: 'etcd-ops up --config clusters.yaml --check', en: 'check the file', zh: '检查配置文件' },
+  ],
+  exitCodes: [8, 9, 10, 12],
+  run: async (options) => {
+    const { runUp } = await import('./run-up.ts');
+    await runUp(options, options.ui ? (await import('../ui/with-console.ts')).withConsole(options) : undefined);
+  },
+});
