@@ -4,8 +4,8 @@ import { forkedBackups } from './command-line/testing/forked-backups.ts';
 import { COMMANDS } from './commands/command-list.ts';
 import type { Command } from './options/define-command.ts';
 import { runProgram } from './program.ts';
-import { COMMAND_USES } from './choose-cluster/command-uses.ts';
-import { flagsOutOfScope } from './choose-cluster/flag-scopes.ts';
+import { COMMAND_USES } from './options/command-uses.ts';
+import { flagsOutOfScope } from './options/flag-scopes.ts';
 
 /** The command refuses these flags where they do not belong, and `init` may ask for the missing --ssh. */
 const WITHOUT_SCOPE =

@@ -9,7 +9,7 @@ import {
   withCommandPrefix,
 } from '@etcd-ops/texts';
 import { keysFromFile } from './options/saved-options.ts';
-import { setCurrentCall } from './options/current-call.ts';
+import { setCurrentCall } from './options/call.ts';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';
 import { readCommandLine, type CommandLine } from './command-line/command-line.ts';
@@ -19,7 +19,7 @@ import { zoneOfReader } from './options/understood-time.ts';
 import { printNotices } from './output/print-notices.ts';
 import type { ServiceFolders } from './choose-cluster/installed-service.ts';
 import type { Target, TargetHost } from './choose-cluster/resolve-target.ts';
-import { serviceFolders } from './choose-cluster/service-folders.ts';
+import { serviceFolders } from './settings/service-folders.ts';
 import { version } from './version.ts';
 
 export interface ProgramContext {
@@ -91,11 +91,11 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
       idleFlags?.reportUnread();
     }
   } catch (error) {
-    const { explainFailure, keepCleanUps } = await import('./failure/explain-failure.ts');
-    const { withBucket } = await import('./failure/with-bucket.ts');
-    const { withCommands } = await import('./failure/with-commands.ts');
-    const { withFleetPaths } = await import('./choose-cluster/with-fleet-paths.ts');
-    const { withCopy, withFlagsOfCopy } = await import('./failure/with-copy.ts');
+    const { explainFailure, keepCleanUps } = await import('./explain/missing-folder.ts');
+    const { withBucket } = await import('./explain/bucket-contents.ts');
+    const { withCommands } = await import('./explain/suggested-commands.ts');
+    const { withFleetPaths } = await import('./explain/fleet-paths.ts');
+    const { withCopy, withFlagsOfCopy } = await import('./failure/offsite-failure.ts');
     const { withDroppedSettings } = await import('./failure/with-note.ts');
     const explained = withCopy(
       await withBucket(await withFlagsOfCopy(explainFailure(error, target.options), target.options), target.options),
@@ -123,12 +123,12 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
   const line = await readCommandLine(command, args, host.environment);
   if (line.kind === 'help' || command.task === 'shell') return line;
   const { followNetworkOfService, followRecordOfHost, withDefaultConfig } =
-    await import('./choose-cluster/default-config.ts');
+    await import('./call/default-config.ts');
   let completed = await withDefaultConfig(command, args, line, host);
   followRecordOfHost(completed, host);
   followNetworkOfService(completed, host);
   if (completed.used.has('ssh') && (command.name === 'recover' || completed.options['recovery'] === true)) {
-    const { withoutForeignHosts } = await import('./choose-cluster/saved-hosts.ts');
+    const { withoutForeignHosts } = await import('./call/saved-hosts.ts');
     completed = await withoutForeignHosts(completed, host);
   }
   const { daemonStateDir, configPath } = completed;
@@ -141,10 +141,10 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
   }
   const hasOffsiteFlags = [...completed.used.keys()].some((key) => key.startsWith('offsite'));
   if (command.name !== 'init' && (hasOffsiteFlags || completed.offsiteSettings !== undefined)) {
-    completed = await (await import('./choose-cluster/with-offsite.ts')).withOffsite(command, completed);
+    completed = await (await import('./call/saved-offsite.ts')).withOffsite(command, completed);
   }
   if (completed.isOfWorkstation !== true) return completed;
-  const { withoutPlainText } = await import('./choose-cluster/workstation-file.ts');
+  const { withoutPlainText } = await import('./call/workstation-file.ts');
   return { ...completed, options: await withoutPlainText(command, completed.options) };
 }
 

@@ -5,7 +5,7 @@ import { readCommandLine } from '../command-line/command-line.ts';
 import { loadCommand } from '../commands/load-command.ts';
 import { recordDisks } from '../init/record-disks.ts';
 import { readFoundKeys } from './api-server-keys.ts';
-import { serviceFolders } from './service-folders.ts';
+import { serviceFolders } from '../settings/service-folders.ts';
 
 const SECRET = Buffer.alloc(32, 7).toString('base64');
 const fileOf = (provider: object): string =>

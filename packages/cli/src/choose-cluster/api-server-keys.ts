@@ -3,14 +3,14 @@ import { currentDiskRecord } from '@etcd-ops/core';
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
-import { readConfigFile } from '../command-line/config-file.ts';
+import { readConfigFile } from '../settings/config-file.ts';
 import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { isForPrograms } from '../options/understood-time.ts';
-import type { Options } from './command-uses.ts';
-import { namesOtherBackups } from './default-config.ts';
+import type { Options } from '../options/command-uses.ts';
+import { namesOtherBackups } from '../call/default-config.ts';
 import { ownsEndpoints } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
-import { isReadable } from './service-folders.ts';
+import { isReadable } from '../settings/service-folders.ts';
 
 type Line = Extract<CommandLine, { kind: 'run' }>;
 

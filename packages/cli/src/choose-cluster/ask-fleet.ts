@@ -13,7 +13,7 @@ import {
 import { connectReader, type RemoteOptions } from '../moments/remote-reads.ts';
 import { specsOfStateDir, withoutMissingFiles } from '../store/daemon-specs.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
-import { isReadable } from './service-folders.ts';
+import { isReadable } from '../settings/service-folders.ts';
 
 /** Where to find the NATS of a fleet or daemon. */
 export interface FleetPlace {

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import { withoutUserinfo } from '../options/hide-secrets.ts';
-import type { Options, Uses } from './command-uses.ts';
+import type { Options, Uses } from '../options/command-uses.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { describeStore } from '../store/places.ts';
 import type { Call, Found } from './find-cluster.ts';

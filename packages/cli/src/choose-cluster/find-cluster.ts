@@ -7,7 +7,7 @@ import { UsageError } from '@etcd-ops/texts';
 import type { RemoteOptions } from '../moments/remote-reads.ts';
 import { severalStored, storedClusters } from '../store/stored-clusters.ts';
 import { inOneLine, listOf, NAME_BUCKET, NAME_OR_ENDPOINTS, notKnown, several } from './choice-texts.ts';
-import type { Options, Uses } from './command-uses.ts';
+import type { Options, Uses } from '../options/command-uses.ts';
 import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import { askFleet, fleetOfEnvironment, listKnown, listStopped, type Host, type KnownClusters } from './list-known.ts';
 import { describeStore, holdsRepository } from '../store/places.ts';

@@ -1,7 +1,7 @@
 import type { LogLevel } from '@etcd-ops/service-kit';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { IdleNotes } from '../options/idle-flags.ts';
-import type { Options, Uses } from './command-uses.ts';
+import type { Options, Uses } from '../options/command-uses.ts';
 
 interface NoteHost {
   isTerminal: boolean;

@@ -7,11 +7,11 @@ import { etcdFlags } from '../options/etcd-options.ts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
-import type { Options } from './command-uses.ts';
+import type { Options } from '../options/command-uses.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
 import { holdsRepository } from '../store/places.ts';
 import { isCloudVariable } from '../store/store-env.ts';
-import { readVariables } from './read-variables.ts';
+import { readVariables } from '../settings/read-variables.ts';
 
 /** The folders of the units in deploy/systemd. */
 export interface ServiceFolders {

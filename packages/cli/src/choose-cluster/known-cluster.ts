@@ -3,7 +3,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { addressOf, optionsOfEtcd } from '../options/etcd-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { describeStore } from '../store/places.ts';
-import type { Options } from './command-uses.ts';
+import type { Options } from '../options/command-uses.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
 
 /** A cluster that a daemon, the installed service or a fleet backs up. Commands take from it the options that the user omitted. */

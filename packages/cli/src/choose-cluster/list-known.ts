@@ -16,7 +16,7 @@ import type { FleetPlace } from './ask-fleet.ts';
 import type { StoreHost } from '../store/stored-clusters.ts';
 import type { ServiceFolders } from './installed-service.ts';
 import type { KnownCluster } from './known-cluster.ts';
-import { isReadable } from './service-folders.ts';
+import { isReadable } from '../settings/service-folders.ts';
 import { describeStore } from '../store/places.ts';
 
 /** The machine on which the command runs. `service` has the folders of the systemd units, and `tell` prints a note for the user. */

@@ -7,7 +7,7 @@ import { readCommandLine } from '../command-line/command-line.ts';
 import { COMMANDS } from '../commands/command-list.ts';
 import { loadCommand } from '../commands/load-command.ts';
 import { variableName } from '../options/define-command.ts';
-import { COMMAND_USES, type Options } from './command-uses.ts';
+import { COMMAND_USES, type Options } from '../options/command-uses.ts';
 import { resolveTarget } from './resolve-target.ts';
 
 let dir: TempDir;

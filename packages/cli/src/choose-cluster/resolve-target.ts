@@ -23,16 +23,16 @@ import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import type { UsedFlag } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
 import { fromStore } from '../store/stored-clusters.ts';
-import { COMMAND_USES, type Options, type Uses } from './command-uses.ts';
+import { COMMAND_USES, type Options, type Uses } from '../options/command-uses.ts';
 import { describeTarget, preamble } from './describe-target.ts';
 import { findCapture } from './find-capture.ts';
 import { findByEtcd, findCluster, isLeftToFleet, needsEndpoints, type Call, type Found } from './find-cluster.ts';
 import { etcdctlEndpoints, ownsEndpoints, type KnownCluster } from './known-cluster.ts';
-import { flagsOutOfScope } from './flag-scopes.ts';
+import { flagsOutOfScope } from '../options/flag-scopes.ts';
 import { openIdleNotes } from './idle-notes.ts';
 import { askFleet, type Host } from './list-known.ts';
 import { hasStoreKeys, offerStoreVariables } from '../store/store-env.ts';
-import { systemPath } from './service-folders.ts';
+import { systemPath } from '../settings/service-folders.ts';
 
 export interface GivenCall {
   options: Options;

@@ -5,7 +5,7 @@ import { type GivenValue, type HelpDetail, readArguments } from '../options/read
 import { type OptionSources, resolveOptions, type ResolvedOptions, variablesOf } from '../options/resolve-options.ts';
 import { suggestCall } from '../options/near-misses.ts';
 import { understoodTime } from '../options/understood-time.ts';
-import type { ConfigFile } from './config-file.ts';
+import type { ConfigFile } from '../settings/config-file.ts';
 import { replacedValueNotes } from '../options/repeated-values.ts';
 
 /**
@@ -204,7 +204,7 @@ async function readConfig(command: Command, sources: Omit<OptionSources, 'file'>
   const { options } = resolveOptions({ ...sources, flags: config, file: [] });
   const path = options['config'];
   if (typeof path !== 'string') return undefined;
-  const { readConfigFile } = await import('./config-file.ts');
+  const { readConfigFile } = await import('../settings/config-file.ts');
   return await readConfigFile(path, command);
 }
 

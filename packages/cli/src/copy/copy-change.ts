@@ -1,6 +1,6 @@
 import { EtcdOpsError, orError, replicate, retentionPolicyOf } from '@etcd-ops/core';
 import { failureLine } from '@etcd-ops/texts/failures';
-import { withFlagsOfCopy } from '../failure/with-copy.ts';
+import { withFlagsOfCopy } from '../failure/offsite-failure.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { say } from '../output/say.ts';

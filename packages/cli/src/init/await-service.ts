@@ -17,7 +17,7 @@ import { natsAccess, stateDirectory } from '@etcd-ops/daemon';
 import { ORIGINAL_BOOT_MS } from '@etcd-ops/writer';
 import type { ServiceHealth } from '@etcd-ops/service-kit';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
+import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import { tell } from '../output/say.ts';
 import { askServices, type ServicesPlace } from '../status/ask-services.ts';
 import type { InitContext } from './init-context.ts';

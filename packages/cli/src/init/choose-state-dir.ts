@@ -15,7 +15,7 @@ import {
 import { FenceFiles } from '@etcd-ops/writer';
 import { MOVE_NOTE, registeredDaemons, stateDirectory, stoppedDaemons } from '@etcd-ops/daemon';
 import { exposedStateNotes } from '../status/exposed-state.ts';
-import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
+import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { InitContext } from './init-context.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { PackagedService } from './packaged-service.ts';

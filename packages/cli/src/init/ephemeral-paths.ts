@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { systemPath } from '../choose-cluster/service-folders.ts';
+import { systemPath } from '../settings/service-folders.ts';
 import type { InitContext } from './init-context.ts';
 
 /** Only our image has this file. Other containers may be lasting machines, such as the nodes of kind, so they get only a warning. */

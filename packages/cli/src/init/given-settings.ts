@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { schemeOf } from '@etcd-ops/core/providers';
-import { currentCall } from '../options/current-call.ts';
+import { currentCall } from '../options/call.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { settingFlags } from '../options/init-options.ts';
 import { bucketUrl } from '../store/bucket-url.ts';

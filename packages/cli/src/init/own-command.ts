@@ -3,7 +3,7 @@ import { addAbortListener, once } from 'node:events';
 import { constants, existsSync, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { findNatsServer } from '@etcd-ops/bus';
-import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
+import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import { daemonEnvironment, LAUNCHER_VARIABLES } from './daemon-environment.ts';
 import type { InitContext } from './init-context.ts';
 import { readUnitEnvironment } from './packaged-service.ts';

@@ -6,8 +6,8 @@ import { EtcdOpsError, makeDirectories, tryParseJson, writeFileAtomic } from '@e
 import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { variablesOf } from '../options/resolve-options.ts';
-import { readVariables } from '../choose-cluster/read-variables.ts';
-import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
+import { readVariables } from '../settings/read-variables.ts';
+import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { Settings, SettingsDraft } from './settings-draft.ts';
 
 export const UNIT = 'etcd-ops-snapshot.service';

@@ -6,7 +6,7 @@ import { shellLine } from '@etcd-ops/texts';
 import { flagName } from '../options/define-command.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
 import { CONNECTION_KEY } from '../store/store-spec.ts';
-import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
+import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { parseSettings, type Settings, type SettingsDraft } from './settings-draft.ts';

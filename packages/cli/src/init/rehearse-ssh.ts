@@ -4,7 +4,7 @@ import { readYaml } from '@etcd-ops/service-kit/settings-files';
 import { ownText, shellLine } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { Pair, Scalar, type Document } from 'yaml';
-import { readConfigText } from '../command-line/config-file.ts';
+import { readConfigText } from '../settings/config-file.ts';
 import { emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
 import { emitHosts } from '../recover/hosts-report.ts';

@@ -5,7 +5,7 @@ import { AzureServer, GcsServer, OssServer, S3Server, tempDir } from '@etcd-ops/
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { loadCommand } from '../commands/load-command.ts';
-import { setCurrentCall } from '../options/current-call.ts';
+import { setCurrentCall } from '../options/call.ts';
 import type { InitOptions } from '../options/init-options.ts';
 import { chooseOffsite } from './choose-offsite.ts';
 import { findLostAccess } from './compare-access.ts';

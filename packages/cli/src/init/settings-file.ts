@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readYaml } from '@etcd-ops/service-kit/settings-files';
 import { ownText, UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { isMap, isScalar, Pair, Scalar, YAMLMap, type Document } from 'yaml';
-import { readConfigFile, readConfigText } from '../command-line/config-file.ts';
+import { readConfigFile, readConfigText } from '../settings/config-file.ts';
 import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 import { flagName } from '../options/define-command.ts';
 import { flagsOf, settingsByName } from '../options/flag-index.ts';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { asOfFlags } from './as-of-option.ts';
-import { currentCall, type Call } from './current-call.ts';
+import { currentCall, type Call } from './call.ts';
 import type { Flags } from './define-command.ts';
 import { destinationFlags } from './destination-option.ts';
 import { etcdFlags } from './etcd-options.ts';

@@ -1,6 +1,6 @@
 import { shellSurface } from '@etcd-ops/core';
 import { asOfFlags } from '../options/as-of-option.ts';
-import { currentCall } from '../options/current-call.ts';
+import { currentCall } from '../options/call.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { flagsOf } from '../options/flag-index.ts';

@@ -12,7 +12,7 @@ import {
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { ownText, type LocalizedText } from '@etcd-ops/texts';
 import { showEvent } from '../members/member-events.ts';
-import { currentCall } from '../options/current-call.ts';
+import { currentCall } from '../options/call.ts';
 import { flagName } from '../options/define-command.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { flagWords } from '../options/flag-words.ts';

@@ -63,7 +63,7 @@ import { renderStatus, type ShownCluster } from './render-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
 import { withReceipts } from './replica-status.ts';
 import { outdatedKeyNotes } from '../failure/outdated-key.ts';
-import { describeCopy } from '../failure/with-copy.ts';
+import { describeCopy } from '../failure/offsite-failure.ts';
 import type { StatusOptions } from './status-flags.ts';
 
 /** What this host and its user can reach. */

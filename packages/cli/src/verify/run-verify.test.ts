@@ -4,7 +4,7 @@ import { forkedBackups, type ForkedBackups } from '../command-line/testing/forke
 import { readCall } from '../command-line/testing/read-call.ts';
 import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
 import { verifyCommand } from './verify-command.ts';
-import { setCurrentCall } from '../options/current-call.ts';
+import { setCurrentCall } from '../options/call.ts';
 
 /** Returns the code of the failure, or `sound`. */
 async function verify({ flags }: ForkedBackups, ...line: string[]): Promise<unknown> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { loadCommand } from '../../commands/load-command.ts';
-import type { Call } from '../../options/current-call.ts';
+import type { Call } from '../../options/call.ts';
 import { readCommandLine } from '../command-line.ts';
 
 /** Parses the words after `etcd-ops` as the program does, and throws what it would refuse. */

@@ -7,8 +7,8 @@ import { offsiteSpec } from '../store/offsite-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { describeStore } from '../store/places.ts';
 import { CONNECTION_KEY } from '../store/store-spec.ts';
-import type { Options } from './command-uses.ts';
-import { isSameStore } from './known-cluster.ts';
+import type { Options } from '../options/command-uses.ts';
+import { isSameStore } from '../choose-cluster/known-cluster.ts';
 
 type Line = Extract<CommandLine, { kind: 'run' }>;
 

@@ -1,8 +1,8 @@
-import type { IdleFlags } from '../options/idle-flags.ts';
-import { namesMomentOfFile } from '../options/keys-options.ts';
-import type { SectionName } from '../options/sections.ts';
+import type { IdleFlags } from './idle-flags.ts';
+import { namesMomentOfFile } from './keys-options.ts';
+import type { SectionName } from './sections.ts';
 import type { Options } from '../store/places.ts';
-import { PIN_WORD } from '../options/mirror-options.ts';
+import { PIN_WORD } from './mirror-options.ts';
 import { bypassesDaemon } from '../ui/bypasses-daemon.ts';
 
 export type { Options };

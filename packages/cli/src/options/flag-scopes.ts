@@ -1,5 +1,5 @@
-import { type Command, flagName } from '../options/define-command.ts';
-import type { IdleFlags } from '../options/idle-flags.ts';
+import { type Command, flagName } from './define-command.ts';
+import type { IdleFlags } from './idle-flags.ts';
 import type { Options } from '../store/places.ts';
 
 /**

@@ -3,8 +3,8 @@ import { failureTexts } from '@etcd-ops/texts/failures';
 import { expect, test } from 'vitest';
 import { readCall } from '../command-line/testing/read-call.ts';
 import { loadCommand } from '../commands/load-command.ts';
-import { setCurrentCall } from '../options/current-call.ts';
-import { withCommands } from './with-commands.ts';
+import { setCurrentCall } from '../options/call.ts';
+import { withCommands } from './suggested-commands.ts';
 
 async function remedyOf(error: EtcdOpsError): Promise<object> {
   const args = ['--bucket', 'my backups'];

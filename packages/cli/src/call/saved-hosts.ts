@@ -3,8 +3,8 @@ import type { CommandLine } from '../command-line/command-line.ts';
 import { addressOf } from '../options/etcd-spec.ts';
 import { readRecordedEtcd } from '../store/recorded-etcd.ts';
 import { fromStore } from '../store/stored-clusters.ts';
-import { ownsEndpoints } from './known-cluster.ts';
-import type { Host } from './list-known.ts';
+import { ownsEndpoints } from '../choose-cluster/known-cluster.ts';
+import type { Host } from '../choose-cluster/list-known.ts';
 
 type Line = Extract<CommandLine, { kind: 'run' }>;
 

@@ -12,11 +12,11 @@ import { readsConfigFile } from '../options/flag-index.ts';
 import type { FileValue } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
 import { offerNetworkVariables } from '../store/store-env.ts';
-import { COMMAND_USES, type Options } from './command-uses.ts';
-import { etcdctlEndpoints, isSameStore, ownsEndpoints } from './known-cluster.ts';
-import type { Host } from './list-known.ts';
-import { readVariables } from './read-variables.ts';
-import { isReadable } from './service-folders.ts';
+import { COMMAND_USES, type Options } from '../options/command-uses.ts';
+import { etcdctlEndpoints, isSameStore, ownsEndpoints } from '../choose-cluster/known-cluster.ts';
+import type { Host } from '../choose-cluster/list-known.ts';
+import { readVariables } from '../settings/read-variables.ts';
+import { isReadable } from '../settings/service-folders.ts';
 
 type Line = Extract<CommandLine, { kind: 'run' }>;
 
@@ -58,7 +58,7 @@ export async function withDefaultConfig(
   if (path === undefined) return line;
 
   const { snapshotCommand } = await import('../snapshot/snapshot-command.ts');
-  const { readConfigFile } = await import('../command-line/config-file.ts');
+  const { readConfigFile } = await import('../settings/config-file.ts');
   const file = await readConfigFile(path, snapshotCommand);
   if (file.problems.length > 0) throw new UsageError(file.problems);
   const saved = ((await readCommandLine(snapshotCommand, [], {}, file.values)) as Line).options;

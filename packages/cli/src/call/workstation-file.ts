@@ -3,7 +3,7 @@ import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import type { Command } from '../options/define-command.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
-import { COMMAND_USES, type Options } from './command-uses.ts';
+import { COMMAND_USES, type Options } from '../options/command-uses.ts';
 import { refuseReplica } from '../store/refuse-replica.ts';
 
 /**

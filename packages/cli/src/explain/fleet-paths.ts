@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { flagName, type Command } from '../options/define-command.ts';
-import { COMMAND_USES } from './command-uses.ts';
-import type { KnownCluster } from './known-cluster.ts';
-import { askFleet, fleetOfEnvironment, type Host } from './list-known.ts';
-import type { GivenCall } from './resolve-target.ts';
+import { COMMAND_USES } from '../options/command-uses.ts';
+import type { KnownCluster } from '../choose-cluster/known-cluster.ts';
+import { askFleet, fleetOfEnvironment, type Host } from '../choose-cluster/list-known.ts';
+import type { GivenCall } from '../choose-cluster/resolve-target.ts';
 import { etcdAccessFlags } from '../options/etcd-options.ts';
 import { isPathFlag } from '../options/spec-fields.ts';
 

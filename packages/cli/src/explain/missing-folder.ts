@@ -13,7 +13,7 @@ import {
   noteCleanUps,
 } from '@etcd-ops/core';
 import { isRepository } from '@etcd-ops/texts/parse';
-import { withRecoveryKey } from './outdated-key.ts';
+import { withRecoveryKey } from '../failure/outdated-key.ts';
 
 const NAMES_SHOWN_MAX = 8;
 

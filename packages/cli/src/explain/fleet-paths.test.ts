@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { recoverCommand } from '../recover/recover-command.ts';
-import { explainFleetPaths } from './with-fleet-paths.ts';
+import { explainFleetPaths } from './fleet-paths.ts';
 
 const cluster = {
   store: { bucket: 'backups', storeCredentialsFile: '/no-fleet/s3.json' },

@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { verifyCommand } from '../verify/verify-command.ts';
-import { withCopy } from './with-copy.ts';
+import { withCopy } from '../failure/offsite-failure.ts';
 
 test.for([
   ['OBJECT_DAMAGED', true],

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { explainFailure } from './explain-failure.ts';
+import { explainFailure } from './missing-folder.ts';
 
 test('the name of a cluster whose repository is there is not suggested in its own place', async () => {
   await using dir = tempDir();
