@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { onlyTheListKnowsCommands } from './tidy/command-rules.ts';
 import { foldersImportDownward } from './tidy/folder-order.ts';
 import { noImportsFormCycle } from './tidy/import-cycles.ts';
 import { importsOf } from './tidy/imports.ts';
@@ -48,6 +49,9 @@ interface RuleCase {
 }
 
 const services = [manifest('services/watcher'), manifest('services/uploader')];
+
+const command = (name: string, ...lines: string[]): RepositoryFile =>
+  source(`packages/cli/src/${name}/${name}-command.ts`, ...lines, 'defineCommand({});');
 
 const rules: Readonly<Record<string, RuleCase>> = {
   'no object literal is spread': {
@@ -135,6 +139,7 @@ const rules: Readonly<Record<string, RuleCase>> = {
       source('packages/core/src/formats/bolt/a.test.ts', "import { a } from '../../operations/restore/b.ts';"),
       source('services/watcher/src/service.ts', "import { a } from './fleet/b.ts';"),
       source('services/watcher/src/leases/a.ts', "import { a } from '../metrics.ts';"),
+      command('new-one', "import { a } from '../store/b.ts';", "import { a } from './b.ts';"),
     ],
     bad: [
       [source('packages/core/src/formats/bolt/a.ts', "import { a } from '../mvcc/b.ts';")],
@@ -142,6 +147,24 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [source('packages/core/src/storage/s3/a.ts', "import { a } from '../open-store.ts';")],
       [source('packages/core/src/new-one/a.ts', 'export {};')],
       [source('services/watcher/src/leases/a.ts', "import { a } from '../session/b.ts';")],
+      [source('packages/cli/src/new-one/a.ts', 'export {};')],
+      [command('new-one', "import { a } from '../call/b.ts';")],
+      [command('new-one'), command('other', "import { a } from '../new-one/b.ts';")],
+      [command('new-one'), source('packages/cli/src/store/a.ts', "import { a } from '../new-one/b.ts';")],
+    ],
+  },
+  'only the list knows the commands': {
+    rule: onlyTheListKnowsCommands,
+    good: [
+      command('gc'),
+      source('packages/cli/src/commands/command-list.ts', "import { a } from '../gc/gc-command.ts';"),
+      source('packages/cli/src/program.ts', 'const a = command.name === name && uses.flushes;'),
+    ],
+    bad: [
+      [command('gc'), source('packages/cli/src/call/a.ts', "import { a } from '../gc/gc-command.ts';")],
+      [source('packages/cli/src/program.ts', "const a = command.name === 'gc';")],
+      [source('packages/cli/src/call/a.ts', 'const a = USES[command.name];')],
+      [source('packages/cli/src/call/a.ts', "const a = ['at', 'gc'].includes(call.command.name);")],
     ],
   },
   'no imports form a cycle': {

@@ -4,7 +4,6 @@ import { forkedBackups } from './command-line/testing/forked-backups.ts';
 import { COMMANDS } from './commands/command-list.ts';
 import type { Command } from './options/define-command.ts';
 import { runProgram } from './program.ts';
-import { COMMAND_USES } from './options/command-uses.ts';
 import { flagsOutOfScope } from './options/flag-scopes.ts';
 
 /** The command refuses these flags where they do not belong, and `init` may ask for the missing --ssh. */
@@ -12,7 +11,8 @@ const WITHOUT_SCOPE =
   /^(?:init sudoPasswordFile|mirror (?:deletionsBelow|repair)|recover (?:time|revision|snapshot|beforeDelete\w*|fromFile|skipHashCheck|onlyPrefix|lease\w+|bumpRevision|keepPassword)|verify (?:againstCluster|record))$/;
 
 function isNamed(command: Command, key: string, action = ''): boolean {
-  const rules = [...(COMMAND_USES[command.name]?.({}, [action]).idle ?? []), ...flagsOutOfScope(command, {}, [action])];
+  const uses = command.uses?.({ options: {}, words: [action], settings: new Map() });
+  const rules = [...(uses?.idle ?? []), ...flagsOutOfScope(command, {}, [action])];
   const { section = 'own' } = command.flags[key]!;
   return rules.some(({ options = [], sections = [] }) => options.includes(key) || sections.includes(section));
 }

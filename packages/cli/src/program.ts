@@ -1,4 +1,6 @@
-import { isCommand, loadCommand } from './commands/load-command.ts';
+import { readCall } from './call/read-call.ts';
+import { runCall } from './call/run-call.ts';
+import { findCommand, isCommand } from './commands/find-command.ts';
 import {
   languageOf,
   localize,
@@ -8,17 +10,15 @@ import {
   type LocalizedText,
   withCommandPrefix,
 } from '@etcd-ops/texts';
-import { keysFromFile } from './options/saved-options.ts';
 import { setCurrentCall } from './options/call.ts';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';
-import { readCommandLine, type CommandLine } from './command-line/command-line.ts';
 import { beforeDashes, HELP_FLAGS } from './options/read-arguments.ts';
 import { secretMask } from './options/hide-secrets.ts';
 import { zoneOfReader } from './options/understood-time.ts';
 import { printNotices } from './output/print-notices.ts';
 import type { ServiceFolders } from './choose-cluster/installed-service.ts';
-import type { Target, TargetHost } from './choose-cluster/resolve-target.ts';
+import type { TargetHost } from './choose-cluster/resolve-target.ts';
 import { serviceFolders } from './settings/service-folders.ts';
 import { version } from './version.ts';
 
@@ -61,112 +61,28 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   if (first === undefined || first === 'help' || HELP_FLAGS.has(first)) {
     return await printHelp(first === 'help' ? rest : respelt, context);
   }
-  const command = await loadCommand(first);
+  const command = await findCommand(first);
   context.hideArguments?.(command, rest);
   const host = hostOf(context);
-  const line = await readCall(command, rest, host);
-  if (line.kind === 'help') {
-    return await printHelp([first, line.detail === 'all' ? '--help-all' : (line.action ?? '--help')], context);
+  const call = await readCall(command, rest, host);
+  if (call.kind === 'help') {
+    return await printHelp([first, call.detail === 'all' ? '--help-all' : (call.action ?? '--help')], context);
   }
-  showTimesIn(zoneOfReader(line.used.values(), context.environment));
-  setCurrentCall({ ...line, command: command.name });
+  showTimesIn(zoneOfReader(call.settings.values(), context.environment));
+  setCurrentCall(call);
   const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
   const mask = secretMask(args, context.environment);
-  for (const message of [...said, ...line.notes]) {
+  for (const message of [...said, ...call.notes]) {
     context.stderr.write(`etcd-ops: ${visible(withCommandPrefix(mask(message)))}\n`);
   }
   using _ = printNotices();
-  await using target = await targetOf(command, line, host);
-  let exitCode;
-  try {
-    const { options, idleFlags } = target;
-    // `idleFlags` records which options the command reads, in order to warn of flags that had no effect.
-    const watched = idleFlags?.watch(options) ?? options;
-    const run = (): ReturnType<typeof command.run> => command.run(watched, line.argument, line.more);
-    const usesDisk = ['bucket', 'tempDir', 'stateDir'].some((flag) => flag in command.flags);
-    exitCode = await (usesDisk
-      ? (await import('./share-disk.ts')).sharingDisk(command, { options, watched }, run)
-      : run());
-    if (!exitCode) {
-      idleFlags?.reportUnread();
-    }
-  } catch (error) {
-    const { explainFailure, keepCleanUps } = await import('./explain/missing-folder.ts');
-    const { withBucket } = await import('./explain/bucket-contents.ts');
-    const { withCommands } = await import('./explain/suggested-commands.ts');
-    const { withFleetPaths } = await import('./explain/fleet-paths.ts');
-    const { withCopy, withFlagsOfCopy } = await import('./failure/offsite-failure.ts');
-    const { withDroppedSettings } = await import('./failure/with-note.ts');
-    const explained = withCopy(
-      await withBucket(await withFlagsOfCopy(explainFailure(error, target.options), target.options), target.options),
-      command,
-      target.options,
-    );
-    const call = { ...line, command, words: wordsOf(line), clusterName: target.options['clusterName'] };
-    const withPaths = await withFleetPaths(withDroppedSettings(explained, line.failureNote), call, host);
-    throw keepCleanUps(error, withCommands(withPaths, command, rest));
-  }
-  if (!exitCode && line.options['offsite'] !== undefined && line.isOfWorkstation !== true) {
-    await (await import('./copy/copy-change.ts')).copyChange(command.name, target.options);
-  }
-  return exitCode;
+  return await runCall(command, call, host);
 }
 
 function hostOf({ environment, stderr, service = serviceFolders(environment) }: ProgramContext): TargetHost {
   const tell = (note: LocalizedText): void =>
     void stderr.write(`etcd-ops: ${visible(withCommandPrefix(note[languageOf(environment)]))}\n`);
   return { environment, service, tell, stderr, isTerminal: stderr.isTTY === true };
-}
-
-/** Parses the command line, and applies the default configuration file that `init` wrote. */
-async function readCall(command: Command, args: readonly string[], host: TargetHost): Promise<CommandLine> {
-  const line = await readCommandLine(command, args, host.environment);
-  if (line.kind === 'help' || command.task === 'shell') return line;
-  const { followNetworkOfService, followRecordOfHost, withDefaultConfig } =
-    await import('./call/default-config.ts');
-  let completed = await withDefaultConfig(command, args, line, host);
-  followRecordOfHost(completed, host);
-  followNetworkOfService(completed, host);
-  if (completed.used.has('ssh') && (command.name === 'recover' || completed.options['recovery'] === true)) {
-    const { withoutForeignHosts } = await import('./call/saved-hosts.ts');
-    completed = await withoutForeignHosts(completed, host);
-  }
-  const { daemonStateDir, configPath } = completed;
-  if (configPath !== undefined && command.name === 'snapshot') {
-    completed = { ...completed, options: { ...completed.options, configPath } };
-  }
-  if (daemonStateDir !== undefined) completed = { ...completed, options: { ...completed.options, daemonStateDir } };
-  if (completed.isOfInit === true) {
-    completed = { ...completed, options: { ...completed.options, savedByInit: keysFromFile(completed.used) } };
-  }
-  const hasOffsiteFlags = [...completed.used.keys()].some((key) => key.startsWith('offsite'));
-  if (command.name !== 'init' && (hasOffsiteFlags || completed.offsiteSettings !== undefined)) {
-    completed = await (await import('./call/saved-offsite.ts')).withOffsite(command, completed);
-  }
-  if (completed.isOfWorkstation !== true) return completed;
-  const { withoutPlainText } = await import('./call/workstation-file.ts');
-  return { ...completed, options: await withoutPlainText(command, completed.options) };
-}
-
-/** Finds the cluster and backups that the call is about, for example from a running daemon, and fills in their options. */
-async function targetOf(
-  command: Command,
-  { options, used, ...line }: Extract<CommandLine, { kind: 'run' }>,
-  host: TargetHost,
-): Promise<Target> {
-  // Commands such as `version` and `completion` need no cluster, and must start as quickly as help.
-  if (command.task === 'shell') return { options, [Symbol.asyncDispose]: async () => undefined };
-  const { resolveTarget } = await import('./choose-cluster/resolve-target.ts');
-  const target = await resolveTarget(command, { options, words: wordsOf(line), used }, host);
-  // `get`, `diff` and `history` decrypt only on request, because scripts rely on their stored bytes.
-  if (line.isOfInit !== true || !['at', 'undelete', 'rollback'].includes(command.name)) return target;
-  const { readFoundKeys } = await import('./choose-cluster/api-server-keys.ts');
-  const foundKeys = await readFoundKeys({ ...line, used, options: target.options }, host);
-  return { ...target, options: { ...target.options, foundKeys } };
-}
-
-function wordsOf({ argument, more }: { argument: string | undefined; more: readonly string[] }): string[] {
-  return argument === undefined ? [] : [argument, ...more];
 }
 
 async function printHelp(words: readonly string[], { environment, stdout }: ProgramContext): Promise<void> {

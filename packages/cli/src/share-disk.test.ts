@@ -4,7 +4,7 @@ import { fakeDisk } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { sharingDisk } from './share-disk.ts';
-import { loadCommand } from './commands/load-command.ts';
+import { findCommand } from './commands/find-command.ts';
 
 /** Asks for scratch space as a command, inside the reserve of a disk with 1 GB free. */
 async function refusalOf(command: string, given: object, bytes: number) {
@@ -19,7 +19,7 @@ async function refusalOf(command: string, given: object, bytes: number) {
     expect(dirname(scratch.path)).toBe(dir.path);
     scratch.require(bytes);
   };
-  return await orError(async () => await sharingDisk(await loadCommand(command), { options, watched: options }, write));
+  return await orError(async () => await sharingDisk(await findCommand(command), { options, watched: options }, write));
 }
 
 test.for([

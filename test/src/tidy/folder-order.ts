@@ -1,7 +1,11 @@
 import { posix } from 'node:path';
+import { definesCommand } from './command-rules.ts';
 import { importsOf } from './imports.ts';
 import { isTestFile, isTypeScript } from './repository-files.ts';
 import type { Rule } from './structure-rules.ts';
+
+/** The place of each folder that defines a command and is not listed. Only the list of commands and the folders after it import those. */
+const COMMAND_FOLDERS = '*';
 
 /** The folders of a package from the bottom up: each may import those above it in its list, and itself. */
 const FOLDERS: Readonly<Record<string, readonly string[]>> = {
@@ -52,9 +56,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'store',
     'failure',
     'help',
-    'completion',
     'inspect',
-    'setup',
     'daemon',
     'notify',
     'retention',
@@ -62,10 +64,9 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'layouts',
     'compact',
     'restore',
+    'list',
     'copy',
     'verify',
-    'up',
-    'fleet',
     'first-backup',
     'status',
     'members',
@@ -78,23 +79,33 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'deleted',
     'mirror',
     'ui',
+    'up',
+    'fleet',
     'undelete',
     'rollback',
+    'settings',
+    COMMAND_FOLDERS,
     'commands',
     'command-line',
     'choose-cluster',
-    'init',
+    'explain',
+    'call',
   ],
   'services/watcher/src': ['leases', 'capture', 'resume', 'session', 'fleet'],
 };
 
 /** Without cycles between folders, each can be read and tested before those that build on it. Files beside the folders connect them. */
-export const foldersImportDownward: Rule = (files) =>
-  files.flatMap(({ path, text }) => {
+export const foldersImportDownward: Rule = (files) => {
+  const commandFolders = new Set(files.filter(definesCommand).map(({ path }) => posix.dirname(path)));
+  return files.flatMap(({ path, text }) => {
     const root = Object.keys(FOLDERS).find((folder) => path.startsWith(`${folder}/`));
     if (root === undefined || !isTypeScript(path) || isTestFile(path)) return [];
     const order = FOLDERS[root] ?? [];
-    const folder = folderOf(path, root, order);
+    const findFolder = (file: string): string | undefined =>
+      folderOf(file, root, order) ??
+      (commandFolders.has(posix.dirname(file)) ? posix.basename(posix.dirname(file)) : undefined);
+    const rank = (name: string): number => order.indexOf(order.includes(name) ? name : COMMAND_FOLDERS);
+    const folder = findFolder(path);
     if (folder === undefined) {
       return path.slice(root.length + 1).includes('/') ? [`${path} lies in a folder without a place in ${root}`] : [];
     }
@@ -102,12 +113,13 @@ export const foldersImportDownward: Rule = (files) =>
       .filter((name) => name.startsWith('.'))
       .map((name) => posix.join(posix.dirname(path), name))
       .flatMap((target) => {
-        const below = folderOf(target, root, order);
+        const below = findFolder(target);
         // Files beside the folders contain shared code: settings, metrics.
-        if (below === undefined || order.indexOf(below) <= order.indexOf(folder)) return [];
+        if (below === undefined || below === folder || rank(below) < rank(folder)) return [];
         return [`${path} imports ${target}, and ${below} builds on ${folder}`];
       });
   });
+};
 
 /** Returns the listed folder that contains the file; the innermost one of nested folders. */
 function folderOf(path: string, root: string, order: readonly string[]): string | undefined {

@@ -6,8 +6,9 @@ import { cacheFlags, fileSourceFlags } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { momentFlags } from '../options/moment-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
+import { readsMoments } from '../moments/moment-uses.ts';
 
-export const atFlags = {
+const atFlags = {
   ...momentFlags,
   ...encryptionAtRestFlags,
   registryPrefix: kubernetesFlags.registryPrefix,
@@ -81,6 +82,7 @@ export const atCommand = defineCommand({
       zh: '任意 etcd 的 key',
     },
   ],
+  uses: ({ options }) => ({ ...readsMoments(options), findsApiServerKeys: true }),
   exitCodes: [4, 5, 6, 9, 12, 13],
   run: async (options, argument, program) => {
     const { runAt } = await import('./run-at.ts');

@@ -1,9 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { readCommandLine } from '../command-line/command-line.ts';
-import { loadCommand } from '../commands/load-command.ts';
-import { withDefaultConfig } from './default-config.ts';
+import { findCommand } from '../commands/find-command.ts';
+import { readCall } from './read-call.ts';
 
 const FILE = `bucket: s3://backups/etcd
 store-endpoint: https://s3.example.com
@@ -23,16 +22,12 @@ async function call(typed: string, environment = {}, file = FILE) {
   await using scratch = tempDir();
   writeFileSync(scratch.file('config.yaml'), file);
   const [name, ...args] = typed.split(' ');
-  const command = await loadCommand(name!);
-  const line = await readCommandLine(command, args, environment);
-  if (line.kind === 'help') throw new Error(`${typed} asks for help`);
+  const command = await findCommand(name!);
   const told: string[] = [];
   const service = { settings: scratch.path, state: scratch.path };
-  const { options, failureNote } = await withDefaultConfig(command, args, line, {
-    environment,
-    service,
-    tell: ({ en }) => told.push(en),
-  });
+  const line = await readCall(command, args, { environment, service, tell: ({ en }) => told.push(en) });
+  if (line.kind === 'help') throw new Error(`${typed} asks for help`);
+  const { options, failureNote } = line;
   return { options, told, failureNote, isRead: told.includes(`Settings from ${scratch.file('config.yaml')}`) };
 }
 

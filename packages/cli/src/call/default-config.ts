@@ -1,160 +1,146 @@
 /**
- * The file that `init` writes is matched to a call with the comparisons of `known-cluster.ts`, but it is not one of the known clusters.
- * Those only fill in where a cluster is, after the options are checked. This file may hold any setting, such as recipients, retention or
- * receivers. It outranks etcdctl's variables and all daemons, and it also serves the commands that create a repository.
+ * The file that `init` writes is matched to a call with the comparisons of `choose-cluster/known-cluster.ts`, but it is not one of the
+ * known clusters. Those only fill in where a cluster is, after the options are checked. This file may hold any setting, such as
+ * recipients, retention or receivers. It outranks etcdctl's variables and all daemons, and it also serves the commands that create a
+ * repository.
  */
-import { isAbsolute, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { followDiskRecord } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
-import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
-import { flagName, type Command } from '../options/define-command.ts';
+import { etcdctlEndpoints, isSameStore, namesOtherBackups, ownsEndpoints } from '../choose-cluster/known-cluster.ts';
+import type { Host } from '../choose-cluster/list-known.ts';
+import { usesOfCall, type Call, type CallOptions } from '../options/call.ts';
+import type { Uses } from '../options/command-uses.ts';
+import { flagName } from '../options/define-command.ts';
 import { readsConfigFile } from '../options/flag-index.ts';
 import type { FileValue } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
-import { offerNetworkVariables } from '../store/store-env.ts';
-import { COMMAND_USES, type Options } from '../options/command-uses.ts';
-import { etcdctlEndpoints, isSameStore, ownsEndpoints } from '../choose-cluster/known-cluster.ts';
-import type { Host } from '../choose-cluster/list-known.ts';
 import { readVariables } from '../settings/read-variables.ts';
-import { isReadable } from '../settings/service-folders.ts';
-
-type Line = Extract<CommandLine, { kind: 'run' }>;
+import { defaultConfigPaths, isReadable } from '../settings/service-folders.ts';
+import { offerNetworkVariables } from '../store/store-env.ts';
 
 const USERS = /^(?:etcd|maintenance|write)(?:Username|Password)/;
 const CERTIFICATES = /^(?:cacert|cert|key|etcdCacert|etcdCert|etcdKey)$/;
 
-/** Returns where `init` writes its file. Source for the user's place: XDG Base Directory Specification. */
-export function defaultConfigPaths({ environment, service }: Omit<Host, 'tell'>): {
-  user: string | undefined;
-  system: string;
-} {
-  const { XDG_CONFIG_HOME: named, HOME: home } = environment;
-  const folder = named !== undefined && isAbsolute(named) ? named : home && join(home, '.config');
-  return {
-    user: folder ? join(folder, 'etcd-ops', 'config.yaml') : undefined,
-    system: join(service.settings, 'config.yaml'),
-  };
-}
-
 /**
- * Applies the configuration file that `init` wrote, unless the call names another cluster or another file. A call that names the file's own
- * cluster gets it, too, because that is how printed commands find the key and the credentials.
+ * Returns the configuration file that `init` wrote, unless the call names another cluster or another file. A call that names the file's own
+ * cluster gets it, too, because that is how printed commands find the key and the credentials. The user is told whether it is used.
  * @throws UsageError for a mistake in the file.
  */
-export async function withDefaultConfig(
-  command: Command,
-  args: readonly string[],
-  line: Line,
+export async function chooseDefaultFile(
+  call: Call,
   host: Host & { isTerminal?: boolean },
-): Promise<Line> {
-  const { options, used, argument, more } = line;
-  if (!readsConfigFile(command) || used.has('config') || used.has('nats')) return line;
-  // The file matters only to commands that use backups or etcd, and to a `notify test` that names no receiver.
-  const uses = COMMAND_USES[command.name]?.(options, argument === undefined ? [] : [argument, ...more]) ?? {};
-  const testsSavedReceivers =
-    command.name === 'notify' && ![...used.keys()].some((key) => /^(?:notify|heartbeat|file)/.test(key));
-  if ((uses.repository ?? uses.etcd) === undefined && !testsSavedReceivers) return line;
-  const path = Object.values(defaultConfigPaths(host)).find(isReadable);
-  if (path === undefined) return line;
+): Promise<Partial<Pick<Call, 'saved' | 'failureNote'>>> {
+  const { command, options, settings } = call;
+  const uses = usesOfCall(call);
+  const path = needsDefaultFile(call, uses) ? findDefaultFile(host) : undefined;
+  if (path === undefined) return {};
+  const { readSavedSettings } = await import('../settings/saved-settings.ts');
+  const { saved, problems } = await readSavedSettings(path, command, call.commands);
+  if (problems.length > 0) throw new UsageError(problems);
 
-  const { snapshotCommand } = await import('../snapshot/snapshot-command.ts');
-  const { readConfigFile } = await import('../settings/config-file.ts');
-  const file = await readConfigFile(path, snapshotCommand);
-  if (file.problems.length > 0) throw new UsageError(file.problems);
-  const saved = ((await readCommandLine(snapshotCommand, [], {}, file.values)) as Line).options;
-  const endpoints = (options['endpoints'] as string[] | undefined) ?? etcdctlEndpoints(host.environment);
-  const isOtherEtcd = uses.etcd !== undefined && endpoints !== undefined && !ownsEndpoints({ etcd: saved }, endpoints);
-  const withoutFile = async (correction?: string[]): Promise<Line> => {
-    const { droppedNote, missingFlags } = await import('./dropped-settings.ts');
-    const usable = Object.entries(command.flags).filter(
-      ([key]) => !isOverruled({ key, name: flagName(key) }, command, line),
-    );
-    const needsEtcd = uses.etcd !== undefined && uses.etcd !== 'if-named' && !isOtherEtcd;
-    const note = droppedNote(
-      path,
-      saved,
-      correction ?? missingFlags(Object.fromEntries(usable), line, saved, needsEtcd),
-    );
-    // Where a program reads standard error, only a failure has room for the note.
-    if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true)) {
-      return { ...line, failureNote: note };
-    }
-    host.tell(note);
-    return line;
-  };
-  if (namesOtherBackups(line, saved) && !copiesIntoSaved(line, saved)) return await withoutFile();
-  if (!used.has('clusterName')) {
-    // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
-    const isCompared = uses.repository === 'finds' && uses.etcd === 'of-backups';
-    if (uses.repository === 'named' && !used.has('bucket')) return line;
-    // The name is not suggested for another etcd, which would then be backed up into this cluster's repository.
-    if (isOtherEtcd && !isCompared) return await withoutFile([]);
-    if (uses.repository === 'named' || (used.has('stateDir') && !used.has('bucket'))) {
-      return await withoutFile(['--cluster-name', String(saved['clusterName'])]);
-    }
+  const daemon = saved.daemonOptions();
+  const otherEndpoints = uses.etcd === undefined ? undefined : findOtherEndpoints(call, daemon);
+  const isOtherEtcd = otherEndpoints !== undefined;
+  const isOtherBackups = namesOtherBackups(call, daemon) && !copiesIntoSaved(call, daemon);
+  // Such a call needs a name to get the backups of any cluster, so the file is not worth a note.
+  const lacksName = uses.repository === 'named' && !settings.has('clusterName') && !settings.has('bucket');
+  if (lacksName && !isOtherBackups) return {};
+  const correction = isOtherBackups
+    ? await suggestSavedFlags(call, daemon, uses.etcd !== undefined && uses.etcd !== 'if-named' && !isOtherEtcd)
+    : suggestClusterName(call, daemon, { uses, isOtherEtcd });
+  if (correction === undefined) {
+    if (!isForPrograms(options)) host.tell({ en: `Settings from ${path}`, zh: `设置取自 ${path}` });
+    const values = saved.values.filter((value) => !isWithheld(value, otherEndpoints) && !isOverruled(value, call));
+    return { saved: { ...saved, values } };
   }
 
-  // For another etcd, the file's endpoints and logins are not used, nor are its certificates for a plain HTTP endpoint.
-  const isWithheld = ({ key }: FileValue): boolean =>
-    isOtherEtcd &&
-    (key === 'endpoints' ||
-      USERS.test(key) ||
-      (CERTIFICATES.test(key) && endpoints.some((one) => one.startsWith('http:'))));
-  const values = file.valuesOf(command).filter((value) => !isWithheld(value) && !isOverruled(value, command, line));
-  if (!isForPrograms(options)) host.tell({ en: `Settings from ${path}`, zh: `设置取自 ${path}` });
-  const completed = (await readCommandLine(command, args, host.environment, values)) as Line;
-  return {
-    ...completed,
-    isOfInit: file.isOfInit,
-    isOfWorkstation: file.isOfWorkstation,
-    configPath: path,
-    daemonStateDir: file.daemonStateDir,
-    offsiteSettings: file.offsiteSettings,
-  };
+  const note = (await import('./dropped-settings.ts')).droppedNote(path, daemon, correction);
+  // Where a program reads standard error, only a failure has room for the note.
+  if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true)) return { failureNote: note };
+  host.tell(note);
+  return {};
+}
+
+function needsDefaultFile({ command, settings }: Call, uses: Uses): boolean {
+  if (!readsConfigFile(command) || settings.has('config') || settings.has('nats')) return false;
+  return (uses.repository ?? uses.etcd) !== undefined || uses.needsSavedReceivers === true;
+}
+
+function findDefaultFile(host: Host): string | undefined {
+  return Object.values(defaultConfigPaths(host)).find(isReadable);
+}
+
+/** Returns the endpoints of the call, or those of etcdctl's variables, if they are not the daemon's. */
+function findOtherEndpoints({ options, environment }: Call, daemon: CallOptions): readonly string[] | undefined {
+  const endpoints = options.endpoints ?? etcdctlEndpoints(environment);
+  return endpoints === undefined || ownsEndpoints({ etcd: daemon }, endpoints) ? undefined : endpoints;
+}
+
+/** Returns the saved settings that a call for other backups may need, as flags. */
+async function suggestSavedFlags(call: Call, daemon: CallOptions, needsEtcd: boolean): Promise<string[]> {
+  const { missingFlags } = await import('./dropped-settings.ts');
+  const usable = Object.entries(call.command.flags).filter(([key]) => !isOverruled({ key, name: flagName(key) }, call));
+  return missingFlags(Object.fromEntries(usable), call, daemon, needsEtcd);
+}
+
+/** Returns the flags to suggest if a call without a cluster name may mean another cluster, and undefined if the file applies. */
+function suggestClusterName(
+  { settings }: Call,
+  daemon: CallOptions,
+  { uses, isOtherEtcd }: { uses: Uses; isOtherEtcd: boolean },
+): string[] | undefined {
+  if (settings.has('clusterName')) return undefined;
+  // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
+  const isCompared = uses.repository === 'finds' && uses.etcd === 'of-backups';
+  // The name is not suggested for another etcd, which would then be backed up into this cluster's repository.
+  if (isOtherEtcd && !isCompared) return [];
+  const needsName = uses.repository === 'named' || (settings.has('stateDir') && !settings.has('bucket'));
+  return needsName ? ['--cluster-name', String(daemon.clusterName)] : undefined;
+}
+
+/** For another etcd, the file's endpoints and logins are not used, nor are its certificates for a plain HTTP endpoint. */
+function isWithheld({ key }: FileValue, otherEndpoints: readonly string[] | undefined): boolean {
+  if (otherEndpoints === undefined) return false;
+  if (key === 'endpoints' || USERS.test(key)) return true;
+  return CERTIFICATES.test(key) && otherEndpoints.some((endpoint) => endpoint.startsWith('http:'));
 }
 
 /** The record of the disks describes the host, so it also serves a call for which the default file has no settings. */
-export function followRecordOfHost({ configPath }: Line, host: Host): void {
-  followDiskRecord(configPath ?? Object.values(defaultConfigPaths(host)).find(isReadable));
+export function followRecordOfHost({ saved }: Call, host: Host): void {
+  followDiskRecord(saved?.path ?? findDefaultFile(host));
 }
 
 /** A call that uses the settings of the installed service also gets its proxy and CAs, without which the store may be unreachable. */
-export function followNetworkOfService({ configPath, options }: Line, host: Host): void {
+export function followNetworkOfService({ saved, options }: Call, host: Host): void {
   // A folder needs no proxy, and that of the webhook may not reach the API server.
-  if (options['kubeconfig'] !== undefined && options['storageProvider'] === 'Local') return;
+  if (options['kubeconfig'] !== undefined && options.storageProvider === 'Local') return;
   const file = join(host.service.settings, 'snapshot.env');
-  const isOfService = configPath !== undefined && resolve(configPath) === defaultConfigPaths(host).system;
+  const isOfService = saved !== undefined && resolve(saved.path) === defaultConfigPaths(host).system;
   if (isOfService && isReadable(file)) offerNetworkVariables(readVariables(file));
 }
 
-export function namesOtherBackups({ options, used }: Line, saved: Options): boolean {
-  // The account is not compared, because a call may add one that the file leaves to its credentials.
-  const { storageProvider, bucket, storeFolder } = options;
-  const differs = (key: string): boolean => used.has(key) && options[key] !== saved[key];
-  return (
-    ['clusterName', 'storageProvider', 'storeEndpoint', 'storeFolder'].some(differs) ||
-    (used.has('bucket') && !isSameStore(saved, { storageProvider, bucket, storeFolder }))
-  );
-}
-
 /** After a move, `copy --bucket OLD --to-bucket NEW` names the saved store as its target, and no server of its own. */
-function copiesIntoSaved({ options, used }: Line, saved: Options): boolean {
+function copiesIntoSaved({ options, settings }: Call, saved: CallOptions): boolean {
   const { toStorageProvider: storageProvider, toBucket: bucket, toStoreFolder: storeFolder } = options;
   if (
     bucket === undefined ||
     storageProvider === undefined ||
-    [...used.keys()].some((key) => /^(?:store|toStore)/.test(key))
+    [...settings.keys()].some((key) => /^(?:store|toStore)/.test(key))
   ) {
     return false;
   }
-  const isOwnCluster = !used.has('clusterName') || options['clusterName'] === saved['clusterName'];
+  const isOwnCluster = !settings.has('clusterName') || options.clusterName === saved.clusterName;
   return isOwnCluster && isSameStore(saved, { storageProvider, bucket, storeFolder });
 }
 
 /** Returns whether a given flag conflicts with a setting of the default file. The flag wins, because the user did not ask for that file. */
-function isOverruled({ key, name = '' }: Pick<FileValue, 'key' | 'name'>, { flags }: Command, { used }: Line): boolean {
-  if (key === 'storeFolder' && used.has('bucket')) return true;
-  return [...used.values()].some(
+function isOverruled(
+  { key, name = '' }: Pick<FileValue, 'key' | 'name'>,
+  { command: { flags }, settings }: Call,
+): boolean {
+  if (key === 'storeFolder' && settings.has('bucket')) return true;
+  return [...settings.values()].some(
     ({ named }) => named.flag.conflicts?.includes(name) || flags[key]?.conflicts?.includes(named.name),
   );
 }

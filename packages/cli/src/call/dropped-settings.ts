@@ -1,16 +1,13 @@
 import { shellLine, type LocalizedText } from '@etcd-ops/texts';
-import type { CommandLine } from '../command-line/command-line.ts';
+import type { Call, CallOptions } from '../options/call.ts';
 import type { Flags } from '../options/define-command.ts';
 import { flagWords } from '../options/flag-words.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { offsiteSpec } from '../store/offsite-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import { describeStore } from '../store/places.ts';
+import { describeStore, type Options } from '../store/places.ts';
 import { CONNECTION_KEY } from '../store/store-spec.ts';
-import type { Options } from '../options/command-uses.ts';
 import { isSameStore } from '../choose-cluster/known-cluster.ts';
-
-type Line = Extract<CommandLine, { kind: 'run' }>;
 
 const PLACE_KEYS = ['bucket', 'storageProvider', 'storeFolder'];
 // Passwords and --identity-command are never printed.
@@ -18,8 +15,8 @@ const CLUSTER_KEYS = ['clusterName', 'identityFile', 'encryptionRecipients', 'en
 const ETCD_KEYS = ['endpoints', 'cacert', 'cert', 'key', 'etcdUsername', 'etcdPasswordFile'];
 
 /** Says that a call does not get the file of `init`, and names the `flags` that make up for it. */
-export function droppedNote(path: string, saved: Options, flags: readonly string[]): LocalizedText {
-  const [name, store] = [String(saved['clusterName']), describeStore(saved)];
+export function droppedNote(path: string, saved: CallOptions, flags: readonly string[]): LocalizedText {
+  const [name, store] = [String(saved.clusterName), describeStore(saved)];
   const note = {
     en: `Not used: ${path}, whose settings are for ${name} in ${store}.`,
     zh: `未使用 ${path}：其中的设置属于 ${store} 中的 ${name}。`,
@@ -35,30 +32,30 @@ export function droppedNote(path: string, saved: Options, flags: readonly string
  * Returns the saved settings that a call for other backups may lack, as flags. Credentials come only together with their own server.
  * `--config` would be shorter, but it also brings the retention and the state directory of the saved store.
  */
-export function missingFlags(flags: Flags, line: Line, saved: Options, needsEtcd: boolean): string[] {
-  const { options, used } = line;
-  const isOwnCluster = !used.has('clusterName') || options['clusterName'] === saved['clusterName'];
+export function missingFlags(flags: Flags, call: Call, saved: CallOptions, needsEtcd: boolean): string[] {
+  const { options, settings } = call;
+  const isOwnCluster = !settings.has('clusterName') || options.clusterName === saved.clusterName;
   const keys = [
-    ...(used.has('bucket') ? [] : PLACE_KEYS),
+    ...(settings.has('bucket') ? [] : PLACE_KEYS),
     ...(isOwnCluster ? CLUSTER_KEYS : []),
-    ...(isOwnCluster && needsEtcd && !used.has('etcdUsername') ? ETCD_KEYS : []),
+    ...(isOwnCluster && needsEtcd && !settings.has('etcdUsername') ? ETCD_KEYS : []),
   ];
-  const offered = { ...Object.fromEntries(keys.map((key) => [key, saved[key]])), ...connectionFor(line, saved) };
-  return flagWords(offered, Object.fromEntries(Object.entries(flags).filter(([key]) => !used.has(key))));
+  const offered = { ...Object.fromEntries(keys.map((key) => [key, saved[key]])), ...connectionFor(call, saved) };
+  return flagWords(offered, Object.fromEntries(Object.entries(flags).filter(([key]) => !settings.has(key))));
 }
 
 function withoutSlash(address: unknown): string {
   return String(address).replace(/\/$/, '');
 }
 
-function connectionFor({ options, used }: Line, saved: Options): Options {
+function connectionFor({ options, settings }: Call, saved: CallOptions): Options {
   const offsite = offsiteSpec(saved as RepositoryOptions)?.store;
   const copy = offsite && optionsOfStore(offsite);
   const known: Options = copy !== undefined && isSameStore(copy, options) ? copy : saved;
   const isSameServer = ['storeEndpoint', 'storeAccount'].every(
     (key) => options[key] === undefined || withoutSlash(options[key]) === withoutSlash(known[key]),
   );
-  const namesProvider = used.has('bucket') || used.has('storageProvider');
-  if (!isSameServer || (namesProvider && options['storageProvider'] !== known['storageProvider'])) return {};
+  const namesProvider = settings.has('bucket') || settings.has('storageProvider');
+  if (!isSameServer || (namesProvider && options.storageProvider !== known['storageProvider'])) return {};
   return Object.fromEntries(Object.entries(known).filter(([key]) => CONNECTION_KEY.test(key)));
 }

@@ -1,27 +1,27 @@
 import { EtcdOpsError, openStore, readInventory, readWriters } from '@etcd-ops/core';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
-import type { Command } from '../options/define-command.ts';
+import { usesOfCall, type Call } from '../options/call.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
-import { COMMAND_USES, type Options } from '../options/command-uses.ts';
 import { refuseReplica } from '../store/refuse-replica.ts';
 
 /**
- * Keeps a workstation from adding unencrypted backups to an encrypted repository. The configuration that `init` writes for a workstation
- * has no encryption recipients and no retention. So `snapshot --once` gets `likeDaemon`, which applies the settings that the daemon
- * recorded in the repository.
+ * Keeps a command that `creates` backups on a workstation from adding unencrypted ones to an encrypted repository. The configuration that
+ * `init` writes for a workstation has no encryption recipients and no retention. Returns true if a single backup must get `likeDaemon`,
+ * which applies the settings that the daemon recorded in the repository.
  * @throws EtcdOpsError USAGE for a daemon, an import, or a write to an off-site copy; any error of the store.
  */
-export async function withoutPlainText({ name }: Command, options: Options): Promise<Options> {
-  const { repository, writes } = COMMAND_USES[name]?.(options, []) ?? {};
-  const hasRecipients = (options['encryptionRecipients'] ?? options['encryptionRecipientsFile']) !== undefined;
-  if (repository !== 'creates' || writes === undefined || hasRecipients) return options;
-  const place = options as unknown as RepositoryOptions;
+export async function needsRecordedEncryption(call: Call): Promise<boolean> {
+  const { options } = call;
+  const { writes, isDaemon } = usesOfCall(call);
+  const hasRecipients = (options.encryptionRecipients ?? options.encryptionRecipientsFile) !== undefined;
+  if (writes === undefined || hasRecipients) return false;
+  const place = options as RepositoryOptions;
   const { isEncrypted, isRecorded, lastHost } = await inspectRepository(place);
   // The store may lie, but `init` saves a key only for encrypted backups.
-  const hasKey = (options['identityFile'] ?? options['identityCommand']) !== undefined;
-  if (!isEncrypted && !hasKey) return options;
-  if (options['once'] === true && (isRecorded || hasKey)) return { ...options, likeDaemon: true };
+  const hasKey = (options.identityFile ?? options.identityCommand) !== undefined;
+  if (!isEncrypted && !hasKey) return false;
+  if (options['once'] === true && (isRecorded || hasKey)) return true;
   const ofDaemon = {
     en: `Start the daemon on ${lastHost ?? 'a host of etcd'}. For one backup from here, add --once. To let this machine back up, run \`etcd-ops init --role host\`.`,
     zh: `请在 ${lastHost ?? 'etcd 主机'} 上启动守护进程。若只需从本机备份一次，请加上 --once；若要让本机承担备份，请运行 \`etcd-ops init --role host\`。`,
@@ -32,7 +32,7 @@ export async function withoutPlainText({ name }: Command, options: Options): Pro
       zh: `${place.clusterName} 的备份已加密，而这台工作站的设置会写入明文`,
     },
     remedy:
-      name === 'snapshot' && options['once'] !== true
+      isDaemon === true
         ? ofDaemon
         : { en: 'Name the recipients with --encryption-recipients.', zh: '请用 --encryption-recipients 指定接收者。' },
   });

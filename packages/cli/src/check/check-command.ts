@@ -1,5 +1,12 @@
-import { defineCommand } from '../options/define-command.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
 import { checkFlags } from './check-flags.ts';
+import { idleIf, isOn, when } from '../options/common-uses.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
+import { needlessWord, valueFor } from '../options/near-misses.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
+import { natsOpsFlags } from '../options/nats-options.ts';
+import { sshFlags } from '../options/ssh-options.ts';
+import type { CallView, Uses } from '../options/command-uses.ts';
 
 /** `etcd-ops check`: checks that everything is in place, and that the backups are recent enough. */
 export const checkCommand = defineCommand({
@@ -44,9 +51,38 @@ export const checkCommand = defineCommand({
       zh: '各项是否正常？',
     },
   ],
+  uses: checkUses,
+  flagScopes: [{ options: ['changesSince'], needs: ['versions'] }],
+  inherits: () => ({ ...READ_BACKUPS, ...natsOpsFlags, ...etcdFlags, ...sshFlags }),
+  strayWords: [
+    needlessWord,
+    valueFor('address', '--endpoints'),
+    valueFor('snapshotFile', 'inspect'),
+    valueFor('path', '--bucket'),
+    valueFor('name', '--cluster-name'),
+  ],
   exitCodes: [4, 5, 6, 8, 9, 11, 12, 13],
   run: async (options) => {
     const { runCheck } = await import('./run-check.ts');
     await runCheck(options);
   },
 });
+
+function checkUses({ options }: CallView<OptionsOf<typeof checkFlags>>): Uses {
+  const because = { en: '--no-etcd leaves the running cluster out', zh: '--no-etcd 不检查运行中的集群' };
+  const isWithEtcd = isOn(options, 'etcd');
+  const isRehearsed = isOn(options, 'recovery');
+  return {
+    repository: 'finds',
+    etcd: isRehearsed ? 'if-named' : when(isWithEtcd, 'of-backups'),
+    takesNats: true,
+    logsInOnHosts: isRehearsed,
+    idle: [
+      ...idleIf(!isWithEtcd && !isRehearsed, { sections: ['etcd'], because }),
+      ...idleIf(!isRehearsed, {
+        options: ['ssh', 'sudoPasswordFile'],
+        because: { en: 'only --recovery logs in on the hosts', zh: '只有 --recovery 才会登录主机' },
+      }),
+    ],
+  };
+}

@@ -7,7 +7,7 @@ import { identityFlags } from '../options/packing-options.ts';
 import { findingFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { sshFlags } from '../options/ssh-options.ts';
-import type { ChosenStoreOptions } from '../store/chosen-store.ts';
+import type { SavedOptions } from '../options/saved-options.ts';
 
 export const checkFlags = {
   maxAge: duration({
@@ -70,5 +70,4 @@ export const checkFlags = {
   ...outputFlags,
 };
 
-export type CheckOptions = OptionsOf<typeof checkFlags> &
-  Pick<ChosenStoreOptions, 'offsite'> & { isOfWorkstation?: boolean };
+export type CheckOptions = OptionsOf<typeof checkFlags> & Pick<SavedOptions, 'offsite' | 'isOfWorkstation'>;

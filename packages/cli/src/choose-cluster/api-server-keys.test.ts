@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { fakeHost } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { loadCommand } from '../commands/load-command.ts';
+import { findCommand } from '../commands/find-command.ts';
 import { recordDisks } from '../init/record-disks.ts';
 import { readFoundKeys } from './api-server-keys.ts';
 import { serviceFolders } from '../settings/service-folders.ts';
@@ -25,7 +25,7 @@ const hostWith = (files: Record<string, string>) => fakeHost({ files: { ...setti
 async function call(host: ReturnType<typeof fakeHost>, ...flags: string[]) {
   const environment = { ETCD_OPS_SYSTEM_ROOT: host.path('') };
   const line = await readCommandLine(
-    await loadCommand('undelete'),
+    await findCommand('undelete'),
     ['--config', host.path('config.yaml'), ...flags],
     {},
   );

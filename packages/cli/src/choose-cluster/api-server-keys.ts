@@ -2,38 +2,32 @@ import { readEncryptionConfig } from '@etcd-ops/actions/selection';
 import { currentDiskRecord } from '@etcd-ops/core';
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
-import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
-import { readConfigFile } from '../settings/config-file.ts';
-import { snapshotCommand } from '../snapshot/snapshot-command.ts';
+import type { Call, CallOptions, SavedSettings } from '../options/call.ts';
 import { isForPrograms } from '../options/understood-time.ts';
-import type { Options } from '../options/command-uses.ts';
-import { namesOtherBackups } from '../call/default-config.ts';
-import { ownsEndpoints } from './known-cluster.ts';
+import { namesOtherBackups, ownsEndpoints } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 import { isReadable } from '../settings/service-folders.ts';
-
-type Line = Extract<CommandLine, { kind: 'run' }>;
 
 /**
  * Reads the keys of this host's API server for a call about the cluster that `init` has set up here. The file is searched for each time,
  * because a rotation may move it. Nobody has asked for it, so a fault in it gives a note and no failure.
- * @param line Its options are complete, as `resolveTarget` returns them.
+ * @param call Its options are complete, as `resolveTarget` returns them.
  */
-export async function readFoundKeys(line: Line, { environment, tell }: Host): Promise<EncryptionConfig | undefined> {
-  const { options, configPath, isOfInit, isOfWorkstation } = line;
-  if (configPath === undefined || isOfInit !== true || isOfWorkstation === true) return undefined;
+export async function readFoundKeys(call: Call, { environment, tell }: Host): Promise<EncryptionConfig | undefined> {
+  const { options, saved } = call;
+  if (saved?.role !== 'host') return undefined;
   if ((options['encryptionConfig'] ?? options['nats']) !== undefined) return undefined;
   const { findEncryptionConfig } = await import('@etcd-ops/actions/hosts');
   const search = { root: environment['ETCD_OPS_SYSTEM_ROOT'], recorded: currentDiskRecord().encryptionConfig };
   const found = await findEncryptionConfig(search).catch(() => undefined);
-  const saved = found && (await readSaved(configPath).catch(() => undefined));
-  if (found === undefined || saved === undefined) return undefined;
+  const daemon = found && readDaemonOptions(saved);
+  if (found === undefined || daemon === undefined) return undefined;
   // A control-plane host may also back up the etcd of an application.
-  const isOfHost = found.endpoints.some((endpoint) => ownsEndpoints({ etcd: saved }, [endpoint]));
-  if (!isOfHost && saved['controlPlaneFiles'] !== true) return undefined;
+  const isOfHost = found.endpoints.some((endpoint) => ownsEndpoints({ etcd: daemon }, [endpoint]));
+  if (!isOfHost && daemon['controlPlaneFiles'] !== true) return undefined;
 
   const { path } = found;
-  const keys = mayMeanOtherCluster(line, saved) ? otherCluster(path) : await readKeys(path);
+  const keys = mayMeanOtherCluster(call, daemon) ? otherCluster(path) : await readKeys(path);
   const note = (text: LocalizedText): void => (isForPrograms(options) ? undefined : tell(text));
   if ('en' in keys) {
     note({ en: `The API server's keys are not used. ${keys.en}`, zh: `未使用 API server 的密钥。${keys.zh}` });
@@ -44,18 +38,18 @@ export async function readFoundKeys(line: Line, { environment, tell }: Host): Pr
   return keys;
 }
 
-async function readSaved(configPath: string): Promise<Options> {
-  const { values } = await readConfigFile(configPath, snapshotCommand);
-  return ((await readCommandLine(snapshotCommand, [], {}, values)) as Line).options;
+/** A call can succeed with settings that the daemon would refuse, so those only keep the keys from being used. */
+function readDaemonOptions(saved: SavedSettings): CallOptions | undefined {
+  try {
+    return saved.daemonOptions();
+  } catch {
+    return undefined;
+  }
 }
 
-function mayMeanOtherCluster(line: Line, saved: Options): boolean {
-  const { endpoints = [], allowOtherCluster } = line.options;
-  return (
-    allowOtherCluster === true ||
-    namesOtherBackups(line, saved) ||
-    !ownsEndpoints({ etcd: saved }, endpoints as string[])
-  );
+function mayMeanOtherCluster(call: Call, daemon: CallOptions): boolean {
+  const { endpoints = [], allowOtherCluster } = call.options;
+  return allowOtherCluster === true || namesOtherBackups(call, daemon) || !ownsEndpoints({ etcd: daemon }, endpoints);
 }
 
 function otherCluster(path: string): LocalizedText {

@@ -2,10 +2,11 @@ import { resolve } from 'node:path';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import { withoutUserinfo } from '../options/hide-secrets.ts';
-import type { Options, Uses } from '../options/command-uses.ts';
+import type { Uses } from '../options/command-uses.ts';
+import type { Options } from '../store/places.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { describeStore } from '../store/places.ts';
-import type { Call, Found } from './find-cluster.ts';
+import type { ClusterSearch, Found } from './find-cluster.ts';
 
 /**
  * Returns a line that tells the user what a command is about to change, such as `Target: etcd at 10.0.0.1:2379`. `uses.writes` is the kind
@@ -44,7 +45,7 @@ interface Origins {
  */
 export function preamble(
   { variables, found, target }: Origins,
-  { options, uses }: Omit<Call, 'isSet'>,
+  { options, uses }: Omit<ClusterSearch, 'isSet'>,
 ): LocalizedText[] {
   const name = found.cluster?.name ?? found.name;
   const onlyOne =

@@ -25,9 +25,10 @@ test.for<[string, object, object, Record<string, string>, CapturedBy | undefined
   ['nobody for a destination', { destination: 'far' }, DAEMON, {}, undefined],
   ['nobody for an earlier version of the store', { storeAsOf: 1 }, DAEMON, {}, undefined],
 ])('a flush asks %s', async ([, options, cluster, origins, expected]) => {
-  const used = new Map(Object.entries(origins).map(([name, origin]) => [name, { origin } as never]));
+  const sourceOf = (origin: string) => ({ source: origin.startsWith('-') ? 'flag' : 'variable' }) as never;
+  const settings = new Map(Object.entries(origins).map(([name, origin]) => [name, sourceOf(origin)]));
   const target = { options: { ...options }, cluster: cluster as KnownCluster };
-  expect(await findCapture(target, { options: GIVEN, used }, {} as Host)).toEqual(expected);
+  expect(await findCapture(target, { options: GIVEN, settings }, {} as Host)).toEqual(expected);
 });
 
 /** Records this process as a daemon that backs up the cluster prod into the folder `backups`, and returns its state directory. */
@@ -40,10 +41,10 @@ function register(nats?: { url: string }): string {
 }
 
 function findByBucket(bucket: string, clusterName: string): Promise<CapturedBy | undefined> {
-  const options = { storageProvider: 'Local', bucket: dir.file(bucket), clusterName };
+  const options = { storageProvider: 'Local' as const, bucket: dir.file(bucket), clusterName };
   const service = { settings: dir.file('etc'), state: dir.file('service') };
   const host = { environment: { XDG_STATE_HOME: dir.path }, service, tell: () => {} };
-  return findCapture({ options, cluster: undefined }, { options, used: new Map() }, host);
+  return findCapture({ options, cluster: undefined }, { options, settings: new Map() }, host);
 }
 
 test('a bucket leads to the running daemon that writes this cluster into it, and to no other', async () => {

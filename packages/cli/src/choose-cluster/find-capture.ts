@@ -9,10 +9,10 @@ import {
   UnflushedMark,
 } from '@etcd-ops/daemon';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import type { UsedFlag } from '../options/resolve-options.ts';
+import type { Call } from '../options/call.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import type { CapturedBy } from '../store/request-flush.ts';
-import type { Options } from '../options/command-uses.ts';
+import type { Options } from '../store/places.ts';
 import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 
@@ -23,13 +23,13 @@ import type { Host } from './list-known.ts';
  */
 export async function findCapture(
   { options, cluster }: { options: Options; cluster: KnownCluster | undefined },
-  { options: given, used }: { options: Options; used: ReadonlyMap<string, UsedFlag> },
+  { options: given, settings }: Pick<Call, 'options' | 'settings'>,
   host: Host,
 ): Promise<CapturedBy | undefined> {
   // A flush changes neither a further store nor an earlier version of this one.
   if ((options['destination'] ?? options['storeAsOf']) !== undefined) return undefined;
-  const origin = used.get('nats')?.origin;
-  const isNamed = origin !== undefined && (origin.startsWith('-') || !used.has('bucket'));
+  const source = settings.get('nats')?.source;
+  const isNamed = source === 'flag' || (source !== undefined && !settings.has('bucket'));
   const nats = cluster?.nats ?? cluster?.fleet ?? (isNamed ? given : undefined);
   if (nats !== undefined) return { nats };
   return cluster?.stateDir === undefined ? await findLocalDaemon(options, host) : { stateDir: cluster.stateDir };

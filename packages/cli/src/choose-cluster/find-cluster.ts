@@ -7,14 +7,15 @@ import { UsageError } from '@etcd-ops/texts';
 import type { RemoteOptions } from '../moments/remote-reads.ts';
 import { severalStored, storedClusters } from '../store/stored-clusters.ts';
 import { inOneLine, listOf, NAME_BUCKET, NAME_OR_ENDPOINTS, notKnown, several } from './choice-texts.ts';
-import type { Options, Uses } from '../options/command-uses.ts';
+import type { Uses } from '../options/command-uses.ts';
+import type { Options } from '../store/places.ts';
 import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import { askFleet, fleetOfEnvironment, listKnown, listStopped, type Host, type KnownClusters } from './list-known.ts';
 import { describeStore, holdsRepository } from '../store/places.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 
-/** One invocation of a command. */
-export interface Call {
+/** What is known of a call while its cluster is searched for. Each step fills in more of its options. */
+export interface ClusterSearch {
   options: Options;
   /** What the command works on: backups (`repository`), a running cluster (`etcd`), or the services of a fleet or daemon (`fleet`). */
   uses: Uses;
@@ -40,19 +41,19 @@ export interface Found {
  * `finds` its repository accepts the only candidate. With `named` it needs --cluster-name, and with `creates` nothing is searched.
  * @throws UsageError if the command needs one cluster and several match; EtcdOpsError if a named fleet or daemon fails.
  */
-export async function findCluster(call: Call, host: Host): Promise<Found> {
-  const { options, uses, isSet } = call;
+export async function findCluster(search: ClusterSearch, host: Host): Promise<Found> {
+  const { options, uses, isSet } = search;
   const name = isSet('clusterName') ? String(options['clusterName']) : undefined;
   if (uses.repository === 'creates' || (uses.repository === 'named' && name === undefined)) return {};
-  if (isLeftToFleet(call)) {
-    return name === undefined && uses.fleet !== 'all-clusters' ? await findOnlyFleetCluster(call) : {};
+  if (isLeftToFleet(search)) {
+    return name === undefined && uses.fleet !== 'all-clusters' ? await findOnlyFleetCluster(search) : {};
   }
 
   const isLocal = (options['storageProvider'] ?? 'Local') === 'Local';
   const isInLocalFolder = isLocal && holdsRepository(String(options['bucket']), name ?? DEFAULT_CLUSTER);
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
-  const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(call));
-  const instead = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(call, host) : undefined;
+  const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(search));
+  const instead = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(search, host) : undefined;
   if (instead !== undefined) return { cluster: instead };
   // A change must not store its safety backup with those of another etcd, so there the endpoints choose the repository.
   const isChosenByEtcd = uses.backsUpFirst === true && options['endpoints'] !== undefined;
@@ -61,7 +62,7 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   // The default name keeps its meaning where it has backups.
   const isDefault = isInLocalFolder || stored.some((one) => one.name === DEFAULT_CLUSTER && one.store === undefined);
   const only = stored.length === 1 && !isDefault ? stored[0] : undefined;
-  const located = { ...call, options: { ...options, ...only?.store } };
+  const located = { ...search, options: { ...options, ...only?.store } };
   const wanted = name ?? (isDefault ? DEFAULT_CLUSTER : isStoreSet ? only?.name : undefined);
   // Backups in the default folder count like a flag that names it.
   const found = await chooseAmongKnown(
@@ -75,7 +76,7 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
 }
 
 /** Whether the command must reach etcd and has no endpoints yet. For `if-named` commands, etcd is optional. */
-export function needsEndpoints({ options, uses }: Omit<Call, 'isSet'>): boolean {
+export function needsEndpoints({ options, uses }: Omit<ClusterSearch, 'isSet'>): boolean {
   return uses.etcd !== undefined && uses.etcd !== 'if-named' && options['endpoints'] === undefined;
 }
 
@@ -83,11 +84,11 @@ export function needsEndpoints({ options, uses }: Omit<Call, 'isSet'>): boolean 
  * Handles backups in the default folder while a known cluster stores its own elsewhere, and tells the user which are used. Returns the
  * known cluster if the folder only holds stray backups of the same etcd.
  */
-async function preferKnownOverDefault(call: Call, host: Host): Promise<KnownCluster | undefined> {
-  const { options, uses, isSet } = call;
-  if (uses.repository === undefined && !needsEndpoints(call)) return undefined;
+async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promise<KnownCluster | undefined> {
+  const { options, uses, isSet } = search;
+  if (uses.repository === undefined && !needsEndpoints(search)) return undefined;
   const [folder, name] = [describeStore(options), (options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER];
-  const { clusters } = await knownFor(call, host, { withFleet: false });
+  const { clusters } = await knownFor(search, host, { withFleet: false });
   const all = clusters.length > 0 ? clusters : await listStopped(host);
   const known = all.filter((one) => !isSet('clusterName') || one.name === name);
   if (known.length === 0 || known.some((one) => one.name === name && describeStore(one.store) === folder)) {
@@ -122,12 +123,16 @@ interface Wanted {
 }
 
 /** Chooses among the clusters of daemons, services and the fleet. */
-async function chooseAmongKnown(call: Call, { wanted, hasStore, hasStored }: Wanted, host: Host): Promise<Found> {
-  const { options, uses, isSet } = call;
+async function chooseAmongKnown(
+  search: ClusterSearch,
+  { wanted, hasStore, hasStored }: Wanted,
+  host: Host,
+): Promise<Found> {
+  const { options, uses, isSet } = search;
   const name = isSet('clusterName') ? wanted : undefined;
   const needsStore = uses.repository !== undefined && !hasStore;
   const needsName = uses.repository !== undefined && wanted === undefined;
-  const needsEtcd = needsEndpoints(call);
+  const needsEtcd = needsEndpoints(search);
   // `alone` means that the command works on the running cluster, whatever the backups hold.
   const areEndpointsEnough = uses.etcd === 'alone' && uses.repository === undefined && !needsEtcd;
   // A known cluster adds the credentials of a remote store, and the key.
@@ -136,10 +141,10 @@ async function chooseAmongKnown(call: Call, { wanted, hasStore, hasStored }: Wan
     mayLackSecrets || uses.fleet !== undefined || (uses.etcd !== undefined && uses.etcd !== 'if-named');
   if (areEndpointsEnough || !(needsStore || needsName || mayNeedMore)) return {};
 
-  const { clusters, isComplete } = await knownFor(call, host, { withFleet: !hasStore && (needsStore || needsEtcd) });
+  const { clusters, isComplete } = await knownFor(search, host, { withFleet: !hasStore && (needsStore || needsEtcd) });
   const inStore = clusters.filter(({ store }) => !hasStore || isSameStore(store, options));
   const choose = async (among: KnownCluster[]): Promise<KnownCluster[]> =>
-    wanted === undefined ? await filterByEndpoints(among, call, host) : among.filter((one) => one.name === wanted);
+    wanted === undefined ? await filterByEndpoints(among, search, host) : among.filter((one) => one.name === wanted);
   const candidates = await choose(inStore);
   const [first] = candidates;
   if (first === undefined) {
@@ -170,7 +175,7 @@ async function chooseAmongKnown(call: Call, { wanted, hasStore, hasStored }: Wan
 /** Narrows the known clusters by --endpoints, so that the backups of one cluster are not paired with another etcd. */
 async function filterByEndpoints(
   clusters: KnownCluster[],
-  { options, uses }: Call,
+  { options, uses }: ClusterSearch,
   host: Host,
 ): Promise<KnownCluster[]> {
   const endpoints = options['endpoints'] as string[] | undefined;
@@ -180,15 +185,15 @@ async function filterByEndpoints(
 }
 
 /** Finds the repository for the safety backup of a change, where only the endpoints say which cluster is meant. */
-export async function findByEtcd(call: Call, host: Host): Promise<Found> {
-  const { options, isSet } = call;
+export async function findByEtcd(search: ClusterSearch, host: Host): Promise<Found> {
+  const { options, isSet } = search;
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
   const { liveClusterId } = await import('../daemon/live-cluster-id.ts');
   const { repositoriesOf } = await import('./same-etcd.ts');
   const etcd = { endpoints: options['endpoints'] as string[], readId: () => liveClusterId(options) };
   const isWanted = ({ name, store }: KnownCluster): boolean =>
     (!isSet('clusterName') || name === options['clusterName']) && (!isStoreSet || isSameStore(store, options));
-  const { clusters } = await knownFor(call, host, { withFleet: false });
+  const { clusters } = await knownFor(search, host, { withFleet: false });
   const known = clusters.length > 0 ? clusters : await listStopped(host);
   const [cluster] = await repositoriesOf(etcd, known.filter(isWanted), host);
   if (cluster !== undefined || isSet('clusterName')) return { cluster };
@@ -198,7 +203,7 @@ export async function findByEtcd(call: Call, host: Host): Promise<Found> {
 }
 
 /** Returns whether the command finds its cluster by asking the fleet or daemon itself. A standby daemon has no NATS and cannot be asked. */
-export function isLeftToFleet({ options: { nats, stateDir }, uses }: Omit<Call, 'isSet'>): boolean {
+export function isLeftToFleet({ options: { nats, stateDir }, uses }: Omit<ClusterSearch, 'isSet'>): boolean {
   if (uses.fleet === undefined) return false;
   if (nats !== undefined) return true;
   if (uses.fleet !== 'all-clusters' || typeof stateDir !== 'string') return false;
@@ -207,7 +212,11 @@ export function isLeftToFleet({ options: { nats, stateDir }, uses }: Omit<Call, 
   return record?.clusters.length !== 1 || (!record.hasEnded && existsSync(join(stateDir, 'nats.json')));
 }
 
-async function knownFor({ options, isSet }: Call, host: Host, scope: { withFleet: boolean }): Promise<KnownClusters> {
+async function knownFor(
+  { options, isSet }: ClusterSearch,
+  host: Host,
+  scope: { withFleet: boolean },
+): Promise<KnownClusters> {
   // The image sets ETCD_OPS_STATE_DIR in every container, also in those of a fleet.
   const isOverruled =
     options['stateDir'] === host.environment['ETCD_OPS_STATE_DIR'] && fleetOfEnvironment(host) !== undefined;
@@ -220,7 +229,7 @@ async function knownFor({ options, isSet }: Call, host: Host, scope: { withFleet
 }
 
 /** Returns the name of the fleet's only cluster. Errors are ignored, because the command's own request reports them with more context. */
-async function findOnlyFleetCluster({ options, uses }: Call): Promise<Found> {
+async function findOnlyFleetCluster({ options, uses }: ClusterSearch): Promise<Found> {
   const { clustersOfFleet, namesOfFleet } = await import('./ask-fleet.ts');
   try {
     const names =

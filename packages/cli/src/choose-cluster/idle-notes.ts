@@ -1,7 +1,8 @@
 import type { LogLevel } from '@etcd-ops/service-kit';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { IdleNotes } from '../options/idle-flags.ts';
-import type { Options, Uses } from '../options/command-uses.ts';
+import type { Uses } from '../options/command-uses.ts';
+import type { Options } from '../store/places.ts';
 
 interface NoteHost {
   isTerminal: boolean;

@@ -1,17 +1,18 @@
 import { join, resolve } from 'node:path';
 import { readFleetFile, stateDirectory } from '@etcd-ops/daemon';
-import { readCommandLine } from '../command-line/command-line.ts';
-import { snapshotCommand } from '../snapshot/snapshot-command.ts';
+import { COMMANDS } from '../commands/command-list.ts';
+import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
-import type { Options } from '../options/command-uses.ts';
+import type { Options } from '../store/places.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
 import { holdsRepository } from '../store/places.ts';
 import { isCloudVariable } from '../store/store-env.ts';
 import { readVariables } from '../settings/read-variables.ts';
+import { readServiceOptions } from '../settings/saved-settings.ts';
 
 /** The folders of the units in deploy/systemd. */
 export interface ServiceFolders {
@@ -28,9 +29,8 @@ export async function clusterOfSnapshotService({ settings, state }: ServiceFolde
   const file = join(settings, 'snapshot.env');
   // A variable of EnvironmentFile= overrides that of Environment=. Source: systemd.exec(5).
   const environment = { ETCD_OPS_BUCKET: join(state, 'backups'), ...readVariables(file) };
-  const line = await readCommandLine(snapshotCommand, [], environment);
-  if (line.kind === 'help') return [];
-  const options = withAbsolutePaths({ ...etcdctlOptions(line.options, environment), ...line.options }, state);
+  const saved = await readServiceOptions(environment, COMMANDS);
+  const options = withAbsolutePaths({ ...etcdctlOptions(saved, environment), ...saved }, state);
   const name = String(options['clusterName']);
   const isLocal = options['storageProvider'] === 'Local';
   if (isLocal && !holdsRepository(String(options['bucket']), name)) return [];
@@ -80,7 +80,7 @@ function withAbsolutePaths(options: Options, directory: string): Options {
     key === 'bucket' ? options['storageProvider'] === 'Local' : flag.completes !== undefined || flag.value === 'files';
   const absolute = (path: unknown): unknown =>
     Array.isArray(path) ? path.map(absolute) : resolve(directory, String(path));
-  const paths = flagsOf(snapshotCommand).filter((named) => options[named.key] !== undefined && isPath(named));
+  const paths = flagsOf(DAEMON_COMMAND).filter((named) => options[named.key] !== undefined && isPath(named));
   return { ...options, ...Object.fromEntries(paths.map(({ key }) => [key, absolute(options[key])])) };
 }
 

@@ -3,8 +3,9 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { addressOf, optionsOfEtcd } from '../options/etcd-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { describeStore } from '../store/places.ts';
-import type { Options } from '../options/command-uses.ts';
+import type { Options } from '../store/places.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
+import type { Call, CallOptions } from '../options/call.ts';
 
 /** A cluster that a daemon, the installed service or a fleet backs up. Commands take from it the options that the user omitted. */
 export interface KnownCluster {
@@ -39,6 +40,20 @@ export function knownBySpec(spec: ClusterSpec, about: Omit<KnownCluster, 'name' 
 export function isSameStore(known: Options, given: Options): boolean {
   const isUnsetOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
   return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isUnsetOrSame);
+}
+
+/** Returns whether a call names another cluster or store than the `saved` options do. */
+export function namesOtherBackups(
+  { options, settings }: Pick<Call, 'options' | 'settings'>,
+  saved: CallOptions,
+): boolean {
+  // The account is not compared, because a call may add one that the file leaves to its credentials.
+  const { storageProvider, bucket, storeFolder } = options;
+  const differs = (key: string): boolean => settings.has(key) && options[key] !== saved[key];
+  return (
+    ['clusterName', 'storageProvider', 'storeEndpoint', 'storeFolder'].some(differs) ||
+    (settings.has('bucket') && !isSameStore(saved, { storageProvider, bucket, storeFolder }))
+  );
 }
 
 /** Whether all these endpoints are the cluster's own, so that they may get its credentials. */

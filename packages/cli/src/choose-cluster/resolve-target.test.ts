@@ -5,9 +5,9 @@ import { tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { COMMANDS } from '../commands/command-list.ts';
-import { loadCommand } from '../commands/load-command.ts';
+import { findCommand } from '../commands/find-command.ts';
 import { variableName } from '../options/define-command.ts';
-import { COMMAND_USES, type Options } from '../options/command-uses.ts';
+import type { Options } from '../store/places.ts';
 import { resolveTarget } from './resolve-target.ts';
 
 let dir: TempDir;
@@ -32,11 +32,10 @@ interface Resolved {
 /** Does all that precedes the command itself. */
 async function resolved(line: string | string[], environment: Record<string, string> = {}): Promise<Resolved> {
   const [name, ...args] = typeof line === 'string' ? line.split(' ') : line;
-  const command = await loadCommand(name!);
+  const command = await findCommand(name!);
   const read = await readCommandLine(command, args, environment);
   if (read.kind === 'help') throw new Error('help was asked for');
   const told: string[] = [];
-  const words = read.argument === undefined ? [] : [read.argument, ...read.more];
   const service = { settings: dir.file('etc'), state: dir.file('state') };
   // A folder stands for each remote bucket.
   const openStore = ({ storageProvider, bucket, storeFolder = '' }: Options) =>
@@ -45,8 +44,8 @@ async function resolved(line: string | string[], environment: Record<string, str
       bucket: storageProvider === 'Local' ? String(bucket) : dir.file('remote', String(bucket), String(storeFolder)),
     });
   const host = { environment, service, openStore, isTerminal: true, tell: ({ en }: { en: string }) => told.push(en) };
-  await using target = await resolveTarget(command, { options: read.options, words, used: read.used }, host);
-  const file = target.options['etcdPasswordFile'] as string | undefined;
+  await using target = await resolveTarget(read, host);
+  const file = target.options.etcdPasswordFile;
   return { options: target.options, told, password: file === undefined ? undefined : readFileSync(file, 'utf8') };
 }
 
@@ -112,7 +111,8 @@ function sourcesOf(settings: Record<string, string>): Record<string, [string[], 
 test('every command with flags for etcd or a repository says what it uses, and is in the tables below', () => {
   const listed = (lines: string[]): string[] => lines.map((line) => line.split(' ')[0]!);
   const having = (flag: string): string[] => COMMANDS.filter(({ flags }) => flag in flags).map(({ name }) => name);
-  expect(Object.keys(COMMAND_USES)).toEqual(expect.arrayContaining([...having('endpoints'), ...having('bucket')]));
+  const declaring = COMMANDS.filter(({ uses }) => uses !== undefined).map(({ name }) => name);
+  expect(declaring).toEqual(expect.arrayContaining([...having('endpoints'), ...having('bucket')]));
   expect([...listed(REACH_ETCD), 'cluster', 'init', 'status']).toEqual(expect.arrayContaining(having('endpoints')));
   const ownPlace = ['snapshot', 'import', 'ensure', 'cluster', 'fleet', 'init', 'members'];
   expect([...listed(READ_BACKUPS), ...ownPlace]).toEqual(expect.arrayContaining(having('bucket')));

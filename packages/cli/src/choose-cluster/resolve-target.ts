@@ -1,7 +1,7 @@
 /**
- * Decides which cluster a command means, before the command runs. `command-uses.ts` says what each one needs.
+ * Decides which cluster a command means, before the command runs. The `uses` of its definition say what it needs.
  *
- * 1. Flags, variables and the file always win. The file of `init` counts only for its own cluster (`default-config.ts`).
+ * 1. Flags, variables and the file always win. The file of `init` counts only for its own cluster (`call/default-config.ts`).
  * 2. A bucket without a name is listed (`store/stored-clusters.ts`). Its only cluster is the one that is meant.
  * 3. A known cluster fills in the rest (`list-known.ts`): that of a daemon, of the installed service or of a fleet. A daemon that cannot be
  *    asked is known by the record in its state directory. One that has stopped comes last.
@@ -20,25 +20,27 @@ import { type LocalizedText, shellLine, UsageError } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
 import { IdleFlagReporter } from '../options/idle-flags.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
-import type { UsedFlag } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
 import { fromStore } from '../store/stored-clusters.ts';
-import { COMMAND_USES, type Options, type Uses } from '../options/command-uses.ts';
+import { usesOfCall, type Call, type CallOptions } from '../options/call.ts';
+import type { Uses } from '../options/command-uses.ts';
+import type { Options } from '../store/places.ts';
 import { describeTarget, preamble } from './describe-target.ts';
 import { findCapture } from './find-capture.ts';
-import { findByEtcd, findCluster, isLeftToFleet, needsEndpoints, type Call, type Found } from './find-cluster.ts';
+import {
+  findByEtcd,
+  findCluster,
+  isLeftToFleet,
+  needsEndpoints,
+  type ClusterSearch,
+  type Found,
+} from './find-cluster.ts';
 import { etcdctlEndpoints, ownsEndpoints, type KnownCluster } from './known-cluster.ts';
 import { flagsOutOfScope } from '../options/flag-scopes.ts';
 import { openIdleNotes } from './idle-notes.ts';
 import { askFleet, type Host } from './list-known.ts';
 import { hasStoreKeys, offerStoreVariables } from '../store/store-env.ts';
 import { systemPath } from '../settings/service-folders.ts';
-
-export interface GivenCall {
-  options: Options;
-  words: readonly string[];
-  used: ReadonlyMap<string, UsedFlag>;
-}
 
 export interface TargetHost extends Host {
   isTerminal: boolean;
@@ -47,26 +49,9 @@ export interface TargetHost extends Host {
 
 /** The options of a call. Its password file may be temporary, so they end with the scope. */
 export interface Target extends AsyncDisposable {
-  readonly options: Options;
+  readonly options: CallOptions;
   readonly idleFlags?: IdleFlagReporter;
 }
-
-/** These commands have the captured changes stored before they read the backups (`flush-captured.ts`). */
-const FLUSHING_COMMANDS = new Set([
-  'restore',
-  'recover',
-  'ensure',
-  'undelete',
-  'rollback',
-  'get',
-  'diff',
-  'history',
-  'at',
-  'usage',
-  'pin',
-  'protect',
-  'ui',
-]);
 
 const STORE_CREDENTIALS = ['storeCredentialsDir', 'storeCredentialsFile', 'storeProfile'];
 
@@ -83,55 +68,71 @@ const ETCD_GROUPS = [
  * and what the command is going to change.
  * @throws UsageError; EtcdOpsError of a store, fleet or daemon that the options name.
  */
-export async function resolveTarget(command: Command, given: GivenCall, host: TargetHost): Promise<Target> {
-  const uses = COMMAND_USES[command.name]?.(given.options, given.words) ?? {};
-  refuseAsOfWithFleet(uses, given);
-  const idleFlags = new IdleFlagReporter(given.used, await openIdleNotes(given.options, uses, host));
-  for (const idle of [...(uses.idle ?? []), ...flagsOutOfScope(command, given.options, given.words)]) {
-    idleFlags.report(idle);
-  }
-  const call = { options: given.options, uses, isSet: (key: string) => given.used.has(key) };
+export async function resolveTarget(call: Call, host: TargetHost): Promise<Target> {
+  const { command, settings } = call;
+  const uses = usesOfCall(call);
+  refuseAsOfWithFleet(uses, call.options);
+  const idleFlags = await reportIdleFlags(call, uses, host);
+  const search = { options: call.options, uses, isSet: (key: string) => settings.has(key) };
   const isNamedByEtcdctl =
-    uses.repository === undefined && !call.isSet('clusterName') && etcdctlEndpoints(host.environment) !== undefined;
-  let found = uses.etcd === 'alone' && isNamedByEtcdctl ? {} : await findCluster(call, host);
-  let options = withFound(command, call, found);
+    uses.repository === undefined && !settings.has('clusterName') && etcdctlEndpoints(host.environment) !== undefined;
+  let found = uses.etcd === 'alone' && isNamedByEtcdctl ? {} : await findCluster(search, host);
+  let options = withFound(command, search, found);
   let variables: LocalizedText | undefined;
   const tellUsed = (line: string): void => void (variables = { en: line, zh: line });
   if (uses.etcd !== undefined) {
-    options = await withVariables({ ...call, options }, found.cluster, { ...host, tellUsed });
+    options = await withVariables({ ...search, options }, found.cluster, { ...host, tellUsed });
   }
   // The backup user never writes keys. A user from --user or etcdctl's variables is the operator's own, and may write.
   const isPerson =
-    options['etcdUsername'] !== undefined && (given.used.get('etcdUsername')?.origin ?? '--user') === '--user';
-  if (uses.etcd !== undefined) options = withKnownEtcd(options, found.cluster, call);
-  options = await withRecordedEtcd({ ...call, options }, host);
+    options['etcdUsername'] !== undefined && (settings.get('etcdUsername')?.origin ?? '--user') === '--user';
+  if (uses.etcd !== undefined) options = withKnownEtcd(options, found.cluster, search);
+  options = await withRecordedEtcd({ ...search, options }, host);
   await using opened = new AsyncDisposableStack();
   if (uses.etcd !== undefined) {
     ({ options } = opened.use(await withPasswordFile(options, { isWriter: isPerson && uses.writesAsUser === true })));
   }
-  // A plain client needs an endpoint that works. Commands that check the members' health try all of them anyway.
-  const isPlainClient = uses.fleet === undefined && (uses.etcd === 'alone' || uses.writesAsUser === true);
-  if (isPlainClient && found.cluster !== undefined && options['endpoints'] === found.cluster.etcd['endpoints']) {
-    const { findWorkingEndpoints } = await import('./same-etcd.ts');
-    options = { ...options, endpoints: await findWorkingEndpoints(found.cluster, options, host) };
-  }
+  options = await withWorkingEndpoints({ ...search, options }, found.cluster, host);
   const isOnlyEtcd =
     options['endpoints'] !== undefined && (found.cluster ?? found.name ?? options['nats']) === undefined;
   if ((uses.backsUpFirst === true || uses.asksRecordedMembers === true) && isOnlyEtcd) {
-    found = await findByEtcd({ ...call, options }, host);
-    options = withFound(command, { ...call, options }, found);
+    found = await findByEtcd({ ...search, options }, host);
+    options = withFound(command, { ...search, options }, found);
   }
-  const hasGained = ['bucket', 'clusterName', 'endpoints'].some((key) => options[key] !== given.options[key]);
+
+  const hasGained = ['bucket', 'clusterName', 'endpoints'].some((key) => options[key] !== call.options[key]);
   const isTargetShown = !isForPrograms(options) && (uses.logs !== true || host.isTerminal);
   const target = isTargetShown ? await nameTarget(options, uses) : undefined;
   for (const line of preamble({ variables, found: hasGained ? found : {}, target }, { options, uses })) host.tell(line);
-  const flushes = FLUSHING_COMMANDS.has(command.name) || (command.name === 'gc' && given.used.has('before'));
-  // A promotion works without a repository, but reads one that is named.
-  if ((flushes && uses.repository !== undefined) || command.name === 'mirror') {
-    options = { ...options, capturedBy: await findCapture({ options, cluster: found.cluster }, given, host) };
+  if (uses.flushes === true) {
+    options = { ...options, capturedBy: await findCapture({ options, cluster: found.cluster }, call, host) };
+  }
+  if (uses.findsApiServerKeys === true && call.saved?.role !== undefined) {
+    const { readFoundKeys } = await import('./api-server-keys.ts');
+    options = { ...options, foundKeys: await readFoundKeys({ ...call, options }, host) };
   }
   const kept = opened.move();
   return { options, idleFlags, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+/** Warns of the flags that the command's definition declares idle in this call, and returns the reporter for further ones. */
+async function reportIdleFlags(call: Call, uses: Uses, host: TargetHost): Promise<IdleFlagReporter> {
+  const { command, options, words, settings } = call;
+  const reporter = new IdleFlagReporter(settings, await openIdleNotes(options, uses, host));
+  for (const idle of [...(uses.idle ?? []), ...flagsOutOfScope(command, options, words)]) reporter.report(idle);
+  return reporter;
+}
+
+/** A plain client needs an endpoint that works. Commands that check the members' health try all of them anyway. */
+async function withWorkingEndpoints(
+  { options, uses }: ClusterSearch,
+  known: KnownCluster | undefined,
+  host: Host,
+): Promise<Options> {
+  const isPlainClient = uses.fleet === undefined && (uses.etcd === 'alone' || uses.writesAsUser === true);
+  if (!isPlainClient || known === undefined || options['endpoints'] !== known.etcd['endpoints']) return options;
+  const { findWorkingEndpoints } = await import('./same-etcd.ts');
+  return { ...options, endpoints: await findWorkingEndpoints(known, options, host) };
 }
 
 /** Only a fleet knows where it stores a cluster, so it is asked. If it cannot tell, the command reports why. */
@@ -143,11 +144,11 @@ async function nameTarget(options: Options, uses: Uses): Promise<LocalizedText |
 }
 
 /** Takes the endpoints from the repository's record if nothing listens on etcd's default port on this machine. */
-async function withRecordedEtcd(call: Call, host: Host): Promise<Options> {
-  const { options, uses, isSet } = call;
+async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Options> {
+  const { options, uses, isSet } = search;
   // The repairs read the record themselves.
-  const isUnset = needsEndpoints(call) && uses.repository !== 'creates' && uses.fleet !== 'one-cluster';
-  if (!isUnset || !isSet('bucket') || isLeftToFleet(call) || options['allowOtherCluster'] === true) return options;
+  const isUnset = needsEndpoints(search) && uses.repository !== 'creates' && uses.fleet !== 'one-cluster';
+  if (!isUnset || !isSet('bucket') || isLeftToFleet(search) || options['allowOtherCluster'] === true) return options;
   const { isDefaultPortServed, reachOfRecord, readRecordedEtcd } = await import('../store/recorded-etcd.ts');
   if (await isDefaultPortServed(systemPath('/proc/net', host.environment))) return options;
   const name = (options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER;
@@ -164,7 +165,7 @@ async function withRecordedEtcd(call: Call, host: Host): Promise<Options> {
 }
 
 /** Refuses --store-as-of with a daemon or fleet, because their services can read only the current state of the store. */
-function refuseAsOfWithFleet({ fleet }: Uses, { options }: GivenCall): void {
+function refuseAsOfWithFleet({ fleet }: Uses, options: Options): void {
   const isAsked = options['nats'] !== undefined || (fleet === 'all-clusters' && options['stateDir'] !== undefined);
   if (options['storeAsOf'] === undefined || fleet === undefined || !isAsked) return;
   const message = {
@@ -179,7 +180,7 @@ function refuseAsOfWithFleet({ fleet }: Uses, { options }: GivenCall): void {
 }
 
 /** Fills the options that the user did not set from the cluster that was found: store, name, private keys, state directory and NATS. */
-function withFound(command: Command, { options, uses, isSet }: Call, found: Found): Options {
+function withFound(command: Command, { options, uses, isSet }: ClusterSearch, found: Found): Options {
   const { cluster, name, stateDir, nats } = found;
   const directory = cluster?.stateDir ?? stateDir;
   const isUsable = (path: string | undefined): boolean =>
@@ -216,7 +217,7 @@ function withFound(command: Command, { options, uses, isSet }: Call, found: Foun
 
 /** Adds etcdctl's variables. Their code reads stores, so it is loaded only where one is set. */
 async function withVariables(
-  { options, uses }: Call,
+  { options, uses }: ClusterSearch,
   known: KnownCluster | undefined,
   host: Host & { tellUsed: (line: string) => void },
 ): Promise<Options> {
@@ -243,7 +244,7 @@ async function withVariables(
 }
 
 /** Certificates and passwords go only to the cluster that they belong to, and only if their files are on this host. */
-function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses, isSet }: Call): Options {
+function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses, isSet }: ClusterSearch): Options {
   if (known === undefined || (uses.etcd === 'if-named' && options['endpoints'] === undefined)) return options;
   const { etcd } = known;
   const endpoints = (options['endpoints'] ?? etcd['endpoints']) as string[];

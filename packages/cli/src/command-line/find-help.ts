@@ -1,4 +1,5 @@
-import { isCommand } from '../commands/load-command.ts';
+import { COMMANDS } from '../commands/command-list.ts';
+import { isCommand } from '../commands/find-command.ts';
 import { isTopic } from '../help/topic-list.ts';
 import { topicOfFlag } from '../help/topics.ts';
 import { flagsByName, flagsOf } from '../options/flag-index.ts';
@@ -8,11 +9,11 @@ import { commandForWord, formsOf } from '../options/near-misses.ts';
  * Returns the arguments of `help` for words that name no command and no topic: a task, a setting or a page of the manual. The first known
  * word decides, and whole words come before their parts.
  */
-export async function findHelp(typed: readonly string[]): Promise<string[] | undefined> {
+export function findHelp(typed: readonly string[]): string[] | undefined {
   const words = typed.map((word) => word.toLowerCase().replaceAll(/^.*\/|\.md(?:#.*)?$/g, ''));
   return (
     words.flatMap(formsOf).map(pageOfWord).find(Boolean) ??
-    (await pageOfFlag(words[0]!)) ??
+    pageOfFlag(words[0]!) ??
     words
       .flatMap((word) => word.split('-'))
       .flatMap(formsOf)
@@ -30,10 +31,9 @@ function pageOfWord(word: string): string[] | undefined {
   return call?.replace(/^help /, '').split(' ');
 }
 
-async function pageOfFlag(name: string): Promise<string[] | undefined> {
+function pageOfFlag(name: string): string[] | undefined {
   const topic = topicOfFlag(name);
   if (topic !== undefined) return [topic];
-  const { COMMANDS } = await import('../commands/command-list.ts');
   const owner = COMMANDS.find((command) => flagsByName(flagsOf(command)).has(name));
   return owner && [owner.name, '--all'];
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../commands/command-list.ts';
-import { isCommand, loadCommand } from '../commands/load-command.ts';
+import { isCommand, findCommand } from '../commands/find-command.ts';
 import { TOPIC_NAMES } from '../help/topic-list.ts';
 import { flagsOf, spellings } from '../options/flag-index.ts';
 import { runProgram } from '../program.ts';
@@ -111,7 +111,7 @@ test.each([
     stderr: expect.stringContaining(`\`etcd-ops ${meant}\``) as string,
   });
   const [name = '', ...args] = meant.split(' ');
-  if (name !== 'help') await readCommandLine(await loadCommand(name), args, {});
+  if (name !== 'help') await readCommandLine(await findCommand(name), args, {});
 });
 
 test('no topic has the name of a command', () => {
@@ -143,7 +143,7 @@ describe.each(COMMANDS)('$name', (command) => {
       .flatMap((other) => other.command.split(', '));
     for (const reference of references) {
       const [name, ...words] = reference.split(' ');
-      const other = await loadCommand(name!);
+      const other = await findCommand(name!);
       const known = [...(other.argument?.choices ?? []), ...flagsOf(other).flatMap(spellings)];
       expect(known).toEqual(expect.arrayContaining(words));
     }

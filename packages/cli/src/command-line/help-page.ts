@@ -1,6 +1,7 @@
 import { languageOf } from '@etcd-ops/texts';
-import { isCommand, loadCommand } from '../commands/load-command.ts';
-import { FIRST_PAGE, renderAllCommands, renderFirstPage } from '../help/program-pages.ts';
+import { COMMANDS } from '../commands/command-list.ts';
+import { isCommand, findCommand } from '../commands/find-command.ts';
+import { renderAllCommands, renderFirstPage } from '../help/program-pages.ts';
 import { type HelpOptions, renderFullHelp } from '../help/render-help.ts';
 import { renderShortHelp } from '../help/short-help.ts';
 import { isTopic, TOPIC_NAMES } from '../help/topic-list.ts';
@@ -19,8 +20,7 @@ export function helpOptions(
 }
 
 /**
- * Returns the page for the words after `etcd-ops help`: a topic, or a command and perhaps its action. It loads only the commands that the
- * page shows.
+ * Returns the page for the words after `etcd-ops help`: a topic, or a command and perhaps its action.
  * @throws UsageError that names the nearest command or topic.
  */
 export async function helpPage(words: readonly string[], options: HelpOptions): Promise<string> {
@@ -28,18 +28,13 @@ export async function helpPage(words: readonly string[], options: HelpOptions): 
   // The last line of a page, `etcd-ops help storage, etcd, time`, may be pasted whole.
   const names = words.filter((word) => !word.startsWith('-')).flatMap((word) => word.split(/[,、]/));
   const [name = isAllAsked ? 'all' : 'help', action] = names;
-  if (name === 'help') {
-    const shown = FIRST_PAGE.flatMap(({ commands }) => commands);
-    return renderFirstPage(await Promise.all(shown.map((one) => loadCommand(one))), version(), options);
-  }
-  if (name === 'all' || name === 'commands' || name === 'topics') {
-    return renderAllCommands((await import('../commands/command-list.ts')).COMMANDS, options);
-  }
+  if (name === 'help') return renderFirstPage(COMMANDS, version(), options);
+  if (name === 'all' || name === 'commands' || name === 'topics') return renderAllCommands(COMMANDS, options);
   if (isTopic(name)) return (await import('../help/topics.ts')).renderTopic(name, options);
   if (!isCommand(name)) {
-    const meant = await (await import('./find-help.ts')).findHelp(names);
+    const meant = (await import('./find-help.ts')).findHelp(names);
     if (meant !== undefined) return await helpPage(isAllAsked ? [...meant, '--all'] : meant, options);
   }
-  const command = await loadCommand(name, ['all', ...TOPIC_NAMES]);
+  const command = await findCommand(name, ['all', ...TOPIC_NAMES]);
   return isAllAsked ? renderFullHelp(command, options) : renderShortHelp(command, action, options);
 }

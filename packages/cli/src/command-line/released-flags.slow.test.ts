@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { loadCommand } from '../commands/load-command.ts';
+import { findCommand } from '../commands/find-command.ts';
 import { flagsOf, settingsByName } from '../options/flag-index.ts';
 import { readArguments } from '../options/read-arguments.ts';
 
@@ -26,7 +26,7 @@ function released(version: string): { name: string; actions: string[]; flags: st
 
 describe.each(RELEASES)('what %s accepted is still accepted', (version) => {
   test.each(released(version))('etcd-ops $name', async ({ name, actions, flags }) => {
-    const command = await loadCommand(name);
+    const command = await findCommand(name);
     expect(command.argument?.choices ?? []).toEqual(expect.arrayContaining(actions));
     const named = flagsOf(command);
     const settings = settingsByName(named);

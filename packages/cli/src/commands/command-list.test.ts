@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { COMMANDS } from './command-list.ts';
-import { isCommand, loadCommand } from './load-command.ts';
+import { isCommand, findCommand } from './find-command.ts';
 
 test('loads each command of the list by its name', async () => {
   for (const { name, summary } of COMMANDS) {
-    expect(await loadCommand(name)).toMatchObject({ name, summary, run: expect.any(Function) });
+    expect(await findCommand(name)).toMatchObject({ name, summary, run: expect.any(Function) });
   }
   expect(isCommand('toString')).toBe(false);
-  await expect(loadCommand('restor')).rejects.toThrow('restor');
+  await expect(findCommand('restor')).rejects.toThrow('restor');
 });

@@ -1,4 +1,4 @@
-import type { Command } from '../options/define-command.ts';
+import type { RunnableCommand } from '../options/define-command.ts';
 import { applyCommand } from '../fleet/apply-command.ts';
 import { atCommand } from '../at/at-command.ts';
 import { backupCommand } from '../first-backup/backup-command.ts';
@@ -46,13 +46,13 @@ import { v2Command } from '../v2/v2-command.ts';
 import { verifyCommand } from '../verify/verify-command.ts';
 import { versionCommand } from '../version/version-command.ts';
 
-/** Every command, in the order of `etcd-ops help all`. */
-export const COMMANDS: readonly Command[] = [
+/** Every command, in the order of `etcd-ops help all`. A definition imports the code of its command only when that runs. */
+export const COMMANDS: readonly RunnableCommand[] = [
   demoCommand,
   snapshotCommand,
   backupCommand,
   upCommand,
-  initCommand,
+  initCommand(() => COMMANDS),
   restoreCommand,
   deletedCommand,
   undeleteCommand,

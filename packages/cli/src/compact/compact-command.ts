@@ -1,5 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { compactFlags } from './compact-flags.ts';
+import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
 
 /** `etcd-ops compact`: combines the newest full and its deltas into a new full. */
 export const compactCommand = defineCommand({
@@ -39,6 +40,7 @@ export const compactCommand = defineCommand({
       zh: '保留从该 revision 起的历史',
     },
   ],
+  uses: () => ({ ...MAINTAINS_BACKUPS, writes: 'repository' }),
   exitCodes: [3, 4, 5, 6, 9, 11, 12, 13],
   run: async (options) => {
     const { runCompact } = await import('./run-compact.ts');

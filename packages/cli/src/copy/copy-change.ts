@@ -1,24 +1,24 @@
 import { EtcdOpsError, orError, replicate, retentionPolicyOf } from '@etcd-ops/core';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { withFlagsOfCopy } from '../failure/offsite-failure.ts';
+import type { CallOptions } from '../options/call.ts';
+import type { Uses } from '../options/command-uses.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { say } from '../output/say.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
-import type { Options } from '../store/places.ts';
 import { storeSpec } from '../store/store-spec.ts';
 
 /**
  * Sends a new backup or a change of pins to the off-site store at once, because no daemon may run.
  * @throws EtcdOpsError of the copy after a backup. For a pin that is only a warning, because a second call would make a second pin.
  */
-export async function copyChange(command: string, given: Options): Promise<void> {
+export async function copyChange(change: NonNullable<Uses['copiesOffsite']>, given: CallOptions): Promise<void> {
   const options = given as ChosenStoreOptions;
   const { offsite, destination, clusterName: cluster } = options;
-  const isBackup =
-    command === 'backup' || (command === 'snapshot' && (given['once'] === true || given['likeDaemon'] === true));
-  if (offsite === undefined || destination !== undefined || !(isBackup || ['pin', 'unpin'].includes(command))) return;
+  if (offsite === undefined || destination !== undefined) return;
+  const isBackup = change === 'backup';
   using cancel = cancelOnSignal();
   const outcome = await orError(async () => {
     await using source = await openGivenStore(storeSpec(options));
@@ -48,6 +48,6 @@ export async function copyChange(command: string, given: Options): Promise<void>
       zh: '警告：目前只有第一存储有这项变更。守护进程或 copy 命令之后会把它发送到异地存储。',
     });
   }
-  if (isBackup) throw await withFlagsOfCopy(outcome, given);
+  if (isBackup) throw await withFlagsOfCopy(outcome, offsite);
   say(failureLine(outcome));
 }

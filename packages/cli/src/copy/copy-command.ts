@@ -1,5 +1,8 @@
 import { defineCommand } from '../options/define-command.ts';
 import { copyFlags } from './copy-flags.ts';
+import { MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { LOCATE_BACKUPS } from '../options/inherited-flags.ts';
+import { valueFor } from '../options/near-misses.ts';
 
 /** `etcd-ops copy`: copies a repository, or a part of it, into another store. */
 export const copyCommand = defineCommand({
@@ -45,6 +48,13 @@ export const copyCommand = defineCommand({
       zh: '异地按天保留一个月，与本地保留策略无关',
     },
   ],
+  uses: ({ options }) => ({
+    ...MAINTAINS_BACKUPS,
+    writes: when(!options.dryRun, { options: ['toBucket'] }),
+    mayWriteOffsite: true,
+  }),
+  inherits: () => LOCATE_BACKUPS,
+  strayWords: [valueFor('path', '--to-bucket')],
   exitCodes: [4, 5, 6, 9],
   run: async (options) => {
     const { runCopy } = await import('./run-copy.ts');

@@ -1,5 +1,6 @@
 import { PROCESSES } from '@etcd-ops/texts/parse';
 import { defineCommand } from '../options/define-command.ts';
+import { verbOfOtherTool } from '../options/near-misses.ts';
 
 /** `etcd-ops service NAME`: runs one service as a separate process, configured by `ETCD_OPS_*` variables. */
 export const serviceCommand = defineCommand({
@@ -33,6 +34,7 @@ export const serviceCommand = defineCommand({
       zh: '运行一个 scheduler，由它发起任务',
     },
   ],
+  strayWords: [verbOfOtherTool],
   exitCodes: [10],
   run: async (_, name) => {
     const { runService } = await import('./run-process.ts');

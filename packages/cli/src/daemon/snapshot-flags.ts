@@ -1,6 +1,6 @@
 import { alarmFlags, notifyFlags } from '../options/alarm-options.ts';
 import { consoleFlags } from '../options/console-options.ts';
-import type { OptionsOf } from '../options/define-command.ts';
+import type { Flags, OptionsOf } from '../options/define-command.ts';
 import { boolean, directory, text } from '../options/flag.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { onceLogFlags, outputFlags, progressFlags } from '../options/general-flags.ts';
@@ -15,6 +15,7 @@ import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
 import { serviceEndpointFlags } from '../options/unneeded-flags.ts';
 import { offsiteFlags } from '../options/offsite-options.ts';
+import type { SavedOptions } from '../options/saved-options.ts';
 
 /** The settings that a daemon and a single backup share. */
 export const backupSettingFlags = {
@@ -88,4 +89,8 @@ export const snapshotFlags = {
   ...serviceEndpointFlags,
 };
 
-export type SnapshotOptions = OptionsOf<typeof snapshotFlags> & { verbose?: boolean; configPath?: string };
+/** The command whose section of a configuration file holds the settings of the daemon. */
+export const DAEMON_COMMAND: { name: string; flags: Flags } = { name: 'snapshot', flags: snapshotFlags };
+
+export type SnapshotOptions = OptionsOf<typeof snapshotFlags> &
+  Pick<SavedOptions, 'configPath'> & { verbose?: boolean };

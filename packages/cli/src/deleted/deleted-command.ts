@@ -1,5 +1,8 @@
 import { defineCommand } from '../options/define-command.ts';
 import { deletedFlags } from './deleted-flags.ts';
+import { READ_BACKUPS, STORE_VIEW } from '../options/inherited-flags.ts';
+import { readsMoments } from '../moments/moment-uses.ts';
+import { natsOpsFlags } from '../options/nats-options.ts';
 
 /** `etcd-ops deleted`: lists what was deleted, like a recycle bin. */
 export const deletedCommand = defineCommand({
@@ -46,6 +49,8 @@ export const deletedCommand = defineCommand({
       zh: '某个前缀下的删除，无需守护进程',
     },
   ],
+  uses: ({ options }) => ({ ...readsMoments(options), flushes: false }),
+  inherits: () => ({ ...READ_BACKUPS, ...STORE_VIEW, ...natsOpsFlags }),
   exitCodes: [4, 6, 9, 13],
   run: async (options, argument, more) => {
     const { runDeleted } = await import('./run-deleted.ts');

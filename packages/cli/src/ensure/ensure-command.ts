@@ -1,5 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { ensureFlags } from './ensure-flags.ts';
+import { idleHistoryFlags, when } from '../options/common-uses.ts';
 
 /** `etcd-ops ensure`: checks the data directory before etcd starts, and restores it if necessary. */
 export const ensureCommand = defineCommand({
@@ -42,6 +43,13 @@ export const ensureCommand = defineCommand({
       zh: '首次启动、尚无备份时也适用',
     },
   ],
+  uses: ({ options }) => ({
+    // It runs unattended before etcd starts, so it must not take the backups of whichever cluster is known.
+    repository: 'named',
+    flushes: true,
+    writes: when(!options.check, { options: ['dataDir'] }),
+    idle: idleHistoryFlags(options),
+  }),
   purpose: () => 'restore',
   exitCodes: [4, 5, 6, 7, 9, 12, 13],
   run: async (options) => {

@@ -1,6 +1,7 @@
 import { applyEnsure, planEnsure, type EnsureContext } from '@etcd-ops/actions/ensure';
 import { EtcdOpsError, Warning } from '@etcd-ops/core';
-import { type IdleFlags, noteIdleFlags } from '../options/idle-flags.ts';
+import type { IdleFlags } from '../options/command-uses.ts';
+import { noteIdleFlags } from '../options/idle-flags.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';

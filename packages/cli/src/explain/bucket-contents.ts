@@ -1,24 +1,24 @@
 import { explainByVersions, mayBeExplainedByVersions } from '@etcd-ops/actions/versions';
-import { EtcdOpsError, isEtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import type { CallOptions } from '../options/call.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
-import type { Options } from '../store/places.ts';
 import { clustersIn, severalStored } from '../store/stored-clusters.ts';
 
 /**
  * Adds a likely cause to an error about missing or damaged backups in a remote bucket. The bucket's object versions may show that backups
- * were deleted or overwritten, or the bucket may hold only clusters with other names. For a local folder, `explainFailure` lists the names.
+ * were deleted or overwritten, or the bucket may hold only clusters with other names. For a local folder, `explainByFolder` lists the names.
  */
-export async function withBucket(error: unknown, options: Options): Promise<unknown> {
+export async function explainByBucket(error: EtcdOpsError, options: CallOptions): Promise<EtcdOpsError> {
   const { storageProvider = 'Local', clusterName: cluster, fromFile, versions } = options;
   const readsVersions = mayBeExplainedByVersions(error) && versions !== false;
   if (!readsVersions && !mayBeMisnamed(error, options)) return error;
-  if (storageProvider === 'Local' || typeof cluster !== 'string' || fromFile !== undefined) return error;
-  let explained: unknown = error;
+  if (storageProvider === 'Local' || cluster === undefined || fromFile !== undefined) return error;
+  let explained = error;
   try {
     // The command has closed its store by now, so this opens another one. Only failures pay for that.
     const { openChosenStore } = await import('../store/chosen-store.ts');
     await using store = await openChosenStore(options as ChosenStoreOptions);
-    if (readsVersions) explained = await explainByVersions(error, { store, cluster });
+    if (readsVersions) explained = (await explainByVersions(error, { store, cluster })) as EtcdOpsError;
     return mayBeMisnamed(explained, options) ? await withStoredClusterNames(explained, store, options) : explained;
   } catch {
     // The first failure is the one to report.
@@ -30,17 +30,17 @@ export async function withBucket(error: unknown, options: Options): Promise<unkn
  * Returns whether a wrong cluster name could explain NO_BACKUP. The name is right if object versions show deleted backups, or if a copy
  * destination was found under it.
  */
-function mayBeMisnamed(error: unknown, { destination }: Options): error is EtcdOpsError {
-  return isEtcdOpsError(error, 'NO_BACKUP') && error.facts['versions'] !== 'changed' && destination === undefined;
+function mayBeMisnamed(error: EtcdOpsError, { destination }: CallOptions): boolean {
+  return error.code === 'NO_BACKUP' && error.facts['versions'] !== 'changed' && destination === undefined;
 }
 
 async function withStoredClusterNames(
   error: EtcdOpsError,
   bucket: ObjectStore,
-  options: Options,
+  options: CallOptions,
 ): Promise<EtcdOpsError> {
   const stored = await clustersIn(bucket, options);
-  const isThere = stored.some(({ name, store }) => name === options['clusterName'] && store === undefined);
+  const isThere = stored.some(({ name, store }) => name === options.clusterName && store === undefined);
   if (stored.length === 0 || isThere) return error;
   const { message, facts, cause } = error;
   return new EtcdOpsError('NO_BACKUP', { message, facts, cause, remedy: severalStored(stored, options) });

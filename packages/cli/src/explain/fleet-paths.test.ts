@@ -15,6 +15,6 @@ test.for<[string, string[], string[] | undefined]>([
   ['/another/file', [], undefined],
 ])('a failure at %s with the options %j advises %j', ([path, given, flags]) => {
   const error = new EtcdOpsError('SECRET_UNREADABLE', { message: `Cannot read ${path}` });
-  const { code, remedy } = explainFleetPaths(error, cluster, { command: recoverCommand, used: new Set(given) });
+  const { code, remedy } = explainFleetPaths(error, cluster, { command: recoverCommand, settings: new Set(given) });
   expect([code, /this machine with (.*?)\./.exec(remedy)?.[1]?.split(', ')]).toEqual([error.code, flags]);
 });

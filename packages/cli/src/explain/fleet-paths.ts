@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError } from '@etcd-ops/core';
+import { usesOfCall } from '../options/call.ts';
 import { flagName, type Command } from '../options/define-command.ts';
-import { COMMAND_USES } from '../options/command-uses.ts';
 import type { KnownCluster } from '../choose-cluster/known-cluster.ts';
 import { askFleet, fleetOfEnvironment, type Host } from '../choose-cluster/list-known.ts';
-import type { GivenCall } from '../choose-cluster/resolve-target.ts';
 import { etcdAccessFlags } from '../options/etcd-options.ts';
 import { isPathFlag } from '../options/spec-fields.ts';
+import type { FailedCall } from './failed-call.ts';
 
 /** The options that a fleet's configuration fills with paths. A host that lacks one file of a group mostly lacks the others, too. */
 const PATH_GROUPS = [
@@ -15,27 +15,21 @@ const PATH_GROUPS = [
   Object.entries(etcdAccessFlags).flatMap(([key, flag]) => (isPathFlag(flag) ? [key] : [])),
 ];
 
-interface FailedCall extends GivenCall {
-  command: Command;
-  /** The cluster that was named or found. */
-  clusterName: unknown;
-}
-
 /**
  * Improves the error of a command that took a path from a fleet's configuration, such as a certificate that exists only in the services'
  * containers. Other errors are returned unchanged. The fleet is asked again here, because commands read its configuration in several ways.
  */
-export async function withFleetPaths(error: unknown, call: FailedCall, host: Host): Promise<unknown> {
-  const { command, words, options, clusterName } = call;
-  if (!isEtcdOpsError(error) || error.code.startsWith('BUS_')) return error;
+export async function explainByFleet(error: EtcdOpsError, call: FailedCall, host: Host): Promise<EtcdOpsError> {
+  const { options, target } = call;
+  if (error.code.startsWith('BUS_')) return error;
   // The fleet's restorer ran this command, so the path is missing there, and a local copy would not help.
-  if (COMMAND_USES[command.name]?.(options, words).fleet === 'runs-command') return error;
+  if (usesOfCall(call).fleet === 'runs-command') return error;
   const named = describeError(error).match(/(?<=^|[\s'"])\/[^\s'":,;]+/g) ?? [];
   if (named.every((path) => existsSync(path))) return error;
   try {
     const nats = options['nats'] === undefined ? fleetOfEnvironment(host) : options;
     const clusters = nats === undefined ? [] : await askFleet({ options: nats });
-    const cluster = clusters.find(({ name }) => name === clusterName);
+    const cluster = clusters.find(({ name }) => name === target.clusterName);
     return cluster === undefined ? error : explainFleetPaths(error, cluster, call);
   } catch {
     // The failure of the command matters more than that of its explanation.
@@ -47,11 +41,11 @@ export async function withFleetPaths(error: unknown, call: FailedCall, host: Hos
 export function explainFleetPaths(
   error: EtcdOpsError,
   { store, etcd }: Pick<KnownCluster, 'store' | 'etcd'>,
-  { command, used }: { command: Command; used: Pick<ReadonlySet<string>, 'has'> },
+  { command, settings }: { command: Command; settings: Pick<ReadonlySet<string>, 'has'> },
 ): EtcdOpsError {
   const pathOf = (key: string): string => (store[key] ?? etcd[key] ?? '') as string;
   const isAbsent = (key: string): boolean =>
-    key in command.flags && !used.has(key) && isAbsolute(pathOf(key)) && !existsSync(pathOf(key));
+    key in command.flags && !settings.has(key) && isAbsolute(pathOf(key)) && !existsSync(pathOf(key));
   const absent = PATH_GROUPS.map((group) => group.filter(isAbsent)).find((group) =>
     group.some((key) => describeError(error).includes(pathOf(key))),
   );

@@ -1,43 +1,17 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { SelectionError } from '@etcd-ops/actions/selection';
-import { UsageError, visibleShellWord } from '@etcd-ops/texts';
-import {
-  cleanUpFailures,
-  decodeClusterName,
-  EtcdOpsError,
-  firstFailure,
-  isEtcdOpsError,
-  isKeyPart,
-  nearestName,
-  noteCleanUps,
-} from '@etcd-ops/core';
+import { decodeClusterName, EtcdOpsError, isKeyPart, nearestName } from '@etcd-ops/core';
+import { visibleShellWord } from '@etcd-ops/texts';
 import { isRepository } from '@etcd-ops/texts/parse';
-import { withRecoveryKey } from '../failure/outdated-key.ts';
+import type { CallOptions } from '../options/call.ts';
 
 const NAMES_SHOWN_MAX = 8;
 
-/**
- * Adds details that only the command line has, because it knows the given flags. For example, the core reports that it found no backup, but
- * not that the folder is missing, or that another repository there has a similar name.
- */
-export function explainFailure(thrown: unknown, options: Readonly<Record<string, unknown>>): unknown {
-  const error = firstFailure(thrown);
-  if (error instanceof SelectionError) return new UsageError([error.said]);
-  if (isEtcdOpsError(error, 'IDENTITY_MISSING')) return withRecoveryKey(error, options);
-  const { bucket, clusterName, storageProvider } = options;
-  const isLocal = typeof storageProvider === 'string' && storageProvider.toLowerCase() === 'local';
-  if (!isEtcdOpsError(error, 'NO_BACKUP') || !isLocal) return error;
-  if (typeof bucket !== 'string' || typeof clusterName !== 'string') return error;
-  return noBackup(error, { bucket, clusterName });
-}
-
-/** An explanation is a new error, which must still name what failed in the clean-up after the thrown one. */
-export function keepCleanUps(thrown: unknown, explained: unknown): unknown {
-  return noteCleanUps(explained, cleanUpFailures(thrown));
-}
-
-function noBackup(error: EtcdOpsError, { bucket, clusterName }: { bucket: string; clusterName: string }): EtcdOpsError {
+/** Explains why a local folder has no backup of the cluster: the folder is missing, or its repositories have other names. */
+export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdOpsError {
+  const { storageProvider, bucket, clusterName } = target;
+  if (error.code !== 'NO_BACKUP' || storageProvider !== 'Local') return error;
+  if (bucket === undefined || clusterName === undefined) return error;
   // The cluster has a repository, and the message already describes its problem.
   if (error.facts['timeline'] !== undefined || Number(error.facts['incomplete'] ?? 0) > 0) return error;
   const found = repositoriesIn(resolve(bucket));

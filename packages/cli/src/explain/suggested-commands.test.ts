@@ -2,14 +2,14 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { expect, test } from 'vitest';
 import { readCall } from '../command-line/testing/read-call.ts';
-import { loadCommand } from '../commands/load-command.ts';
 import { setCurrentCall } from '../options/call.ts';
-import { withCommands } from './suggested-commands.ts';
+import { completeSuggestedCommands } from './suggested-commands.ts';
 
 async function remedyOf(error: EtcdOpsError): Promise<object> {
   const args = ['--bucket', 'my backups'];
-  setCurrentCall(await readCall(['check', ...args]));
-  return failureTexts(withCommands(error, await loadCommand('check'), args) as EtcdOpsError).remedy;
+  const call = await readCall(['check', ...args]);
+  setCurrentCall(call);
+  return failureTexts(completeSuggestedCommands(error, call)).remedy;
 }
 
 test('a suggested command gets the flags of the call, and a key that looks like one does not', async () => {

@@ -1,7 +1,7 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError } from '@etcd-ops/core';
 import { shellLine } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
-import type { Command } from '../options/define-command.ts';
+import type { Call } from '../options/call.ts';
 import { readsConfigFile } from '../options/flag-index.ts';
 import { withoutSecrets } from '../options/hide-secrets.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
@@ -10,8 +10,8 @@ import { TERMINAL } from '../output/reach-flags.ts';
  * Makes the commands that an error's remedy suggests ready to paste, by adding the connection flags of the call that failed. For example,
  * `etcd-ops list` becomes `etcd-ops list --bucket /backups`.
  */
-export function withCommands(error: unknown, command: Command, args: readonly string[]): unknown {
-  if (!isEtcdOpsError(error) || !readsConfigFile(command)) return error;
+export function completeSuggestedCommands(error: EtcdOpsError, { command, args }: Call): EtcdOpsError {
+  if (!readsConfigFile(command)) return error;
   const given = failureTexts(error).remedy;
   const remedy = { ...failureTexts(error, TERMINAL).remedy };
   const { code, message, facts, cause, retriable } = error;

@@ -4,6 +4,10 @@ import { onceLogFlags, outputFlags, progressFlags } from '../options/general-fla
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { pinFlags } from '../options/pin-options.ts';
 import { backupSettingFlags } from '../daemon/snapshot-flags.ts';
+import { when } from '../options/common-uses.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
+import { needlessWord, valueFor, verbOfOtherTool } from '../options/near-misses.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
 
 /** `etcd-ops backup`: `snapshot --once` for a cluster that is found as by `status`, followed by `pin`. */
 export const backupCommand = defineCommand({
@@ -55,6 +59,24 @@ export const backupCommand = defineCommand({
       zh: '无需任何配置',
     },
   ],
+  uses: () => ({
+    repository: 'finds',
+    etcd: 'of-backups',
+    fleet: 'one-cluster',
+    writes: 'repository',
+    copiesOffsite: 'backup',
+  }),
+  inherits: () => ({ ...READ_BACKUPS, ...etcdFlags }),
+  strayWords: [
+    needlessWord,
+    verbOfOtherTool,
+    valueFor('address', '--endpoints'),
+    valueFor('snapshotFile', 'restore --to-file'),
+    valueFor('path', '--bucket'),
+    valueFor('name', '--name'),
+  ],
+  flagHint: (spelling) =>
+    when(/^--(?:tag|label)$/.test(spelling), { en: 'Did you mean --name? ', zh: '是否想写 --name？' }),
   exitCodes: [8, 9, 10, 12],
   run: async (options) => await (await import('./run-extra-full.ts')).runExtraFull(options),
 });

@@ -1,5 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { applyFlags } from './apply-flags.ts';
+import { isOn, when } from '../options/common-uses.ts';
 
 /** `etcd-ops apply`: sets the clusters of a file, for services that run as separate processes. */
 export const applyCommand = defineCommand({
@@ -35,6 +36,7 @@ export const applyCommand = defineCommand({
       zh: '同时停止备份文件中已没有的集群',
     },
   ],
+  uses: ({ options }) => ({ writes: when(!isOn(options, 'check', 'plan'), 'fleet') }),
   exitCodes: [10],
   run: async (options) => {
     const { runApply } = await import('./run-apply.ts');

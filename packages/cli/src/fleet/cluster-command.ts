@@ -1,5 +1,8 @@
 import { defineCommand } from '../options/define-command.ts';
 import { clusterFlags } from './cluster-flags.ts';
+import { isOn, when } from '../options/common-uses.ts';
+import { natsFlags } from '../options/nats-options.ts';
+import { ANY_VALUE } from '../options/flag-words.ts';
 
 /** `etcd-ops cluster add|edit|remove|list|show`: manages the backed-up clusters while the services run. */
 export const clusterCommand = defineCommand({
@@ -94,6 +97,19 @@ export const clusterCommand = defineCommand({
     { command: 'etcd-ops cluster show --cluster-name prod', en: 'the settings of one cluster', zh: '某个集群的设置' },
     { command: 'etcd-ops cluster remove --cluster-name prod', en: 'stop its backups', zh: '停止其备份' },
   ],
+  uses: ({ options, words: [action] }) => ({
+    fleet: 'all-clusters',
+    writes: when(action !== 'list' && action !== 'show' && !isOn(options, 'check', 'dryRun'), 'fleet'),
+  }),
+  flagScopes: [
+    { sections: ['etcd', 'upload', 'schedule', 'retention', 'alarm', 'compression', 'encryption'], actions: ['add'] },
+    { options: ['file', 'check'], actions: ['add', 'edit'] },
+    { options: ['set', 'unset'], actions: ['edit'] },
+    { options: ['revision'], actions: ['edit', 'remove'] },
+    { options: ['label'], actions: ['add', 'list'] },
+    { options: ['dryRun'], actions: ['add', 'edit', 'remove'] },
+  ],
+  inherits: () => ({ stateDir: ANY_VALUE, ...natsFlags }),
   exitCodes: [8, 10],
   run: async (options, action) => {
     const { runCluster } = await import('./run-cluster.ts');

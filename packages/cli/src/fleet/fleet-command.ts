@@ -1,5 +1,10 @@
 import { defineCommand } from '../options/define-command.ts';
 import { fleetFlags } from './fleet-flags.ts';
+import { when } from '../options/common-uses.ts';
+import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
+
+const { clusterName: _, ...storeFlags } = repositoryFlags;
 
 /** `etcd-ops fleet rebuild`: restores the list of backed-up clusters from the store. */
 export const fleetCommand = defineCommand({
@@ -43,6 +48,8 @@ export const fleetCommand = defineCommand({
       zh: '从副本重建，此后备份到该副本',
     },
   ],
+  uses: ({ options }) => ({ writes: when(!options.dryRun, 'fleet') }),
+  inherits: () => ({ ...storeFlags, ...natsFlags, ...natsOpsFlags }),
   exitCodes: [6, 9, 10],
   run: async (options) => {
     const { runRebuild } = await import('./run-rebuild.ts');

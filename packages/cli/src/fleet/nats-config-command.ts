@@ -68,6 +68,7 @@ export const natsConfigCommand = defineCommand({
       zh: '为某个角色重新生成密钥',
     },
   ],
+  uses: () => ({ writes: { options: ['dir'] } }),
   exitCodes: [10, 12],
   run: async (options) => {
     const { runNatsConfig } = await import('./run-nats-config.ts');

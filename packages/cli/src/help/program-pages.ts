@@ -5,7 +5,7 @@ import { TEXTS } from './texts.ts';
 import { TOPIC_NAMES, TOPIC_SUMMARIES } from './topic-list.ts';
 
 /** The commands that most people need, by the job that they do. */
-export const FIRST_PAGE: readonly (LocalizedText & { readonly commands: readonly string[] })[] = [
+const FIRST_PAGE: readonly (LocalizedText & { readonly commands: readonly string[] })[] = [
   { en: 'Get started', zh: '开始使用', commands: ['demo', 'init', 'snapshot'] },
   { en: 'Take, show and remove backups', zh: '创建、查看与删除备份', commands: ['backup', 'list', 'gc'] },
   { en: 'Find out what is wrong', zh: '查明问题', commands: ['status', 'ui', 'at'] },

@@ -74,7 +74,7 @@ const STEPS: Record<InitStep, Step> = {
       for (const [key, receipt] of plan.takeover ?? []) await writeReceipt(plan.store, key, receipt, context.signal);
       if (draft.has('sealedFiles')) {
         // An unreadable control-plane file must not keep the backups of etcd from starting. The step `host-files` reports this failure.
-        await orError(async () => await runSealFiles(await parseSettings(draft.values)));
+        await orError(async () => await runSealFiles(parseSettings(draft.values)));
       }
       if (service !== undefined) {
         const [folder, copy] = [spec, plan.offsite?.store].map((one) =>
@@ -95,7 +95,7 @@ const STEPS: Record<InitStep, Step> = {
     zh: '正在发送测试通知',
     isDue: (plan) => isHost(plan) && plan.draft.has('notifyUrlFile', 'notifyCommand', 'heartbeatUrlFile'),
     run: async (plan, context) => {
-      const { notifyLanguage } = await parseSettings(plan.draft.values);
+      const { notifyLanguage } = parseSettings(plan.draft.values);
       const notice = plan.isRotation ? ['--text', rotationNotice(plan.name, notifyLanguage)] : [];
       await runOwnCommand(['notify', 'test', ...notice], plan, context);
       await confirmDelivery(context);

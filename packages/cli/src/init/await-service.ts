@@ -47,7 +47,7 @@ interface SeenFailure extends Failure {
  * @throws EtcdOpsError HOST_FAILED if the service ends, reports a lasting error, or takes too long.
  */
 export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: InitContext): Promise<void> {
-  const options = await parseSettings(plan.draft.values);
+  const options = parseSettings(plan.draft.values);
   const url = `http://${options.http.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:')}/readyz`;
   const stateDir = options.stateDir ?? stateDirectory(options, SERVICE_FOLDERS.state);
   const place = { nats: natsAccess(options), stateDir, cluster: plan.name };

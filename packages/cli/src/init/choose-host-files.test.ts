@@ -25,6 +25,7 @@ test.each([true, false])('unasked, the files are backed up only if all can be re
     draft: new SettingsDraft(join(root, 'config.yaml'), new Map(), root),
     ask: NON_INTERACTIVE,
     environment: { ETCD_OPS_SYSTEM_ROOT: root },
+    commands: [],
     warnings: [],
     signal: new AbortController().signal,
   };

@@ -25,7 +25,7 @@ import { chooseReceiver } from './choose-receiver.ts';
 import type { InitContext } from './init-context.ts';
 import { NON_INTERACTIVE } from './questions.ts';
 import { rotateKeys } from './rotate-keys.ts';
-import { SettingsDraft, type Settings } from './settings-draft.ts';
+import { SettingsDraft, type SettingTexts } from './settings-draft.ts';
 import { withSharedSecrets } from './shared-secrets.ts';
 
 const [recovery, intruder] = [await Identities.generate(), await Identities.generate()];
@@ -56,7 +56,7 @@ async function setUp() {
   const scratch = tempDir();
   onTestFinished(async () => await scratch[Symbol.asyncDispose]());
   const store = new LocalStore(scratch.path);
-  const settings = new Map<string, Settings>();
+  const settings = new Map<string, SettingTexts>();
   const fileOf = (key: Identities): string => {
     writeFileSync(scratch.file(key.fingerprints[0]!), key.keyFileText());
     return scratch.file(key.fingerprints[0]!);
@@ -68,6 +68,7 @@ async function setUp() {
       draft,
       environment: {},
       ask: NON_INTERACTIVE,
+      commands: [],
       warnings: [],
       signal: new AbortController().signal,
     };

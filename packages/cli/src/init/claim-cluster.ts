@@ -44,7 +44,7 @@ export async function claimCluster(plan: InitPlan, context: InitContext): Promis
   const { signal } = context;
   const { store, name: cluster, draft, etcd, recoveryKey } = plan;
   const createdAt = new Date().toISOString();
-  const spec = clusterFromOptions(await parseSettings(draft.values));
+  const spec = clusterFromOptions(parseSettings(draft.values));
   const facts = { cluster, clusterId: etcd!.clusterId.toString(16), createdAt, spec, specAt: createdAt };
   const body = encodeClusterRecord(await withSharedSecrets({ version: 1, kind: 'cluster', ...facts }, context));
   const outcome = await createRecord(plan, body, signal);

@@ -19,7 +19,7 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
     const value = given[key as keyof typeof settingFlags];
     if (!(key in settingFlags) || BUCKET_URL_PARTS.has(key) || value === undefined) continue;
     // A default needs no entry, unless it is given in place of a saved value.
-    if (value === flag.defaultValue && !(draft.earlier.has(key) && currentCall().used?.has(key))) continue;
+    if (value === flag.defaultValue && !(draft.earlier.has(key) && currentCall()?.settings.has(key))) continue;
     // A flag with `completes` (shell completion of files or directories) holds a path.
     draft.set(
       key,

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { inheritedSettings } from './inherited-settings.ts';
-import { parseSettings, type Settings } from './settings-draft.ts';
+import { parseSettings, type SettingTexts } from './settings-draft.ts';
 
 const VALUES = {
   preset: ['recommended', 'none'],
@@ -28,18 +28,18 @@ const VALUES = {
   alarmPin: ['0', '10d'],
 };
 
-const specOf = async (settings: Settings) => clusterFromOptions(await parseSettings(settings));
+const specOf = async (settings: SettingTexts) => clusterFromOptions(parseSettings(settings));
 
 test('a host that joins gets the configuration of the first one, whatever its flags were', async () => {
   const choices = Object.fromEntries(Object.entries(VALUES).map(([key, values]) => [key, fc.constantFrom(...values)]));
   const property = fc.asyncProperty(fc.record(choices, { requiredKeys: [] }), async (flags) => {
     const recorded = await specOf(new Map(Object.entries(flags).map(([key, value]) => [key, [value!]])));
-    expect(await specOf(await inheritedSettings(recorded))).toEqual(recorded);
+    expect(await specOf(inheritedSettings(recorded))).toEqual(recorded);
   });
   await fc.assert(property, { numRuns: 25 });
 });
 
 test('the recommended settings stay one word', async () => {
-  const settings = await inheritedSettings(await specOf(new Map([['preset', ['recommended']]])));
+  const settings = inheritedSettings(await specOf(new Map([['preset', ['recommended']]])));
   expect([...settings.keys()]).toEqual(['preset', 'timezone']);
 });

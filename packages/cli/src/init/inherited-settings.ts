@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { clusterFromOptions, settingFlags } from '../daemon/cluster-from-options.ts';
-import { parseSettings, type Settings } from './settings-draft.ts';
+import { parseSettings, type SettingTexts } from './settings-draft.ts';
 import type { Flags } from '../options/define-command.ts';
 import { isPathFlag, optionsOfFields } from '../options/spec-fields.ts';
 
@@ -12,20 +12,20 @@ const SHARED_FLAGS: Flags = Object.fromEntries(
 const UNITS = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, ms: 1 });
 
 /** Returns the fewest settings that reproduce a recorded spec, so that a joining host gets the same retention and schedules. */
-export async function inheritedSettings(recorded: ClusterSpec): Promise<Settings> {
+export function inheritedSettings(recorded: ClusterSpec): SettingTexts {
   const wanted = settingsOf(recorded);
   // The recommended preset sets a point-in-time window that no flag can unset.
-  const settings: Settings = new Map([['preset', [wanted.has('pointInTimeWindow') ? 'recommended' : 'none']]]);
+  const settings: SettingTexts = new Map([['preset', [wanted.has('pointInTimeWindow') ? 'recommended' : 'none']]]);
   // Some defaults depend on other settings, so each is compared after those before it are set.
   for (const [key, texts] of wanted) {
-    const present = settingsOf(clusterFromOptions(await parseSettings(settings)));
+    const present = settingsOf(clusterFromOptions(parseSettings(settings)));
     if (key === 'timezone' || !isDeepStrictEqual(present.get(key), texts)) settings.set(key, texts);
   }
   return settings;
 }
 
 /** Converts a cluster's spec back into flag settings, as the inverse of `clusterFromOptions`. */
-function settingsOf(spec: ClusterSpec): Settings {
+function settingsOf(spec: ClusterSpec): SettingTexts {
   const { codec } = spec.snapshots;
   const { garbageCollectionPolicy, ...others } = optionsOfFields(SHARED_FLAGS, spec);
   const all: Record<string, unknown> = {

@@ -4,8 +4,7 @@ import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdOpsError, writeFileAtomic } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { defaultConfigPaths } from '../call/default-config.ts';
-import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
+import { defaultConfigPaths, SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { InitContext } from './init-context.ts';
 import {
   findPackagedService,

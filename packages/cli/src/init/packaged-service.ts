@@ -3,12 +3,12 @@ import { chownSync, existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseAssignments } from '@etcd-ops/actions/hosts';
 import { EtcdOpsError, makeDirectories, tryParseJson, writeFileAtomic } from '@etcd-ops/core';
-import { snapshotCommand } from '../snapshot/snapshot-command.ts';
+import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { variablesOf } from '../options/resolve-options.ts';
 import { readVariables } from '../settings/read-variables.ts';
 import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
-import type { Settings, SettingsDraft } from './settings-draft.ts';
+import type { SettingTexts, SettingsDraft } from './settings-draft.ts';
 
 export const UNIT = 'etcd-ops-snapshot.service';
 /** The daemon's pods on a Kubernetes control plane listen on the same port. */
@@ -30,7 +30,7 @@ export interface PackagedService {
   /** The environment variables in snapshot.env. */
   variables: Record<string, string>;
   /** The settings that the user has made in those variables. `init` moves them into the configuration file. */
-  settings: Settings;
+  settings: SettingTexts;
   /** The folder from which the units are still to be installed. */
   unitSource?: string;
 }
@@ -41,10 +41,10 @@ export function findPackagedService(): PackagedService | undefined {
   const user = readUnitProperty('User') || 'root';
   const [uid, gid] = ['-u', '-g'].map((flag) => Number(runProgram('id', flag, user))) as [number, number];
   const variables = readVariables(VARIABLES_FILE);
-  const settings: Settings = new Map();
+  const settings: SettingTexts = new Map();
   const oldBucket = join(SERVICE_FOLDERS.state, 'backups');
   if (variables['ETCD_OPS_BUCKET'] === undefined && existsSync(oldBucket)) settings.set('bucket', [oldBucket]);
-  for (const named of flagsOf(snapshotCommand).filter(({ key }) => key !== 'config')) {
+  for (const named of flagsOf(DAEMON_COMMAND).filter(({ key }) => key !== 'config')) {
     const text = variablesOf(named)
       .map((name) => variables[name])
       .find(Boolean);
@@ -77,7 +77,7 @@ export async function configureService(
   { path: config, variables }: SettingsDraft,
   { folder, copy }: Record<'folder' | 'copy', string | undefined>,
 ): Promise<void> {
-  const moved = new Set(flagsOf(snapshotCommand).flatMap(variablesOf));
+  const moved = new Set(flagsOf(DAEMON_COMMAND).flatMap(variablesOf));
   const earlier = existsSync(VARIABLES_FILE)
     ? readFileSync(VARIABLES_FILE, 'utf8').replace(configPointer(config), '')
     : '';

@@ -144,5 +144,5 @@ async function chooseSchedule({ draft }: InitContext, { name, stored }: ChosenCl
       },
     });
   }
-  for (const [key, texts] of await inheritedSettings(stored.spec)) draft.setDefault(key, texts);
+  for (const [key, texts] of inheritedSettings(stored.spec)) draft.setDefault(key, texts);
 }

@@ -9,7 +9,7 @@ import { CONNECTION_KEY } from '../store/store-spec.ts';
 import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
-import { parseSettings, type Settings, type SettingsDraft } from './settings-draft.ts';
+import { parseSettings, type SettingTexts, type SettingsDraft } from './settings-draft.ts';
 
 const PLACE_KEYS = ['bucket', 'storageProvider', 'storeFolder', 'clusterName'];
 
@@ -24,7 +24,7 @@ export async function planMove(
   hasService: boolean,
 ): Promise<boolean> {
   if (!draft.earlier.has('standby') || !draft.earlier.has('bucket')) return false;
-  const former = await parseSettings(new Map([...draft.earlier].filter(([key]) => PLACE_KEYS.includes(key))));
+  const former = parseSettings(new Map([...draft.earlier].filter(([key]) => PLACE_KEYS.includes(key))));
   const [from, to] = [bucketUrl(former), bucketUrl(await draft.options())];
   const isOtherServer = stored === undefined && draft.earlier.get('storeEndpoint')?.[0] !== draft.get('storeEndpoint');
   if (former.clusterName !== name || (from === to && !isOtherServer)) return false;
@@ -62,7 +62,7 @@ function reachingFlags(draft: SettingsDraft): string[] {
 }
 
 /** Returns the settings of the former store. If this run rewrites its credentials, they get a file of their own. */
-function keepFormerCredentials({ earlier, secrets }: SettingsDraft): Settings {
+function keepFormerCredentials({ earlier, secrets }: SettingsDraft): SettingTexts {
   const [path = ''] = earlier.get('storeCredentialsFile') ?? [];
   const text = secrets.has(path) && existsSync(path) ? readFileSync(path, 'utf8') : undefined;
   if (text === undefined || text === secrets.get(path)) return earlier;
@@ -70,7 +70,7 @@ function keepFormerCredentials({ earlier, secrets }: SettingsDraft): Settings {
   return new Map([...earlier, ['storeCredentialsFile', [`${path}.former`]]]);
 }
 
-function flagsOf(settings: Settings, keys: RegExp, prefix = ''): string[] {
+function flagsOf(settings: SettingTexts, keys: RegExp, prefix = ''): string[] {
   return [...settings].flatMap(([key, texts]) =>
     keys.test(key) ? texts.map((text) => `--${prefix}${flagName(key)}=${text}`) : [],
   );

@@ -4,7 +4,7 @@ import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/t
 import { AzureServer, GcsServer, OssServer, S3Server, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { loadCommand } from '../commands/load-command.ts';
+import { findCommand } from '../commands/find-command.ts';
 import { setCurrentCall } from '../options/call.ts';
 import type { InitOptions } from '../options/init-options.ts';
 import { chooseOffsite } from './choose-offsite.ts';
@@ -64,11 +64,12 @@ async function repeatInit(scene: Scene) {
   };
   const earlier = new Map(Object.entries(settings).map(([key, text]) => [key, [text]]));
   const draft = new SettingsDraft(dir.file('config.yaml'), earlier, dir.path);
-  const line = await readCommandLine(await loadCommand('init'), flags.split(' '), {});
+  const line = await readCommandLine(await findCommand('init'), flags.split(' '), {});
   if (line.kind === 'help') throw new Error(`${flags} asks for help`);
-  setCurrentCall({ ...line, command: 'init' });
+  setCurrentCall(line);
   const context = {
     given: line.options as InitOptions,
+    commands: line.commands,
     environment: shell,
     serviceVariables: scene.serviceVariables,
     draft,

@@ -1,19 +1,18 @@
 /**
- * `init` writes one configuration file from what it detects and what the user answers, and then tests that file. It parses settings as
- * other commands do, so its folder builds on theirs, and this file connects the two.
+ * `init` writes one configuration file from what it detects and what the user answers, and then tests that file.
  *
- * The plan (`init/plan-init.ts`) fills a draft. Flags come first, then an earlier file, then the bucket, and last this machine and the defaults.
+ * The plan (`plan-init.ts`) fills a draft. Flags come first, then an earlier file, then the bucket, and last this machine and the defaults.
  * 1. It reaches the store, and lists its clusters.
  * 2. It finds the etcd of this machine, which makes it a host. Any other machine is a workstation.
  * 3. A new cluster gets two keys. For a known one, the user's recovery key decrypts and authenticates the daemons' key and receivers.
  * 4. On a Kubernetes host, it finds the certificates, keys and manifests to back up. Only the recovery key decrypts those.
- * The steps of `init/apply-init.ts` write the files, and run ordinary commands with them. A workstation then rehearses a recovery.
+ * The steps of `apply-init.ts` write the files, and run ordinary commands with them. A workstation then rehearses a recovery.
  *
  * This always holds:
  * - The plan changes nothing, and each of its questions has a flag.
- * - Of hosts that start together, one claims the cluster (`init/claim-cluster.ts`). The others plan again, and join it.
+ * - Of hosts that start together, one claims the cluster (`claim-cluster.ts`). The others plan again, and join it.
  * - No private key is removed, not even by a rotation, and no setting is replaced without consent.
- * - The steps run with the environment variables of the daemon (`init/daemon-environment.ts`).
+ * - The steps run with the environment variables of the daemon (`daemon-environment.ts`).
  * - The file has no secret, and names private files instead.
  * - A machine with a key or a fingerprint encrypts only to recipients that these confirm (`store/confirm-recipients.ts`).
  * - No host joins silently without a receiver where the others have one, because it may be the only one that survives.
@@ -25,12 +24,12 @@ import { resolve } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError, secretFolderPrefix } from '@etcd-ops/core';
 import { processEnvironment, withOffsiteFlags } from '@etcd-ops/service-kit';
 import { terminalLanguage } from '@etcd-ops/texts';
+import type { Command } from '../options/define-command.ts';
 import type { InitOptions } from '../options/init-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say, writeStderr } from '../output/say.ts';
-import { defaultConfigPaths } from '../call/default-config.ts';
-import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
+import { defaultConfigPaths, SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import { applyInit, dueSteps } from './apply-init.ts';
 import { chooseVariables } from './choose-variables.ts';
 import { describeShellOnly, plannedEnvironment } from './daemon-environment.ts';
@@ -51,19 +50,19 @@ import { readSettings } from './settings-file.ts';
 import { warnOfSmallDisk } from './choose-state-dir.ts';
 
 /** Runs `etcd-ops init`. If a command fails on the new settings, its exit code is returned. */
-export async function runInit(given: InitOptions): Promise<number | void> {
+export async function runInit(given: InitOptions, commands: readonly Command[]): Promise<number | void> {
   try {
-    return await planAndApply(given);
+    return await planAndApply(given, commands);
   } catch (error) {
     if (!(error instanceof ClaimLost)) throw error;
     if (given.output !== 'json') {
       say({ en: 'Another host was first, so this one joins it.', zh: '另一台主机已先完成登记，本机将加入它。' });
     }
-    return await planAndApply(given);
+    return await planAndApply(given, commands);
   }
 }
 
-async function planAndApply(given: InitOptions): Promise<number | void> {
+async function planAndApply(given: InitOptions, commands: readonly Command[]): Promise<number | void> {
   using cancel = cancelOnSignal();
   await using scratch = await mkdtempDisposable(secretFolderPrefix('init'));
   const shell = { ...processEnvironment() };
@@ -73,11 +72,12 @@ async function planAndApply(given: InitOptions): Promise<number | void> {
   const service = isRoot && path === system ? findPackagedService() : undefined;
   const hasService = given.role !== 'workstation' && (service !== undefined || (isRoot && given.installService));
   const earlier = new Map([
-    ...(await readSettings(service?.variables['ETCD_OPS_CONFIG'] || path)),
+    ...(await readSettings(service?.variables['ETCD_OPS_CONFIG'] || path, commands)),
     ...(service?.settings ?? []),
   ]);
   const context: InitContext = {
     given,
+    commands,
     environment: { ...service?.variables, ...shell },
     serviceVariables: service?.variables,
     unitEnvironment: hasService ? readUnitEnvironment() : {},

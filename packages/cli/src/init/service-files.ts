@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeLines } from '@etcd-ops/core';
-import { snapshotCommand } from '../snapshot/snapshot-command.ts';
+import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
 import { CA_VARIABLES } from '../store/store-env.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
@@ -56,7 +56,7 @@ export function planCopies(
     return place;
   };
   for (const [key, [path = '']] of draft.values) {
-    const isInputPath = snapshotCommand.flags[key]?.value === 'file' || key === 'storeCredentialsDir';
+    const isInputPath = DAEMON_COMMAND.flags[key]?.value === 'file' || key === 'storeCredentialsDir';
     const place = isInputPath ? planCopy(key, path) : undefined;
     if (place !== undefined) draft.set(key, place);
   }

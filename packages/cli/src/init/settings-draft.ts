@@ -2,10 +2,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, parse, relative } from 'node:path';
 import { decodeLines } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { readCommandLine } from '../command-line/command-line.ts';
-import { snapshotCommand } from '../snapshot/snapshot-command.ts';
+import { DAEMON_COMMAND, type SnapshotOptions } from '../daemon/snapshot-flags.ts';
 import { flagName } from '../options/define-command.ts';
-import type { SnapshotOptions } from '../daemon/snapshot-flags.ts';
+import { resolveDaemonOptions } from '../settings/saved-settings.ts';
 
 export type SettingKey = keyof SnapshotOptions;
 
@@ -13,7 +12,7 @@ export type SettingKey = keyof SnapshotOptions;
 export type StorePrefix = 'store' | 'offsite';
 
 /** Unparsed settings of `etcd-ops snapshot` by option key, such as `maxBackups` -> `['7']`. */
-export type Settings = Map<string, readonly string[]>;
+export type SettingTexts = Map<string, readonly string[]>;
 
 /** The settings and secrets that `init` is going to write. They can be tested before they are installed. */
 export class SettingsDraft {
@@ -22,9 +21,9 @@ export class SettingsDraft {
   /** The private folder beside the file. */
   readonly secretsFolder: string;
   /** The settings as they were before this run of `init`. */
-  readonly earlier: Settings;
+  readonly earlier: SettingTexts;
   /** The settings that will be written. */
-  readonly values: Settings;
+  readonly values: SettingTexts;
   /** The texts of private files, by their paths. */
   readonly secrets = new Map<string, string>();
   /** The environment variables of this shell that the daemon needs, and does not have yet. */
@@ -37,7 +36,7 @@ export class SettingsDraft {
   hasNewKeyFile = false;
   readonly #scratch: string;
 
-  constructor(path: string, earlier: Settings, scratch: string) {
+  constructor(path: string, earlier: SettingTexts, scratch: string) {
     const { dir, name } = parse(path);
     this.path = path;
     this.secretsFolder = join(dir, `${name}.secrets`);
@@ -68,7 +67,7 @@ export class SettingsDraft {
 
   /** Sets a value, and removes the settings that conflict with it. */
   set(key: string, value: string | readonly string[]): void {
-    const excludes = (one: string, other: string) => snapshotCommand.flags[one]?.conflicts?.includes(flagName(other));
+    const excludes = (one: string, other: string) => DAEMON_COMMAND.flags[one]?.conflicts?.includes(flagName(other));
     for (const other of this.values.keys()) if (excludes(key, other) || excludes(other, key)) this.values.delete(other);
     this.values.set(key, [value].flat());
   }
@@ -121,13 +120,11 @@ export class SettingsDraft {
       writeFileSync(path, this.secrets.get(text)!, { mode: 0o600 });
       return path;
     };
-    return await parseSettings(new Map([...this.values].map(([key, texts]) => [key, texts.map(withScratchPath)])));
+    return parseSettings(new Map([...this.values].map(([key, texts]) => [key, texts.map(withScratchPath)])));
   }
 }
 
 /** Parses settings into the options of `snapshot`, ignoring the command line and the environment. */
-export async function parseSettings(settings: Settings): Promise<SnapshotOptions> {
-  const values = [...settings].map(([key, texts]) => ({ key, texts, where: `--${flagName(key)}` }));
-  const line = await readCommandLine(snapshotCommand, [], {}, values);
-  return (line as Extract<typeof line, { kind: 'run' }>).options as unknown as SnapshotOptions;
+export function parseSettings(settings: SettingTexts): SnapshotOptions {
+  return resolveDaemonOptions([...settings].map(([key, texts]) => ({ key, texts, where: `--${flagName(key)}` })));
 }

@@ -3,10 +3,10 @@ import { readYaml } from '@etcd-ops/service-kit/settings-files';
 import { ownText, UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { isMap, isScalar, Pair, Scalar, YAMLMap, type Document } from 'yaml';
 import { readConfigFile, readConfigText } from '../settings/config-file.ts';
-import { snapshotCommand } from '../snapshot/snapshot-command.ts';
-import { flagName } from '../options/define-command.ts';
+import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
+import { flagName, type Command } from '../options/define-command.ts';
 import { flagsOf, settingsByName } from '../options/flag-index.ts';
-import type { Settings } from './settings-draft.ts';
+import type { SettingTexts } from './settings-draft.ts';
 
 const HEADING = {
   en: ' Settings of etcd-ops. Each flag of a command can stand here, without its dashes: see `etcd-ops snapshot --help-all`.',
@@ -52,9 +52,9 @@ const DAEMON_COMMENT = {
  * Returns the settings that `snapshot` finds in a file; none if there is no file.
  * @throws UsageError for a mistake in it.
  */
-export async function readSettings(path: string): Promise<Settings> {
+export async function readSettings(path: string, commands: readonly Command[]): Promise<SettingTexts> {
   if (!existsSync(path)) return new Map();
-  const { values, problems } = await readConfigFile(path, snapshotCommand);
+  const { values, problems } = await readConfigFile(path, DAEMON_COMMAND, commands);
   if (problems.length > 0) throw new UsageError(problems);
   return new Map(values.map(({ key, texts }) => [key, texts]));
 }
@@ -63,8 +63,12 @@ export async function readSettings(path: string): Promise<Settings> {
  * Returns the YAML of the configuration file at `path`, updated to `settings`. Existing entries are changed or removed in place, and new
  * ones are added in commented paragraphs. The user's comments and the settings of other commands stay.
  */
-export async function renderSettings(path: string, settings: Settings): Promise<string> {
-  const earlier = await readSettings(path);
+export async function renderSettings(
+  path: string,
+  settings: SettingTexts,
+  commands: readonly Command[],
+): Promise<string> {
+  const earlier = await readSettings(path, commands);
   const text = existsSync(path) ? await readConfigText(path) : '';
   // With this schema every value is text, as it is for the flags.
   const document: Document = readYaml(text, { schema: 'failsafe', uniqueKeys: false }).document;
@@ -78,8 +82,8 @@ export async function renderSettings(path: string, settings: Settings): Promise<
     Object.assign(new Scalar(one), /^(?:null|~)$/i.test(one) && { type: Scalar.QUOTE_SINGLE });
   const nodeOf = (texts: readonly string[]) =>
     texts.length === 1 ? scalarOf(texts[0]!) : document.createNode(texts.map(scalarOf));
-  const byName = settingsByName(flagsOf(snapshotCommand));
-  for (const map of [top, top.get('snapshot')].filter(isMap)) {
+  const byName = settingsByName(flagsOf(DAEMON_COMMAND));
+  for (const map of [top, top.get(DAEMON_COMMAND.name)].filter(isMap)) {
     map.items = map.items.filter((pair) => {
       const key = (isScalar(pair.key) && byName.get(String(pair.key.value))?.key) || '';
       const texts = settings.get(key);
@@ -89,7 +93,7 @@ export async function renderSettings(path: string, settings: Settings): Promise<
   }
 
   const added = Map.groupBy(
-    flagsOf(snapshotCommand).filter(({ key }) => settings.has(key) && !earlier.has(key)),
+    flagsOf(DAEMON_COMMAND).filter(({ key }) => settings.has(key) && !earlier.has(key)),
     ({ flag }) => PARAGRAPHS.find(({ sections }) => sections.includes(flag.section ?? '')),
   );
   const commentedKey = (name: string, comment: LocalizedText) =>
@@ -100,12 +104,14 @@ export async function renderSettings(path: string, settings: Settings): Promise<
     }
   }
   for (const { key } of added.get(undefined) ?? []) {
-    if (!top.has('snapshot')) top.add(new Pair(commentedKey('snapshot', DAEMON_COMMENT), new YAMLMap()));
-    const section: unknown = top.get('snapshot', true);
-    if (isScalar(section) && !section.value) {
-      top.set('snapshot', Object.assign(new YAMLMap(), { commentBefore: section.comment }));
+    if (!top.has(DAEMON_COMMAND.name)) {
+      top.add(new Pair(commentedKey(DAEMON_COMMAND.name, DAEMON_COMMENT), new YAMLMap()));
     }
-    top.setIn(['snapshot', flagName(key)], nodeOf(settings.get(key)!));
+    const section: unknown = top.get(DAEMON_COMMAND.name, true);
+    if (isScalar(section) && !section.value) {
+      top.set(DAEMON_COMMAND.name, Object.assign(new YAMLMap(), { commentBefore: section.comment }));
+    }
+    top.setIn([DAEMON_COMMAND.name, flagName(key)], nodeOf(settings.get(key)!));
   }
   return document.toString({ lineWidth: 0 });
 }

@@ -28,7 +28,7 @@ export async function writeFiles(plan: InitPlan, context: InitContext): Promise<
     await writeRecoveryKey(plan, context.environment);
     if (plan.isUnclaimed) await claimCluster(plan, context);
     await requestStateMove(plan);
-    await writeSettings(plan);
+    await writeSettings(plan, context);
     if (plan.etcd !== undefined) {
       context.warnings.push(...(await recordDisks(plan.draft.path, plan.etcd.members, plan.service)));
     }
@@ -83,7 +83,7 @@ async function linkRecoveryKey({ draft, etcd }: InitPlan, { given }: InitContext
   await symlink(target, link);
 }
 
-async function writeSettings({ draft, service }: InitPlan): Promise<void> {
+async function writeSettings({ draft, service }: InitPlan, { commands }: InitContext): Promise<void> {
   const setPermissions = async (path: string, mode: number): Promise<void> => {
     if (service !== undefined) await chown(path, 0, service.gid);
     await chmod(path, service === undefined ? mode & 0o700 : mode);
@@ -107,7 +107,7 @@ async function writeSettings({ draft, service }: InitPlan): Promise<void> {
     await setPermissions(path, 0o640);
     for (const folder of [dirname(path), draft.secretsFolder]) await setPermissions(folder, 0o750);
   }
-  await writeFileAtomic(draft.path, Buffer.from(await renderSettings(draft.path, draft.values)));
+  await writeFileAtomic(draft.path, Buffer.from(await renderSettings(draft.path, draft.values, commands)));
   await setPermissions(draft.path, 0o640);
   if (!draft.has('sealedFiles')) {
     await rm(draft.secretPath('sealedFiles'), { force: true });

@@ -1,5 +1,7 @@
 import { defineCommand } from '../options/define-command.ts';
 import { exportFlags } from './export-flags.ts';
+import { MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { valueFor } from '../options/near-misses.ts';
 
 /** `etcd-ops export`: writes a timeline in the format of another tool. */
 export const exportCommand = defineCommand({
@@ -43,6 +45,11 @@ export const exportCommand = defineCommand({
       zh: '查看将写出的内容',
     },
   ],
+  uses: ({ options }) => ({
+    ...MAINTAINS_BACKUPS,
+    writes: when(!options.dryRun, { options: ['toDir', 'toBucket'] }),
+  }),
+  strayWords: [valueFor('snapshotFile', 'restore --to-file')],
   exitCodes: [3, 4, 6, 7, 9, 13],
   run: async (options) => {
     const { runExport } = await import('./run-export.ts');

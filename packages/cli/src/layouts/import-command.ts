@@ -1,5 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { importFlags } from './import-flags.ts';
+import { when } from '../options/common-uses.ts';
 
 /** `etcd-ops import`: converts backups of another tool into a repository of etcd-ops. */
 export const importCommand = defineCommand({
@@ -47,6 +48,7 @@ export const importCommand = defineCommand({
       zh: '导入 Go 版 etcd-ops 的全部备份并重新压缩',
     },
   ],
+  uses: ({ options }) => ({ repository: 'creates', writes: when(!options.dryRun, 'repository') }),
   exitCodes: [3, 4, 6, 7, 9, 12],
   run: async (options) => {
     const { runImport } = await import('./run-import.ts');

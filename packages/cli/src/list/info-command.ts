@@ -6,6 +6,7 @@ import { identityFlags } from '../options/packing-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
 
 /** `etcd-ops info`: describes one object, or summarizes the repository. */
 export const infoCommand = defineCommand({
@@ -51,6 +52,8 @@ export const infoCommand = defineCommand({
       zh: '在守护进程所在的主机上，JSON 输出',
     },
   ],
+  uses: () => ({ repository: 'finds' }),
+  inherits: () => READ_BACKUPS,
   exitCodes: [4, 6, 9],
   run: async (options, argument) => {
     const { runInfo } = await import('./run-info.ts');

@@ -6,6 +6,8 @@ import { layoutFlags } from '../options/layout-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { boolean } from '../options/flag.ts';
+import { LOCATE_BACKUPS, STORE_VIEW } from '../options/inherited-flags.ts';
+import { valueFor, verbOfOtherTool } from '../options/near-misses.ts';
 
 /** `etcd-ops list`: shows what is stored, and what can be restored from it. */
 export const listCommand = defineCommand({
@@ -57,6 +59,9 @@ export const listCommand = defineCommand({
       zh: 'S3 中的仓库，JSON 输出',
     },
   ],
+  uses: () => ({ repository: 'finds' }),
+  inherits: () => ({ ...LOCATE_BACKUPS, ...STORE_VIEW }),
+  strayWords: [verbOfOtherTool, valueFor('path', '--bucket'), valueFor('name', '--cluster-name')],
   exitCodes: [6, 9],
   run: async (options) => {
     const { runList } = await import('./run-list.ts');

@@ -1,5 +1,8 @@
 import { defineCommand } from '../options/define-command.ts';
 import { membersFlags } from './members-flags.ts';
+import { isOn, POD_IMAGE_SCOPE, when } from '../options/common-uses.ts';
+import { BACKUPS_AND_ETCD } from '../options/inherited-flags.ts';
+import { valueFor } from '../options/near-misses.ts';
 
 const ACTIONS = ['add', 'promote', 'remove', 'update', 'move-leader'] as const;
 
@@ -16,6 +19,7 @@ export const membersCommand = defineCommand({
     name: 'action',
     required: false,
     choices: ['list', ...ACTIONS],
+    defaultChoice: 'list',
     more: 1,
     en: 'add, promote, remove, update or move-leader, then the member; without it, the members are shown',
     zh: '操作及成员：add、promote、remove、update 或 move-leader；不给出时显示成员',
@@ -121,6 +125,24 @@ export const membersCommand = defineCommand({
       zh: '重启 leader 所在主机之前',
     },
   ],
+  uses: ({ options, words: [action = 'list'] }) => ({
+    etcd: 'alone',
+    fleet: 'all-clusters',
+    asksRecordedMembers: true,
+    backsUpFirst: action !== 'list' && isOn(options, 'backup'),
+    writes: when(action !== 'list' && !options.plan, 'etcd'),
+  }),
+  flagScopes: [
+    { options: ['watch'], actions: ['list'] },
+    { sections: ['member'], actions: ['add'] },
+    { options: ['peerUrls'], actions: ['add', 'update'] },
+    { options: ['timeout'], actions: ['promote'] },
+    { options: ['backup'], actions: ['promote', 'remove', 'update'] },
+    { options: ['plan'], actions: ['add', 'promote', 'remove', 'update', 'move-leader'] },
+    POD_IMAGE_SCOPE,
+  ],
+  inherits: () => BACKUPS_AND_ETCD,
+  strayWords: [valueFor('address', '--endpoints')],
   exitCodes: [7, 8, 10, 11],
   run: async (options, action, [member]) => {
     if (action !== undefined && action !== 'list') {

@@ -142,7 +142,7 @@ function report(result: MemberChangeResult, { why, start }: MemberChangePlan, { 
 
 function nextSteps(start: MemberStart, files: readonly StartFiles[]): LocalizedText[] {
   const { name, dataDir } = start;
-  const promote = shellLine(['etcd-ops', 'members', 'promote', name, ...reachFlags()]);
+  const promote = shellLine(['etcd-ops', 'members', 'promote', name, ...reachFlags(['members'])]);
   const settings = files.map(({ directory }) => directory).join(', ');
   if (settings !== '') {
     return [

@@ -35,7 +35,7 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   const targets = found.targets.map((target) => {
     const { cluster } = target;
     const isNamed = cluster === undefined || options.clusterName !== undefined;
-    return { ...target, flags: [...reachFlags(), ...(isNamed ? [] : ['--cluster-name', cluster])] };
+    return { ...target, flags: [...reachFlags(['members']), ...(isNamed ? [] : ['--cluster-name', cluster])] };
   });
   const read = async (): Promise<ListedCluster[]> => await listMembers(targets, { signal, hash, quotas, split });
   if (options.watch !== undefined) return await repeat(read, options.watch, { options, signal });

@@ -1,5 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { mergeFlags } from './merge-flags.ts';
+import { MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
 
 /** `etcd-ops merge`: merges small deltas on demand, as the schedule does. */
 export const mergeCommand = defineCommand({
@@ -27,6 +28,7 @@ export const mergeCommand = defineCommand({
     { command: 'etcd-ops merge --bucket /var/backups/etcd --cluster-name prod', en: 'merge', zh: '执行合并' },
     { command: 'etcd-ops merge --windows 1h,1d', en: 'only by hours and days', zh: '只按小时和天合并' },
   ],
+  uses: ({ options }) => ({ ...MAINTAINS_BACKUPS, writes: when(!options.dryRun, 'repository') }),
   exitCodes: [3, 4, 9, 12, 13],
   run: async (options) => {
     const { runMerge } = await import('./run-merge.ts');

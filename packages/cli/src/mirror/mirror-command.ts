@@ -1,7 +1,10 @@
-import { defineCommand } from '../options/define-command.ts';
-import { MIRROR_ACTIONS, type MirrorAction } from '../options/mirror-options.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
+import { MIRROR_ACTIONS, type MirrorAction, PIN_WORD } from '../options/mirror-options.ts';
 import { checkMirrorPrefixes } from '../options/mirror-prefix.ts';
 import { mirrorCommandFlags } from './mirror-flags.ts';
+import { isOn, when } from '../options/common-uses.ts';
+import { valueFor } from '../options/near-misses.ts';
+import type { CallView, Uses } from '../options/command-uses.ts';
 
 /** `etcd-ops mirror`: keeps a second etcd equal to a cluster that is backed up. */
 export const mirrorCommand = defineCommand({
@@ -19,6 +22,7 @@ export const mirrorCommand = defineCommand({
     name: 'action',
     required: false,
     choices: MIRROR_ACTIONS,
+    defaultChoice: 'run',
     more: 1_000,
     en: 'run (the default); status; pause and resume; skip REVISION...; promote [REVISION or PIN]: end there, or at --time, by default at the newest one; compare: name keys that differ',
     zh: 'run（默认）；status；pause 与 resume；skip REVISION...：跳过这些 revision；promote [REVISION 或固定点]：到该处或 --time（默认最新）后结束；compare：列出不一致的 key',
@@ -140,9 +144,31 @@ export const mirrorCommand = defineCommand({
     },
   ],
   check: checkMirrorPrefixes,
+  uses: mirrorUses,
+  flagScopes: [
+    { options: ['wait'], actions: ['promote', 'compare'] },
+    { options: ['replace', 'foreignWrites', 'comparePeriod', 'http'], actions: ['run'] },
+  ],
+  strayWords: [valueFor('address', '--to-endpoints')],
   exitCodes: [4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
   run: async (options, action, words) => {
     const { runMirrorCommand } = await import('./mirror-actions.ts');
     await runMirrorCommand(options, (action ?? 'run') as MirrorAction, words);
   },
 });
+
+function mirrorUses({ options, words }: CallView<OptionsOf<typeof mirrorCommandFlags>>): Uses {
+  const [action = 'run', end = ''] = words;
+  const isFromCluster = isOn(options, 'fromCluster');
+  const isWriting = action !== 'status' && (action !== 'compare' || isOn(options, 'repair'));
+  const asksBackups = action === 'promote' && (isOn(options, 'time', 'snapshot') || PIN_WORD.test(end));
+  return {
+    // The other actions only change the record of a running mirror at its target, and need no source.
+    repository: when(!isFromCluster && (asksBackups || ['run', 'compare'].includes(action)), 'finds'),
+    etcd: when(isFromCluster, 'of-backups'),
+    writes: when(isWriting, { options: ['toEndpoints'] }),
+    // A promotion works without a repository, but reads one that is named.
+    flushes: true,
+    logs: action === 'run',
+  };
+}

@@ -1,5 +1,9 @@
-import { defineCommand } from '../options/define-command.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
 import { diffFlags } from './diff-flags.ts';
+import { isOn, KUBE_CONTEXT_SCOPE, when } from '../options/common-uses.ts';
+import { readsMoments, readsMomentsOrLive } from './moment-uses.ts';
+import { namesMomentOfFile } from '../options/keys-options.ts';
+import type { CallView, Uses } from '../options/command-uses.ts';
 
 /** `etcd-ops diff`: shows what changed between two moments, or between one and the live cluster. */
 export const diffCommand = defineCommand({
@@ -47,9 +51,26 @@ export const diffCommand = defineCommand({
       zh: '无需访问 etcd，查看某个快照之后的变化',
     },
   ],
+  uses: diffUses,
+  flagScopes: [KUBE_CONTEXT_SCOPE],
+  flagHint: (spelling) =>
+    when(/^--(?:from|to|since|until|time)$/.test(spelling), {
+      en: 'The points in time are arguments, as in `etcd-ops diff 10m latest`. ',
+      zh: '时间点应写成位置参数，如 `etcd-ops diff 10m latest`。',
+    }),
   exitCodes: [4, 5, 6, 8, 9, 12, 13],
   run: async (options, from, more) => {
     const { runDiff } = await import('./run-diff.ts');
     await runDiff(options, from, more);
   },
 });
+
+function diffUses({ options, words }: CallView<OptionsOf<typeof diffFlags>>): Uses {
+  if (isOn(options, 'kubeconfig')) {
+    const because = { en: 'with --kubeconfig, the API server is read', zh: '使用 --kubeconfig 时读取的是 API server' };
+    return readsMoments(options, { idle: [{ sections: ['etcd'], because }] });
+  }
+  const isFileAlone = isOn(options, 'fromFile', 'dataDir') && !namesMomentOfFile(words[0]);
+  const namesLive = words.slice(0, 2).some((word) => word.toLowerCase() === 'live');
+  return readsMomentsOrLive(options, isFileAlone || namesLive, 'live');
+}

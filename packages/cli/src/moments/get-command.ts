@@ -1,5 +1,8 @@
-import { defineCommand } from '../options/define-command.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
 import { getFlags } from './get-flags.ts';
+import { idleIf, isOn } from '../options/common-uses.ts';
+import { CACHE_KEYS, readsMomentsOrLive } from './moment-uses.ts';
+import type { CallView, Uses } from '../options/command-uses.ts';
 
 /** `etcd-ops get`: reads keys and values of any moment, with the flags and formats of `etcdctl get`. */
 export const getCommand = defineCommand({
@@ -51,9 +54,30 @@ export const getCommand = defineCommand({
       zh: '从 etcdctl snapshot save 的文件读取，JSON 输出',
     },
   ],
+  uses: getUses,
   exitCodes: [4, 5, 6, 9, 12, 13],
   run: async (options, argument, more) => {
     const { runGet } = await import('./run-get.ts');
     await runGet(options, argument === undefined ? [] : [argument, ...more]);
   },
 });
+
+function getUses({ options }: CallView<OptionsOf<typeof getFlags>>): Uses {
+  const uses: Uses = isOn(options, 'live') ? { etcd: 'alone' } : readsMomentsOrLive(options, false, '--live');
+  const idle = [
+    ...(uses.idle ?? []),
+    ...idleIf(isOn(options, 'live'), {
+      options: [...CACHE_KEYS, 'destination', 'layout', 'identityFile', 'identityCommand', 'storeAsOf'],
+      because: { en: '--live reads no backups', zh: '--live 不读取备份' },
+    }),
+    ...idleIf(isOn(options, 'countOnly'), {
+      options: ['keysOnly', 'printValueOnly', 'hex', 'limit', 'sortBy', 'order'],
+      because: { en: '--count-only prints no keys', zh: '--count-only 不输出 key' },
+    }),
+    ...idleIf(options.output !== 'simple', {
+      options: ['printValueOnly'],
+      because: { en: 'it belongs to the format simple', zh: '它只适用于 simple 格式' },
+    }),
+  ];
+  return { ...uses, idle };
+}

@@ -1,5 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { historyFlags } from './history-flags.ts';
+import { readsMomentsOrLive } from './moment-uses.ts';
 
 /** `etcd-ops history`: lists every revision that changed a key. */
 export const historyCommand = defineCommand({
@@ -42,6 +43,7 @@ export const historyCommand = defineCommand({
       zh: '谁修改了某个对象的哪些字段',
     },
   ],
+  uses: ({ options }) => readsMomentsOrLive(options, options.live, '--live'),
   exitCodes: [4, 6, 9, 13],
   run: async (options, argument, more) => {
     const { runHistory } = await import('./run-history.ts');

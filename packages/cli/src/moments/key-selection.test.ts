@@ -22,7 +22,7 @@ async function choose(line: readonly string[], environment = {}): Promise<Chosen
   );
   const [range] = (await selectKeys(selection, { sources: { moments: [] } })).ranges;
   const [from, to] = [range!.from, range!.to].map((key) => key && Buffer.from(key).toString('latin1'));
-  return { from, to, options: withDeletion(read.options, selection) };
+  return { from, to, options: withDeletion(read.options as Record<string, unknown>, selection) };
 }
 
 describe('selection of keys', () => {

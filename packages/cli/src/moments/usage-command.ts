@@ -1,5 +1,8 @@
 import { defineCommand } from '../options/define-command.ts';
 import { usageFlags } from './usage-flags.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
+import { readsMoments } from './moment-uses.ts';
+import { natsOpsFlags } from '../options/nats-options.ts';
 
 /** `etcd-ops usage`: shows which keys take up the space of an etcd. */
 export const usageCommand = defineCommand({
@@ -31,6 +34,8 @@ export const usageCommand = defineCommand({
       zh: '从快照文件统计各 namespace 的 Secret',
     },
   ],
+  uses: ({ options }) => readsMoments(options),
+  inherits: () => ({ ...READ_BACKUPS, ...natsOpsFlags }),
   exitCodes: [4, 5, 6, 9, 12, 13],
   run: async (options, argument, more) => {
     const { runUsage } = await import('./run-usage.ts');

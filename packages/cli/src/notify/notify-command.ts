@@ -33,6 +33,9 @@ export const notifyCommand = defineCommand({
     },
     { command: 'etcd-ops notify test --file clusters.yaml', en: 'the receivers of `up`', zh: '`up` 的接收方' },
   ],
+  uses: ({ settings }) => ({
+    needsSavedReceivers: ![...settings.keys()].some((key) => /^(?:notify|heartbeat|file)/.test(key)),
+  }),
   exitCodes: [12],
   run: async (options) => {
     const { runNotify } = await import('./run-notify.ts');

@@ -28,8 +28,14 @@ test.each([
   { output: 'json', given: [], flags: expect.stringMatching(/--bucket etcd .*--cacert \/ca.pem/) as string },
 ])('the command that undoes repeats saved settings only for programs: $output $given', ({ output, given, flags }) => {
   const saved = { bucket: 'etcd', clusterName: 'prod', cacert: '/ca.pem' };
-  const options = { ...saved, savedByInit: Object.keys(saved), storageProvider: 'S3', endpoints: ['b:2379'], output };
-  const used = new Map(given.map((name) => [name, {}]));
-  const call = { command: 'rollback', argument: undefined, given: [], options, used, configPath: '/c.yaml' };
+  const options = {
+    ...saved,
+    savedByInit: Object.keys(saved),
+    configPath: '/c.yaml',
+    storageProvider: 'S3',
+    endpoints: ['b:2379'],
+    output,
+  };
+  const call = { settings: new Map(given.map((name) => [name, {} as never])) };
   expect(undoFlags(options, call).join(' ')).toEqual(flags);
 });

@@ -47,7 +47,7 @@ export function connectionFlags(group: keyof typeof GROUPS, options: object): st
 }
 
 /** Returns the flags with which an undelete or rollback reaches the same backups and cluster. Its request names the destination. */
-export function undoFlags(options: object, call = currentCall()): string[] {
+export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefined = currentCall()): string[] {
   const { destination: _, ...given } = options as Options;
   if (given['nats'] !== undefined) {
     return ['--cluster-name', String(given['clusterName']), ...connectionFlags('fleet', given)];
@@ -70,15 +70,15 @@ export function undoFlags(options: object, call = currentCall()): string[] {
  * Leaves out what the printed command will read from the file of `init` again. The cluster's name stays, so that the
  * file of another cluster is not applied. A program may run the command elsewhere, so JSON keeps every setting.
  */
-function withoutSaved(options: Options & SavedOptions, { used, configPath }: Call): Options {
-  const { savedByInit: saved, output } = options;
+function withoutSaved(options: Options & SavedOptions, call: Pick<Call, 'settings'> | undefined): Options {
+  const { savedByInit: saved, configPath, output } = options;
   if (saved === undefined || output === 'json') return options;
   const ofBucketUrl = saved.includes('bucket')
-    ? ['storageProvider', 'storeFolder'].filter((name) => !used?.has(name))
+    ? ['storageProvider', 'storeFolder'].filter((name) => !call?.settings.has(name))
     : [];
   const omitted = new Set([...saved, ...ofBucketUrl]);
   const kept = Object.entries(options).filter(([name]) => name === 'clusterName' || !omitted.has(name));
-  return { ...Object.fromEntries(kept), config: used?.has('config') ? configPath : undefined };
+  return { ...Object.fromEntries(kept), config: call?.settings.has('config') ? configPath : undefined };
 }
 
 export function withAbsolutePaths(options: object, flags: Flags = GROUPS.fleet): Options {

@@ -1,6 +1,9 @@
 import type { LocalizedText, UsageProblem } from '@etcd-ops/texts';
 import type { Purpose } from '@etcd-ops/core';
 import type { Flag } from './flag.ts';
+import type { CallView, FlagScope, Uses } from './command-uses.ts';
+import type { StrayWordRule } from './near-misses.ts';
+import type { SavedOptions } from './saved-options.ts';
 
 /** Keyed by the name that the command uses (`dataDir`); the flag is the same in kebab case (`--data-dir`). */
 export type Flags = Readonly<Record<string, Flag>>;
@@ -20,6 +23,8 @@ export interface ArgumentSpec extends LocalizedText {
   readonly name: string;
   readonly required: boolean;
   readonly choices?: readonly string[];
+  /** The choice that applies if the argument is omitted. */
+  readonly defaultChoice?: string;
   /** Shell completion for an argument without choices. */
   readonly completes?: 'file';
   /** Maximum number of further arguments; default 0. */
@@ -81,7 +86,16 @@ export interface ResolvedCall {
   readonly read?: (text: string, form: 'word') => string;
 }
 
-export interface CommandSpec<F extends Flags = Flags> {
+/** A command that a report or a failure of the current call suggests. */
+export interface Suggestion {
+  /** Its first argument, such as `quorum` in `recover quorum`. */
+  readonly action: string;
+  /** Whether the current call is the same command with the same action. */
+  readonly isRepeated: boolean;
+}
+
+/** The definition of a command. `Options` is the type in which its functions get the values of its flags. */
+export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOptions> {
   readonly name: string;
   /** The command whose section of the configuration file also applies to this one. */
   readonly aliasOf?: string;
@@ -100,16 +114,28 @@ export interface CommandSpec<F extends Flags = Flags> {
   readonly examples: readonly Example[];
   /** Specific exit codes of this command, in addition to 0, 1, 2 and 130. */
   readonly exitCodes?: readonly number[];
+  /** What a call needs, such as backups or a running etcd. Those are found before `run`, and their options are filled in. */
+  readonly uses?: (call: CallView<NoInfer<Options>>) => Uses;
+  /** The flags that belong to some actions or to another flag. Elsewhere they get a warning. A test compares this with their help. */
+  readonly flagScopes?: readonly FlagScope<NoInfer<keyof F & string>>[];
+  /** The flags that this command takes from the current call when a report or a failure suggests it. */
+  readonly inherits?: (suggestion: Suggestion) => Flags;
+  /** Replaces saved settings that do not fit this call. It runs before the cluster is looked for. */
+  readonly overrideSettings?: (call: CallView<NoInfer<Options>>) => NoInfer<Options>;
+  /** Guesses what a word without a flag was meant for. The first rule with an answer counts. */
+  readonly strayWords?: readonly StrayWordRule[];
+  /** Says what to write instead of an unknown flag, where the most similar flag would be a wrong guess. */
+  readonly flagHint?: (spelling: string) => LocalizedText | undefined;
   /** A recovery gets more of a tight disk. The default is `routine`. */
-  readonly purpose?: (options: Readonly<Record<string, unknown>>) => Purpose;
+  readonly purpose?: (options: NoInfer<Options>) => Purpose;
   /** Validates the raw call, for mistakes that the merged options hide, such as a flag that was given twice. */
   readonly check?: (call: ResolvedCall) => UsageProblem[];
   /** Loads its dependencies with `import()` when it is called, so that help and completion stay fast. */
   run(options: OptionsOf<F>, argument: string | undefined, more: readonly string[]): Promise<number | void>;
 }
 
-/** The description of a command for parsing, help, completion and the documents. */
-export type Command = Omit<CommandSpec, 'run'>;
+/** A command as the general code sees it: for parsing, preparing a call, help, completion and the manual. */
+export type Command = Omit<CommandSpec<Flags, Readonly<Record<string, unknown>>>, 'run'>;
 
 export interface RunnableCommand extends Command {
   run(options: Record<string, unknown>, argument: string | undefined, more: readonly string[]): Promise<number | void>;
@@ -121,7 +147,7 @@ export interface RunnableCommand extends Command {
  */
 export function defineCommand<const F extends Flags>(spec: CommandSpec<F>): RunnableCommand {
   // The flags that define the type of the options also parsed them.
-  return { ...spec, run: (options, argument, more) => spec.run(options as OptionsOf<F>, argument, more) };
+  return spec as unknown as RunnableCommand;
 }
 
 /** Converts an option such as `dataDir` to its flag name, `data-dir`. */

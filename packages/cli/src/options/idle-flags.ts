@@ -1,22 +1,16 @@
 /**
  * Warns once of each "idle" flag: one on the command line that has no effect. The exit code stays. Such a flag is found in three ways:
  *
- * 1. Before the command runs, from its action and its other flags (`choose-cluster/flag-scopes.ts` and `choose-cluster/command-uses.ts`).
+ * 1. Before the command runs, from its action and its other flags (`flagScopes` and `uses` in its definition).
  * 2. From what the command finds, as when `ensure --revision` has nothing to restore (`noteIdleFlags`).
  * 3. After it has succeeded, because it never read the option. This needs no rule, but a copy of the options counts as reading them all.
+ *    The source of a setting tells only that it was typed, so getters record whether the command reads it.
  *
  * Settings from environment variables and files get no warning, because they also serve other commands.
  */
 import type { LocalizedText } from '@etcd-ops/texts';
-import type { UsedFlag } from './resolve-options.ts';
-import type { SectionName } from './sections.ts';
-
-/** Flags that have no effect in this call, by their section in the help or by their option keys, and the reason. */
-export interface IdleFlags {
-  sections?: readonly SectionName[];
-  options?: readonly string[];
-  because: LocalizedText;
-}
+import type { IdleFlags } from './command-uses.ts';
+import type { Setting, Settings } from './resolve-options.ts';
 
 export interface IdleNotes {
   tell: (note: LocalizedText) => void;
@@ -37,15 +31,15 @@ const reporters = new WeakMap<object, IdleFlagReporter>();
 
 /** Warns once of each typed flag that has no effect in this call. */
 export class IdleFlagReporter {
-  readonly #unreported: Set<UsedFlag>;
+  readonly #unreported: Set<Setting>;
   readonly #unread = new Set<string>();
   readonly #notes: IdleNotes;
   readonly #pending: LocalizedText[] = [];
 
-  constructor(used: ReadonlyMap<string, UsedFlag>, notes: IdleNotes) {
+  constructor(settings: Settings, notes: IdleNotes) {
     // The parser has already warned of the flags that are accepted only for compatibility with other tools.
-    const typed = [...used.values()].filter(
-      ({ origin, named }) => origin.startsWith('-') && named.flag.kind !== 'unneeded',
+    const typed = [...settings.values()].filter(
+      ({ source, named }) => source === 'flag' && named.flag.kind !== 'unneeded',
     );
     this.#unreported = new Set(typed);
     this.#notes = notes;

@@ -69,19 +69,6 @@ export const FLAG_WORDS: readonly (readonly [word: RegExp, meant: readonly strin
   [/^--(?:to|target|dest)$/, ['--to-endpoints', '--to-bucket', '--to-file']],
 ];
 
-/** Flags whose meaning depends on the command, and what to write there instead. */
-export const FLAG_HINTS: readonly (readonly [command: string, word: RegExp, hint: LocalizedText])[] = [
-  ['backup', /^--(?:tag|label)$/, { en: 'Did you mean --name? ', zh: '是否想写 --name？' }],
-  [
-    'diff',
-    /^--(?:from|to|since|until|time)$/,
-    {
-      en: 'The points in time are arguments, as in `etcd-ops diff 10m latest`. ',
-      zh: '时间点应写成位置参数，如 `etcd-ops diff 10m latest`。',
-    },
-  ],
-];
-
 /** Returns a word, and then what its other grammatical forms may be, such as `rotate` for `rotating`. */
 export function formsOf(word: string): string[] {
   const stem = /^(.{3,}?)(?:s|es|ed|ing)$/.exec(word)?.[1];
@@ -93,48 +80,44 @@ export function commandForWord(word: string): string | undefined {
   return Object.keys(TASK_WORDS).find((command) => TASK_WORDS[command]!.split(' ').includes(word.toLowerCase()));
 }
 
-const SNAPSHOT_FILE = /\.(?:db|snap|snapshot|gz|zst|zip|tar)$/;
-const ADDRESS = /^https?:\/\/|^[\w.-]+:\d{4,5}(?:,|$)/;
-const TIME = /^\d+[smhdw]|\d:\d\d|^\d{4}-\d\d|\bago$|^yesterday/;
-const PLACE = /\//;
-const NAME = /^\p{L}/u;
+/** The forms by which a word without a flag is recognised. */
+const WORD_FORMS = {
+  snapshotFile: /\.(?:db|snap|snapshot|gz|zst|zip|tar)$/,
+  yamlFile: /\.ya?ml$/,
+  address: /^https?:\/\/|^[\w.-]+:\d{4,5}(?:,|$)/,
+  url: /^\w+:\/\//,
+  revision: /^\d+(?:@\d+)?$/,
+  time: /^\d+[smhdw]|\d:\d\d|^\d{4}-\d\d|\bago$|^yesterday/,
+  path: /\//,
+  name: /^\p{L}/u,
+};
 
-/** The first row that has the command, and matches a word without a flag, gives what belongs before that word. */
-const MISSING_FLAGS: readonly (readonly [commands: string, word: RegExp, meant: string])[] = [
-  ['mirror', ADDRESS, '--to-endpoints'],
-  ['backup snapshot init check status members', ADDRESS, '--endpoints'],
-  ['backup snapshot export', SNAPSHOT_FILE, 'restore --to-file'],
-  ['verify check', SNAPSHOT_FILE, 'inspect'],
-  ['restore', SNAPSHOT_FILE, '--from-file'],
-  ['restore', /^\w+:\/\//, '--bucket'],
-  ['restore', /^\d+(?:@\d+)?$/, '--revision'],
-  ['restore', TIME, '--time'],
-  ['restore', PLACE, '--data-dir'],
-  ['restore', NAME, '--snapshot'],
-  ['copy', PLACE, '--to-bucket'],
-  ['up snapshot', /\.ya?ml$/, '--config'],
-  ['backup snapshot init check status list verify ui', PLACE, '--bucket'],
-  ['backup', NAME, '--name'],
-  ['check status list verify', NAME, '--cluster-name'],
-];
+/** Returns the words after `etcd-ops` that the user may have meant by a word that `command` does not take. */
+export type StrayWordRule = (word: string, command: string) => string | undefined;
+
+/** Recognises a word that adds nothing, as in `backup now`. */
+export const needlessWord: StrayWordRule = (word, command) =>
+  /^(?:now|latest|backups?)$/.test(word) ? command : undefined;
+
+/** Recognises a verb that other tools put behind a noun, as in `backup list` and `service stop`. */
+export const verbOfOtherTool: StrayWordRule = (word) =>
+  /^(?:list|status|restore|verify|members|deleted)$/.test(word) ? word : commandForWord(word);
+
+/** Takes a word of this form for the value of `meant`, which is a flag of the same command or the start of another command. */
+export function valueFor(form: keyof typeof WORD_FORMS, meant: string): StrayWordRule {
+  return (word, command) => {
+    if (!WORD_FORMS[form].test(word)) return undefined;
+    return `${meant.startsWith('--') ? `${command} ` : ''}${meant} ${shellLine([word])}`;
+  };
+}
 
 /** Suggests the call that was meant by a word that the command does not take. */
-export function suggestCall(command: string, word: string): LocalizedText | undefined {
-  const call = meantCall(command, word);
+export function suggestCall(
+  { name, strayWords = [] }: { name: string; strayWords?: readonly StrayWordRule[] },
+  word: string,
+): LocalizedText | undefined {
+  const call = strayWords.map((rule) => rule(word, name)).find((meant) => meant !== undefined);
   return call === undefined
     ? undefined
     : { en: `Did you mean \`etcd-ops ${call}\`?`, zh: `是否想写 \`etcd-ops ${call}\`？` };
-}
-
-function meantCall(command: string, word: string): string | undefined {
-  if (/^(?:now|latest|backups?)$/.test(word) && /^(?:backup|restore|verify|check)$/.test(command)) return command;
-  // Other tools put a verb behind these nouns, as in `backup list` and `service stop`.
-  if (/^(?:backup|snapshot|service|list)$/.test(command)) {
-    const task = /^(?:list|status|restore|verify|members|deleted)$/.test(word) ? word : commandForWord(word);
-    if (task !== undefined) return task;
-  }
-  const row = MISSING_FLAGS.find(([commands, form]) => commands.split(' ').includes(command) && form.test(word));
-  if (row === undefined) return undefined;
-  const [, , meant] = row;
-  return `${meant.startsWith('--') ? `${command} ` : ''}${meant} ${shellLine([word])}`;
 }

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { loadCommand } from '../commands/load-command.ts';
+import { findCommand } from '../commands/find-command.ts';
 
 async function read(line: string): Promise<unknown> {
   const [name, ...args] = line.split(' ');
-  return await readCommandLine(await loadCommand(name!), args, {});
+  return await readCommandLine(await findCommand(name!), args, {});
 }
 
 test.each([

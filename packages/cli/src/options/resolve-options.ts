@@ -1,5 +1,6 @@
 import type { readValue } from '@etcd-ops/core';
 import type { TypedTime } from '@etcd-ops/texts/parse';
+import type { SettingSource } from './command-uses.ts';
 import { variableName } from './define-command.ts';
 import type { NamedFlag } from './flag-index.ts';
 import type { GivenValue } from './read-arguments.ts';
@@ -15,73 +16,89 @@ export interface FileValue {
   readonly where: string;
 }
 
+export type Environment = Readonly<Record<string, string | undefined>>;
+
 export interface OptionSources {
   readonly flags: readonly NamedFlag[];
   /** The flags on the command line. */
   readonly given: readonly GivenValue[];
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly environment: Environment;
   readonly file: readonly FileValue[];
   /** Removes quotes and blanks around a value. The function is part of the core, which help does not load. */
   readonly read?: typeof readValue;
 }
 
-export interface UsedFlag {
+/** The value that a flag, an environment variable or the configuration file gives to one option. */
+export interface Setting {
   readonly named: NamedFlag;
+  readonly source: SettingSource;
+  /** Names the source in messages: `--bucket`, `ETCD_OPS_BUCKET` or `bucket (etcd-ops.yaml, line 3)`. */
   readonly origin: string;
-  /** The value as given, including quotes and blanks around it. */
+  /** The last value as given, including quotes and blanks around it. */
   readonly written: string;
+  /** The parsed value; absent if the flag refuses it. */
+  readonly value?: unknown;
+  /** The last value without those quotes and blanks; absent if the flag refuses it. */
+  readonly text?: string;
   /** The value of a time, with its zone. */
   readonly time?: TypedTime;
+  readonly problems: readonly UsageProblem[];
 }
+
+/** The settings of a call by option key, in the order of the command's flags. */
+export type Settings = ReadonlyMap<string, Setting>;
 
 export interface ResolvedOptions {
   readonly options: Record<string, unknown>;
-  /** Flags with a given value, and its source: `--bucket`, `ETCD_OPS_BUCKET`, `etcd-ops.yaml, line 3`. */
-  readonly used: ReadonlyMap<string, UsedFlag>;
+  readonly settings: Settings;
   readonly problems: readonly UsageProblem[];
 }
 
 /** Resolves the value of each flag. The first source with a value wins: flag, environment, configuration file, preset, default. */
-export function resolveOptions({ flags, ...sources }: OptionSources): ResolvedOptions {
+export function resolveOptions(sources: OptionSources): ResolvedOptions {
+  return completeSettings(readGivenSettings(sources), sources);
+}
+
+/** Parses the settings of the command line and the environment. They decide which configuration file applies. */
+export function readGivenSettings({ flags, given, environment, read }: Omit<OptionSources, 'file'>): Settings {
+  return collectSettings(flags, (named) => readFlag(named, given, read) ?? readVariable(named, environment, read));
+}
+
+/** Adds the configuration file, presets and defaults to the settings of the command line and the environment. */
+export function completeSettings(
+  given: Settings,
+  { flags, file, read }: Pick<OptionSources, 'flags' | 'file' | 'read'>,
+): ResolvedOptions {
+  const settings = collectSettings(flags, (named) => given.get(named.key) ?? readFileValue(named, file, read));
   const options: Record<string, unknown> = {};
-  const used = new Map<string, UsedFlag>();
-  const problems: UsageProblem[] = [];
-  for (const named of flags) {
-    const source = sourceOf(named, sources);
-    if (source === undefined) {
-      if (named.flag.defaultValue !== undefined) options[named.key] = named.flag.defaultValue;
-      continue;
-    }
-    used.set(named.key, { named, origin: source.origin, written: source.written });
-    if (source.contradiction !== undefined) problems.push(source.contradiction);
-    try {
-      const values = source.texts.map((text) => named.flag.parse(text));
-      // Repeated lists are joined; for any other flag the last value counts.
-      const value = named.flag.kind === 'list' ? values.flat() : values.at(-1);
-      if (value !== undefined) options[named.key] = value;
-      if (named.flag.textOption !== undefined) options[named.flag.textOption] = source.texts.at(-1);
-      const time = named.flag.readTime?.(source.texts.at(-1)!);
-      if (time === undefined) continue;
-      // A relative time such as `10m` gives a new result each time it is parsed. Use the same result that is shown to the user.
-      options[named.key] = time.timeMs;
-      used.set(named.key, { ...used.get(named.key)!, time });
-    } catch (error) {
-      if (!(error instanceof ValueError)) throw error;
-      problems.push(invalidValueProblem(source.origin, source.texts, error));
-    }
+  for (const { key, flag } of flags) {
+    const setting = settings.get(key);
+    const value = setting === undefined ? flag.defaultValue : setting.value;
+    if (value !== undefined) options[key] = value;
+    if (flag.textOption !== undefined && setting?.text !== undefined) options[flag.textOption] = setting.text;
   }
-  Object.assign(options, impliedOptions(flags, options, used));
-  return { options, used, problems: [...problems, ...conflicts(used)] };
+  Object.assign(options, impliedOptions(flags, options, settings));
+  const problems = [...settings.values()].flatMap((setting) => setting.problems);
+  return { options, settings, problems: [...problems, ...conflicts(settings)] };
+}
+
+function collectSettings(flags: readonly NamedFlag[], find: (named: NamedFlag) => Setting | undefined): Settings {
+  const settings = new Map<string, Setting>();
+  for (const named of flags) {
+    const setting = find(named);
+    if (setting !== undefined) settings.set(named.key, setting);
+  }
+  return settings;
 }
 
 /** Returns the values that a preset gives to those flags of the command that no other source sets. */
 function impliedOptions(
   flags: readonly NamedFlag[],
   options: ResolvedOptions['options'],
-  used: ResolvedOptions['used'],
+  settings: Settings,
 ): Record<string, unknown> {
   const implied = new Map(flags.flatMap(({ key, flag }) => Object.entries(flag.implies?.[String(options[key])] ?? {})));
-  const open = flags.filter(({ key }) => implied.has(key) && !used.has(key));
+  const open = flags.filter(({ key }) => implied.has(key) && !settings.has(key));
   return Object.fromEntries(open.map(({ key, flag }) => [key, flag.parse(implied.get(key)!)]));
 }
 
@@ -102,27 +119,26 @@ export function invalidValueProblem(
  * Reports one flag with different values under two of its spellings or variables, because the intended value is unclear. Repeating the same
  * spelling is allowed: the last value counts, so that users can override the flags of a script.
  */
-function contradiction(
-  named: NamedFlag,
-  sources: readonly { origin: string; text: string }[],
-): UsageProblem | undefined {
-  if (named.flag.kind === 'list') return undefined;
+function contradictions(named: NamedFlag, sources: readonly { origin: string; text: string }[]): UsageProblem[] {
+  if (named.flag.kind === 'list') return [];
   const last = sources.at(-1)!;
   const other = sources.findLast(
     ({ origin, text }) => positive(origin) !== positive(last.origin) && !isSame(named, text, last.text),
   );
-  if (other === undefined) return undefined;
+  if (other === undefined) return [];
   const [one, two] = [other, last].map(({ origin, text }) => `${origin} "${text}"`);
-  return {
-    message: {
-      en: `${one} and ${two} are the same option with two values`,
-      zh: `${one} 与 ${two} 是同一个参数，值却不同`,
+  return [
+    {
+      message: {
+        en: `${one} and ${two} are the same option with two values`,
+        zh: `${one} 与 ${two} 是同一个参数，值却不同`,
+      },
+      remedy: {
+        en: `Keep one of them; its name is --${named.name}.`,
+        zh: `请只保留一个；其名称为 --${named.name}。`,
+      },
     },
-    remedy: {
-      en: `Keep one of them; its name is --${named.name}.`,
-      zh: `请只保留一个；其名称为 --${named.name}。`,
-    },
-  };
+  ];
 }
 
 /** `--no-x` counts as the spelling `--x`. */
@@ -139,43 +155,54 @@ function isSame({ flag }: NamedFlag, one: string, other: string): boolean {
   }
 }
 
-interface Source {
-  origin: string;
-  written: string;
-  texts: readonly string[];
-  contradiction?: UsageProblem | undefined;
-}
-
-function sourceOf(
-  named: NamedFlag,
-  { given, environment, file, read = (text) => text }: Omit<OptionSources, 'flags'>,
-): Source | undefined {
-  const plain = (text: string): string => read(text, named.flag.form ?? 'word');
+function readFlag(named: NamedFlag, given: readonly GivenValue[], read: OptionSources['read']): Setting | undefined {
   const onLine = given.filter((value) => value.named.key === named.key);
   const last = onLine.at(-1);
-  if (last !== undefined) {
-    const texts = onLine.map((value) => plain(value.text));
-    const spelt = onLine.map(({ spelling }, index) => ({ origin: spelling, text: texts[index]! }));
-    return { origin: last.spelling, written: last.text, texts, contradiction: contradiction(named, spelt) };
-  }
-  const variables = variablesOf(named).flatMap((origin) => {
-    const text = plain(environment[origin] ?? '');
+  if (last === undefined) return undefined;
+  const values = onLine.map(({ spelling, text }) => ({ origin: spelling, text: clean(text, named, read) }));
+  const texts = values.map(({ text }) => text);
+  const problems = contradictions(named, values);
+  return parseSetting({ named, source: 'flag', origin: last.spelling, written: last.text, problems }, texts);
+}
+
+function readVariable(named: NamedFlag, environment: Environment, read: OptionSources['read']): Setting | undefined {
+  const values = variablesOf(named)
+    .map((origin) => ({ origin, text: clean(environment[origin] ?? '', named, read) }))
     // An empty variable counts as unset, as in other programs.
-    return text === '' ? [] : [{ origin, text }];
-  });
-  const [variable] = variables;
-  if (variable !== undefined) {
-    const { origin, text } = variable;
-    return {
-      origin,
-      written: environment[origin]!,
-      texts: [text],
-      contradiction: contradiction(named, variables.toReversed()),
-    };
+    .filter(({ text }) => text !== '');
+  if (values[0] === undefined) return undefined;
+  const { origin, text } = values[0];
+  const problems = contradictions(named, values.toReversed());
+  return parseSetting({ named, source: 'variable', origin, written: environment[origin]!, problems }, [text]);
+}
+
+function readFileValue(named: NamedFlag, file: readonly FileValue[], read: OptionSources['read']): Setting | undefined {
+  const found = file.findLast((value) => value.key === named.key);
+  if (found === undefined) return undefined;
+  const texts = found.texts.map((text) => clean(text, named, read));
+  const written = found.texts.at(-1) ?? '';
+  return parseSetting({ named, source: 'file', origin: found.where, written, problems: [] }, texts);
+}
+
+function clean(text: string, { flag }: NamedFlag, read: OptionSources['read']): string {
+  return read === undefined ? text : read(text, flag.form ?? 'word');
+}
+
+/** Adds the parsed value to a setting, or the problem if its flag refuses one of the texts. */
+function parseSetting(setting: Setting, texts: readonly string[]): Setting {
+  const { flag } = setting.named;
+  const text = texts.at(-1)!;
+  try {
+    const values = texts.map((one) => flag.parse(one));
+    // A relative time such as `10m` gives a new result each time it is parsed. Use the same result that is shown to the user.
+    const time = flag.readTime?.(text);
+    if (time !== undefined) return { ...setting, value: time.timeMs, text, time };
+    // Repeated lists are joined; for any other flag the last value counts.
+    return { ...setting, value: flag.kind === 'list' ? values.flat() : values.at(-1), text };
+  } catch (error) {
+    if (!(error instanceof ValueError)) throw error;
+    return { ...setting, problems: [...setting.problems, invalidValueProblem(setting.origin, texts, error)] };
   }
-  const inFile = file.findLast((value) => value.key === named.key);
-  if (inFile === undefined) return undefined;
-  return { origin: inFile.where, written: inFile.texts.at(-1) ?? '', texts: inFile.texts.map(plain) };
 }
 
 /** Returns the variable of the flag's own name first, then those of its other spellings. */
@@ -184,11 +211,11 @@ export function variablesOf({ name, flag }: NamedFlag): string[] {
   return [name, ...(flag.aliases ?? []), ...(flag.settingNames ?? [])].map(variableName);
 }
 
-function conflicts(used: ResolvedOptions['used']): UsageProblem[] {
-  const origins = new Map([...used.values()].map(({ named, origin }) => [named.name, origin]));
+function conflicts(settings: Settings): UsageProblem[] {
+  const origins = new Map([...settings.values()].map(({ named, origin }) => [named.name, origin]));
   const problems: UsageProblem[] = [];
   const reported = new Set<string>();
-  for (const { named, origin } of used.values()) {
+  for (const { named, origin } of settings.values()) {
     for (const other of named.flag.conflicts ?? []) {
       const otherOrigin = origins.get(other);
       const pair = [named.name, other].toSorted().join(' ');

@@ -1,11 +1,14 @@
-import type { UsedFlag } from './resolve-options.ts';
+import type { DestinationSpec } from '@etcd-ops/bus';
 
-export interface SavedOptions {
-  /** This is no flag. If the call uses a file of `init`, it has the keys of the options that come from there. */
+/** The options that no flag sets. They describe the configuration file of a call, and are absent without one. */
+export type SavedOptions = {
+  configPath?: string;
+  /** The state directory of the daemon that reads the same file. */
+  daemonStateDir?: string;
+  /** If `init` wrote the file, these are the keys of the options that come from it. */
   savedByInit?: readonly string[];
-}
-
-/** The origin of a flag begins with a dash, that of a variable with a capital, and that of a setting with its name. */
-export function keysFromFile(used: ReadonlyMap<string, UsedFlag>): string[] {
-  return [...used].filter(([, { origin }]) => /^[a-z]/.test(origin)).map(([key]) => key);
-}
+  /** `init` wrote the file for a machine that takes no backups. */
+  isOfWorkstation?: boolean;
+  /** The store to which the backups of this call are copied. */
+  offsite?: DestinationSpec;
+};

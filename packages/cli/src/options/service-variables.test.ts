@@ -8,7 +8,7 @@ import { uploaderSettings } from '@etcd-ops/uploader';
 import { watcherSettings } from '@etcd-ops/watcher';
 import { expect, test } from 'vitest';
 import { COMMANDS } from '../commands/command-list.ts';
-import { misspeltVariables } from '../command-line/command-line.ts';
+import { misspeltVariables } from '../command-line/call-notes.ts';
 import { variableName } from './define-command.ts';
 import { flagsOf } from './flag-index.ts';
 

@@ -25,19 +25,19 @@ const PLACES = [
  * an earlier version read the same text as another folder, such as a literal `~/b`, and has left backups there.
  */
 export function settlePlaces(
-  { options, used }: Pick<ResolvedOptions, 'options' | 'used'>,
+  { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,
   encode: typeof encodeClusterName,
 ): { problems: UsageProblem[]; warnings: LocalizedText[] } {
   const problems: UsageProblem[] = [];
   const warnings: LocalizedText[] = [];
   for (const keys of PLACES) {
-    const given = used.get(keys.bucket);
+    const given = settings.get(keys.bucket);
     const text = options[keys.bucket];
     if (given === undefined || typeof text !== 'string') continue;
     // A bucket without its own provider option uses the provider of --bucket.
     const hasOwnProvider = keys.provider in options;
     const givenProvider = hasOwnProvider
-      ? used.get(keys.provider) && options[keys.provider]
+      ? settings.get(keys.provider) && options[keys.provider]
       : options['storageProvider'];
     try {
       const place = parsePlace(text, givenProvider as StoreProvider | undefined);
@@ -64,7 +64,7 @@ export function settlePlaces(
       problems.push(invalidValueProblem(given.origin, [text], error));
     }
   }
-  const repository = problems.length === 0 ? findBackupsUnderRawName({ options, used }, encode) : undefined;
+  const repository = problems.length === 0 ? findBackupsUnderRawName({ options, settings }, encode) : undefined;
   return { problems: repository === undefined ? problems : [...problems, repository], warnings };
 }
 
@@ -93,11 +93,11 @@ function settleAccount(options: ResolvedOptions['options'], { account, endpoint 
 
 /** Finds backups under the cluster name as it was typed. Earlier versions kept quotes and blanks as part of the name. */
 function findBackupsUnderRawName(
-  { options, used }: Pick<ResolvedOptions, 'options' | 'used'>,
+  { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,
   encode: typeof encodeClusterName,
 ): UsageProblem | undefined {
   const { bucket, clusterName, storageProvider } = options;
-  const written = used.get('clusterName')?.written;
+  const written = settings.get('clusterName')?.written;
   if (storageProvider !== 'Local' || typeof bucket !== 'string' || typeof clusterName !== 'string') return undefined;
   if (written === undefined || written === clusterName || !written.isWellFormed()) return undefined;
   try {

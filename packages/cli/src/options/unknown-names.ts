@@ -2,7 +2,7 @@ import { nearestName } from '@etcd-ops/core';
 import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import type { Command } from './define-command.ts';
 import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts';
-import { commandForWord, FLAG_HINTS, FLAG_WORDS, formsOf, TASK_STEPS } from './near-misses.ts';
+import { commandForWord, FLAG_WORDS, formsOf, TASK_STEPS } from './near-misses.ts';
 import { variablesOf } from './resolve-options.ts';
 
 /** Returns the error for an unknown command, which suggests the most similar one. */
@@ -43,10 +43,7 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
   // Other tools use one dash, camel case or underscores.
   const nearest = meant?.join(' / ') || nearestName(`--${kebab(spelling.replace(/^-+/, ''))}`, known);
   const owners = commands.filter((other) => flagsByName(flagsOf(other)).has(spelling.replace(/^-+/, '')));
-  const isOwn = known.includes(spelling.replace(/^-+/, '--'));
-  const isSetting = command.name === 'init' && !isOwn && owners.some(({ name }) => name === 'snapshot');
-  const hint = FLAG_HINTS.find(([name, word]) => name === command.name && word.test(spelling))?.[2];
-  const suggestion = isSetting ? IN_FILE : (hint ?? (nearest === undefined ? belongsTo(owners) : didYouMean(nearest)));
+  const suggestion = command.flagHint?.(spelling) ?? (nearest === undefined ? belongsTo(owners) : didYouMean(nearest));
   return {
     message: {
       en: `There is no flag ${spelling} on etcd-ops ${command.name}`,
@@ -60,11 +57,6 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
 }
 
 const NO_SUGGESTION: LocalizedText = { en: '', zh: '' };
-
-const IN_FILE: LocalizedText = {
-  en: "It is a flag of the daemon. After init, write it into the daemon's config.yaml without the dashes, as `etcd-ops help changes` shows. ",
-  zh: '它是守护进程的参数。请在 init 之后去掉前面的横线，把它写入守护进程的 config.yaml，见 `etcd-ops help changes`。',
-};
 
 export function didYouMean(nearest: string): LocalizedText {
   return { en: `Did you mean ${nearest}? `, zh: `是否想写 ${nearest}？` };

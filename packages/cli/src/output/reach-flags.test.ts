@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { readCall } from '../command-line/testing/read-call.ts';
-import { loadCommand } from '../commands/load-command.ts';
-import { reachFlags, TAKEN } from './reach-flags.ts';
+import { COMMANDS } from '../commands/command-list.ts';
+import { findCommand } from '../commands/find-command.ts';
+import { reachFlags } from './reach-flags.ts';
 
 const GIVEN = '--bucket s3://backups --identity-file k.txt --cacert ca.crt --endpoints 127.0.0.1:1';
 const AS_OF = '--store-as-of 2025-11-20T06:00:00Z';
@@ -11,8 +12,12 @@ async function flagsFor(advised: string, typed: string): Promise<string> {
   return reachFlags(advised.split(' '), await readCall(typed)).join(' ');
 }
 
-test.each(Object.entries(TAKEN))('etcd-ops %s has every flag that is printed with it', async (name, taken) => {
-  const { flags } = await loadCommand(name);
+const INHERITED = COMMANDS.flatMap(({ name, inherits }) =>
+  inherits === undefined ? [] : [[name, inherits({ action: '', isRepeated: false })] as const],
+);
+
+test.each(INHERITED)('etcd-ops %s has every flag that is printed with it', async (name, taken) => {
+  const { flags } = await findCommand(name);
   expect(Object.keys(taken).filter((key) => !(key in flags))).toEqual([]);
 });
 

@@ -1,6 +1,9 @@
 import { UsageError } from '@etcd-ops/texts';
-import { defineCommand, flagName } from '../options/define-command.ts';
+import { defineCommand, flagName, type OptionsOf } from '../options/define-command.ts';
 import { clusterFlags, recoverFlags } from './recover-flags.ts';
+import { idleIf, isOn, POD_IMAGE_SCOPE, when } from '../options/common-uses.ts';
+import { inheritedByRecover } from './recover-inherits.ts';
+import type { CallView, Uses } from '../options/command-uses.ts';
 
 /** Checks that only `recover cluster` is given a restore point such as --time, and that `cluster` and `undo` have --ssh. */
 function checkFlagsOfAction(action: string | undefined, options: Readonly<Record<string, unknown>>): void {
@@ -170,6 +173,21 @@ export const recoverCommand = defineCommand({
       zh: 'm3 的主机已停机',
     },
   ],
+  uses: recoverUses,
+  flagScopes: [
+    { options: ['peerUrls'], actions: ['member'] },
+    { options: ['hash'], actions: ['member', 'space'] },
+    { options: ['defragment', 'skipDiskCheck'], actions: ['space'] },
+    { options: ['dataDir', 'fromDataDir', 'pools'], actions: ['quorum'] },
+    {
+      options: ['startFiles', 'startDataDir', 'memberConfig', 'clientUrls', 'etcdImage', 'owner'],
+      actions: ['member', 'quorum'],
+    },
+    { options: ['initialCluster'], actions: ['quorum', 'cluster', 'undo'] },
+    { options: ['sudoPasswordFile', 'allowOlder'], needs: ['ssh'] },
+    POD_IMAGE_SCOPE,
+  ],
+  inherits: inheritedByRecover,
   purpose: () => 'restore',
   exitCodes: [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
   run: async (options, action, members) => {
@@ -197,3 +215,55 @@ export const recoverCommand = defineCommand({
     await runRecoverSpace(present);
   },
 });
+
+function recoverUses({ options, words: [action] }: CallView<OptionsOf<typeof recoverFlags>>): Uses {
+  const idle = idleIf(action !== 'quorum' && action !== 'cluster', {
+    options: [
+      'keepHistory',
+      'quotaBackendBytes',
+      'storeAsOf',
+      'timeline',
+      ...(action === 'undo' ? [] : ['resume', 'restart']),
+    ],
+    because: {
+      en: 'only recover quorum and cluster restore a database',
+      zh: '只有 recover quorum 和 cluster 才会恢复数据库',
+    },
+  });
+  if (action === 'space' || (!isOn(options, 'ssh') && (action === 'member' || action === 'quorum'))) {
+    const because = { en: 'this call does not work on the hosts', zh: '本次执行不操作主机' };
+    idle.push({ options: ['ssh', 'allowOtherCluster'], because });
+    return {
+      repository: 'finds',
+      etcd: 'of-backups',
+      fleet: 'one-cluster',
+      flushes: true,
+      logsInOnHosts: true,
+      backsUpFirst: action !== 'quorum',
+      writes: when(!isOn(options, 'plan'), 'etcd'),
+      idle,
+    };
+  }
+  idle.push({
+    options: [
+      'endpoints',
+      'startFiles',
+      'startDataDir',
+      'memberConfig',
+      'clientUrls',
+      'etcdImage',
+      'owner',
+      'dataDir',
+      'pools',
+    ],
+    because: { en: 'with --ssh, the settings of each host apply', zh: '使用 --ssh 时，以各主机自己的设置为准' },
+  });
+  const readsRepository = !isOn(options, 'fromFile');
+  return {
+    repository: when(readsRepository, 'finds'),
+    etcd: 'if-named',
+    flushes: readsRepository,
+    logsInOnHosts: true,
+    idle,
+  };
+}

@@ -182,6 +182,6 @@ function targetFlagsOf(options: HostsOptions): string[] {
   words.push(...flagWords(options, { onlyPrefix, leases, bumpRevision, keepPassword }));
   if (options.leaseUnknownTtl !== undefined) words.push('--lease-unknown-ttl', `${options.leaseUnknownTtl / 1000}s`);
   if (options.time === undefined) return words;
-  const typed = currentCall().given.findLast(({ named }) => named.key === 'time')?.text;
+  const typed = currentCall()?.given.findLast(({ named }) => named.key === 'time')?.text;
   return ['--time', typed ?? new Date(options.time).toISOString(), ...words];
 }

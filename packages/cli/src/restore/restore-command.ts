@@ -1,5 +1,9 @@
-import { defineCommand } from '../options/define-command.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
 import { restoreFlags } from './restore-flags.ts';
+import { idleHistoryFlags, idleIf, isOn, STORE_BESIDE_FILE, when } from '../options/common-uses.ts';
+import { READ_BACKUPS, STORE_VIEW } from '../options/inherited-flags.ts';
+import { needlessWord, valueFor } from '../options/near-misses.ts';
+import type { CallView, Uses } from '../options/command-uses.ts';
 
 /**
  * `etcd-ops restore`: builds a data directory from the store alone. Flags and defaults are those of the README of the Go etcd-ops and of etcdctl.
@@ -92,7 +96,23 @@ export const restoreCommand = defineCommand({
       zh: '把本机的证书、密钥和清单放回原处',
     },
   ],
-  purpose: ({ plan }) => (plan === true ? 'routine' : 'restore'),
+  uses: restoreUses,
+  flagScopes: [
+    { options: ['startDataDir', 'clientUrls', 'etcdImage', 'cacert', 'cert', 'key'], needs: ['startFiles'] },
+    { options: ['filesHost', 'filesOverwrite'], needs: ['filesTo'] },
+    { options: ['fromVersion'], needs: ['fromFile'] },
+  ],
+  inherits: () => ({ ...READ_BACKUPS, ...STORE_VIEW }),
+  strayWords: [
+    needlessWord,
+    valueFor('snapshotFile', '--from-file'),
+    valueFor('url', '--bucket'),
+    valueFor('revision', '--revision'),
+    valueFor('time', '--time'),
+    valueFor('path', '--data-dir'),
+    valueFor('name', '--snapshot'),
+  ],
+  purpose: ({ plan }) => (plan ? 'routine' : 'restore'),
   exitCodes: [4, 5, 6, 7, 9, 12, 13],
   run: async (options) => {
     if (options.replace) {
@@ -105,3 +125,45 @@ export const restoreCommand = defineCommand({
     await runRestoreFiles({ ...options, filesTo: options.filesTo });
   },
 });
+
+function restoreUses({ options }: CallView<OptionsOf<typeof restoreFlags>>): Uses {
+  const places = { options: ['filesTo', 'toFile', 'dataDir'], otherwise: `${options.name}.etcd` };
+  const isAll = isOn(options, 'allMembers') && !isOn(options, 'dataDir');
+  return {
+    repository: when(!isOn(options, 'fromFile'), 'finds'),
+    flushes: !isOn(options, 'fromFile'),
+    writes: when(!isOn(options, 'plan'), isAll ? { options: [], otherwise: '{name}.etcd' } : places),
+    idle: [
+      ...idleIf(isOn(options, 'filesTo'), {
+        sections: ['member', 'change'],
+        options: [
+          'fromFile',
+          'beforeDelete',
+          'beforeDeleteNamespace',
+          'allowOlder',
+          'verify',
+          'skipHashCheck',
+          'maxFetchers',
+        ],
+        because: { en: '--files-to restores no data of etcd', zh: '--files-to 不恢复 etcd 的数据' },
+      }),
+      ...idleIf(isOn(options, 'toFile'), {
+        options: ['name', 'initialClusterToken', 'initialAdvertisePeerUrls', 'memberConfig'],
+        because: { en: 'a snapshot file has no members', zh: '快照文件中没有成员信息' },
+      }),
+      ...idleIf(isOn(options, 'allMembers'), {
+        options: ['name'],
+        because: { en: '--all-members restores every member', zh: '--all-members 会恢复每个成员' },
+      }),
+      ...idleIf(isOn(options, 'replace'), {
+        options: (['safeBump', 'markCompacted', 'clearAlarms'] as const).filter((key) => !isOn(options, key)),
+        because: {
+          en: '--replace always raises the revision and clears the alarms',
+          zh: '--replace 总会提高 revision 并清除告警',
+        },
+      }),
+      ...idleIf(isOn(options, 'fromFile') && !isOn(options, 'filesTo'), STORE_BESIDE_FILE),
+      ...idleHistoryFlags(options),
+    ],
+  };
+}

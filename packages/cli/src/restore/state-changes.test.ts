@@ -10,7 +10,7 @@ import { wantedChangesOf } from './state-changes.ts';
 async function changesOf(...line: string[]): Promise<StateChanges> {
   const read = await readCommandLine(restoreCommand, line, {});
   if (read.kind === 'help') throw new Error('help was asked for');
-  return settleChanges(wantedChangesOf(read.options));
+  return settleChanges(wantedChangesOf(read.options as Record<string, unknown>));
 }
 
 describe('changes to the restored state', () => {

@@ -1,5 +1,10 @@
-import { defineCommand } from '../options/define-command.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
 import { gcFlags } from './gc-flags.ts';
+import { idleIf, isOn, MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
+import type { CallView } from '../options/command-uses.ts';
+import type { SavedOptions } from '../options/saved-options.ts';
+import { retentionFlags } from '../options/retention-options.ts';
 
 /** `etcd-ops gc plan|apply`: shows what retention would remove and why, or removes it; works on a repository without a daemon. */
 export const gcCommand = defineCommand({
@@ -95,6 +100,21 @@ export const gcCommand = defineCommand({
       zh: '允许 status 所报告的更短保留策略',
     },
   ],
+  uses: ({ options, words: [action] }) => ({
+    ...MAINTAINS_BACKUPS,
+    flushes: isOn(options, 'before'),
+    writes: when(action !== 'plan', 'repository'),
+    idle: idleIf(isOn(options, 'before'), {
+      sections: ['retention'],
+      because: { en: '--before replaces the rules', zh: '--before 取代了保留规则' },
+    }),
+  }),
+  flagScopes: [
+    { options: ['tempDir', 'includeOffsite', 'keepOffsite'], needs: ['before'] },
+    { sections: ['retention'], options: ['before'], actions: ['plan', 'apply'] },
+  ],
+  inherits: () => READ_BACKUPS,
+  overrideSettings: useRetentionOfCopy,
   exitCodes: [4, 5, 6, 9, 11, 12, 13],
   run: async (options, action) => {
     if (action === 'confirm') return await (await import('./confirm-retention.ts')).runGcConfirm(options);
@@ -106,3 +126,16 @@ export const gcCommand = defineCommand({
     await runGc(options, step);
   },
 });
+
+type GcCallOptions = OptionsOf<typeof gcFlags> & SavedOptions;
+
+/** Gives the off-site copy its own retention, unless a flag sets a rule. The saved rules are for the first store, and would remove most of the copy. */
+function useRetentionOfCopy({ options, settings }: CallView<GcCallOptions>): GcCallOptions {
+  const { offsite, destination } = options;
+  if (offsite === undefined || destination !== offsite.name) return options;
+  const rules = Object.keys(retentionFlags).filter((key) => key !== 'garbageCollectionGrace');
+  if (rules.some((key) => settings.get(key)?.source === 'flag')) return options;
+  const others = Object.fromEntries(Object.entries(options).filter(([key]) => !rules.includes(key)));
+  const { keepWithinMs: keepWithin, pointInTimeWindowMs: pointInTimeWindow } = offsite.retention;
+  return { ...others, keepWithin, pointInTimeWindow } as GcCallOptions;
+}

@@ -6,6 +6,7 @@ import { identityFlags } from '../options/packing-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { pinFlags } from '../options/pin-options.ts';
+import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
 
 /** `etcd-ops pin`: keeps a restore point regardless of the retention policy. */
 export const pinCommand = defineCommand({
@@ -58,6 +59,7 @@ export const pinCommand = defineCommand({
       zh: '无需守护进程',
     },
   ],
+  uses: () => ({ ...MAINTAINS_BACKUPS, flushes: true, writes: 'repository', copiesOffsite: 'pins' }),
   exitCodes: [5, 6, 9],
   run: async (options, point) => {
     const { runPin } = await import('./run-pin.ts');

@@ -1,5 +1,7 @@
 import { defineCommand } from '../options/define-command.ts';
 import { protectFlags } from './protect-flags.ts';
+import { MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { LOCATE_BACKUPS } from '../options/inherited-flags.ts';
 
 /** `etcd-ops protect`: extends the store's locks on all that a restore point needs. */
 export const protectCommand = defineCommand({
@@ -40,6 +42,8 @@ export const protectCommand = defineCommand({
       zh: '一年内任何人都无法销毁 revision 184467',
     },
   ],
+  uses: ({ options }) => ({ ...MAINTAINS_BACKUPS, flushes: true, writes: when(!options.plan, 'repository') }),
+  inherits: () => LOCATE_BACKUPS,
   exitCodes: [5, 6, 9],
   run: async (options, point) => {
     const { runProtect } = await import('./run-protect.ts');

@@ -3,6 +3,8 @@ import { destinationFlags } from '../options/destination-option.ts';
 import { outputFlags } from '../options/general-flags.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
+import { LOCATE_BACKUPS } from '../options/inherited-flags.ts';
 
 /** `etcd-ops unpin`: removes a pin. */
 export const unpinCommand = defineCommand({
@@ -34,6 +36,8 @@ export const unpinCommand = defineCommand({
       zh: '无需守护进程',
     },
   ],
+  uses: () => ({ ...MAINTAINS_BACKUPS, writes: 'repository', copiesOffsite: 'pins' }),
+  inherits: () => LOCATE_BACKUPS,
   exitCodes: [9],
   run: async (options, id, more) => {
     const { runUnpin } = await import('./run-pin.ts');

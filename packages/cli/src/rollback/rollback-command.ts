@@ -1,5 +1,8 @@
 import { defineCommand } from '../options/define-command.ts';
 import { rollbackFlags } from './rollback-flags.ts';
+import { KUBE_CONTEXT_SCOPE } from '../options/common-uses.ts';
+import { WRITE_BACK } from '../options/inherited-flags.ts';
+import { undoUses } from '../undelete/undo-uses.ts';
 
 /** `etcd-ops rollback`: makes part of the live cluster equal to a past moment. */
 export const rollbackCommand = defineCommand({
@@ -58,6 +61,9 @@ export const rollbackCommand = defineCommand({
       zh: '无需访问 etcd，回滚到某个快照文件',
     },
   ],
+  uses: ({ options }) => undoUses(options, ['leaseUnknownTtl']),
+  flagScopes: [KUBE_CONTEXT_SCOPE],
+  inherits: () => WRITE_BACK,
   purpose: () => 'repair',
   exitCodes: [4, 5, 6, 8, 9, 12, 13],
   run: async (options, argument, more) => {

@@ -4,6 +4,8 @@ import { readValue } from '@etcd-ops/core';
 import { readSettingsText, readYaml, type YamlFault } from '@etcd-ops/service-kit/settings-files';
 import { type LocalizedText, UsageError, type UsageProblem, ValueError } from '@etcd-ops/texts';
 import { isMap, isScalar, isSeq, type LineCounter, type Pair, type Scalar, type YAMLMap } from 'yaml';
+import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
+import type { SavedSettings } from '../options/call.ts';
 import { type Command, variableName } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, settingsByName } from '../options/flag-index.ts';
 import { type FileValue, invalidValueProblem } from '../options/resolve-options.ts';
@@ -15,19 +17,19 @@ const PROBLEMS_MAX = 50;
 /** Parsing stops after this many top-level keys. No valid file has so many, and parsing the rest would take seconds. */
 const TOP_KEYS_MAX = 2_000;
 
+/** A command that takes values from the file. */
+type Reader = Pick<Command, 'name' | 'aliasOf' | 'flags'>;
+
 export interface ConfigFile {
   readonly values: readonly FileValue[];
   readonly problems: readonly UsageProblem[];
   readonly warning?: LocalizedText;
-  readonly isOfInit?: boolean;
-  /** Whether `init` wrote the file for a machine that takes no backups. */
-  readonly isOfWorkstation?: boolean;
-  /** The state directory of `snapshot`, for the other commands. */
+  /** The kind of machine for which `init` wrote the file. */
+  readonly role?: SavedSettings['role'];
+  /** The state directory of the daemon, for the other commands. */
   readonly daemonStateDir?: string | undefined;
-  /** The values for `snapshot`, if they name an off-site store, which the other commands also use. */
-  readonly offsiteSettings?: readonly FileValue[] | undefined;
   /** Returns the values that the same file has for another command. */
-  valuesOf(command: Command): readonly FileValue[];
+  valuesOf(command: Reader): readonly FileValue[];
 }
 
 /** Recognises a file that `etcd-ops init` wrote, by its heading or by the path of its key file. */
@@ -41,10 +43,10 @@ const NO_SETTINGS: ConfigFile = { values: [], problems: [], valuesOf: () => [] }
  * Reads default flag values from a YAML file. Keys are flag names. Top-level keys apply to every command that has the flag; keys below a
  * command name apply to that command only and take precedence. Reports unknown keys, values that the flag refuses and duplicate keys
  * together, with their lines.
+ * @param commands All commands, because one file may serve all of them.
  * @throws UsageError when the file cannot be read or is not YAML.
  */
-export async function readConfigFile(path: string, command: Command): Promise<ConfigFile> {
-  const { COMMANDS } = await import('../commands/command-list.ts');
+export async function readConfigFile(path: string, command: Reader, commands: readonly Command[]): Promise<ConfigFile> {
   const whole = await readConfigText(path);
   const excess = [...whole.matchAll(/^\w[\w.-]*: /gm)][TOP_KEYS_MAX];
   const text = whole.slice(0, excess?.index);
@@ -57,11 +59,10 @@ export async function readConfigFile(path: string, command: Command): Promise<Co
     return { ...NO_SETTINGS, warning };
   }
   const name = basename(path);
-  const file = withEtcdConfigRefused(name, text, () => parseConfigFile(text, { name, command, commands: COMMANDS }));
+  const file = withEtcdConfigRefused(name, text, () => parseConfigFile(text, { name, command, commands }));
   if (file.problems.length > 0) refuseEtcdConfig(name, text);
-  return INIT_FILE_MARKER.test(text)
-    ? { ...file, isOfInit: true, isOfWorkstation: !BACKUP_HOST_MARKER.test(text) }
-    : file;
+  if (!INIT_FILE_MARKER.test(text)) return file;
+  return { ...file, role: BACKUP_HOST_MARKER.test(text) ? 'host' : 'workstation' };
 }
 
 export async function readConfigText(path: string): Promise<string> {
@@ -79,7 +80,7 @@ export async function readConfigText(path: string): Promise<string> {
 
 export function parseConfigFile(
   source: string,
-  { name, command, commands }: { name: string; command: Command; commands: readonly Command[] },
+  { name, command, commands }: { name: string; command: Reader; commands: readonly Command[] },
 ): ConfigFile {
   const { document, lines, faults } = readYaml(source, { uniqueKeys: false });
   if (faults.length > 0) {
@@ -107,7 +108,7 @@ export function parseConfigFile(
   }
   const reader = new SectionReader(name, lines, commands);
   const top = reader.readTop(document.contents);
-  const valuesOf = (one: Command): FileValue[] => {
+  const valuesOf = (one: Reader): FileValue[] => {
     const flags = settingsByName(flagsOf(one));
     const own = [one.aliasOf ?? '', one.name].flatMap((section) => reader.sections.get(section) ?? []);
     return [...top, ...own].flatMap((setting) => {
@@ -117,14 +118,12 @@ export function parseConfigFile(
         : [{ key: named.key, name: setting.name, texts: setting.texts, where: `${setting.name} (${setting.where})` }];
     });
   };
-  const saved = reader.sections.get('snapshot')?.find((setting) => setting.name === 'state-dir')?.texts[0];
+  const saved = reader.sections.get(DAEMON_COMMAND.name)?.find((setting) => setting.name === 'state-dir')?.texts[0];
   const daemonStateDir = saved !== undefined && isAbsolute(saved) ? saved : undefined;
-  const ofDaemon = commands.filter((one) => one.name === 'snapshot').flatMap(valuesOf);
-  const offsiteSettings = ofDaemon.some(({ key }) => key === 'offsiteBucket') ? ofDaemon : undefined;
-  return { values: valuesOf(command), problems: reader.problems, daemonStateDir, offsiteSettings, valuesOf };
+  return { values: valuesOf(command), problems: reader.problems, daemonStateDir, valuesOf };
 }
 
-interface Setting {
+interface FileEntry {
   name: string;
   texts: string[];
   where: string;
@@ -134,7 +133,7 @@ interface Setting {
 
 class SectionReader {
   readonly problems: UsageProblem[] = [];
-  readonly sections = new Map<string, Setting[]>();
+  readonly sections = new Map<string, FileEntry[]>();
   readonly #name: string;
   readonly #lines: LineCounter;
   readonly #commands: readonly Command[];
@@ -145,12 +144,12 @@ class SectionReader {
     this.#commands = commands;
   }
 
-  readTop(map: YAMLMap): Setting[] {
+  readTop(map: YAMLMap): FileEntry[] {
     return this.#read(map, undefined);
   }
 
-  #read(map: YAMLMap, section: Command | undefined): Setting[] {
-    const settings: Setting[] = [];
+  #read(map: YAMLMap, section: Command | undefined): FileEntry[] {
+    const settings: FileEntry[] = [];
     const linesByName = new Map<string, string>();
     for (const pair of map.items) {
       if (this.problems.length >= PROBLEMS_MAX) {

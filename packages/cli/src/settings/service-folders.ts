@@ -1,5 +1,5 @@
 import { accessSync, constants } from 'node:fs';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -14,6 +14,25 @@ export function systemPath(path: string, environment: Environment): string {
 export function serviceFolders(environment: Environment): typeof SERVICE_FOLDERS {
   const { settings, state } = SERVICE_FOLDERS;
   return { settings: systemPath(settings, environment), state: systemPath(state, environment) };
+}
+
+/** Returns where `init` writes its file. Source for the user's place: XDG Base Directory Specification. */
+export function defaultConfigPaths({
+  environment,
+  service,
+}: {
+  environment: Environment;
+  service: typeof SERVICE_FOLDERS;
+}): {
+  user: string | undefined;
+  system: string;
+} {
+  const { XDG_CONFIG_HOME: named, HOME: home } = environment;
+  const folder = named !== undefined && isAbsolute(named) ? named : home && join(home, '.config');
+  return {
+    user: folder ? join(folder, 'etcd-ops', 'config.yaml') : undefined,
+    system: join(service.settings, 'config.yaml'),
+  };
 }
 
 export function isReadable(path: string | undefined): boolean {

@@ -1,13 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { COMMANDS } from '../commands/command-list.ts';
 import { readConfigFile, type ConfigFile } from './config-file.ts';
 import { snapshotCommand } from '../snapshot/snapshot-command.ts';
 
 async function read(bytes: Buffer): Promise<ConfigFile> {
   await using dir = tempDir();
   writeFileSync(dir.file('settings.yaml'), bytes);
-  return await readConfigFile(dir.file('settings.yaml'), snapshotCommand);
+  return await readConfigFile(dir.file('settings.yaml'), snapshotCommand, COMMANDS);
 }
 
 test.each(['', '\uFEFF \r\n\r\n'])('--config with the empty file %j is accepted with a warning', async (text) => {
@@ -30,7 +31,7 @@ test.each([
 });
 
 test('an empty device means that no file is wanted', async () => {
-  expect(await readConfigFile('/dev/null', snapshotCommand)).toEqual({
+  expect(await readConfigFile('/dev/null', snapshotCommand, COMMANDS)).toEqual({
     values: [],
     problems: [],
     valuesOf: expect.any(Function),

@@ -1,5 +1,9 @@
 import { defineCommand } from '../options/define-command.ts';
 import { snapshotFlags } from '../daemon/snapshot-flags.ts';
+import { CONSOLE_SCOPE, idleIf, isOn, when } from '../options/common-uses.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
+import { valueFor, verbOfOtherTool } from '../options/near-misses.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
 
 /** `etcd-ops snapshot`: backs up one cluster until it is stopped. Flags and defaults are those of the README of the Go etcd-ops. */
 export const snapshotCommand = defineCommand({
@@ -59,6 +63,28 @@ export const snapshotCommand = defineCommand({
     const message = { en: '--standby and --once cannot be given together', zh: '--standby 与 --once 不能同时使用' };
     return [{ message, remedy: { en: 'Remove one of them.', zh: '请去掉其中一个。' } }];
   },
+  uses: ({ options }) => ({
+    repository: isOn(options, 'likeDaemon', 'retireStandby') ? 'finds' : 'creates',
+    etcd: 'of-backups',
+    writes: 'repository',
+    logs: true,
+    isDaemon: !options.once,
+    copiesOffsite: when(options.once || options.likeDaemon, 'backup'),
+    idle: idleIf(options.once, {
+      sections: ['notify'],
+      options: ['http', 'metricsCompat', 'restoreRoot', 'proofEtcd', 'proofCommand'],
+      because: { en: '--once starts no daemon', zh: '--once 不启动守护进程' },
+    }),
+  }),
+  flagScopes: [CONSOLE_SCOPE, { options: ['progress', 'output'], needs: ['once'] }],
+  inherits: () => ({ ...READ_BACKUPS, ...etcdFlags }),
+  strayWords: [
+    verbOfOtherTool,
+    valueFor('address', '--endpoints'),
+    valueFor('snapshotFile', 'restore --to-file'),
+    valueFor('yamlFile', '--config'),
+    valueFor('path', '--bucket'),
+  ],
   exitCodes: [8, 9, 10, 12],
   run: async (options) => {
     if (options.sealFiles) {

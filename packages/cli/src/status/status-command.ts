@@ -1,5 +1,11 @@
 import { defineCommand } from '../options/define-command.ts';
 import { statusFlags } from './status-flags.ts';
+import { isOn } from '../options/common-uses.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
+import { valueFor } from '../options/near-misses.ts';
+import { natsOpsFlags } from '../options/nats-options.ts';
+
+const { endpoints, cacert, cert, key } = statusFlags;
 
 /** `etcd-ops status`: shows the state of the running daemon. */
 export const statusCommand = defineCommand({
@@ -36,6 +42,9 @@ export const statusCommand = defineCommand({
       zh: '全部集群，JSON 输出',
     },
   ],
+  uses: ({ options }) => ({ repository: 'finds', fleet: 'all-clusters', takesNats: !isOn(options, 'storeAsOf') }),
+  inherits: () => ({ ...READ_BACKUPS, ...natsOpsFlags, endpoints, cacert, cert, key }),
+  strayWords: [valueFor('address', '--endpoints'), valueFor('path', '--bucket'), valueFor('name', '--cluster-name')],
   exitCodes: [10],
   run: async (options) => {
     const { runStatus } = await import('./run-status.ts');

@@ -1,4 +1,3 @@
-import type { DestinationSpec } from '@etcd-ops/bus';
 import { asOfFlags } from '../options/as-of-option.ts';
 import type { OptionsOf } from '../options/define-command.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
@@ -7,6 +6,7 @@ import { outputFlags, verboseFlags } from '../options/general-flags.ts';
 import { natsOpsFlags, runningNatsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import type { SavedOptions } from '../options/saved-options.ts';
 
 const { endpoints, cacert, cert, key } = etcdFlags;
 
@@ -32,4 +32,4 @@ export const statusFlags = {
   ...outputFlags,
 };
 
-export type StatusOptions = OptionsOf<typeof statusFlags> & { daemonStateDir?: string; offsite?: DestinationSpec };
+export type StatusOptions = OptionsOf<typeof statusFlags> & Pick<SavedOptions, 'daemonStateDir' | 'offsite'>;

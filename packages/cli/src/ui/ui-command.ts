@@ -1,5 +1,10 @@
-import { defineCommand } from '../options/define-command.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
 import { uiFlags } from './ui-flags.ts';
+import { isOn, KUBE_CONTEXT_SCOPE, when } from '../options/common-uses.ts';
+import { valueFor } from '../options/near-misses.ts';
+import { bypassesDaemon } from './bypasses-daemon.ts';
+import type { Uses } from '../options/command-uses.ts';
+import type { SavedOptions } from '../options/saved-options.ts';
 
 /** `etcd-ops ui`: shows a repository, a file or a running cluster in the browser. */
 export const uiCommand = defineCommand({
@@ -49,9 +54,21 @@ export const uiCommand = defineCommand({
       zh: '查看运行中的集群并编辑其 key',
     },
   ],
+  // The console fails on a state directory whose daemon is stopped, where it could show the backups.
+  uses: ({ options }) => ({ ...sourceUses(options), needsRunningDaemon: true }),
+  flagScopes: [KUBE_CONTEXT_SCOPE],
+  strayWords: [valueFor('path', '--bucket')],
   exitCodes: [4, 6, 8, 9, 10, 12, 13],
   run: async (options) => {
     const { runUi } = await import('./run-ui.ts');
     await runUi(options);
   },
 });
+
+function sourceUses(options: OptionsOf<typeof uiFlags> & SavedOptions): Uses {
+  if (isOn(options, 'nats')) return { fleet: 'all-clusters' };
+  // A console for other people shows a running cluster only if its own flags say so.
+  const etcd = when(!isOn(options, 'accessFile'), 'if-named');
+  if (isOn(options, 'fromFile', 'dataDir')) return { etcd };
+  return { repository: 'finds', flushes: true, etcd, fleet: when(!bypassesDaemon(options), 'all-clusters') };
+}

@@ -1,5 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { uiUserFlags } from './ui-user-flags.ts';
+import { isOn, when } from '../options/common-uses.ts';
 
 /** `etcd-ops ui-user add|role|password|remove|list`: manages who may sign in to the console with a password. */
 export const uiUserCommand = defineCommand({
@@ -77,6 +78,10 @@ export const uiUserCommand = defineCommand({
     { command: 'etcd-ops ui-user password ada', en: 'a new password', zh: '设置新密码' },
     { command: 'etcd-ops ui-user remove lin', en: 'end the access of a user', zh: '取消某个用户的访问权限' },
   ],
+  uses: ({ options, words: [action] }) => ({
+    writes: when(action !== 'list', isOn(options, 'nats') ? 'fleet' : { options: ['usersFile'] }),
+  }),
+  flagScopes: [{ options: ['role', 'label', 'secrets'], actions: ['add', 'role'] }],
   exitCodes: [8],
   run: async (options, action, [name]) => {
     const { runUiUser } = await import('./run-ui-user.ts');

@@ -1,5 +1,8 @@
 import { defineCommand } from '../options/define-command.ts';
 import { undeleteFlags } from './undelete-flags.ts';
+import { KUBE_CONTEXT_SCOPE } from '../options/common-uses.ts';
+import { WRITE_BACK } from '../options/inherited-flags.ts';
+import { undoUses } from './undo-uses.ts';
 
 /** `etcd-ops undelete`: writes deleted keys and objects back to the live cluster. */
 export const undeleteCommand = defineCommand({
@@ -75,6 +78,9 @@ export const undeleteCommand = defineCommand({
       zh: '在另一个集群中创建命名空间的副本',
     },
   ],
+  uses: ({ options }) => undoUses(options, ['allowOtherCluster']),
+  flagScopes: [KUBE_CONTEXT_SCOPE],
+  inherits: () => WRITE_BACK,
   purpose: () => 'repair',
   exitCodes: [4, 5, 6, 8, 9, 12, 13],
   run: async (options, argument, more) => {

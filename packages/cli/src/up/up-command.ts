@@ -1,5 +1,7 @@
 import { defineCommand } from '../options/define-command.ts';
 import { upFlags } from './up-flags.ts';
+import { CONSOLE_SCOPE } from '../options/common-uses.ts';
+import { valueFor } from '../options/near-misses.ts';
 
 /** `etcd-ops up`: runs all services for all clusters of a file. */
 export const upCommand = defineCommand({
@@ -35,6 +37,9 @@ export const upCommand = defineCommand({
     },
     { command: 'etcd-ops up --config clusters.yaml --check', en: 'check the file', zh: '检查配置文件' },
   ],
+  uses: ({ options }) => ({ logs: !options.check, isDaemon: true }),
+  flagScopes: [CONSOLE_SCOPE],
+  strayWords: [valueFor('yamlFile', '--config')],
   exitCodes: [8, 9, 10, 12],
   run: async (options) => {
     const { runUp } = await import('./run-up.ts');

@@ -1,5 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { v2Flags } from './v2-flags.ts';
+import { when } from '../options/common-uses.ts';
 
 /** `etcd-ops v2 export|migrate`: reads keys of etcd's old API, which no v3 backup includes. */
 export const v2Command = defineCommand({
@@ -63,6 +64,12 @@ export const v2Command = defineCommand({
       zh: '查看将写入某个前缀下的内容',
     },
   ],
+  uses: ({ options, words: [action] }) => {
+    if (action === 'migrate') return { etcd: 'alone', writes: when(!options.plan, 'etcd') };
+    const because = { en: 'export reads only the data directory', zh: 'export 只读取数据目录' };
+    return { idle: [{ sections: ['etcd'], because }] };
+  },
+  flagScopes: [{ options: ['toPrefix', 'plan'], actions: ['migrate'] }],
   exitCodes: [3, 4, 8],
   run: async (options, action, [dataDir]) => {
     const { runV2 } = await import('./run-v2.ts');

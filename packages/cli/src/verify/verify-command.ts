@@ -1,5 +1,8 @@
 import { defineCommand } from '../options/define-command.ts';
 import { verifyFlags } from './verify-flags.ts';
+import { etcdIdleWithout, idleIf, MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
+import { needlessWord, valueFor } from '../options/near-misses.ts';
 
 /** `etcd-ops verify`: checks that the stored backups are intact, complete, and equal to what the cluster held. */
 export const verifyCommand = defineCommand({
@@ -41,6 +44,19 @@ export const verifyCommand = defineCommand({
       en: 'test a restore to one revision',
       zh: '恢复到某个 revision 之前',
     },
+  ],
+  uses: ({ options }) => ({
+    ...MAINTAINS_BACKUPS,
+    etcd: when(options.againstCluster, 'of-backups'),
+    writes: when(options.record, 'repository'),
+    idle: idleIf(!options.againstCluster, etcdIdleWithout('--against-cluster')),
+  }),
+  inherits: () => READ_BACKUPS,
+  strayWords: [
+    needlessWord,
+    valueFor('snapshotFile', 'inspect'),
+    valueFor('path', '--bucket'),
+    valueFor('name', '--cluster-name'),
   ],
   exitCodes: [4, 5, 6, 8, 9, 11, 12, 13],
   run: async (options) => {

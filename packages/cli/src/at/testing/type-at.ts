@@ -1,6 +1,6 @@
 import { typeCommand } from '../../command-line/testing/type-command.ts';
-import { atCommand, atFlags } from '../at-command.ts';
-import { defineCommand } from '../../options/define-command.ts';
+import { atCommand } from '../at-command.ts';
+import type { RunnableCommand } from '../../options/define-command.ts';
 import type { AtOptions } from '../at-options.ts';
 
 interface AtCall {
@@ -11,12 +11,10 @@ interface AtCall {
 /** Returns what `etcd-ops at` is run with when a user types these arguments. */
 export async function typeAt(...line: string[]): Promise<AtCall> {
   const call = Promise.withResolvers<AtCall>();
-  const listener = defineCommand({
+  const listener: RunnableCommand = {
     ...atCommand,
-    flags: atFlags,
-    help: { about: atCommand.summary, flags: [] },
-    run: async (options, argument) => call.resolve({ options, argument }),
-  });
+    run: async (options, argument) => call.resolve({ options: options as AtOptions, argument }),
+  };
   await typeCommand(listener, ...line, '--progress', 'json');
   return await call.promise;
 }

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { serveApi, type World } from '@etcd-ops/actions/undelete/testing';
 import { readCommandLine } from '../../command-line/command-line.ts';
-import { loadCommand } from '../../commands/load-command.ts';
+import { findCommand } from '../../commands/find-command.ts';
 import { withTerminal, type Terminal } from './terminal.ts';
 
 export interface Ended extends Pick<Terminal, 'printed' | 'questions'> {
@@ -31,7 +31,7 @@ function runner({ backups: { directory } }: World, more: string[]): Run {
   const flags = ['--bucket', directory, '--cluster-name', 'test', '--progress', 'none', ...more];
   return async (line, answers) => {
     const [name = '', ...words] = line.split(' ');
-    const command = await loadCommand(name);
+    const command = await findCommand(name);
     const cache = 'cacheDir' in command.flags ? ['--cache-dir', `${directory}-cache`] : [];
     const read = await readCommandLine(command, [...words, ...flags, ...cache], {});
     if (read.kind === 'help') throw new Error('help was asked for');

@@ -1,0 +1,71 @@
+import { languageOf, type LocalizedText } from '@etcd-ops/texts';
+import { COMMANDS } from '../commands/command-list.ts';
+import { flagsOf, type NamedFlag } from '../options/flag-index.ts';
+import { type Environment, type ResolvedOptions, variablesOf } from '../options/resolve-options.ts';
+import { understoodTime } from '../options/understood-time.ts';
+
+/**
+ * Variables without a flag: set by bin/etcd-ops, the path of a nats-server, and settings of services. Images and environment files set them
+ * for all commands.
+ */
+const OTHER_VARIABLES: ReadonlySet<string> = new Set([
+  'ETCD_OPS_TOOLS_DIR',
+  'ETCD_OPS_DOWNLOAD_URL',
+  'ETCD_OPS_SYSTEM_ROOT',
+  'ETCD_OPS_NATS_SERVER',
+  'ETCD_OPS_NATS_OPS_URL',
+  'ETCD_OPS_NATS_OPS_TOKEN_FILE',
+  'ETCD_OPS_SPOOL_DIR',
+  'ETCD_OPS_DISK_RESERVE_BYTES',
+  'ETCD_OPS_COMMAND_PREFIX',
+  'ETCD_OPS_TEST_TIMEOUT_FACTOR',
+  'ETCD_OPS_RESTORE_ROOTS',
+  'ETCD_OPS_RESTORE_POOL',
+  'ETCD_OPS_GARBAGE_COLLECTOR_DRY_RUN',
+  'ETCD_OPS_GARBAGE_COLLECTOR_ORPHAN_GRACE_MS',
+  'ETCD_OPS_GATEWAY_WRITER_PASSWORD_FILE',
+]);
+
+const PREFIX = 'ETCD_OPS_';
+
+/** Returns the names of variables that can only be meant for a flag. */
+export function variablesForFlags(environment: Environment): string[] {
+  return Object.keys(environment).filter((name) => name.startsWith(PREFIX) && !OTHER_VARIABLES.has(name));
+}
+
+/** Returns the notes that single settings call for, such as the instant that a time means, or the warning of an unsafe flag. */
+export function notesOnSettings({ options, settings }: ResolvedOptions): LocalizedText[] {
+  return [...settings.values()].flatMap(({ named: { key, flag }, origin, written, time }) => {
+    if (time !== undefined) return understoodTime(`${origin} "${written}"`, time, options) ?? [];
+    if (flag.kind === 'unneeded') {
+      return {
+        en: `${origin} is not needed and has no effect: ${flag.en}.`,
+        zh: `无需 ${origin}：${flag.zh}。已忽略。`,
+      };
+    }
+    if (flag.note !== undefined) return flag.note(origin, options) ?? [];
+    if (flag.warning === undefined || options[key] === false) return [];
+    return { en: `Beware of ${origin}: ${flag.warning.en}.`, zh: `注意 ${origin}：${flag.warning.zh}。` };
+  });
+}
+
+/** Finds variables that look like typing errors. Others may belong to a service or to the scripts of etcd-ops, and are ignored. */
+export async function misspeltVariables(environment: Environment, flags: readonly NamedFlag[]): Promise<string[]> {
+  const own = new Set(flags.flatMap(variablesOf));
+  const foreign = variablesForFlags(environment).filter((name) => !own.has(name));
+  // Naming the flags of all commands takes as long as reading a small repository.
+  if (foreign.length === 0) return [];
+  const known = new Set(COMMANDS.flatMap(flagsOf).flatMap(variablesOf));
+  const unknown = foreign.filter((name) => !known.has(name));
+  if (unknown.length === 0) return [];
+  const { nearestVariable } = await import('../options/unknown-names.ts');
+  return unknown.flatMap((name) => {
+    const nearest = nearestVariable(name, flags);
+    if (nearest === undefined) return [];
+    const hint = {
+      en: `The variable ${name} is not known; did you mean ${nearest}?`,
+      zh: `未知的环境变量 ${name}；是否想写 ${nearest}？`,
+    };
+    return hint[languageOf(environment)];
+  });
+}

@@ -1,0 +1,64 @@
+import type { LocalizedText, UsageProblem } from '@etcd-ops/texts';
+import type { Command } from '../options/define-command.ts';
+import { suggestCall } from '../options/near-misses.ts';
+
+/** Returns the argument of a command, and adds to `problems` what is missing, unknown or too much among the words without a flag. */
+export function readPositional(
+  command: Command,
+  positional: readonly string[],
+  problems: UsageProblem[],
+): string | undefined {
+  const { argument } = command;
+  const first = argument && positional[0];
+  const strays = argument === undefined ? positional : positional.slice(1 + (argument.more ?? 0));
+  if (command.runsProgram === true && strays.length > 0) {
+    problems.push({
+      message: { en: `"${strays[0]}" stands alone on the command line`, zh: `命令行上有多余的 "${strays[0]}"` },
+      remedy: {
+        en: `Put -- before the program, and quotes around a time of several words: etcd-ops ${command.name} 'yesterday 14:00' -- kubectl get pods.`,
+        zh: `请在程序之前写 --，并给含空格的时间加上引号：etcd-ops ${command.name} '昨天 14:00' -- kubectl get pods。`,
+      },
+    });
+    return first;
+  }
+  for (const stray of strays) {
+    problems.push({
+      message: { en: `"${stray}" stands alone on the command line`, zh: `命令行上有多余的 "${stray}"` },
+      remedy: withSuggestion(strays.length === 1 ? suggestCall(command, stray) : undefined, {
+        en: `Values follow their flag; \`etcd-ops ${command.name} -h\` shows examples.`,
+        zh: `值应跟在参数之后；示例见 \`etcd-ops ${command.name} -h\`。`,
+      }),
+    });
+  }
+  if (argument === undefined) return undefined;
+  const { en, zh, choices } = argument;
+  const remedy =
+    choices === undefined
+      ? { en: `Name ${en}.`, zh: `请给出：${zh}。` }
+      : {
+          en: `Name one of these: ${choices.join(', ')}. \`etcd-ops ${command.name} -h\` explains them.`,
+          zh: `请给出 ${choices.join('、')} 之一。说明见 \`etcd-ops ${command.name} -h\`。`,
+        };
+  if (first === undefined && argument.required) {
+    problems.push({
+      message: {
+        en: `etcd-ops ${command.name} needs ${withArticle(argument.name)}`,
+        zh: `etcd-ops ${command.name} 需要 ${argument.name}`,
+      },
+      remedy,
+    });
+  } else if (first !== undefined && argument.choices?.includes(first) === false) {
+    const message = { en: `There is no ${argument.name} "${first}"`, zh: `没有 ${argument.name} "${first}"` };
+    problems.push({ message, remedy: withSuggestion(suggestCall(command, first), remedy) });
+  }
+  return first;
+}
+
+function withSuggestion(suggestion: LocalizedText | undefined, remedy: LocalizedText): LocalizedText {
+  return suggestion === undefined ? remedy : { en: `${suggestion.en} ${remedy.en}`, zh: suggestion.zh + remedy.zh };
+}
+
+/** Prepends "a" or "an" by the first letter, which is correct for the names of all arguments. */
+function withArticle(noun: string): string {
+  return `${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}`;
+}

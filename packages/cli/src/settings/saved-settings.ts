@@ -1,0 +1,69 @@
+/** Reads the settings that are saved for the daemon: in a configuration file, in the environment file of its service, or in a draft of `init`. */
+import { encodeClusterName, readValue } from '@etcd-ops/core';
+import { UsageError, type UsageProblem } from '@etcd-ops/texts';
+import { DAEMON_COMMAND, type SnapshotOptions } from '../daemon/snapshot-flags.ts';
+import type { SavedSettings } from '../options/call.ts';
+import type { Command } from '../options/define-command.ts';
+import { flagsOf } from '../options/flag-index.ts';
+import {
+  completeSettings,
+  readGivenSettings,
+  type Environment,
+  type FileValue,
+  type Settings,
+} from '../options/resolve-options.ts';
+import { settlePlaces } from '../options/settle-places.ts';
+import { readConfigFile, type ConfigFile } from './config-file.ts';
+
+/**
+ * Reads a configuration file for a call of `command`. The mistakes in it are returned, so that they can be reported with others.
+ * @throws UsageError when the file cannot be read or is not YAML.
+ */
+export async function readSavedSettings(
+  path: string,
+  command: Command,
+  commands: readonly Command[],
+): Promise<{ saved: SavedSettings } & Pick<ConfigFile, 'problems' | 'warning'>> {
+  const file = await readConfigFile(path, command, commands);
+  const ofDaemon = file.valuesOf(DAEMON_COMMAND);
+  let daemonOptions: SnapshotOptions | undefined;
+  const saved = {
+    path,
+    role: file.role,
+    values: file.values,
+    daemonStateDir: file.daemonStateDir,
+    hasOffsiteCopy: ofDaemon.some(({ key }) => key === 'offsiteBucket'),
+    daemonOptions: () => (daemonOptions ??= resolveDaemonOptions(ofDaemon)),
+  };
+  return { ...file, saved };
+}
+
+/**
+ * Returns the options of a daemon that is started without flags in this environment, which may name a configuration file.
+ * @throws UsageError if the daemon would refuse them.
+ */
+export async function readServiceOptions(
+  environment: Environment,
+  commands: readonly Command[],
+): Promise<SnapshotOptions> {
+  const variables = readGivenSettings({ flags: flagsOf(DAEMON_COMMAND), given: [], environment, read: readValue });
+  const path = variables.get('config')?.value;
+  const file = typeof path === 'string' ? await readConfigFile(path, DAEMON_COMMAND, commands) : undefined;
+  return resolveDaemonOptions(file?.values ?? [], variables, file?.problems);
+}
+
+/**
+ * Returns the options that the daemon gets from the values of a file, beneath those of its environment variables.
+ * @throws UsageError if the daemon would refuse them, or if there are `earlierProblems`.
+ */
+export function resolveDaemonOptions(
+  file: readonly FileValue[],
+  variables: Settings = new Map(),
+  earlierProblems: readonly UsageProblem[] = [],
+): SnapshotOptions {
+  const resolved = completeSettings(variables, { flags: flagsOf(DAEMON_COMMAND), file, read: readValue });
+  const problems = [...earlierProblems, ...resolved.problems, ...settlePlaces(resolved, encodeClusterName).problems];
+  if (problems.length > 0) throw new UsageError(problems);
+  const { config: _, ...options } = resolved.options;
+  return options as SnapshotOptions;
+}
