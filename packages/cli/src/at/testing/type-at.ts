@@ -13,7 +13,7 @@ export async function typeAt(...line: string[]): Promise<AtCall> {
   const call = Promise.withResolvers<AtCall>();
   const listener: RunnableCommand = {
     ...atCommand,
-    run: async (options, argument) => call.resolve({ options: options as AtOptions, argument }),
+    run: async (options, argument) => call.resolve({ options: options as unknown as AtOptions, argument }),
   };
   await typeCommand(listener, ...line, '--progress', 'json');
   return await call.promise;

@@ -1,0 +1,6 @@
+import { rollbackResultSchema } from '@etcd-ops/actions/rollback';
+import type { JsonOutput } from '../output/json-output-type.ts';
+
+export const JSON_OUTPUT: JsonOutput = {
+  rollback: { '`-o json`': rollbackResultSchema },
+};
