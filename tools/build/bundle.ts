@@ -23,9 +23,9 @@ const OSS_SDK = {
   followed: `require('ali-oss')`,
 };
 
-/** Modules that every command loads: in one file instead of thirty. They import nothing else from the core. */
+/** Modules that every command loads, with the definitions that the list of commands imports: in one file instead of a hundred. */
 const BASE =
-  /\/packages\/(?:cli\/src\/options\/(?!core-packing|etcd-spec|unknown-names)[a-z-]+|core\/src\/(?:storage\/providers\/providers|operations\/retention\/policy)|texts\/src\/parse\/(?:values|endpoints|paths|places|old-places|service-names)|texts\/src\/(?:language|language-env|localize|layout|usage-error))\.ts$/;
+  /\/packages\/(?:cli\/src\/(?:options\/(?!core-packing|etcd-spec|unknown-names)[a-z-]+|commands\/command-list)|core\/src\/(?:storage\/providers\/providers|operations\/retention\/policy)|texts\/src\/parse\/(?:values|endpoints|paths|places|old-places|service-names)|texts\/src\/(?:language|language-env|localize|layout|usage-error))\.ts$/;
 
 /** Number of bundles kept, for processes that still run from older ones. */
 const KEPT = 5;

@@ -12,12 +12,9 @@ import {
   type ObjectStore,
   type UnstoredChanges,
 } from '@etcd-ops/core';
-import { listBackups } from '@etcd-ops/actions/moment';
-import type { FlushOptions } from '@etcd-ops/bus';
 import type { LayoutOptions } from '../options/layout-options.ts';
 import { findForeign } from './other-layout.ts';
 import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
-import { flushCaptured } from '../store/flush-captured.ts';
 
 export interface ReadLayout {
   store: ObjectStore;
@@ -54,17 +51,6 @@ export async function readLayout(
   if (copied !== undefined) return copied;
   const foreign = await findForeign(store, clusterName, signal);
   return foreign === undefined ? { store, inventory } : { store, inventory: foreign.inventory, foreign };
-}
-
-/** As `readLayout`, once the captured changes are stored. */
-export async function readFlushedLayout(
-  options: ChosenStoreOptions & LayoutOptions,
-  flush: FlushOptions,
-): Promise<ReadLayout> {
-  return await listBackups({
-    flush: () => flushCaptured(options, flush),
-    list: () => readLayout(options, flush.signal),
-  });
 }
 
 function hasObjects({ timelines, incomplete, damaged }: Inventory): boolean {

@@ -8,7 +8,8 @@ import {
 } from '@etcd-ops/core';
 import type { ReadPoint } from '@etcd-ops/actions/reads';
 import { READ_FLUSH_MS, resolveMoment } from '@etcd-ops/actions/moment';
-import { readFlushedLayout, type ReadLayout } from '../layouts/read-layout.ts';
+import { readFlushedLayout } from '../layouts/read-flushed-layout.ts';
+import type { ReadLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';

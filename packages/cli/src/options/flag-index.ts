@@ -1,4 +1,4 @@
-import { type Command, flagName } from './define-command.ts';
+import { type Command, flagName, type Flags } from './define-command.ts';
 import type { Flag } from './flag.ts';
 import { configFlag, verboseFlags } from './general-flags.ts';
 
@@ -14,8 +14,17 @@ export interface NamedFlag {
 /** Without a default, it adds nothing to the options of a command unless it is given. */
 const impliedVerbose: Flag = { ...verboseFlags.verbose, defaultValue: undefined };
 
+/** Each key of a configuration file is looked up in several commands, and naming their flags again would take a tenth of a short call. */
+const namedFlags = new WeakMap<Flags, readonly NamedFlag[]>();
+const settingNames = new WeakMap<readonly NamedFlag[], ReadonlyMap<string, NamedFlag>>();
+
 /** Returns every flag of a command. That includes `--config`, and `--verbose` if it works on a cluster, unless it defines its own. */
-export function flagsOf({ flags }: Pick<Command, 'flags'>): NamedFlag[] {
+export function flagsOf({ flags }: Pick<Command, 'flags'>): readonly NamedFlag[] {
+  if (!namedFlags.has(flags)) namedFlags.set(flags, nameFlags(flags));
+  return namedFlags.get(flags)!;
+}
+
+function nameFlags(flags: Flags): NamedFlag[] {
   const hasCluster = ['bucket', 'endpoints', 'stateDir'].some((key) => key in flags);
   const all = {
     ...flags,
@@ -40,7 +49,12 @@ export function flagsByName(flags: readonly NamedFlag[]): Map<string, NamedFlag>
 }
 
 /** Index by every name in variables and configuration files, without leading dashes. */
-export function settingsByName(flags: readonly NamedFlag[]): Map<string, NamedFlag> {
+export function settingsByName(flags: readonly NamedFlag[]): ReadonlyMap<string, NamedFlag> {
+  if (!settingNames.has(flags)) settingNames.set(flags, indexSettings(flags));
+  return settingNames.get(flags)!;
+}
+
+function indexSettings(flags: readonly NamedFlag[]): Map<string, NamedFlag> {
   const settings = flags.filter(({ flag }) => flag.lineOnly !== true);
   const byName = flagsByName(settings);
   for (const named of settings) for (const name of named.flag.settingNames ?? []) byName.set(name, named);

@@ -7,7 +7,7 @@ import {
 import type { EtcdTarget, RestoreTarget } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 import { orOtherLayout } from '../layouts/other-layout.ts';
-import { readFlushedLayout } from '../layouts/read-layout.ts';
+import { readFlushedLayout } from '../layouts/read-flushed-layout.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
