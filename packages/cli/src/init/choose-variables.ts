@@ -1,24 +1,18 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { StoreSpec } from '@etcd-ops/core';
+import { providerOf, REMOTE_PROVIDER_NAMES } from '@etcd-ops/core/providers';
 import { CA_VARIABLES, PROXY_VARIABLES } from '../store/store-env.ts';
 import type { InitContext } from './init-context.ts';
 import { VARIABLES_FILE } from './packaged-service.ts';
 import { findUnrelatedChanges, needsOwnCall } from './renew-credentials.ts';
 import { textOf } from './shell-credentials.ts';
 
-/** These have no flag. All but the first keep an SDK from asking the metadata service of its cloud for credentials. */
+/** The settings that have no flag, and so cannot be saved in the configuration file. */
 const SWITCHES = [
   'ETCD_OPS_DISK_RESERVE_BYTES',
-  'AWS_EC2_METADATA_DISABLED',
-  'ALIBABA_CLOUD_ECS_METADATA_DISABLED',
-  'AZURE_TOKEN_CREDENTIALS',
-  'METADATA_SERVER_DETECTION',
+  ...REMOTE_PROVIDER_NAMES.map((name) => providerOf(name).metadataVariable),
 ];
-const REGION_VARIABLES: Partial<Record<StoreSpec['provider'], string[]>> = {
-  S3: ['AWS_REGION', 'AWS_DEFAULT_REGION'],
-  OSS: ['OSS_REGION', 'ALIBABA_CLOUD_REGION_ID'],
-};
 
 /**
  * Adds the variables of this shell that the daemon needs to the draft. They may be somebody's own, so the rule for credentials applies: a
@@ -51,12 +45,13 @@ export function chooseVariables(context: InitContext): void {
 /** A store with an endpoint gets no saved region, because it may refuse that of the shell. Its client still falls back to these variables. */
 export function chooseRegionVariables(context: InitContext, stores: readonly (StoreSpec | undefined)[]): void {
   const { draft, environment, unitEnvironment = {} } = context;
-  const open = stores.filter(
-    (store) => store !== undefined && store.provider !== 'Local' && store.region === undefined,
+  if (findOtherChanges(context).length > 0) return;
+  const names = stores.flatMap((store) =>
+    store === undefined || store.provider === 'Local' || store.region !== undefined
+      ? []
+      : (providerOf(store.provider).regionVariables ?? []),
   );
-  for (const name of findOtherChanges(context).length > 0
-    ? []
-    : open.flatMap((store) => REGION_VARIABLES[store!.provider] ?? [])) {
+  for (const name of names) {
     const value = valueOf(name, environment);
     if (value !== undefined && valueOf(name, unitEnvironment) === undefined) draft.variables.set(name, value);
   }

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { schemeOf } from '@etcd-ops/core/providers';
+import { REMOTE_PROVIDER_NAMES, schemeOf, type RemoteProviderName } from '@etcd-ops/core/providers';
 import { currentCall } from '../options/call.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { settingFlags } from '../options/init-options.ts';
@@ -8,10 +8,10 @@ import type { InitContext } from './init-context.ts';
 import { NO_OFFSITE, OFFSITE_KEYS } from '../options/offsite-options.ts';
 import { offsitePlace } from '../store/offsite-spec.ts';
 import { durationText } from './inherited-settings.ts';
+import type { SettingTexts } from './settings-draft.ts';
 
 /** These options are saved together as one URL, such as `s3://bucket/folder`. */
 const BUCKET_URL_PARTS = new Set(['bucket', 'storageProvider', 'storeFolder']);
-const REMOTE_SCHEMES = new Set<string | undefined>((['S3', 'OSS', 'ABS', 'GCS'] as const).map(schemeOf));
 
 /** Copies the flags of `init` into the draft of its configuration file. Paths become absolute, and each secret moves into a file. */
 export function takeGivenSettings({ given, draft }: InitContext): void {
@@ -66,11 +66,16 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
 
 /** The address and the credentials of an earlier store do not fit one of another provider, and must not be sent there. */
 function dropFormerConnection({ given, draft }: Pick<InitContext, 'given' | 'draft'>): void {
-  const [before, now] = [draft.earlier, draft.values].map((of) => /^\w+:\/\//.exec(of.get('bucket')?.[0] ?? '')?.[0]);
-  // In a file that was written by hand, another spelling may name the same provider.
-  if (before === now || !REMOTE_SCHEMES.has(before)) return;
+  const former = findSavedProvider(draft.earlier);
+  if (former === undefined || former === findSavedProvider(draft.values)) return;
   for (const { key, flag } of flagsOf({ flags: settingFlags })) {
     const value = given[key as keyof typeof settingFlags];
     if (key.startsWith('store') && (value === undefined || value === flag.defaultValue)) draft.values.delete(key);
   }
+}
+
+/** Recognises only the URL that `init` writes. In a file that was written by hand, other settings may decide the provider. */
+function findSavedProvider(settings: SettingTexts): RemoteProviderName | undefined {
+  const [bucket = ''] = settings.get('bucket') ?? [];
+  return REMOTE_PROVIDER_NAMES.find((name) => bucket.startsWith(schemeOf(name)));
 }

@@ -5,6 +5,8 @@ export const REMOTE_PROVIDERS = {
   S3: {
     schemes: ['s3', 's3a', 's3n'],
     variables: ['AWS_'],
+    regionVariables: ['AWS_REGION', 'AWS_DEFAULT_REGION'],
+    metadataVariable: 'AWS_EC2_METADATA_DISABLED',
     settings: (z) => ({
       /**
        * Uses `host/bucket/key` instead of `bucket.host/key`. Default: `bucket.host` for known clouds; for other servers, one request finds
@@ -26,6 +28,8 @@ export const REMOTE_PROVIDERS = {
   OSS: {
     schemes: ['oss'],
     variables: ['ALICLOUD_', 'ALIBABA_CLOUD_', 'OSS_'],
+    regionVariables: ['OSS_REGION', 'ALIBABA_CLOUD_REGION_ID'],
+    metadataVariable: 'ALIBABA_CLOUD_ECS_METADATA_DISABLED',
     settings: (z) => ({
       /**
        * Where requests contain the bucket's name: `bucket.host/key`, `host/bucket/key`, or nowhere, because the host is a domain bound to
@@ -39,6 +43,7 @@ export const REMOTE_PROVIDERS = {
   ABS: {
     schemes: ['az', 'azure', 'azblob'],
     variables: ['AZURE_'],
+    metadataVariable: 'AZURE_TOKEN_CREDENTIALS',
     settings: (z) => ({
       /** The storage account of the container. Default: the one of the credentials, the environment or the endpoint. */
       account: z
@@ -53,6 +58,7 @@ export const REMOTE_PROVIDERS = {
   GCS: {
     schemes: ['gs', 'gcs'],
     variables: ['GOOGLE_', 'STORAGE_EMULATOR_HOST'],
+    metadataVariable: 'METADATA_SERVER_DETECTION',
     settings: () => ({}),
     flags: {},
     endpointPath: { pattern: /^\/storage\/v1$/, shown: '/storage/v1' },

@@ -13,6 +13,10 @@ export interface RemoteProvider {
   schemes: readonly [string, ...string[]];
   /** Prefixes of the environment variables that hold the provider's credentials and endpoint, such as `AWS_`. */
   variables: readonly string[];
+  /** The environment variables from which its client takes the region if no setting names one. */
+  regionVariables?: readonly string[];
+  /** The environment variable that keeps its client from asking the cloud's metadata service for credentials. */
+  metadataVariable: string;
   /**
    * Returns the schema of the provider-specific settings. zod is passed in, so that help and shell completion can read the provider table
    * without loading it.
