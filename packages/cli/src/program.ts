@@ -1,6 +1,3 @@
-import { readCall } from './call/read-call.ts';
-import { runCall } from './call/run-call.ts';
-import { findCommand, isCommand } from './commands/find-command.ts';
 import {
   languageOf,
   localize,
@@ -10,6 +7,9 @@ import {
   type LocalizedText,
   withCommandPrefix,
 } from '@etcd-ops/texts';
+import { readCall } from './call/read-call.ts';
+import { runCall } from './call/run-call.ts';
+import { findCommand, isCommand } from './commands/find-command.ts';
 import { setCurrentCall } from './options/call.ts';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';

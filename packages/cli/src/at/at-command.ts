@@ -1,3 +1,4 @@
+import { readsMoments } from '../moments/moment-uses.ts';
 import { backupReadFlags } from '../options/backup-read-options.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { text } from '../options/flag.ts';
@@ -6,7 +7,6 @@ import { cacheFlags, fileSourceFlags } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { momentFlags } from '../options/moment-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
-import { readsMoments } from '../moments/moment-uses.ts';
 
 const atFlags = {
   ...momentFlags,

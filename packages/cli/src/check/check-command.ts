@@ -1,12 +1,12 @@
-import { defineCommand, type OptionsOf } from '../options/define-command.ts';
-import { checkFlags } from './check-flags.ts';
-import { idleIf, isOn, when } from '../options/common-uses.ts';
-import { READ_BACKUPS } from '../options/inherited-flags.ts';
-import { needlessWord, valueFor } from '../options/near-misses.ts';
-import { etcdFlags } from '../options/etcd-options.ts';
-import { natsOpsFlags } from '../options/nats-options.ts';
-import { sshFlags } from '../options/ssh-options.ts';
 import type { CallView, Uses } from '../options/command-uses.ts';
+import { idleIf, isOn, when } from '../options/common-uses.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
+import { natsOpsFlags } from '../options/nats-options.ts';
+import { needlessWord, valueFor } from '../options/near-misses.ts';
+import { sshFlags } from '../options/ssh-options.ts';
+import { checkFlags } from './check-flags.ts';
 
 /** `etcd-ops check`: checks that everything is in place, and that the backups are recent enough. */
 export const checkCommand = defineCommand({

@@ -1,6 +1,6 @@
+import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { compactFlags } from './compact-flags.ts';
-import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
 
 /** `etcd-ops compact`: combines the newest full and its deltas into a new full. */
 export const compactCommand = defineCommand({

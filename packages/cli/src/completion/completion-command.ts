@@ -1,5 +1,5 @@
-import { SHELLS } from './shells.ts';
 import { defineCommand, type Command, type RunnableCommand } from '../options/define-command.ts';
+import { SHELLS } from './shells.ts';
 
 /**
  * `etcd-ops completion SHELL`: prints a script that completes commands, flags and their values. `commands`: all commands, including this

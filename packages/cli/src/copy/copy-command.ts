@@ -1,8 +1,8 @@
-import { defineCommand } from '../options/define-command.ts';
-import { copyFlags } from './copy-flags.ts';
 import { MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { LOCATE_BACKUPS } from '../options/inherited-flags.ts';
 import { valueFor } from '../options/near-misses.ts';
+import { copyFlags } from './copy-flags.ts';
 
 /** `etcd-ops copy`: copies a repository, or a part of it, into another store. */
 export const copyCommand = defineCommand({

@@ -1,8 +1,8 @@
-import { defineCommand } from '../options/define-command.ts';
-import { deletedFlags } from './deleted-flags.ts';
-import { READ_BACKUPS, STORE_VIEW } from '../options/inherited-flags.ts';
 import { readsMoments } from '../moments/moment-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
+import { READ_BACKUPS, STORE_VIEW } from '../options/inherited-flags.ts';
 import { natsOpsFlags } from '../options/nats-options.ts';
+import { deletedFlags } from './deleted-flags.ts';
 
 /** `etcd-ops deleted`: lists what was deleted, like a recycle bin. */
 export const deletedCommand = defineCommand({

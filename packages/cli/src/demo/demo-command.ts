@@ -1,6 +1,6 @@
-import { outputFlags } from '../options/general-flags.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { boolean, count, text } from '../options/flag.ts';
+import { outputFlags } from '../options/general-flags.ts';
 
 /** `etcd-ops demo`: shows backup, loss and exact restore with a real etcd on this machine. */
 export const demoCommand = defineCommand({

@@ -1,6 +1,6 @@
+import { idleHistoryFlags, when } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { ensureFlags } from './ensure-flags.ts';
-import { idleHistoryFlags, when } from '../options/common-uses.ts';
 
 /** `etcd-ops ensure`: checks the data directory before etcd starts, and restores it if necessary. */
 export const ensureCommand = defineCommand({

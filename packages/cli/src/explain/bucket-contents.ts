@@ -6,7 +6,7 @@ import { clustersIn, severalStored } from '../store/stored-clusters.ts';
 
 /**
  * Adds a likely cause to an error about missing or damaged backups in a remote bucket. The bucket's object versions may show that backups
- * were deleted or overwritten, or the bucket may hold only clusters with other names. For a local folder, `explainByFolder` lists the names.
+ * were deleted or overwritten, or the bucket may hold only clusters with other names. `explainByFolder` serves a local folder.
  */
 export async function explainByBucket(error: EtcdOpsError, options: CallOptions): Promise<EtcdOpsError> {
   const { storageProvider = 'Local', clusterName: cluster, fromFile, versions } = options;

@@ -1,13 +1,13 @@
-import { defineCommand } from '../options/define-command.ts';
-import { boolean } from '../options/flag.ts';
-import { onceLogFlags, outputFlags, progressFlags } from '../options/general-flags.ts';
-import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
-import { pinFlags } from '../options/pin-options.ts';
 import { backupSettingFlags } from '../daemon/snapshot-flags.ts';
 import { when } from '../options/common-uses.ts';
-import { READ_BACKUPS } from '../options/inherited-flags.ts';
-import { needlessWord, valueFor, verbOfOtherTool } from '../options/near-misses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
+import { boolean } from '../options/flag.ts';
+import { onceLogFlags, outputFlags, progressFlags } from '../options/general-flags.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
+import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { needlessWord, valueFor, verbOfOtherTool } from '../options/near-misses.ts';
+import { pinFlags } from '../options/pin-options.ts';
 
 /** `etcd-ops backup`: `snapshot --once` for a cluster that is found as by `status`, followed by `pin`. */
 export const backupCommand = defineCommand({

@@ -1,6 +1,6 @@
-import { pinSchema } from '../retention/retention-documents.ts';
 import { snapshotSchema } from '../daemon/full-document.ts';
 import type { JsonOutput } from '../output/json-output-type.ts';
+import { pinSchema } from '../retention/retention-documents.ts';
 
 export const JSON_OUTPUT: JsonOutput = {
   backup: {

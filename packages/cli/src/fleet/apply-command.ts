@@ -1,6 +1,6 @@
+import { isOn, when } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { applyFlags } from './apply-flags.ts';
-import { isOn, when } from '../options/common-uses.ts';
 
 /** `etcd-ops apply`: sets the clusters of a file, for services that run as separate processes. */
 export const applyCommand = defineCommand({

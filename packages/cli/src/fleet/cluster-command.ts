@@ -1,8 +1,8 @@
-import { defineCommand } from '../options/define-command.ts';
-import { clusterFlags } from './cluster-flags.ts';
 import { isOn, when } from '../options/common-uses.ts';
-import { natsFlags } from '../options/nats-options.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { ANY_VALUE } from '../options/flag-words.ts';
+import { natsFlags } from '../options/nats-options.ts';
+import { clusterFlags } from './cluster-flags.ts';
 
 /** `etcd-ops cluster add|edit|remove|list|show`: manages the backed-up clusters while the services run. */
 export const clusterCommand = defineCommand({

@@ -1,8 +1,8 @@
-import { defineCommand } from '../options/define-command.ts';
-import { fleetFlags } from './fleet-flags.ts';
 import { when } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { fleetFlags } from './fleet-flags.ts';
 
 const { clusterName: _, ...storeFlags } = repositoryFlags;
 

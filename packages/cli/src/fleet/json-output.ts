@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { JsonOutput } from '../output/json-output-type.ts';
 import {
   applySchema,
   clusterChangesSchema,
@@ -6,7 +7,6 @@ import {
   clusterShownSchema,
   rebuildSchema,
 } from './fleet-documents.ts';
-import type { JsonOutput } from '../output/json-output-type.ts';
 
 /** `apply --check -o json`. */
 const fleetCheckSchema = z.object({

@@ -1,10 +1,10 @@
-import { defineCommand, type Command, type RunnableCommand } from '../options/define-command.ts';
-import { initFlags } from '../options/init-options.ts';
-import { when } from '../options/common-uses.ts';
-import { valueFor } from '../options/near-misses.ts';
-import { flagsByName, flagsOf } from '../options/flag-index.ts';
-import { snapshotFlags } from '../daemon/snapshot-flags.ts';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { snapshotFlags } from '../daemon/snapshot-flags.ts';
+import { when } from '../options/common-uses.ts';
+import { defineCommand, type Command, type RunnableCommand } from '../options/define-command.ts';
+import { flagsByName, flagsOf } from '../options/flag-index.ts';
+import { initFlags } from '../options/init-options.ts';
+import { valueFor } from '../options/near-misses.ts';
 
 const IN_FILE: LocalizedText = {
   en: "It is a flag of the daemon. After init, write it into the daemon's config.yaml without the dashes, as `etcd-ops help changes` shows. ",

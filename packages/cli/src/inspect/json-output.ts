@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { INSPECT_DOCUMENTS } from './inspect-documents.ts';
 import type { JsonOutput } from '../output/json-output-type.ts';
+import { INSPECT_DOCUMENTS } from './inspect-documents.ts';
 
 /** Describes the output of `hash -o json`. */
 const hashSchema = z.object({ path: z.string(), hash: z.int(), revision: z.int(), compactRevision: z.int() });

@@ -1,7 +1,7 @@
-import { defineCommand } from '../options/define-command.ts';
-import { exportFlags } from './export-flags.ts';
 import { MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { valueFor } from '../options/near-misses.ts';
+import { exportFlags } from './export-flags.ts';
 
 /** `etcd-ops export`: writes a timeline in the format of another tool. */
 export const exportCommand = defineCommand({

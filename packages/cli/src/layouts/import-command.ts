@@ -1,6 +1,6 @@
+import { when } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { importFlags } from './import-flags.ts';
-import { when } from '../options/common-uses.ts';
 
 /** `etcd-ops import`: converts backups of another tool into a repository of etcd-ops. */
 export const importCommand = defineCommand({

@@ -1,5 +1,5 @@
-import { exportPlanSchema, exportSchema, importPlanSchema, importSchema } from './layout-documents.ts';
 import type { JsonOutput } from '../output/json-output-type.ts';
+import { exportPlanSchema, exportSchema, importPlanSchema, importSchema } from './layout-documents.ts';
 
 export const JSON_OUTPUT: JsonOutput = {
   export: { '`-o json`': exportSchema, '`--dry-run -o json`': exportPlanSchema },

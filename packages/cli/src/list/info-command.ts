@@ -2,11 +2,11 @@ import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { outputFlags } from '../options/general-flags.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
-import { READ_BACKUPS } from '../options/inherited-flags.ts';
 
 /** `etcd-ops info`: describes one object, or summarizes the repository. */
 export const infoCommand = defineCommand({

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { listSchema } from './list-document.ts';
 import type { JsonOutput } from '../output/json-output-type.ts';
+import { listSchema } from './list-document.ts';
 
 /** `info -o json` of a repository. */
 const repositoryInfoSchema = z.object({

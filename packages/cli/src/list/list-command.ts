@@ -1,13 +1,13 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
+import { boolean } from '../options/flag.ts';
 import { outputFlags } from '../options/general-flags.ts';
+import { LOCATE_BACKUPS, STORE_VIEW } from '../options/inherited-flags.ts';
 import { layoutFlags } from '../options/layout-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
-import { repositoryFlags } from '../options/repository-options.ts';
-import { boolean } from '../options/flag.ts';
-import { LOCATE_BACKUPS, STORE_VIEW } from '../options/inherited-flags.ts';
 import { valueFor, verbOfOtherTool } from '../options/near-misses.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops list`: shows what is stored, and what can be restored from it. */
 export const listCommand = defineCommand({

@@ -1,5 +1,5 @@
-import { membersResultSchema } from '@etcd-ops/health';
 import { memberChangeResultSchema } from '@etcd-ops/actions/members';
+import { membersResultSchema } from '@etcd-ops/health';
 import type { JsonOutput } from '../output/json-output-type.ts';
 
 export const JSON_OUTPUT: JsonOutput = {

@@ -1,8 +1,8 @@
-import { defineCommand } from '../options/define-command.ts';
-import { membersFlags } from './members-flags.ts';
 import { isOn, POD_IMAGE_SCOPE, when } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { BACKUPS_AND_ETCD } from '../options/inherited-flags.ts';
 import { valueFor } from '../options/near-misses.ts';
+import { membersFlags } from './members-flags.ts';
 
 const ACTIONS = ['add', 'promote', 'remove', 'update', 'move-leader'] as const;
 

@@ -1,6 +1,6 @@
+import { MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { mergeFlags } from './merge-flags.ts';
-import { MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
 
 /** `etcd-ops merge`: merges small deltas on demand, as the schedule does. */
 export const mergeCommand = defineCommand({

@@ -1,10 +1,10 @@
+import type { CallView, Uses } from '../options/command-uses.ts';
+import { isOn, when } from '../options/common-uses.ts';
 import { defineCommand, type OptionsOf } from '../options/define-command.ts';
 import { MIRROR_ACTIONS, type MirrorAction, PIN_WORD } from '../options/mirror-options.ts';
 import { checkMirrorPrefixes } from '../options/mirror-prefix.ts';
-import { mirrorCommandFlags } from './mirror-flags.ts';
-import { isOn, when } from '../options/common-uses.ts';
 import { valueFor } from '../options/near-misses.ts';
-import type { CallView, Uses } from '../options/command-uses.ts';
+import { mirrorCommandFlags } from './mirror-flags.ts';
 
 /** `etcd-ops mirror`: keeps a second etcd equal to a cluster that is backed up. */
 export const mirrorCommand = defineCommand({

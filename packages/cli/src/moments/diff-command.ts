@@ -1,9 +1,9 @@
-import { defineCommand, type OptionsOf } from '../options/define-command.ts';
-import { diffFlags } from './diff-flags.ts';
-import { isOn, KUBE_CONTEXT_SCOPE, when } from '../options/common-uses.ts';
-import { readsMoments, readsMomentsOrLive } from './moment-uses.ts';
-import { namesMomentOfFile } from '../options/keys-options.ts';
 import type { CallView, Uses } from '../options/command-uses.ts';
+import { isOn, KUBE_CONTEXT_SCOPE, when } from '../options/common-uses.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
+import { namesMomentOfFile } from '../options/keys-options.ts';
+import { diffFlags } from './diff-flags.ts';
+import { readsMoments, readsMomentsOrLive } from './moment-uses.ts';
 
 /** `etcd-ops diff`: shows what changed between two moments, or between one and the live cluster. */
 export const diffCommand = defineCommand({

@@ -1,8 +1,8 @@
+import type { CallView, Uses } from '../options/command-uses.ts';
+import { idleIf, isOn } from '../options/common-uses.ts';
 import { defineCommand, type OptionsOf } from '../options/define-command.ts';
 import { getFlags } from './get-flags.ts';
-import { idleIf, isOn } from '../options/common-uses.ts';
 import { CACHE_KEYS, readsMomentsOrLive } from './moment-uses.ts';
-import type { CallView, Uses } from '../options/command-uses.ts';
 
 /** `etcd-ops get`: reads keys and values of any moment, with the flags and formats of `etcdctl get`. */
 export const getCommand = defineCommand({

@@ -1,5 +1,5 @@
-import { diffSchema, getSchema, historySchema, usageSchema } from './moment-documents.ts';
 import type { JsonOutput } from '../output/json-output-type.ts';
+import { diffSchema, getSchema, historySchema, usageSchema } from './moment-documents.ts';
 
 export const JSON_OUTPUT: JsonOutput = {
   diff: { '`-o json`': diffSchema },

@@ -1,8 +1,8 @@
 import { defineCommand } from '../options/define-command.ts';
-import { usageFlags } from './usage-flags.ts';
 import { READ_BACKUPS } from '../options/inherited-flags.ts';
-import { readsMoments } from './moment-uses.ts';
 import { natsOpsFlags } from '../options/nats-options.ts';
+import { readsMoments } from './moment-uses.ts';
+import { usageFlags } from './usage-flags.ts';
 
 /** `etcd-ops usage`: shows which keys take up the space of an etcd. */
 export const usageCommand = defineCommand({

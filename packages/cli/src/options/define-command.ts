@@ -1,7 +1,7 @@
-import type { LocalizedText, UsageProblem } from '@etcd-ops/texts';
 import type { Purpose } from '@etcd-ops/core';
-import type { Flag } from './flag.ts';
+import type { LocalizedText, UsageProblem } from '@etcd-ops/texts';
 import type { CallView, FlagScope, Uses } from './command-uses.ts';
+import type { Flag } from './flag.ts';
 import type { StrayWordRule } from './near-misses.ts';
 import type { SavedOptions } from './saved-options.ts';
 

@@ -1,10 +1,10 @@
+import { hostsResultSchema } from '@etcd-ops/actions/hosts';
 import {
   memberRecoveryResultSchema,
   newClusterResultSchema,
   onHostsResultSchema,
   spaceResultSchema,
 } from '@etcd-ops/actions/recover';
-import { hostsResultSchema } from '@etcd-ops/actions/hosts';
 import { restorePlanSchema, restoreResultSchema } from '@etcd-ops/actions/restore';
 import type { JsonOutput } from '../output/json-output-type.ts';
 

@@ -1,9 +1,9 @@
 import { UsageError } from '@etcd-ops/texts';
+import type { CallView, Uses } from '../options/command-uses.ts';
+import { idleIf, isOn, POD_IMAGE_SCOPE, when } from '../options/common-uses.ts';
 import { defineCommand, flagName, type OptionsOf } from '../options/define-command.ts';
 import { clusterFlags, recoverFlags } from './recover-flags.ts';
-import { idleIf, isOn, POD_IMAGE_SCOPE, when } from '../options/common-uses.ts';
 import { inheritedByRecover } from './recover-inherits.ts';
-import type { CallView, Uses } from '../options/command-uses.ts';
 
 /** Checks that only `recover cluster` is given a restore point such as --time, and that `cluster` and `undo` have --ssh. */
 function checkFlagsOfAction(action: string | undefined, options: Readonly<Record<string, unknown>>): void {

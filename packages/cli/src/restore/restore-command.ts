@@ -1,9 +1,9 @@
-import { defineCommand, type OptionsOf } from '../options/define-command.ts';
-import { restoreFlags } from './restore-flags.ts';
+import type { CallView, Uses } from '../options/command-uses.ts';
 import { idleHistoryFlags, idleIf, isOn, STORE_BESIDE_FILE, when } from '../options/common-uses.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
 import { READ_BACKUPS, STORE_VIEW } from '../options/inherited-flags.ts';
 import { needlessWord, valueFor } from '../options/near-misses.ts';
-import type { CallView, Uses } from '../options/command-uses.ts';
+import { restoreFlags } from './restore-flags.ts';
 
 /**
  * `etcd-ops restore`: builds a data directory from the store alone. Flags and defaults are those of the README of the Go etcd-ops and of etcdctl.

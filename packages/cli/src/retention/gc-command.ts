@@ -1,10 +1,10 @@
-import { defineCommand, type OptionsOf } from '../options/define-command.ts';
-import { gcFlags } from './gc-flags.ts';
-import { idleIf, isOn, MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
-import { READ_BACKUPS } from '../options/inherited-flags.ts';
 import type { CallView } from '../options/command-uses.ts';
-import type { SavedOptions } from '../options/saved-options.ts';
+import { idleIf, isOn, MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
+import { READ_BACKUPS } from '../options/inherited-flags.ts';
 import { retentionFlags } from '../options/retention-options.ts';
+import type { SavedOptions } from '../options/saved-options.ts';
+import { gcFlags } from './gc-flags.ts';
 
 /** `etcd-ops gc plan|apply`: shows what retention would remove and why, or removes it; works on a repository without a daemon. */
 export const gcCommand = defineCommand({
@@ -129,7 +129,10 @@ export const gcCommand = defineCommand({
 
 type GcCallOptions = OptionsOf<typeof gcFlags> & SavedOptions;
 
-/** Gives the off-site copy its own retention, unless a flag sets a rule. The saved rules are for the first store, and would remove most of the copy. */
+/**
+ * Gives the off-site copy its own retention, unless a flag sets a rule. The saved rules are for the first store, and would remove most of
+ * the copy.
+ */
 function useRetentionOfCopy({ options, settings }: CallView<GcCallOptions>): GcCallOptions {
   const { offsite, destination } = options;
   if (offsite === undefined || destination !== offsite.name) return options;

@@ -1,6 +1,6 @@
 import { protectResultSchema } from '@etcd-ops/actions/versions';
-import { gcAppliedSchema, gcConfirmedSchema, gcPlanSchema, pinSchema, unpinSchema } from './retention-documents.ts';
 import type { JsonOutput } from '../output/json-output-type.ts';
+import { gcAppliedSchema, gcConfirmedSchema, gcPlanSchema, pinSchema, unpinSchema } from './retention-documents.ts';
 
 export const JSON_OUTPUT: JsonOutput = {
   gc: {

@@ -1,12 +1,12 @@
+import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { count } from '../options/flag.ts';
 import { outputFlags } from '../options/general-flags.ts';
-import { identityFlags } from '../options/packing-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
-import { repositoryFlags } from '../options/repository-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
 import { pinFlags } from '../options/pin-options.ts';
-import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops pin`: keeps a restore point regardless of the retention policy. */
 export const pinCommand = defineCommand({

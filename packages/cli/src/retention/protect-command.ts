@@ -1,7 +1,7 @@
-import { defineCommand } from '../options/define-command.ts';
-import { protectFlags } from './protect-flags.ts';
 import { MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { LOCATE_BACKUPS } from '../options/inherited-flags.ts';
+import { protectFlags } from './protect-flags.ts';
 
 /** `etcd-ops protect`: extends the store's locks on all that a restore point needs. */
 export const protectCommand = defineCommand({

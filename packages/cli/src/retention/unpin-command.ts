@@ -1,10 +1,10 @@
+import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { outputFlags } from '../options/general-flags.ts';
+import { LOCATE_BACKUPS } from '../options/inherited-flags.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
-import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
-import { LOCATE_BACKUPS } from '../options/inherited-flags.ts';
 
 /** `etcd-ops unpin`: removes a pin. */
 export const unpinCommand = defineCommand({

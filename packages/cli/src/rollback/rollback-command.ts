@@ -1,8 +1,8 @@
-import { defineCommand } from '../options/define-command.ts';
-import { rollbackFlags } from './rollback-flags.ts';
 import { KUBE_CONTEXT_SCOPE } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { WRITE_BACK } from '../options/inherited-flags.ts';
 import { undoUses } from '../undelete/undo-uses.ts';
+import { rollbackFlags } from './rollback-flags.ts';
 
 /** `etcd-ops rollback`: makes part of the live cluster equal to a past moment. */
 export const rollbackCommand = defineCommand({

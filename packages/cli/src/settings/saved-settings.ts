@@ -1,4 +1,4 @@
-/** Reads the settings that are saved for the daemon: in a configuration file, in the environment file of its service, or in a draft of `init`. */
+/** Reads saved settings: those of a configuration file, of the service's environment file, or of a draft of `init`. */
 import { encodeClusterName, readValue } from '@etcd-ops/core';
 import { UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { DAEMON_COMMAND, type SnapshotOptions } from '../daemon/snapshot-flags.ts';

@@ -1,9 +1,9 @@
-import { defineCommand } from '../options/define-command.ts';
 import { snapshotFlags } from '../daemon/snapshot-flags.ts';
 import { CONSOLE_SCOPE, idleIf, isOn, when } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
 import { READ_BACKUPS } from '../options/inherited-flags.ts';
 import { valueFor, verbOfOtherTool } from '../options/near-misses.ts';
-import { etcdFlags } from '../options/etcd-options.ts';
 
 /** `etcd-ops snapshot`: backs up one cluster until it is stopped. Flags and defaults are those of the README of the Go etcd-ops. */
 export const snapshotCommand = defineCommand({

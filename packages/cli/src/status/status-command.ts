@@ -1,9 +1,9 @@
-import { defineCommand } from '../options/define-command.ts';
-import { statusFlags } from './status-flags.ts';
 import { isOn } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { READ_BACKUPS } from '../options/inherited-flags.ts';
-import { valueFor } from '../options/near-misses.ts';
 import { natsOpsFlags } from '../options/nats-options.ts';
+import { valueFor } from '../options/near-misses.ts';
+import { statusFlags } from './status-flags.ts';
 
 const { endpoints, cacert, cert, key } = statusFlags;
 

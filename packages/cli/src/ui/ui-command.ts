@@ -1,10 +1,10 @@
-import { defineCommand, type OptionsOf } from '../options/define-command.ts';
-import { uiFlags } from './ui-flags.ts';
-import { isOn, KUBE_CONTEXT_SCOPE, when } from '../options/common-uses.ts';
-import { valueFor } from '../options/near-misses.ts';
-import { bypassesDaemon } from './bypasses-daemon.ts';
 import type { Uses } from '../options/command-uses.ts';
+import { isOn, KUBE_CONTEXT_SCOPE, when } from '../options/common-uses.ts';
+import { defineCommand, type OptionsOf } from '../options/define-command.ts';
+import { valueFor } from '../options/near-misses.ts';
 import type { SavedOptions } from '../options/saved-options.ts';
+import { bypassesDaemon } from './bypasses-daemon.ts';
+import { uiFlags } from './ui-flags.ts';
 
 /** `etcd-ops ui`: shows a repository, a file or a running cluster in the browser. */
 export const uiCommand = defineCommand({

@@ -1,7 +1,7 @@
-import { defineCommand } from '../options/define-command.ts';
-import { undeleteFlags } from './undelete-flags.ts';
 import { KUBE_CONTEXT_SCOPE } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { WRITE_BACK } from '../options/inherited-flags.ts';
+import { undeleteFlags } from './undelete-flags.ts';
 import { undoUses } from './undo-uses.ts';
 
 /** `etcd-ops undelete`: writes deleted keys and objects back to the live cluster. */

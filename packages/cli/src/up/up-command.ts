@@ -1,7 +1,7 @@
-import { defineCommand } from '../options/define-command.ts';
-import { upFlags } from './up-flags.ts';
 import { CONSOLE_SCOPE } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { valueFor } from '../options/near-misses.ts';
+import { upFlags } from './up-flags.ts';
 
 /** `etcd-ops up`: runs all services for all clusters of a file. */
 export const upCommand = defineCommand({

@@ -1,6 +1,6 @@
+import { when } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { v2Flags } from './v2-flags.ts';
-import { when } from '../options/common-uses.ts';
 
 /** `etcd-ops v2 export|migrate`: reads keys of etcd's old API, which no v3 backup includes. */
 export const v2Command = defineCommand({

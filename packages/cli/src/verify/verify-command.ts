@@ -1,8 +1,8 @@
-import { defineCommand } from '../options/define-command.ts';
-import { verifyFlags } from './verify-flags.ts';
 import { etcdIdleWithout, idleIf, MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { READ_BACKUPS } from '../options/inherited-flags.ts';
 import { needlessWord, valueFor } from '../options/near-misses.ts';
+import { verifyFlags } from './verify-flags.ts';
 
 /** `etcd-ops verify`: checks that the stored backups are intact, complete, and equal to what the cluster held. */
 export const verifyCommand = defineCommand({
