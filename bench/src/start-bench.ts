@@ -3,13 +3,14 @@
  *
  *     node bench/src/start-bench.ts [--runs 15] [--scratch DIR] [--released DIR]
  *
- * The repository has one full and two deltas, 53 kB in all. `--released` names the checkout of an earlier release. Contestants take
- * turns. Appends to bench/results/start-<date>.txt.
+ * The repository has one full and two deltas, 53 kB in all. The commands "on a host" have no flags: they find saved settings, a daemon, and
+ * its etcd of 50 keys. `--released` names the checkout of an earlier release. Contestants take turns. Appends to bench/results/start-<date>.txt.
  */
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { startBackedUpHost } from './backed-up-host.ts';
 import { bundledProgram } from './bundle.ts';
 import { cpuKinds } from './cpu-kind.ts';
 import { makeData } from './engine-data.ts';
@@ -32,6 +33,8 @@ const SHAPE = {
   deltaValueBytes: 50,
 };
 
+const ON_HOST = ' on a host';
+
 const date = new Date().toISOString().slice(0, 10);
 const out = join(import.meta.dirname, '..', 'results', `start-${date}.txt`);
 const scratch = await mkdtemp(join(resolve(values.scratch), 'etcd-ops-start-'));
@@ -39,6 +42,7 @@ const scratch = await mkdtemp(join(resolve(values.scratch), 'etcd-ops-start-'));
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '..', '..', '.tools', 'compile-cache');
 try {
   const { bucket, cluster } = await makeData(scratch, SHAPE);
+  await using host = await startBackedUpHost(join(scratch, 'host'));
   const repository = ['--bucket', bucket, '--cluster-name', cluster];
   const dataDir = join(scratch, 'restored');
   const commands: Record<string, string[]> = { 'Node.js alone': [process.execPath, '--eval', '0'] };
@@ -57,13 +61,14 @@ try {
       ...repository,
     ];
     commands[`restore${suffix}`] = [...reader, 'restore', '--data-dir', dataDir, ...repository];
+    for (const name of ['list', 'status']) commands[`${name}${ON_HOST}${suffix}`] = [...reader, name];
   }
   const seen = new Map<string, TimedRun[]>(Object.keys(commands).map((name) => [name, []]));
   // The first round fills the cache of compiled code and does not count.
   for (let run = -1; run < Number(values.runs); run++) {
     for (const [name, command] of Object.entries(commands)) {
       await rm(dataDir, { recursive: true, force: true });
-      const timed = await timedRun(command);
+      const timed = await timedRun(command, name.includes(ON_HOST) ? host.environment : {});
       if (run >= 0) seen.get(name)!.push(timed);
     }
   }
@@ -72,7 +77,7 @@ try {
     const of = (pick: (run: TimedRun) => number): string => median(all.map(pick)).toFixed(0);
     const least = Math.min(...all.map(({ cpuMs }) => cpuMs)).toFixed(0);
     await say(
-      `${name.padEnd(17)} | CPU ${of(({ cpuMs }) => cpuMs)} ms, at least ${least} ms | ${of(({ wallMs }) => wallMs)} ms | ${of(({ rssMb }) => rssMb)} MB`,
+      `${name.padEnd(26)} | CPU ${of(({ cpuMs }) => cpuMs)} ms, at least ${least} ms | ${of(({ wallMs }) => wallMs)} ms | ${of(({ rssMb }) => rssMb)} MB`,
     );
   }
 } finally {
