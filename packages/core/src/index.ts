@@ -372,6 +372,7 @@ export { outlastOutages, OUTAGE_PHASE, OUTAGE_RETRIES } from './storage/common/o
 export { listingCacheOf, withFreshEnd, type ListingAges } from './repository/listing-cache/listing-cache.ts';
 export { readRepositoryNames, type RepositoryNames } from './repository/repository-names.ts';
 export { LaterFormatError } from './base/checked-json.ts';
+export { zodOptions } from './base/zod-options.ts';
 export { requireOneHistory } from './repository/planning/diverged-deltas.ts';
 export { chooseDeltas } from './repository/planning/choose-deltas.ts';
 export { refuseOccupiedMember } from './operations/restore/staged-directory.ts';

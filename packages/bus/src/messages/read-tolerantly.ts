@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, zodOptions } from '@etcd-ops/core';
 import type { z } from 'zod';
 
 /** A field added by a later version. */
@@ -35,7 +35,7 @@ export function readTolerantly<T>(
   const unknown: UnknownField[] = [];
   let read: unknown = json;
   for (let round = 1; ; round++) {
-    const parsed = schema.safeParse(read);
+    const parsed = schema.safeParse(read, zodOptions());
     if (parsed.success) return { value: parsed.data, unknown };
     const added = parsed.error.issues.filter((issue) => issue.code === 'unrecognized_keys');
     if (added.length === 0 || round > ROUNDS_MAX) {

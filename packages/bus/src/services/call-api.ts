@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, monotonicMs, retry, stretched } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, monotonicMs, retry, stretched, zodOptions } from '@etcd-ops/core';
 import { ErrorCode, headers, NatsError, ServiceErrorCodeHeader, type Msg } from 'nats';
 import type { z } from 'zod';
 import { isNotPermitted, toBusError } from '../bus-error.ts';
@@ -64,7 +64,7 @@ async function callOnce<Answer>(
     if (failure.success) throw errorOf(failure.data, message.headers?.get(FACTS_HEADER));
     throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: `${subject} failed and gave no reason` });
   }
-  const answer = options.answer.safeParse(body);
+  const answer = options.answer.safeParse(body, zodOptions());
   if (answer.success) return answer.data;
   const text = `The answer of ${subject} does not follow its schema`;
   throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: text, cause: answer.error });

@@ -2,15 +2,12 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { EtcdOpsError, type SpecificCode } from './errors.ts';
+import { zodOptions } from './zod-options.ts';
 
 /** Maximum size of a repository document (manifest, timeline.json, cluster.json). */
 export const DOCUMENT_BYTES_MAX = 1024 * 1024;
 /** Maximum nesting depth. Our documents are flatter; a deeper one could only exhaust the stack. */
 const DEPTH_MAX = 32;
-/** The first documents are checked without zod's JIT, because compiling a schema costs as much as checking a few hundred of them. */
-const INTERPRETED_MAX = 100;
-
-let documents = 0;
 
 /** A later etcd-ops has written the document. It cannot be used here, and MUST NOT be replaced or removed. */
 export class LaterFormatError extends EtcdOpsError {}
@@ -61,10 +58,6 @@ export function decodeDocument<T>(kind: DocumentKind<T>, bytes: Uint8Array): T {
   const result = kind.schema().safeParse(rest, zodOptions());
   if (!result.success) throw damaged(kind, z.prettifyError(result.error).replaceAll('\n', ' '));
   return result.data;
-}
-
-function zodOptions(): { jitless: boolean } {
-  return { jitless: ++documents <= INTERPRETED_MAX };
 }
 
 function parseJson<T>(kind: DocumentKind<T>, bytes: Uint8Array): Record<string, unknown> {

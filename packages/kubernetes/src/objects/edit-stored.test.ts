@@ -11,7 +11,8 @@ import {
 import { objectIn } from './object-facts.ts';
 import { hasDeletionTimestamp, readLifecycle } from './object-lifecycle.ts';
 import { readStoredObject } from './read-stored-object.ts';
-import { erasingPolicyOf, formerPolicyOf, keeping, returning, wasKeptLate, withPolicies } from './reclaim-policy.ts';
+import { erasingPolicyOf, formerPolicyOf, keeping, returning, wasKeptLate } from './reclaim-policy.ts';
+import { withPolicies } from './stored-policies.ts';
 import type { JsonObject } from './stored-object.ts';
 
 const field = (number: number, ...parts: string[]): string => {

@@ -64,9 +64,9 @@ export {
   returning,
   volumeNameOf,
   wasKeptLate,
-  withPolicies,
   type Policies,
 } from './reclaim-policy.ts';
+export { withPolicies } from './stored-policies.ts';
 export { mayHaveReferences, referencesOf, type Reference } from './references.ts';
 export {
   isStoredNamespace,

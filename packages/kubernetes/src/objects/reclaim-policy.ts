@@ -2,19 +2,17 @@
  * The policies with which Kubernetes erases data. A VolumeSnapshotContent is to its VolumeSnapshot what a volume is to its claim, so
  * "volume" and "claim" mean those, too.
  */
-import { withAnnotation, withSpecText } from './edit-stored.ts';
 import { factsOf, fieldAt, objectIn, textIn } from './object-facts.ts';
 import type { ObjectLocation } from './object-key.ts';
-import { readStoredObject } from './read-stored-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
 /**
  * To "keep" a volume is to switch its reclaim policy to Retain, so that its disk survives the deletion of its claim. This annotation
  * records the original policy, so that any later run can restore it.
  */
-const FORMER_POLICY = 'etcd-ops.io/reclaim-policy';
+export const FORMER_POLICY = 'etcd-ops.io/reclaim-policy';
 /** Annotates a volume that was already Released when it was switched to Retain. It stays until a person has checked the disk. */
-const WAS_RELEASED = 'etcd-ops.io/released-before-kept';
+export const WAS_RELEASED = 'etcd-ops.io/released-before-kept';
 const RETAIN = 'Retain';
 /** With these policies, the data goes when the claim does. */
 const ERASING = ['Delete', 'Recycle'];
@@ -36,7 +34,7 @@ const SNAPSHOT_NAMES: typeof VOLUME_NAMES = {
   word: 'volumesnapshotcontent',
 };
 
-function namesIn(volume: JsonObject): typeof VOLUME_NAMES {
+export function namesIn(volume: JsonObject): typeof VOLUME_NAMES {
   return volume['kind'] === 'VolumeSnapshotContent' ? SNAPSHOT_NAMES : VOLUME_NAMES;
 }
 
@@ -92,14 +90,6 @@ export function policyPatch(
     metadata: { annotations: { [FORMER_POLICY]: former ?? null, ...mark } },
     spec: { [namesIn(volume).policy]: policy },
   };
-}
-
-/** Does to the plain bytes of a volume what {@link policyPatch} does through an API server. */
-export function withPolicies(value: Uint8Array, { policy, former, wasReleased }: Policies): Buffer {
-  const stored = readStoredObject(value);
-  const field = namesIn('object' in stored ? stored.object : {}).policy;
-  const edited = withAnnotation(withSpecText(value, field, policy), FORMER_POLICY, former);
-  return wasReleased === undefined ? edited : withAnnotation(edited, WAS_RELEASED, wasReleased ? 'true' : undefined);
 }
 
 /** Returns the words of the commands that keep these volumes by hand, one for each policy. */
