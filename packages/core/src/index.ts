@@ -467,7 +467,6 @@ export { applyCollection, type CollectionReport } from './operations/retention/a
 export { planCollection, type Collection, type CollectionOptions } from './operations/retention/collect.ts';
 export {
   closeTimeline,
-  displacedStore,
   disputePin,
   findDispute,
   openDispute,
@@ -475,6 +474,7 @@ export {
   withdrawDispute,
   type Dispute,
 } from './operations/retention/disputes.ts';
+export { displacedStore } from './operations/retention/displaced-store.ts';
 export { holdObjects } from './operations/retention/hold.ts';
 export { keepLastState, keepStateBeforeRaise } from './operations/retention/keep-last-state.ts';
 export { findPin, isLivePin, requirePin, resolvePin } from './repository/find-pin.ts';

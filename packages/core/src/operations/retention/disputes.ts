@@ -3,18 +3,16 @@
  * person settles it by removing the pin of the copy. The ids follow from the rival's timeline, so a writer finds them without a listing.
  */
 import { createHash } from 'node:crypto';
-import { posix } from 'node:path';
 import { restorableRanges } from '../../repository/planning/coverage.ts';
 import { releasePin } from '../../repository/pin-releases.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { clusterPrefix, timelineRecordKey } from '../../repository/keys/object-key.ts';
+import { timelineRecordKey } from '../../repository/keys/object-key.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { readListedRecords } from '../../repository/read-retention-records.ts';
 import { encodeTimelineRecord } from '../../repository/repository-records.ts';
 import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import type { StoreSpec } from '../../storage/common/store-spec.ts';
 import { createPin } from './pin.ts';
 
 type Parties = NonNullable<PinRecord['dispute']>;
@@ -34,14 +32,6 @@ export function disputePin(side: Side, timeline: number): string {
 
 function pinId(side: Side, timeline: number): string {
   return retentionRecordId(timeline, disputePin(side, timeline));
-}
-
-/** Returns where the displaced host backs up meanwhile. It is below the cluster's folder, to which a daemon's rights may be limited. */
-export function displacedStore(store: StoreSpec, cluster: string, timeline: number): StoreSpec {
-  const folder = `${clusterPrefix(cluster)}displaced-${timeline}`;
-  return store.provider === 'Local'
-    ? { ...store, bucket: posix.join(store.bucket, folder) }
-    : { ...store, prefix: posix.join(store.prefix ?? '', folder) };
 }
 
 /** Returns the dispute for which the newest backups may not be those of the real cluster. */
