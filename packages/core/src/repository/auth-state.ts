@@ -4,8 +4,8 @@ import type { FullEntry, Inventory } from './inventory.ts';
 import type { WriterRecord } from './writers/writer-record.ts';
 
 /**
- * The state of etcd's users, roles and passwords, which only fulls contain. `auth enable` does not raise the revision (etcd
- * server/auth/store.go, AuthEnable), so both fields count. An absent field is unknown.
+ * The state of etcd's users, roles and passwords, which only full snapshots contain. `auth enable` does not increase the auth revision
+ * (etcd server/auth/store.go, AuthEnable), so both fields must be compared. An absent field is unknown.
  */
 export interface AuthState {
   authRevision?: number | undefined;
@@ -20,7 +20,7 @@ export interface RestoredUsers {
   authEnabled?: boolean;
 }
 
-/** Whether two states are known to differ. */
+/** Returns whether two auth states are known to differ. */
 export function authDiffers(left: AuthState, right: AuthState): boolean {
   return (['authRevision', 'authEnabled'] as const).some(
     (field) => left[field] !== undefined && right[field] !== undefined && left[field] !== right[field],
@@ -28,15 +28,16 @@ export function authDiffers(left: AuthState, right: AuthState): boolean {
 }
 
 /**
- * Returns when the cluster had the users in a full, and whether auth was enabled. That is normally the full's creation time. It is not for
- * a full built from older backups (`compact`), which has their users, or for a snapshot file (`file`), which may have been copied since.
+ * Returns the time at which the cluster had the users in a full snapshot, and whether auth was enabled. Normally this is the snapshot's
+ * creation time. There are two exceptions: a snapshot that was built from older backups (`compact`) has the users of those backups, and a
+ * snapshot file (`file`) may have been copied after it was taken.
  */
 export function usersOf({ cause, createdAt, authSeenAt, authEnabled }: FullManifest): RestoredUsers {
   const asOf = cause === 'compact' || cause === 'file' ? authSeenAt : createdAt;
   return { ...(asOf === undefined ? {} : { asOf }), ...(authEnabled === undefined ? {} : { authEnabled }) };
 }
 
-/** Warns if a later full of the timeline, or the daemon that captured it, saw other users than those of this full. */
+/** Warns if the users in this full snapshot differ from those that a later snapshot of the timeline, or the daemon, has recorded. */
 export function laterAuthChange(full: FullEntry, inventory: Inventory, writers: readonly WriterRecord[]): Warning[] {
   const { timeline, manifest } = full;
   const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];

@@ -12,19 +12,19 @@ export interface NewestOpens {
   /** Whether the given identities decrypt every encrypted object of the newest state; true when none is encrypted. */
   opens: boolean;
   full: string;
-  /** Absent when nothing changed since the full. */
+  /** The key of the newest delta. It is absent if nothing has changed since the full snapshot. */
   newestDelta?: string;
   encrypted: boolean;
-  /** Fingerprints of the full's recipients. */
+  /** Fingerprints of the recipients (public keys) for which the full snapshot is encrypted. */
   recipients: readonly string[];
-  /** The problem, for users: names the object and the required key. */
+  /** A description of the problem for users, which names the object and the required encryption key. */
   reason?: string;
 }
 
 /**
- * Checks whether the given identities can decrypt the newest backup. Reads only headers: of its full, of the newest delta above it, and of
- * the first one, because everything in between was encrypted between these two.
- * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED. A damaged header is a reason, not an error.
+ * Checks whether the given identities (private keys) can decrypt the newest backup. It reads only the headers of the full snapshot and of
+ * the first and last delta after it, because all other deltas were encrypted between those two.
+ * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED. A damaged header is reported in `reason`, not thrown.
  */
 export async function canOpenNewest(
   store: ObjectStore,
@@ -56,7 +56,8 @@ export async function canOpenNewest(
 }
 
 /**
- * Checks that the identities decrypt the objects of a plan. Damaged ones pass, because a restore can go around them.
+ * Checks that the identities can decrypt the objects of a restore plan. Damaged objects are ignored, because a restore may be able to use
+ * other objects instead.
  * @throws EtcdOpsError IDENTITY_MISSING, STORE_..., CANCELLED.
  */
 export async function requireIdentity(

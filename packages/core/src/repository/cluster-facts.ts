@@ -19,11 +19,11 @@ export interface MemberSettings {
   settings?: Record<string, string>;
 }
 
-/** The cluster's store when it was at one revision. An absent field is unknown. */
+/** The compaction, size and settings of the cluster's database at one revision. An absent field is unknown. */
 export interface ClusterFacts extends MemberSettings {
-  /** The cluster was compacted at least this far; -1: no compaction was seen. */
+  /** The cluster was compacted at least up to this revision. It is -1 if no compaction was seen. */
   compactRevision?: number;
-  /** The cluster was compacted at most this far. Equal to `compactRevision` when no compaction came between two samples. */
+  /** The cluster was compacted at most up to this revision. It equals `compactRevision` if no compaction ran between two samples. */
   compactRevisionMax?: number;
   /** Size of the member's file: the smaller of the samples before and after the revision. */
   dbSizeBytes?: number;
@@ -35,17 +35,17 @@ interface Sample {
   compactRevision: number;
   databaseBytes: number;
   quotaBytes: number | undefined;
-  /** Whether sampling continued after this sample. It is false for a full from a version of etcd-ops that took no samples. */
+  /** Whether more samples were taken after this one. It is false for a full snapshot from a version of etcd-ops that took no samples. */
   isFollowed: boolean;
 }
 
-/** The records around a revision are listed once for an inventory, so that a plan and its restore use the same ones. */
+/** Caches the listed facts records for each inventory, so that a plan and its restore use the same records. */
 const listedAround = new WeakMap<Inventory, { place: string; entries: FactsEntry[] }>();
 
 /**
- * Returns the compact revision, database size and quota that the cluster had at a revision. They come from the nearest manifests and facts
- * records, which hold periodic samples of a member. Backups of older versions and other tools have none. A damaged or missing record is
- * skipped, because a restore is exact without it.
+ * Returns the compact revision, database size and quota that the cluster had at a revision. The values come from the nearest manifests and
+ * facts records, which hold periodic samples of a member. Backups of older versions and of other tools have no facts records. A damaged or
+ * missing record is skipped, because a restore is exact without it.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function readClusterFacts(
@@ -88,7 +88,7 @@ interface FactsFolder {
   signal?: AbortSignal | undefined;
 }
 
-/** Lists the records of a timeline that begin at `from` or later, up to the first one that begins after `to`. */
+/** Lists the facts records of a timeline that begin at `from` or later, up to the first record that begins after `to`. */
 export async function listFacts(
   store: ObjectStore,
   { cluster, timeline, signal }: FactsFolder,
@@ -106,7 +106,10 @@ export async function listFacts(
   return entries;
 }
 
-/** A store cannot list backwards. So this begins two fulls before the revision, and at the start only if no record lies between. */
+/**
+ * Lists the facts records around a revision. A store cannot list backwards, so the listing begins two full snapshots before the revision.
+ * It starts from the beginning only if that range has no record.
+ */
 async function listAround(
   store: ObjectStore,
   { revision, fulls, ...folder }: FactsFolder & { revision: number; fulls: readonly FullEntry[] },
@@ -118,30 +121,30 @@ async function listAround(
   return factsAround(facts, { timeline: folder.timeline, from: revision, to: revision });
 }
 
-/** Returns the records that a restore from these fulls and deltas may read. */
+/** Returns the facts records that a restore from the full snapshots and deltas of this timeline may read. */
 export function factsOfRestorable(facts: readonly FactsEntry[], timeline: TimelineInventory): FactsEntry[] {
   return [...new Set(rangesOf(timeline).flatMap((range) => factsAround(facts, range)))];
 }
 
-/** Returns the records that describe the revisions `from` to `to`: those with samples among them, and the nearest on either side. */
+/** Returns the records that have samples between the revisions `from` and `to`, and the nearest record on either side. */
 function factsAround(
   facts: readonly FactsEntry[],
   { timeline, from, to }: { timeline: number; from: number; to: number },
 ): FactsEntry[] {
-  // Listed by key, and so by their first revision.
+  // The records are listed in key order, which sorts them by their first revision.
   const own = facts.filter((entry) => entry.timeline === timeline);
   const before = own.findLast(({ last }) => last < from);
   const after = own.find(({ first }) => first > to);
   return own.filter((entry) => entry === before || entry === after || (entry.last >= from && entry.first <= to));
 }
 
-/** Converts a quota as stored, where -1 means switched off. */
+/** Converts a stored quota, where -1 means that the quota is disabled, to member settings. */
 export function describeQuota(stored: number | undefined): Pick<MemberSettings, 'quotaBytes' | 'isQuotaOff'> {
   if (stored === undefined) return {};
   return stored < 0 ? { isQuotaOff: true } : { quotaBytes: stored };
 }
 
-/** Converts a quota for a manifest or a record of facts. */
+/** Converts a quota to the form in which manifests and facts records store it. */
 export function storedQuota({ quotaBytes, isQuotaOff }: MemberSettings): { quotaBytes?: number } {
   if (isQuotaOff === true) return { quotaBytes: -1 };
   return quotaBytes === undefined ? {} : { quotaBytes };

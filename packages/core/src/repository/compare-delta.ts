@@ -17,18 +17,22 @@ interface Delta {
 }
 
 export interface StoredDeltaVerdict {
-  /** `same-rows`: leases, times or the writer differ. `unreadable`: missing, damaged, or encrypted without the facts of a delta. */
+  /**
+   * `same-rows`: the rows are equal, but the leases, times or writing daemon differ. `unreadable`: the stored object is missing, is
+   * damaged, or is encrypted without the plaintext metadata of a delta.
+   */
   verdict: 'equal' | 'same-rows' | 'other-rows' | 'unreadable';
   storedBytes: number;
-  /** Why it is unreadable. */
+  /** The reason why the stored object is unreadable. */
   error?: unknown;
 }
 
 const DAMAGE: readonly ErrorCode[] = ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'LIMIT_EXCEEDED'];
 
 /**
- * Compares a delta with the object stored under its key. Two encrypted deltas count as having the same rows when cluster, timeline, both
- * ends and the digest of the last revision are equal: a watch that resumes from there relies on the same facts.
+ * Compares a delta with the object that is stored under its key. Two encrypted deltas count as having the same rows if their cluster,
+ * timeline, first and last revision, and the digest of the last revision are equal. A watch that resumes after a delta relies on the same
+ * fields.
  * @throws EtcdOpsError of the store, CANCELLED.
  */
 export async function compareStoredDelta(
@@ -97,7 +101,7 @@ function isSameHistory(one: History, other: History): boolean {
   );
 }
 
-/** Block boundaries depend only on the rows, so equal rows are in equal blocks. */
+/** Hashes the rows of a delta. Block boundaries depend only on the rows, so equal rows give equal blocks. */
 function rowsSha256({ rowBlocks }: DecodedDelta): string {
   return sha256(rowBlocks.map(({ bytes }) => bytes));
 }

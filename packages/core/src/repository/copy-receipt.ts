@@ -13,19 +13,22 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 import { clusterPrefix } from './keys/object-key.ts';
 import { isMissingOrDamaged } from './unusable-record.ts';
 
-/** `receipt`: the last complete copy to a replica. Both stores have it, and no backup depends on it. */
+/** A `receipt` records the last complete copy to a secondary store. Both stores keep one, and no backup depends on it. */
 const receiptSchema = lazily(() =>
   z.object({
     version: z.literal(1),
     kind: z.literal('receipt'),
-    /** It grows with each copy. */
+    /** A counter that increases with each copy. */
     sequence: countField(),
     host: z.string().max(1_000),
-    /** What was stored before this time has been copied. */
+    /** Everything that was uploaded before this time has been copied. */
     startedAt: timeField(),
-    /** Written empty: 0.7 requires the field, and removes a listed pin from the replica once the source lacks it. */
+    /**
+     * Always written empty. Version 0.7 requires the field, and deletes a listed pin from the secondary store once the source no longer has
+     * that pin.
+     */
     pins: z.array(z.string().regex(/^\d{13}-[0-9a-f]{8}$/)),
-    /** The replica has become a first store. */
+    /** Set if the secondary store has been promoted to a primary store. */
     isPromoted: z.boolean().exactOptional(),
   }),
 );
@@ -33,7 +36,10 @@ export type CopyReceipt = z.infer<ReturnType<typeof receiptSchema>>;
 
 const RECEIPT = recordKind('receipt', receiptSchema);
 
-/** Returns the key of the source's receipt for a destination, or without a destination that of the replica's own. */
+/**
+ * Returns the key of the source's receipt for a copy destination. Without `destination`, it returns the key of the receipt that the
+ * secondary store keeps.
+ */
 export function receiptKey(cluster: string, destination?: string): string {
   return `${clusterPrefix(cluster)}receipt/${destination === undefined ? 'received' : `sent-${destination}`}.json`;
 }
@@ -42,7 +48,7 @@ export function isReceiptKey(key: string): boolean {
   return /^[^/]+\/receipt\/(?:received|sent-[\w-]+)\.json$/.test(key);
 }
 
-/** A damaged receipt counts as absent, so that the next copy replaces it. */
+/** Reads a receipt. A damaged receipt counts as absent, so that the next copy replaces it. */
 export async function readReceipt(
   store: ObjectStore,
   key: string,
@@ -56,7 +62,7 @@ export async function readReceipt(
   }
 }
 
-/** Returns the receipt of a repository that is the replica of another store, and otherwise undefined. */
+/** Returns the receipt of a repository that is a copy of another store, and undefined for any other repository. */
 export async function readReplicaReceipt(
   store: ObjectStore,
   cluster: string,

@@ -7,20 +7,20 @@ import { bufferDeltaSource, DeltaReader, type DeltaSource } from '../formats/del
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { DeltaEntry } from './inventory.ts';
 
-/** Opening an encrypted delta by ranges reads up to three chunks of 64 KiB, so a smaller one costs less as a whole. */
+/** Opening an encrypted delta with range requests reads up to three chunks of 64 KiB, so a smaller delta is downloaded whole. */
 const OPENED_BYTES = 192 * 1024;
 
 export interface OpenDeltaOptions {
   /** Keys to decrypt deltas; not needed for unencrypted ones. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
-  /** Fetches the object with one read now, instead of its parts on demand. By default, only a small one is. */
+  /** Downloads the object with one request, instead of its parts on demand. By default, only small objects are downloaded whole. */
   isWhole?: boolean | undefined;
 }
 
 type StoredDelta = Pick<DeltaEntry, 'key' | 'bytes' | 'encryption'>;
 
-/** Reads the stored bytes of a delta by range; those of an encrypted delta are an age file. */
+/** Reads byte ranges of a delta as it is stored. An encrypted delta is stored as an age file. */
 export function storedDeltaSource(
   store: ObjectStore,
   delta: Pick<DeltaEntry, 'key' | 'bytes'>,
@@ -40,8 +40,8 @@ export function storedDeltaSource(
 }
 
 /**
- * Reads the plain bytes of a stored delta by range.
- * @throws EtcdOpsError IDENTITY_MISSING naming it, OBJECT_DAMAGED, and what the store throws.
+ * Reads byte ranges of a stored delta, and decrypts them if necessary.
+ * @throws EtcdOpsError IDENTITY_MISSING with the delta's key, OBJECT_DAMAGED, and the errors of the store.
  */
 export async function plainDeltaSource(
   store: ObjectStore,
@@ -53,7 +53,7 @@ export async function plainDeltaSource(
   return delta.encryption === undefined ? source : await openDeltaSource(delta.key, source, identities);
 }
 
-/** Reads the plain bytes of an encrypted delta; the unencrypted facts in its header must match its content. */
+/** Reads the plaintext of an encrypted delta. The unencrypted metadata in its header must match its content. */
 async function openDeltaSource(
   key: string,
   source: ByteSource,
@@ -62,15 +62,16 @@ async function openDeltaSource(
   const { facts, ...plain } = await openAgeSource(key, source, identities);
   if (facts?.delta !== undefined && facts.delta.plainBytes !== plain.bytes) {
     throw new EtcdOpsError('DELTA_DAMAGED', {
-      message: `It holds ${plain.bytes} bytes, and its header says ${facts.delta.plainBytes}`,
+      message: `The delta has ${plain.bytes} bytes, but its header says ${facts.delta.plainBytes}`,
     });
   }
   return plain;
 }
 
 /**
- * Opens a stored delta, and decrypts it if necessary. Reads header, footer and index now, the rest by range on demand, unless `isWhole`.
- * @throws EtcdOpsError DELTA_DAMAGED, OBJECT_DAMAGED, IDENTITY_MISSING naming it, STORE_NOT_FOUND when it no longer exists.
+ * Opens a stored delta, and decrypts it if necessary. The header, footer and index are read at once. The rest is read on demand, unless
+ * `isWhole` is set.
+ * @throws EtcdOpsError DELTA_DAMAGED, OBJECT_DAMAGED, IDENTITY_MISSING, and STORE_NOT_FOUND if the delta no longer exists.
  */
 export async function openStoredDelta(
   store: ObjectStore,
@@ -80,21 +81,21 @@ export async function openStoredDelta(
   return await DeltaReader.open(await plainDeltaSource(store, delta, options));
 }
 
-/** The facts that are needed to continue after a delta. */
+/** The metadata that is needed to resume capturing after a delta. */
 export interface DeltaEnd {
   clusterId: bigint;
   timeline: number;
   firstRevision: number;
   lastRevision: number;
-  /** RevisionDigest of the rows of `lastRevision`; sealed for an encrypted delta: compare it with `digestFits`. */
+  /** The RevisionDigest of the rows of `lastRevision`. In an encrypted delta it is sealed, so compare it with `digestFits`. */
   lastRevisionDigest: string;
-  /** Fingerprints; empty for an unencrypted delta. */
+  /** The fingerprints of the recipients. The list is empty for an unencrypted delta. */
   recipients: readonly string[];
 }
 
 /**
- * Reads the end of a stored delta, with one small read and without a key: from the footer, or from the unencrypted facts of an encrypted
- * delta.
+ * Reads where a stored delta ends, with one small request and without a decryption key. The values come from the footer, or from the
+ * unencrypted metadata of an encrypted delta.
  * @throws EtcdOpsError DELTA_DAMAGED, OBJECT_DAMAGED, and STORE_NOT_FOUND when it no longer exists.
  */
 export async function readDeltaEnd(store: ObjectStore, delta: StoredDelta, signal?: AbortSignal): Promise<DeltaEnd> {
@@ -104,6 +105,7 @@ export async function readDeltaEnd(store: ObjectStore, delta: StoredDelta, signa
     return { ...readDeltaFooter(await source.read(offset, delta.bytes - offset), delta.bytes), recipients: [] };
   }
   const { delta: facts, recipients = [] } = (await readFactsOfWhole(source)) ?? {};
-  if (facts === undefined) throw new EtcdOpsError('DELTA_DAMAGED', { message: `${delta.key} says nothing in clear` });
+  if (facts === undefined)
+    throw new EtcdOpsError('DELTA_DAMAGED', { message: `${delta.key} has no unencrypted metadata in its header` });
   return { ...facts, clusterId: BigInt(`0x${facts.clusterId}`), recipients };
 }

@@ -3,25 +3,25 @@ import { seenMsAtOrBelow } from './full-times.ts';
 import type { TimelineInventory } from './inventory.ts';
 import { supersededFulls } from './superseded-fulls.ts';
 
-/** A full as shown in every list, of the command and of the API. Times are ISO 8601. */
+/** A full snapshot as the `list` command and the API show it. Times are in ISO 8601. */
 export interface DescribedFull {
   key: string;
   revision: number;
-  /** The full restores every revision from here to its own. */
+  /** The snapshot can restore every revision from this one up to `revision`. */
   compactRevision: number;
-  /** Stored size. */
+  /** The size of the object in the store. */
   bytes: number;
   createdAt: string;
-  /** Last observation of the cluster in that state or an earlier one; absent when no time is known. */
+  /** When the cluster was last seen in this state or an earlier one. It is absent if no time is known. */
   seenAt?: string;
   cause: FullManifest['cause'];
   etcdVersion: string;
   codec: FullManifest['codec'];
   /** Taken from a member without a quorum. */
   stale?: true;
-  /** A later full contains all of its revisions. */
+  /** Set if a later full snapshot contains all revisions of this one. */
   superseded?: true;
-  /** Sets of files stored beside it. */
+  /** The archives of host files that are stored next to the snapshot. */
   hostFiles?: { host: string; key: string; bytes: number }[];
 }
 

@@ -8,9 +8,10 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 export const ENDED_RECORD = Buffer.from('{"version":1,"kind":"ended"}\n');
 
 /**
- * Deletes a pin, hold or mark. Azure refuses to delete a locked blob, but lets a new version take its place ("Version-level WORM policies for
- * immutable blob data", Scenarios). Such a record is replaced by `ENDED_RECORD`, which a collection deletes when its lock is over.
- * @throws EtcdOpsError STORE_... when the record is still in force.
+ * Deletes a pin, hold or mark. Azure refuses to delete a locked blob, but allows a new version to replace it ("Version-level WORM policies
+ * for immutable blob data", Scenarios). A locked record is therefore overwritten with `ENDED_RECORD`, which garbage collection deletes
+ * after the lock has expired.
+ * @throws EtcdOpsError STORE_... if the record could be neither deleted nor overwritten.
  */
 export async function endRecord(store: ObjectStore, key: string): Promise<void> {
   try {
@@ -23,8 +24,8 @@ export async function endRecord(store: ObjectStore, key: string): Promise<void> 
 }
 
 /**
- * Deletes small records that are no longer needed. One that is still locked stays for a later run, which is no failure.
- * @throws EtcdOpsError STORE_..., after all were tried.
+ * Deletes small records that are no longer needed. A record that is still locked is left for a later run, and does not count as a failure.
+ * @throws EtcdOpsError STORE_..., after trying to delete every record.
  */
 export async function deleteUnlessLocked(store: ObjectStore, keys: readonly string[], nowMs: number): Promise<void> {
   if (keys.length === 0) return;
@@ -38,7 +39,7 @@ export async function deleteUnlessLocked(store: ObjectStore, keys: readonly stri
   }
 }
 
-/** Returns false also when the lock may not be read. */
+/** Returns whether an object is locked. The result is also false if there is no permission to read the lock. */
 export async function isLockedNow(store: ObjectStore, key: string, nowMs: number): Promise<boolean> {
   const lock = await store.objectLock?.(key).catch(() => undefined);
   return lock !== undefined && (lock.legalHold || (lock.retainUntilMs ?? 0) > nowMs);

@@ -5,13 +5,13 @@ import { lazily } from '../base/lazily.ts';
 import { decodeClusterName, encodeClusterName } from './keys/cluster-name.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './keys/key-digits.ts';
 
-/** Keeps a record far below the size limit of documents. */
+/** The maximum number of samples in a record, which keeps it far below the size limit of stored JSON documents. */
 export const FACT_SAMPLES_MAX = 2_000;
 
 /** `--quota-backend-bytes` in effect; -1: the quota is switched off. */
 export const quotaField = lazily(() => z.union([z.literal(-1), z.int().min(1).max(Number.MAX_SAFE_INTEGER)]));
 
-/** Samples of one member's compact revision and database size over time, which the backed-up rows do not show. */
+/** A facts record holds periodic samples of one member's compact revision and database size, which the backed-up rows do not show. */
 export const factsRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -21,7 +21,7 @@ export const factsRecordSchema = lazily(() =>
     memberId: idField(),
     /** The backend quota, if the member reported it. */
     quotaBytes: quotaField().exactOptional(),
-    /** Oldest first. */
+    /** The samples, oldest first. */
     samples: z
       .array(
         z
@@ -43,7 +43,7 @@ export type FactSample = FactsRecord['samples'][number];
 
 const KIND = recordKind('record of facts', factsRecordSchema);
 
-/** Returns the key and the bytes of a record. The same record gives the same object. */
+/** Returns the key and the bytes of a facts record. The encoding is deterministic. */
 export function encodeFacts(record: FactsRecord): { key: string; body: Buffer } {
   const body = encodeDocument(KIND, record);
   const [first, last] = [record.samples[0]!, record.samples.at(-1)!];
@@ -56,12 +56,12 @@ export function encodeFacts(record: FactsRecord): { key: string; body: Buffer } 
   return { key: `${folder}/${name}.json`, body };
 }
 
-/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. */
+/** @throws EtcdOpsError MANIFEST_DAMAGED, which names the failed check. */
 export function decodeFacts(bytes: Uint8Array): FactsRecord {
   return decodeDocument(KIND, bytes);
 }
 
-/** A record of facts as its name describes it. */
+/** A facts record as its object name describes it. */
 export interface FactsEntry {
   key: string;
   timeline: number;

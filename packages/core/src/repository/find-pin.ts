@@ -12,7 +12,7 @@ export function isLivePin({ until }: PinRecord, nowMs: number): boolean {
   return until === undefined || Date.parse(until) > nowMs;
 }
 
-/** Returns the pins that a word names: by their name in any case, their id, or the last part of that. */
+/** Returns the pins that match a word by their name (case-insensitive), their id, or the last part of their id. */
 export function pinsNamed(pins: Pins, word: string): PinRecord[] {
   const wanted = word.normalize('NFKC').trim().toLowerCase();
   return pins
@@ -21,8 +21,8 @@ export function pinsNamed(pins: Pins, word: string): PinRecord[] {
 }
 
 /**
- * Finds the pin that a word names. An expired pin counts until it is removed, unless another one has taken its name.
- * @throws EtcdOpsError USAGE if several pins match, as after two repositories were copied into one.
+ * Finds the pin that matches a word. An expired pin still matches until it is deleted, unless another pin has taken its name.
+ * @throws EtcdOpsError USAGE if several pins match, for example after two repositories were copied into one.
  */
 export function findPin(pins: Pins, word: string, nowMs = Date.now()): PinRecord | undefined {
   const named = pinsNamed(pins, word);
@@ -30,29 +30,29 @@ export function findPin(pins: Pins, word: string, nowMs = Date.now()): PinRecord
   if (live.length <= 1) return live[0] ?? named.at(-1);
   const choices = live.map(({ id, revision, timeline }) => `${id} (${revision}@${timeline})`).join(', ');
   throw new EtcdOpsError('USAGE', {
-    message: { en: `${word} names several pins: ${choices}`, zh: `${word} 对应多个固定点：${choices}` },
-    remedy: { en: 'Give the id of one instead.', zh: '请改用其中一个的 id。' },
+    message: { en: `${word} matches several pins: ${choices}`, zh: `${word} 对应多个固定点：${choices}` },
+    remedy: { en: 'Specify the pin by its id instead.', zh: '请改用固定点的 id 来指定。' },
   });
 }
 
 /**
- * Finds the pin that was typed in the place of a time or a revision.
- * @throws EtcdOpsError USAGE with the names that exist.
+ * Finds the pin whose name the user has typed instead of a time or a revision.
+ * @throws EtcdOpsError USAGE, which lists the names of the existing pins.
  */
 export function requirePin(pins: Pins, word: string): PinRecord {
   const pin = findPin(pins, word);
   if (pin !== undefined) return pin;
   const names = pinNames(pins);
   throw new EtcdOpsError('USAGE', {
-    message: { en: `"${word}" is not a moment`, zh: `"${word}" 不是一个时刻` },
+    message: { en: `"${word}" is not a point in time`, zh: `"${word}" 不是有效的时间点` },
     remedy: {
-      en: `Write a time (10m, "yesterday 14:00"), a revision (184467), latest, or the name of a pin (${names || 'none has one'}).`,
-      zh: `请写时间（10分钟前、“昨天 14:00”）、revision（184467）、latest 或固定点的名称（${names || '目前没有'}）。`,
+      en: `Specify a time (10m, "yesterday 14:00"), a revision (184467), latest, or the name of a pin (${names || 'no pin has a name'}).`,
+      zh: `请指定时间（10分钟前、“昨天 14:00”）、revision（184467）、latest 或固定点的名称（${names || '目前没有'}）。`,
     },
   });
 }
 
-/** Lists the newest names for a message. */
+/** Lists the names of the newest pins, for use in a message. */
 export function pinNames(pins: Pins): string {
   return pins
     .flatMap(({ record }) => record.name ?? [])
@@ -61,8 +61,9 @@ export function pinNames(pins: Pins): string {
 }
 
 /**
- * Replaces a `snapshot` that names a pin with the pinned state, and returns any other target as it is. A pinned full is preferred to its
- * revision, because users and roles change without a new revision, so a later full of that revision may have others.
+ * Replaces a `snapshot` target that names a pin with the pinned state, and returns any other target unchanged. If the pin is for a full
+ * snapshot, that exact snapshot is used rather than its revision. Users and roles change without a new revision, so a later snapshot of the
+ * same revision may have different ones.
  */
 export function resolvePin<Target extends { kind: string; key?: string }>(
   inventory: Inventory,
@@ -71,7 +72,7 @@ export function resolvePin<Target extends { kind: string; key?: string }>(
   const pin = target.kind === 'snapshot' ? findPin(inventory.retention?.pins ?? [], target.key ?? '') : undefined;
   if (pin === undefined) return target;
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
-  // A forged name must not take the place of a full.
+  // A pin that was given the name of a full snapshot must not be restored instead of that snapshot.
   if (fulls.some(({ key }) => key === target.key || key.endsWith(`/${target.key}`))) return target;
   const { revision, timeline, full: key } = pin;
   const isFull = fulls.some((full) => full.key === key && full.revision === revision);

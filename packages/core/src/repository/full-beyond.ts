@@ -8,8 +8,9 @@ export interface FullBeyond {
 }
 
 /**
- * Finds a later full from which a capture that stopped at `revision` can resume. That is the newest full that deltas reach without a gap.
- * Failing that, it is the newest full if it was compacted beyond `revision`: the revisions in between are then lost.
+ * Finds a later full snapshot from which capturing can resume after it stopped at `revision`. The first choice is the newest snapshot that
+ * the deltas reach without a gap. Otherwise the newest snapshot is used if it was compacted beyond `revision`, and the revisions in between
+ * are lost.
  */
 export function findFullBeyond(
   inventory: Inventory,

@@ -18,23 +18,29 @@ import { quotaField } from './facts-record.ts';
 const CRC32_DIGITS = 8;
 export const ORIGINS_MAX = 100;
 
-/** The state from which a cluster was restored. It is found by comparing its first full with the earlier backups. */
+/** The state from which a cluster was restored. It is found by comparing the cluster's first full snapshot with the earlier backups. */
 export const originSchema = lazily(() =>
   z.object({
-    /** An earlier timeline, or that of the full where the capture went on in it. */
+    /** An earlier timeline, or the snapshot's own timeline if capturing continued in it after the restore. */
     timeline: timelineField(),
     /**
-     * The restored revision. It is above the end of that timeline if the cluster had more than was captured. It is 0 if a bump has
-     * brought in data that shares no history with that timeline.
+     * The restored revision. It is above the end of that timeline if the cluster had more revisions than were captured. It is 0 if a
+     * restore with a revision bump brought in data that shares no history with that timeline.
      */
     revision: countField(),
-    /** The revision at which the restored cluster began. After a bump it is higher, and those in between never existed. */
+    /**
+     * The revision at which the restored cluster began. After a revision bump it is above `revision`, and the revisions in between never
+     * existed.
+     */
     startsAt: countField(),
-    /** The state is exactly that with which the backups ended. */
+    /** Set if the restored state is exactly the last state in the backups. */
     isLossless: z.literal(true).exactOptional(),
-    /** The restored revision may be higher. */
+    /** Set if `revision` is only a lower bound of the restored revision. */
     isLowerBound: z.literal(true).exactOptional(),
-    /** A bump within a timeline has brought back this state of an earlier one. `revision` is then the last one that both share, or 0. */
+    /**
+     * Set if a restore with a revision bump brought this state of an earlier timeline into the current timeline. `revision` is then the
+     * last revision that both timelines share, or 0.
+     */
     source: z
       .object({ timeline: timelineField(), revision: countField(), isLowerBound: z.literal(true).exactOptional() })
       .exactOptional(),
@@ -42,7 +48,7 @@ export const originSchema = lazily(() =>
 );
 export type Origin = z.infer<ReturnType<typeof originSchema>>;
 
-/** Facts about a full snapshot. Stored beside the full, written last and never changed. */
+/** The manifest holds the metadata of a full snapshot. It is stored next to the snapshot, is written last, and never changes. */
 export const fullManifestSchema = lazily(() =>
   z
     .object({
@@ -50,11 +56,16 @@ export const fullManifestSchema = lazily(() =>
       kind: z.literal('full'),
       cluster: z.string().min(1).max(200),
       timeline: timelineField(),
-      /** S: the last revision of the file. */
+      /** The last revision in the snapshot, called S in FORMAT.md. */
       revision: revisionField(),
-      /** C: this file cannot restore states below it; -1 when it was never compacted. */
+      /**
+       * The compact revision, called C in FORMAT.md. The snapshot cannot restore revisions below it. It is -1 if etcd was never compacted.
+       */
       compactRevision: z.union([z.literal(-1), countField()]),
-      /** RevisionDigest of the rows of S, sealed when the full is encrypted; null when the file has none of them (S <= C). */
+      /**
+       * The RevisionDigest of the rows of the last revision, sealed if the snapshot is encrypted. It is null if compaction removed all of
+       * those rows (S <= C).
+       */
       lastRevisionDigest: z.union([sha256Field(), z.string().regex(SEALED_DIGEST)]).nullable(),
       lastRevisionRows: countField(),
       clusterId: idField(),
@@ -64,12 +75,13 @@ export const fullManifestSchema = lazily(() =>
       createdAt: timeField(),
       finishedAt: timeField(),
       /**
-       * Last observation of the cluster, from the newest source of a derived full; `createdAt` is then the time of its creation. Absent:
-       * observed at `createdAt`. Unknown for a stale full, and for output of `compact` from before this field existed.
+       * For a derived snapshot, the time at which the cluster was last observed, taken from the newest source backup. If the field is
+       * absent, the cluster was observed at `createdAt`. The time is unknown for a `stale` snapshot, and for one that `compact` wrote
+       * before this field existed.
        */
       seenAt: timeField().exactOptional(),
       codec: z.enum(CODECS),
-      /** Set if the full is encrypted. Recipients are identified by fingerprints. */
+      /** Set if the snapshot is encrypted. Recipients are identified by their fingerprints. */
       encryption: z
         .object({
           format: z.literal('age'),
@@ -83,8 +95,8 @@ export const fullManifestSchema = lazily(() =>
       storedBytes: countField(),
       storedSha256: sha256Field(),
       /**
-       * CRC-32 of each run of the plain bytes. Absent in encrypted fulls, because it would reveal their content, and in fulls of older
-       * versions.
+       * The CRC-32 of each fixed-size block (run) of the uncompressed file. It is absent in snapshots of older versions, and in encrypted
+       * snapshots, where it would reveal their content.
        */
       plainCrc32: z.object({ runBytes: z.int().min(1), runs: z.string().regex(/^(?:[0-9a-f]{8})+$/) }).exactOptional(),
       /** CRC-32 of the object, when it is compressed. */
@@ -93,47 +105,54 @@ export const fullManifestSchema = lazily(() =>
         .regex(/^[0-9a-f]{8}$/)
         .exactOptional(),
       /**
-       * Encrypted fulls: the file was compared with its checksums while it was encrypted, so the tags of age protect exactly what etcd sent.
+       * Set for an encrypted snapshot whose file was compared with its checksums during encryption. The authentication tags of age then
+       * protect exactly the bytes that etcd sent.
        */
       readBack: z.literal(true).exactOptional(),
       authRevision: countField().exactOptional(),
       authEnabled: z.boolean().exactOptional(),
-      /** For a full made by compaction, the time at which the cluster had the users and roles in it. */
+      /** For a snapshot built by `compact`, the time at which the cluster had the users and roles that the snapshot contains. */
       authSeenAt: timeField().exactOptional(),
-      /** The restores that this timeline has gone through, oldest first. The field is absent if they were not looked for. */
+      /** The restores that happened in this timeline, oldest first. The field is absent if etcd-ops did not look for them. */
       origins: z.array(originSchema()).max(ORIGINS_MAX).exactOptional(),
       /** The last raft entry that the member had applied. A restore begins a new log, so the index is then below the revision. */
       raftIndex: countField().exactOptional(),
       /** Number of existing keys, as counted by etcd just before the snapshot. */
       keys: countField().exactOptional(),
-      /** How many of them were attached to leases, estimated where there are many leases: they expire by themselves. */
+      /** How many of those keys were attached to leases, and so expire by themselves. It is an estimate if there are many leases. */
       leasedKeys: countField().exactOptional(),
-      /** What the member revealed of its configuration. Older versions and other tools do not record it. */
+      /** The settings that the member reported. Older versions and other tools do not record them. */
       member: z
         .object({ quotaBytes: quotaField().exactOptional(), flags: z.record(z.string(), z.string()).exactOptional() })
         .exactOptional(),
-      /** Taken without a quorum, from a member that could not prove that it was up to date: the cluster may have been ahead. */
+      /**
+       * Set if the snapshot was taken without a quorum. The member could not confirm that it was up to date, so the cluster may have been
+       * ahead.
+       */
       stale: z.literal(true).exactOptional(),
-      /** The id of the installation whose capture gave this full its timeline. Absent without deltas, and up to 0.7. */
+      /**
+       * The id of the etcd-ops installation that assigned this snapshot to its timeline. It is absent if deltas are disabled, and in
+       * versions up to 0.7.
+       */
       capturedBy: textField().exactOptional(),
-      /** Why it was taken: `schedule`, `start`, `gap`, `fork`, ... */
+      /** Why the snapshot was taken: `schedule`, `start`, `gap`, `fork`, ... */
       cause: textField(),
-      /** Made only to shorten restores from a long chain: the rules of retention do not count it. */
+      /** Set if the snapshot was built only to speed up restores from a long chain. The retention policy does not count it. */
       interim: z.literal(true).exactOptional(),
-      /** The task that requested it, and its scheduled time: a repeated task finds its full by this. */
+      /** The task that requested the snapshot, and its scheduled time. A task that is retried uses them to find its snapshot. */
       taskId: textField().exactOptional(),
       tick: timeField().exactOptional(),
-      /** What was proved about it before it was stored. */
+      /** The result of the verification that ran before the snapshot was uploaded. */
       proof: z.looseObject({ kind: textField() }).exactOptional(),
     })
     .refine((manifest) => manifest.compactRevision <= manifest.revision, 'compactRevision is above revision')
     .refine(
       (manifest) => (manifest.lastRevisionDigest === null) === (manifest.lastRevisionRows === 0),
-      'digest and rows do not fit',
+      'lastRevisionDigest does not match lastRevisionRows',
     )
     .refine(
       ({ encryption, plainCrc32 }) => encryption === undefined || plainCrc32 === undefined,
-      'an encrypted full has checksums of its plain bytes',
+      'an encrypted full snapshot has checksums of its plaintext',
     )
     .refine(
       ({ plainBytes, plainCrc32: sums }) =>
@@ -151,7 +170,10 @@ export function encodeManifest(manifest: FullManifest): Buffer {
   return encodeDocument(KIND, manifest);
 }
 
-/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. Drops fields that a later etcd-ops may have added. */
+/**
+ * Decodes a manifest, and drops fields that a later version may have added.
+ * @throws EtcdOpsError MANIFEST_DAMAGED, which names the failed check.
+ */
 export function decodeManifest(bytes: Uint8Array): FullManifest {
   return decodeDocument(KIND, bytes);
 }

@@ -3,16 +3,17 @@ import type { FullEntry, TimelineInventory } from './inventory.ts';
 type TimedFull = Pick<FullEntry, 'createdAtMs' | 'manifest'>;
 
 /**
- * Returns a time by which the cluster had certainly reached the last revision of a full. A full that was built from other backups has that
- * time in `seenAt`, because it was created later.
+ * Returns a time by which the cluster had certainly reached the last revision of a full snapshot. A derived snapshot records this time in
+ * `seenAt`, because the snapshot itself was created later.
  */
 export function reachedMsOf({ createdAtMs, manifest }: TimedFull): number {
   return manifest.seenAt === undefined ? createdAtMs : Date.parse(manifest.seenAt);
 }
 
 /**
- * Returns when the cluster was last known to be in the state of this full, or undefined if that is unknown. A `stale` full comes from a
- * member without quorum, which may have fallen behind long before. Older versions of `compact` did not record the time of their sources.
+ * Returns when the cluster was last known to be in the state of this full snapshot, or undefined if the time is unknown. It is unknown for
+ * a `stale` snapshot, whose member had no quorum and may have fallen behind long before. It is also unknown for snapshots from older
+ * versions of `compact`, which did not record the time of their sources.
  */
 export function seenMsOf(full: TimedFull): number | undefined {
   const { manifest } = full;
@@ -21,8 +22,8 @@ export function seenMsOf(full: TimedFull): number | undefined {
 }
 
 /**
- * A time at which the cluster was certainly observed, at the revision of a full or below: that of the full itself, otherwise the newest
- * known time below it in the timeline. Undefined when none is known.
+ * Returns a time at which the cluster was certainly observed at or below the revision of a full snapshot. This is the snapshot's own time,
+ * or else the newest known time of a lower revision in the timeline. The result is undefined if no time is known.
  */
 export function seenMsAtOrBelow(
   full: FullEntry,
@@ -39,8 +40,8 @@ export function seenMsAtOrBelow(
 }
 
 /**
- * `seenAt` for a full made from another full and the deltas after it. Undefined when no time of its last revision is known: the new full
- * must not claim one.
+ * Returns `seenAt` for a snapshot that is built from another full snapshot and the deltas after it. The result is undefined if the time of
+ * the last revision is unknown, because the new snapshot must not record a guess.
  */
 export function seenMsOfSources(full: TimedFull, deltas: readonly { lastObservedMs: number }[]): number | undefined {
   const own = seenMsOf(full);

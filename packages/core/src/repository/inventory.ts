@@ -8,25 +8,25 @@ import type { TimelineRecord } from './repository-records.ts';
 import type { SummaryEntry } from './keys/summary-key.ts';
 import type { DamagedEntry } from './unusable-record.ts';
 
-/** A complete full: its data and a valid manifest that matches it. */
+/** A complete full snapshot, which consists of the data object and a valid manifest that matches it. */
 export interface FullEntry {
   key: string;
   timeline: number;
   /** The last revision in the snapshot. */
   revision: number;
   createdAtMs: number;
-  /** Stored size. */
+  /** The size of the object in the store. */
   bytes: number;
   modifiedAtMs: number;
   manifest: FullManifest;
-  /** The host files stored beside this full, if any, by host. */
+  /** The archives of host files that are stored next to this snapshot, if any, sorted by host. */
   hostFiles?: HostFilesEntry[];
 }
 
 /** The encrypted files of one host, as their name and size describe them. */
 export interface HostFilesEntry extends HostFilesKeyFacts {
   key: string;
-  /** Stored size. */
+  /** The size of the object in the store. */
   bytes: number;
   modifiedAtMs: number;
 }
@@ -37,9 +37,9 @@ export interface DeltaEntry {
   timeline: number;
   first: number;
   last: number;
-  /** 0 when no time is known. */
+  /** When the last revision was observed, or 0 if no time is known. */
   lastObservedMs: number;
-  /** Stored size. */
+  /** The size of the object in the store. */
   bytes: number;
   modifiedAtMs: number;
   /** Set if the object is encrypted. */
@@ -52,7 +52,7 @@ export interface LeaseEntry {
   timeline: number;
   revision: number;
   observedMs: number;
-  /** Stored size. */
+  /** The size of the object in the store. */
   bytes: number;
   modifiedAtMs: number;
   /** Set if the object is encrypted. */
@@ -62,9 +62,9 @@ export interface LeaseEntry {
 export interface TimelineInventory {
   timeline: number;
   record?: TimelineRecord;
-  /** By revision, then by time; several fulls may have the same revision. */
+  /** Sorted by revision, then by time. Several snapshots may have the same revision. */
   fulls: FullEntry[];
-  /** By first, then by last revision; they may overlap. */
+  /** Sorted by first revision, then by last revision. Deltas may overlap. */
   deltas: DeltaEntry[];
   /** The lease objects, if any, sorted by revision and then by time. */
   leases?: LeaseEntry[];
@@ -74,7 +74,10 @@ export interface TimelineInventory {
   traced?: Origin[];
 }
 
-/** Half of a full: data without a manifest (an upload that is running or was interrupted), or a manifest without its data. */
+/**
+ * An incomplete full snapshot: either data without a manifest (an upload that is running or was interrupted), or a manifest without its
+ * data.
+ */
 export interface IncompleteEntry {
   key: string;
   missing: 'manifest' | 'data';
@@ -84,48 +87,51 @@ export interface IncompleteEntry {
 
 export type { DamagedEntry };
 
-/** A full as its name describes it, with the store's refusal to read its manifest. */
+/** A full snapshot whose manifest the store refuses to return. It has the fields from the object name, and the store's error. */
 export interface UnavailableFull extends Pick<FullEntry, 'key' | 'timeline' | 'revision' | 'createdAtMs'> {
   error: Error;
 }
 
-/** What the folder of one cluster holds, apart from proofs, witnesses and facts, which their readers list. */
+/**
+ * The contents of one cluster's repository. Verification results, hashes recorded from etcd and facts records are left out, because the
+ * code that needs them lists them separately.
+ */
 export interface Inventory {
   cluster: string;
   /** The name in the manifests, if the folder was copied or renamed since. */
   formerCluster?: string;
-  /** Ascending. */
+  /** The timelines in ascending order. */
   timelines: TimelineInventory[];
-  /** Keys that etcd-ops did not write; never changed. */
+  /** The keys of objects that etcd-ops did not write. It never changes these objects. */
   foreign: string[];
-  /** The folders of displaced hosts, if there are any. */
+  /** The `displaced-<timeline>/` folders, if any. A host writes its backups there while two hosts have diverged histories. */
   displaced?: string[];
   incomplete: IncompleteEntry[];
   damaged: DamagedEntry[];
-  /** Ascending, if there are any. Their manifests are among `damaged`. */
+  /** The snapshots with unreadable manifests, if any, in ascending order. Their manifests are also listed in `damaged`. */
   unavailable?: UnavailableFull[];
-  /** Host files whose full is gone, if any. */
+  /** Archives of host files whose full snapshot no longer exists, if any. */
   strayHostFiles?: HostFilesEntry[];
-  /** Objects that a failed proof puts in doubt, if any. Plans avoid them where possible. */
+  /** Objects that are suspect because a verification failed, if any. Restore plans avoid them where possible. */
   doubts?: Doubt[];
   /** Pins, holds and marks, if they were read. */
   retention?: RetentionRecords;
-  /** What retention or a copy has promised, if either has run. */
+  /** The restorable range that garbage collection or a copy has recorded, if either has run. */
   promise?: StoredPromise;
   /** The heartbeat records of the daemons that write to this repository, if they were listed. */
   writers?: ListedWriter[];
   /** The records of the daemons that run with --standby, if any. */
   standbys?: ListedWriter[];
-  /** When a replica stored the receipt of its last complete copy, by the clock of its store. */
+  /** When this secondary store received the receipt of its last complete copy, by the store's clock. */
   receivedAtMs?: number;
   /** Summaries of deletions, if any, sorted by key. */
   summaries?: SummaryEntry[];
 }
 
-/** An object that a proof puts in doubt: plans avoid it where possible, and otherwise warn. */
+/** An object that is suspect because a verification failed. Restore plans avoid it where possible, and otherwise warn. */
 export interface Doubt {
   key: string;
   reason: string;
-  /** The proof could not read it. Otherwise its rows differ from those of another object. */
+  /** Set if the verification could not read the object. Otherwise the object's rows differ from those of another object. */
   isDamaged?: true;
 }

@@ -7,25 +7,31 @@ import { endOf } from './planning/lineage.ts';
 import { forkOriginOf, lastRestoredState, type RestoredState } from './origins.ts';
 import type { PinRecord } from './retention-records.ts';
 
-/** A loss that an operator should know about before the backups of the old state are removed. */
+/** A data loss in the cluster that an operator should know about before retention deletes the backups of the old state. */
 export interface LostState {
   /** `keys`: more than half of the keys, or their history, are gone; `cluster`: a different cluster responds at the endpoints. */
   what: 'keys' | 'cluster';
-  /** The pinned last state of the old timeline, otherwise the last full before the loss; and the newest full. `keys` are those of a full. */
+  /**
+   * `before` is the pinned last state of the old timeline, or else the last full snapshot before the loss. `now` is the newest full
+   * snapshot. The key counts come from full snapshots.
+   */
   before: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   now: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   /**
-   * The pin that keeps the old state; removing it ends the alarm. A loss within a timeline has no pin, so the retention rules decide how
-   * long the state stays. After a fork, the pin comes with the next delta.
+   * The pin that keeps the old state. Removing the pin ends the alarm. A loss within a timeline has no pin, so the retention policy decides
+   * how long the state is kept. When a new timeline begins, the pin is written with the next delta.
    */
   pin?: string;
-  /** etcd came back without this state, and was not restored since. */
+  /** Set if etcd restarted without this state, and has not been restored since. */
   isOpen?: true;
 }
 
-/** With fewer keys, a few expired leases would look like a loss. */
+/** The minimum number of keys for a loss. With fewer keys, a few expired leases would look like one. */
 const LOST_KEYS_MIN = 3;
-/** A new cluster writes raft entries for its members and version, which hide a restore to a revision of about that size. */
+/**
+ * The maximum number of raft entries that a new cluster writes for its members and version. Because of these entries, the raft index cannot
+ * reveal a restore to a revision this low.
+ */
 const START_ENTRIES_MAX = 32;
 
 type KeyCounts = Pick<FullManifest, 'keys' | 'leasedKeys'>;
@@ -41,17 +47,19 @@ function isMost(before: number, now: number): boolean {
   return before - now >= LOST_KEYS_MIN && now < before / 2;
 }
 
-/** Whether two fulls come from different clusters. An imported snapshot file names none: its cluster id is 0. */
+/** Returns whether two cluster ids belong to different clusters. An imported snapshot file has the id 0, which means unknown. */
 export function isOtherCluster(before: string | undefined, now: string): boolean {
   return before !== undefined && before !== '0' && now !== '0' && before !== now;
 }
 
 /**
  * Detects from the backups that a cluster suddenly lost most of its keys, or was replaced by a different cluster. A cluster that was
- * restored from these backups does not count as different, whatever its id. If it has their last state, it has lost nothing.
+ * restored from these backups does not count as different, whatever its id. If it was restored to the last backed-up state, it has lost
+ * nothing.
  *
- * The alarm lasts until the keys are back or the old state is released: by `unpin` after a fork (a new timeline), otherwise by retention.
- * If etcd came back without its history, new keys do not end the alarm. Fulls of version 0.1 have no key count.
+ * The alarm lasts until the keys are back or the old state is released. If a new timeline has begun, `unpin` releases the old state, and
+ * otherwise retention does. If etcd restarted without its history, new keys do not end the alarm. Full snapshots from version 0.1 have no
+ * key count.
  */
 export function lostStates(inventory: Inventory): LostState[] {
   const found = inventory.timelines.flatMap(({ fulls }) => fulls);
@@ -74,7 +82,8 @@ export function lostStates(inventory: Inventory): LostState[] {
     // An etcd at revision 1 was never written to.
     const isOpen = timeline >= lastWithHistory.timeline && revision > 1;
     if (what === undefined && !isOpen) return [];
-    // The next loss would otherwise bring a repaired one back, with the advice to restore its outdated state.
+    // A loss that a restore has repaired is skipped. Otherwise the next loss would report it again, and advise restoring its outdated
+    // state.
     const between = found.filter((full) => full.timeline > timeline && full.timeline < newest.timeline);
     if (
       !isOpen &&
@@ -94,7 +103,10 @@ export function lostStates(inventory: Inventory): LostState[] {
   return drop === undefined ? forks : [...forks, { what: 'keys', before: factsOf(drop), now: factsOf(newest) }];
 }
 
-/** Returns the states without which etcd came back, the one with the longest history first. A restore or `unpin` closes such a loss. */
+/**
+ * Returns the losses in which etcd restarted without its data, the one with the longest history first. A restore or `unpin` resolves such a
+ * loss.
+ */
 export function openLosses(inventory: Inventory): LostState[] {
   const open = lostStates(inventory).filter(({ isOpen }) => isOpen);
   const byTimeline = new Map(open.map((loss) => [loss.before.timeline, loss]));
@@ -102,14 +114,15 @@ export function openLosses(inventory: Inventory): LostState[] {
 }
 
 /**
- * Returns whether a timeline began without the history before it, and has seen no restore. Counts of keys cannot tell: clients fill an empty
- * etcd again, and the old keys may all be in deltas. They decide only for fulls that record nothing better.
+ * Returns whether a timeline began without the earlier history, and has not been restored since. Key counts are unreliable for this:
+ * clients refill an empty etcd, and the old keys may exist only in deltas. The counts are used only for snapshots that record no raft
+ * index.
  */
 function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean {
   const ended = timelines.findLast(({ timeline, fulls }) => timeline < begun.timeline && fulls.length > 0);
   const first = begun.fulls.find(isOfCluster)?.manifest;
   if (ended === undefined || first === undefined) return false;
-  // A restore that keeps the cluster id and raises the revision begins no timeline, so a later full may be the one that shows it.
+  // A restore that keeps the cluster id and bumps the revision starts no new timeline, so any later snapshot may be the first to show it.
   if (begun.fulls.some((full) => isOfCluster(full) && wasRestored(full.manifest))) return false;
   const { raftIndex, revision, compactRevision, origins, encryption, cause } = first;
   const origin = forkOriginOf(begun);
@@ -121,18 +134,20 @@ function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean 
   }
   // A client that fills an empty etcd may repeat the first writes of the old history.
   if (origin !== undefined) return origin.timeline === ended.timeline && 2 * start + START_ENTRIES_MAX < end;
-  // Without the key, only a file that was never compacted is sure to show what it shares.
+  // Without the decryption key, the shared history can be determined reliably only for a snapshot that was never compacted.
   return isTraced || compactRevision === -1 || 2 * start < end;
 }
 
-/** Detects a restore by a raft index below the revision. Each revision takes a raft entry, and only a restore begins the log anew. */
+/**
+ * Detects a restore by a raft index that is below the revision. Each revision needs a raft entry, and only a restore starts a new raft log.
+ */
 function wasRestored({ raftIndex, revision }: FullManifest): boolean {
   return raftIndex !== undefined && raftIndex + 1 < revision;
 }
 
 /**
- * Returns the state of an ended timeline, or of an earlier one, that the newest full descends from. Without one, it returns the state
- * that was restored into the next timeline.
+ * Returns the state from which the newest full snapshot descends, if that state is in the ended timeline or an earlier one. Otherwise it
+ * returns the state that was restored into the next timeline.
  */
 function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEntry): RestoredState | undefined {
   const restoredInto = (wanted: number | undefined): RestoredState | undefined => {
@@ -148,8 +163,8 @@ function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEn
 type TimelineEnd = Pick<PinRecord, 'timeline' | 'revision' | 'full' | 'endedBy'> & { id?: string };
 
 /**
- * The first full of a timeline may be stored a delta period before the record of that timeline, and the pin comes with the record. Returns
- * what that pin will keep.
+ * Returns the last states of ended timelines that are not pinned yet. The pin is written together with the record of the new timeline,
+ * which can be one delta period later than that timeline's first full snapshot.
  */
 function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly TimelineEnd[]): TimelineEnd[] {
   const endedBy = newest.timeline;
@@ -163,13 +178,13 @@ function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly
   return [{ timeline: last.timeline, revision: last.to, full: full.key, endedBy }];
 }
 
-/** The last full of a timeline before most of its keys disappeared at once and did not come back. */
+/** Returns the last full snapshot of a timeline before most of its keys disappeared at once and did not come back. */
 function suddenDrop(fulls: readonly FullEntry[]): FullEntry | undefined {
   const counted = fulls.filter(({ manifest }) => manifest.keys !== undefined);
   const newest = counted.at(-1);
   return counted.findLast((full, index) => {
     const next = counted[index + 1];
-    // The deltas have that deletion, and its own alarm has reported it.
+    // In that case the deltas contain the deletion, and the mass deletion alarm has already reported it.
     const isRepair = next?.manifest.origins?.some(({ isLossless, startsAt }) => isLossless && startsAt > full.revision);
     return (
       isRepair !== true &&

@@ -1,10 +1,10 @@
 import type { Origin } from './full-manifest.ts';
 import type { FullEntry, TimelineInventory } from './inventory.ts';
 
-/** `planSafeBump` raises by at least a minute of 100,000 revisions a second, to a multiple of 1,000. */
+/** The smallest bump that `planSafeBump` makes: one minute at 100,000 revisions per second. It bumps to a multiple of 1,000. */
 const SAFE_BUMP_MIN = 6_000_000;
 const SAFE_BUMP_STEP = 1_000;
-/** People raise by a round number, such as the 1,000,000,000 of etcd's own guide. */
+/** Operators bump the revision by a round number, such as the 1,000,000,000 in etcd's own guide. */
 const ROUND_BUMP_STEP = 100_000;
 
 /**
@@ -25,25 +25,30 @@ export function forkOriginOf(timeline: TimelineInventory): Origin | undefined {
 /** A state of an earlier timeline that a restore has brought back. */
 export type RestoredState = Pick<Origin, 'timeline' | 'revision' | 'isLossless'>;
 
-/** Returns the state of an earlier timeline that was last restored into this one: by the fork that began it, or by a later bump. */
+/**
+ * Returns the state of an earlier timeline that was last restored into this one, either when this timeline began or later with a revision
+ * bump.
+ */
 export function lastRestoredState(timeline: TimelineInventory): RestoredState | undefined {
   const { source } =
     originsOf(timeline).findLast((origin) => (origin.source?.timeline ?? Infinity) < timeline.timeline) ?? {};
-  // A source has no flag for it. An exact one has lost nothing up to its revision, which callers compare with the end of its timeline.
+  // `source` has no `isLossless` flag. An exact source has lost nothing up to its revision, and callers compare that revision with the end
+  // of the source's timeline.
   return source === undefined
     ? forkOriginOf(timeline)
     : { ...source, ...(!source.isLowerBound && { isLossless: true }) };
 }
 
 /**
- * Returns the restore whose revision bump led to the lowest revision that a full can restore. Versions before 0.4 recorded none, and
- * versions up to 0.9 none for data from elsewhere. In their backups, a bump is inferred from the size of the jump.
- * @param after The restorable revision before that full.
+ * Returns the restore whose revision bump led to the lowest revision that a full snapshot can restore. Versions before 0.4 recorded no
+ * origins, and versions up to 0.9 recorded none for data from another cluster. In their backups, a bump is inferred from the size of the
+ * jump.
+ * @param after The last restorable revision before that snapshot.
  */
 export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after: number): Origin | undefined {
   const { compactRevision: startsAt, origins, raftIndex = Infinity } = full.manifest;
   const known = originsOf(timeline).find((one) => one.timeline === timeline.timeline && one.startsAt === startsAt);
-  // Without the key, versions up to 0.9 took any data for the continuation of an etcd that was never written to.
+  // Without the decryption key, versions up to 0.9 treated any data as the continuation of an etcd that had never been written to.
   if (known?.isLowerBound === true && after === 1) return { ...known, revision: 0 };
   if (known !== undefined || startsAt <= after) return known;
   const by = startsAt - after;

@@ -5,17 +5,20 @@ import { RunSummer, type RunChecksums } from '../base/run-checksums.ts';
 import { packChunks, recycledChunks, type PackedFile, type PackOptions } from './packing.ts';
 import { asSpoolDamage } from './read-back.ts';
 
-/** The start of a file says little about the rest, and a small file costs the disk nothing. */
+/**
+ * The packed file may exceed `shareMax` by this much, because the start of a file does not predict how well the rest compresses, and a
+ * small file needs little disk space.
+ */
 const SLACK_BYTES = 4 * 1024 * 1024;
 
 interface PackBehindOptions extends PackOptions {
-  /** The packed file is given up and removed when it grows beyond this share of what was read, or into the reserve. */
+  /** The packed file is abandoned and deleted if it exceeds this fraction of the bytes read, or would use reserved disk space. */
   shareMax?: number | undefined;
 }
 
 /**
- * Compresses and encrypts a file while it is still being written. It reads from the file, so a slow codec never holds the writer back,
- * and with it the read transaction of etcd.
+ * Compresses and encrypts (packs) a file while it is still being written. The data is read back from the file, so a slow codec never delays
+ * the download, which would keep etcd's read transaction open for longer.
  */
 export class PackBehind implements AsyncDisposable {
   readonly #path: string;
@@ -41,9 +44,9 @@ export class PackBehind implements AsyncDisposable {
   }
 
   /**
-   * Waits for the packed file. Call it when the source file is complete. Returns undefined if it was given up.
+   * Waits for the packed file. Call it when the source file is complete. Returns undefined if packing was abandoned.
    * @param runs The checksums of the bytes that were written.
-   * @throws EtcdOpsError SPOOL_DAMAGED when other bytes were read, and the failures of `packFile`.
+   * @throws EtcdOpsError SPOOL_DAMAGED if the bytes read differ from the bytes written, and the errors of `packFile`.
    */
   async finish(runs: RunChecksums): Promise<PackedFile | undefined> {
     this.#isWhole = true;

@@ -23,7 +23,7 @@ export interface Packing {
   codec: Codec;
   /** Default: 1. */
   compressionLevel?: number | undefined;
-  /** Recipients of the encrypted object; absent: stored unencrypted. */
+  /** The recipients (public keys) to encrypt for. Without them, the object is stored unencrypted. */
   recipients?: Recipients | undefined;
 }
 
@@ -62,7 +62,7 @@ export interface PackOptions {
 const CHUNK_BYTES = 1024 * 1024;
 /** The compressor waits for the main thread after each chunk of its output, and that thread may be busy receiving the file. */
 const PACKED_CHUNK_BYTES = 512 * 1024;
-/** Each codec and age add less than a thousandth to data that does not shrink. */
+/** An upper bound of the growth of incompressible data. Each codec and age add less than 0.1%. */
 const PACKED_GROWTH_MAX = 1.01;
 
 export function isStoredAsIs({ codec, recipients }: Packing): boolean {
@@ -74,7 +74,7 @@ export function encryptionOfPacking({ recipients }: Packing): { encryption?: Enc
   return recipients === undefined ? {} : { encryption: 'age' };
 }
 
-/** Manifest fields for checking the full. */
+/** Returns the manifest fields that hold the checksums of a full snapshot. */
 export function checksumFields(
   plain: PlainFile,
   stored: StoredBytes,
@@ -106,8 +106,8 @@ export async function packFile(file: PlainFile, options: PackOptions): Promise<P
 }
 
 /**
- * Writes chunks, each of which is valid until the next one is requested, to `target` in their stored form.
- * @param options.hasRuns The plain file has checksums of its runs, so the stored one gets a checksum, too.
+ * Compresses and encrypts chunks, and writes them to `target`. Each chunk is valid only until the next one is requested.
+ * @param options.hasRuns Set if the source file has block checksums. The stored file then gets a checksum too.
  */
 export async function packChunks(
   plain: AsyncIterable<Buffer>,
@@ -116,7 +116,7 @@ export async function packChunks(
   const { target, onPacked } = options;
   const room = SpaceGuard.around(target);
   const file = await open(target, 'wx', 0o600);
-  // One sync of the whole file would hold up the syncs of an etcd on the same disk.
+  // The file is synced in steps, because one sync of the whole file would delay the syncs of an etcd on the same disk.
   await using syncing = new SyncBehind(file);
   async function* admit(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     let bytes = 0;
@@ -136,7 +136,8 @@ export async function packChunks(
 }
 
 /**
- * Compresses and encrypts a file on its way into a store, which needs no room for a second file. `packing` must ask for one of the two.
+ * Compresses and encrypts a file during its upload, so that no disk space is needed for a second file. `packing` must enable compression,
+ * encryption or both.
  * @throws EtcdOpsError SPOOL_DAMAGED when the file has changed since it was written, and the errors of the store.
  */
 export async function putPacked(
@@ -158,7 +159,7 @@ export async function putPacked(
     packInto(body, plain(), { ...options, hasRuns: file.runs !== undefined }),
     store.putStream(key, body, { bytesMax, signal: options.signal }).finally(() => body.destroy()),
   ]);
-  // Either failure causes the other, and a store may wrap an error of its source in one of its own.
+  // A failure of packing also fails the upload, and vice versa. The packing error is preferred, because a store may wrap it in its own.
   if (packed.status === 'rejected' && isEtcdOpsError(packed.reason)) throw packed.reason;
   if (put.status === 'rejected') throw options.signal.aborted ? cancelled(put.reason) : put.reason;
   if (packed.status === 'rejected') throw packed.reason;
@@ -233,9 +234,9 @@ class PlainCheck {
 }
 
 /**
- * Reads a file in chunks that are valid until the next one is requested, and reads ahead by one chunk. A compressor has
- * consumed a chunk by then, because a single chunk exceeds its high-water mark; other readers copy what they keep. Allocating new buffers
- * would cost as much as the compression.
+ * Reads a file in chunks, and reads ahead by one chunk. The buffers are reused, because allocating new ones would cost as much as the
+ * compression, so a chunk is valid only until the next one is requested. A compressor has consumed the chunk by then, because a single
+ * chunk exceeds its high-water mark. Other readers must copy what they keep.
  */
 export function recycledChunks(path: string, untilWritten?: (bytes: number) => Promise<void>): AsyncGenerator<Buffer> {
   return readFileAhead(path, { readBytes: CHUNK_BYTES, bufferCount: 2, untilWritten });

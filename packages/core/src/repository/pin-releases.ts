@@ -1,6 +1,7 @@
-// A pin that is missing from a store may have been lost, so its absence tells a replica nothing. A release is therefore
-// noted for each replica, and the note stays until a copy has delivered it. Notes lie among the receipts, where no
-// version collects them or calls them foreign.
+// Passes the removal of a pin on to secondary stores. A pin that is missing from the primary store may have been lost, so a copy does not
+// delete it from a secondary store for that reason alone. Instead, `unpin` writes a release note for each secondary store, and the note
+// stays until a copy has applied it. The notes are stored among the receipts, where no version of etcd-ops deletes them or reports them as
+// unknown objects.
 import { z } from 'zod';
 import { collect } from '../base/collect.ts';
 import { describeError, EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
@@ -12,7 +13,7 @@ import { retentionRecordKey } from './keys/retention-key.ts';
 import { readClusterRecord } from './repository-records.ts';
 import { isDamagedRecord } from './unusable-record.ts';
 
-/** Matches the receipt for a destination, and with the id of a pin the note of a release. */
+/** Matches the key of a receipt for a copy destination, or, with a pin id appended, the key of a release note. */
 const SENT = /^[^/]+\/receipt\/sent-([\w-]+?)(?:_(\d{13}-[0-9a-f]{8}))?\.json$/;
 
 export interface PinRelease {
@@ -22,8 +23,8 @@ export interface PinRelease {
 }
 
 /**
- * Ends a pin in a store and, with the next copy, in its replicas. The pin goes first, because a full store must be able
- * to release one, and an interruption then only keeps too much.
+ * Removes a pin from a store and, with the next copy, from its secondary stores. The pin is deleted before the notes are written. This
+ * works even if the store has no free space, and an interruption only leaves more backups than needed.
  * @throws EtcdOpsError STORE_...
  */
 export async function releasePin(store: ObjectStore, cluster: string, id: string): Promise<void> {
@@ -36,7 +37,7 @@ export async function releasePin(store: ObjectStore, cluster: string, id: string
   }
 }
 
-/** Returns the releases that wait for a copy, given the keys of a repository. */
+/** Returns the pin releases that no copy has applied yet, given the keys of a repository. */
 export function pendingReleases(cluster: string, keys: Iterable<string>): PinRelease[] {
   return [...keys].flatMap((noteKey) => {
     const [, destination, id] = SENT.exec(noteKey) ?? [];
@@ -45,7 +46,7 @@ export function pendingReleases(cluster: string, keys: Iterable<string>): PinRel
   });
 }
 
-/** A store that was copied back has no receipt yet, so the recorded settings count, too. */
+/** Returns the names of the secondary stores. The recorded settings count too, because a store that was copied back has no receipt yet. */
 async function replicasOf(store: ObjectStore, cluster: string): Promise<Set<string>> {
   const [receipts, asReplica, record] = await Promise.all([
     collect(store.list(`${clusterPrefix(cluster)}receipt/`)),
@@ -56,7 +57,7 @@ async function replicasOf(store: ObjectStore, cluster: string): Promise<Set<stri
     }),
   ]);
   const schema = z.array(z.object({ name: z.string().regex(/^[\w-]+$/), replica: z.boolean().optional() }));
-  // The record in a replica describes its source.
+  // The cluster record in a secondary store describes the primary store, so its destinations do not apply here.
   const recorded = asReplica === undefined ? (schema.safeParse(record?.spec?.['destinations']).data ?? []) : [];
   return new Set([
     ...receipts.flatMap(({ key }) => SENT.exec(key)?.[1] ?? []),
@@ -67,11 +68,11 @@ async function replicasOf(store: ObjectStore, cluster: string): Promise<Set<stri
 function notNoted(cause: EtcdOpsError, id: string, destination: string): EtcdOpsError {
   return new EtcdOpsError('STORE_FAILED', {
     message: {
-      en: `The pin ${id} is released in this store, but stays in ${destination}: ${describeError(cause)}`,
+      en: `The pin ${id} was removed from this store, but remains in ${destination}: ${describeError(cause)}`,
       zh: `固定点 ${id} 已在本存储中解除，但仍保留在 ${destination} 中：${describeError(cause)}`,
     },
     remedy: (say) => ({
-      en: `Release it there with ${say.command('unpin', id, '--destination', destination)}.`,
+      en: `Remove it there with ${say.command('unpin', id, '--destination', destination)}.`,
       zh: `请用 ${say.command('unpin', id, '--destination', destination)} 在那里解除。`,
     }),
     cause,

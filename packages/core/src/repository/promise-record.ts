@@ -18,24 +18,27 @@ import { clusterPrefix } from './keys/object-key.ts';
 import { parseRetentionKey, retentionRecordId, retentionRecordKey } from './keys/retention-key.ts';
 import { isMissingOrDamaged } from './unusable-record.ts';
 
-/** `promise`: what retention or a copy has left restorable. It tells history that was thinned on purpose from history that is lost. */
+/**
+ * A `promise` record holds the range that garbage collection or a copy has left restorable. It distinguishes history that was deleted on
+ * purpose from history that was lost.
+ */
 const promiseRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
     kind: z.literal('promise'),
-    /** Up to `through`, only the `spans` of a timeline are promised. All that it has captured after that is, too. */
+    /** Up to the revision `through`, only the `spans` of a timeline should be restorable. After it, all captured revisions should be. */
     timelines: z.array(z.object({ timeline: timelineField(), through: countField() })),
     spans: z.array(z.object({ timeline: timelineField(), from: revisionField(), to: revisionField() })),
-    /** The fulls that the rules keep, so that they can say how long the loss of one matters. */
+    /** The full snapshots that the retention policy keeps. If one is lost, the policy determines how long the loss is reported. */
     fulls: z.array(z.object({ timeline: timelineField(), revision: revisionField(), reachedMs: countField() })),
   }),
 );
 export type PromiseRecord = z.infer<ReturnType<typeof promiseRecordSchema>>;
 
 export interface StoredPromise {
-  /** Ascending. Only the last one counts. */
+  /** The keys of the records in ascending order. Only the last record applies. */
   keys: string[];
-  /** It is absent if the last one cannot be read. */
+  /** The last record. It is absent if that record cannot be read. */
   record?: PromiseRecord;
   isOfLaterFormat?: boolean;
 }
@@ -52,7 +55,8 @@ export async function listPromises(
 }
 
 /**
- * Reads the newest of the listed promises. One that is damaged or archived counts as absent, and the next collection replaces it.
+ * Reads the newest of the listed `promise` records. A damaged or archived record counts as absent, and the next garbage collection replaces
+ * it.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readPromise(
@@ -72,7 +76,7 @@ export async function readPromise(
 }
 
 /**
- * Stores a promise under a new name, which also works where no object can be replaced.
+ * Stores a `promise` record under a new name, so that it also works in stores where objects cannot be overwritten.
  * @throws EtcdOpsError STORE_...
  */
 export async function writePromise(
@@ -82,11 +86,11 @@ export async function writePromise(
   nowMs: number,
 ): Promise<void> {
   if (earlier?.isOfLaterFormat === true || isDeepStrictEqual(earlier?.record, record)) return;
-  // The name must sort last, even if the clock of the last writer was ahead.
+  // The name must sort last, even if the previous record was written by a host whose clock was ahead.
   const lastMs = Number.parseInt(parseRetentionKey(earlier?.keys.at(-1) ?? '')?.id ?? '0', 10);
   const id = retentionRecordId(Math.max(nowMs, lastMs + 1), randomBytes(4).toString('hex'));
   await store.put(retentionRecordKey({ kind: 'promise', cluster, id }), encodeDocument(KIND, record));
-  // A reader may just have listed the last one, so it stays until the next change. One that is locked does no harm.
+  // The previous record is kept until the next change, because a reader may just have listed it. A locked record that remains is harmless.
   const replaced = earlier?.keys.slice(0, earlier.record === undefined ? undefined : -1) ?? [];
   if (replaced.length > 0) await orError(() => store.delete(replaced));
 }

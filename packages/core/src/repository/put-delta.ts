@@ -14,14 +14,14 @@ export interface PutDeltaOptions {
   recipients?: Recipients | undefined;
   signal?: AbortSignal | undefined;
   /**
-   * Accept a different object under the key if it does not contradict this one. An object with the same rows but other lease records is
-   * used in place of this one; next to an unreadable object, this one is stored under the next free name.
+   * Accepts a different object under the key if it does not contradict this delta. If the object has the same rows but other lease records,
+   * it is used instead of this delta. If the object is unreadable, this delta is stored under the next free name.
    */
   settle?: boolean;
 }
 
 export interface StoredDelta {
-  /** `same-rows`: only with `settle`; the lease records of this delta are not stored. */
+  /** `same-rows` occurs only with `settle`, and means that the lease records of this delta were not stored. */
   outcome: 'created' | 'equal' | 'same-rows';
   /** Differs from the requested key only with `settle`. */
   key: string;
@@ -32,8 +32,9 @@ export interface StoredDelta {
 const NAMES_MAX = 8;
 
 /**
- * Stores a delta, which is written once and never changed. An existing object with the same content comes from another writer, or from this
- * one before a crash. It may be compressed by another library or encrypted for other recipients; the comparison needs no key.
+ * Uploads a delta, which is written once and never changed. An existing object with the same content is accepted, because another uploader,
+ * or this one before a crash, has written it. That object may be compressed by another library or encrypted for other recipients, and the
+ * comparison needs no decryption key.
  * @throws EtcdOpsError STORE_EXISTS when a different object exists.
  */
 export async function putDelta(
@@ -100,7 +101,7 @@ async function readClearFacts({ bytes, facts, contentSha256 }: FinishedDelta): P
 function otherContent(store: ObjectStore, key: string, cause?: unknown): EtcdOpsError {
   const why = cause === undefined ? '' : ` (${describeError(cause)})`;
   return new EtcdOpsError('STORE_EXISTS', {
-    message: `${key} exists in ${store.description} with other content${why}`,
+    message: `${key} already exists in ${store.description} with different content${why}`,
     cause,
   });
 }

@@ -9,14 +9,14 @@ const CACHE_BYTES = 256 * 1024;
 
 export interface ReadBackOptions {
   path: string;
-  /** The CRC of each fixed-size block (run), computed while the file was written. Without them the file is only inspected. */
+  /** The CRC of each fixed-size block (run), computed while the file was written. Without them, only `inspect` checks the file. */
   runs: RunChecksums | undefined;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Detects whether the local disk corrupted a snapshot that waits there for its upload (the spool). `inspect` reads the database, and the
- * whole file is compared with its checksums in the same pass.
+ * Detects whether the local disk has corrupted a snapshot that is waiting for upload in the spool directory. `inspect` reads the database,
+ * and the whole file is compared with its checksums in the same pass.
  * @throws EtcdOpsError SPOOL_DAMAGED when the file has changed since it was written, DISK_FAILED, CANCELLED, and what `inspect` throws.
  */
 export async function readBack(
@@ -38,7 +38,7 @@ export async function readBack(
     reader.check(0);
     using file = BoltFile.open(path, { lower, cacheBytes: CACHE_BYTES });
     await inspect(file);
-    // Runs that have only free pages, or etcd's hash.
+    // The remaining blocks were not read by `inspect`, because they contain only free pages or etcd's trailing hash.
     for (let run = 0; run < runs.count; run++) {
       if (reader.check(run)) await yielder.tick(runs.runBytes);
     }
@@ -47,7 +47,7 @@ export async function readBack(
   }
 }
 
-/** Names the spool as the cause of a wrong checksum; returns other errors as they are. */
+/** Converts a checksum error to SPOOL_DAMAGED, and returns other errors unchanged. */
 export function asSpoolDamage(path: string, error: unknown): unknown {
   if (!isEtcdOpsError(error, 'OBJECT_DAMAGED')) return error;
   const message = `${path} changed after it was written: ${error.message}`;

@@ -5,33 +5,35 @@ import { parseObjectKey, type ParsedKey } from './keys/object-key.ts';
 
 const MEBIBYTE = 1024 * 1024;
 /**
- * `total` is the memory of a cache, and `object` the largest read that it keeps. An object up to `whole` is fetched whole when a part of it
- * is wanted, because the rest costs less than a second request. The kernel caches local files, so there only opening small ones is saved.
+ * The limits of a cache. `total` is its memory, and `object` is the largest read that it keeps. An object of up to `whole` bytes is
+ * downloaded completely when a part of it is requested, because the rest costs less than a second request. For a local store, the kernel
+ * caches the files, so the cache only avoids reopening small ones.
  */
 const REMOTE_BYTES_MAX = { total: 32 * MEBIBYTE, object: 16 * MEBIBYTE, whole: 4 * MEBIBYTE };
 const LOCAL_BYTES_MAX = { total: 8 * MEBIBYTE, object: 64 * 1024, whole: 64 * 1024 };
 /** Each entry is assumed to take this much memory beside its content. */
 const ENTRY_BYTES = 256;
-/** A full cache is emptied at this age, so that a console which stays open caches the newer objects. */
+/** A cache that has filled up is emptied at this age, so that a console that stays open can cache newer objects. */
 const RENEW_AFTER_MS = 10 * 60_000;
 /** Objects of these kinds are never replaced under their name. */
 const IMMUTABLE = new Set<ParsedKey['kind'] | undefined>(['full', 'delta', 'leases', 'summary', 'facts', 'proof']);
 
 /**
- * Holds stored bytes, so encrypted objects stay encrypted. It keeps what came first and evicts nothing: readers go through a chain several
- * times in one order, and for a chain that is too long, evicting the oldest entry would always remove the one that is needed next.
+ * Caches objects as they are stored, so encrypted objects stay encrypted. It keeps the first objects and evicts nothing. Readers go through
+ * a chain several times in the same order, so if the chain does not fit, evicting the oldest entry would always remove the one that is
+ * needed next.
  */
 export class ReadCache {
   readonly #reads = new Map<string, Promise<Buffer | undefined>>();
   #bytes = 0;
   #emptiedAtMs = performance.now();
 
-  /** Returns undefined if the bytes were not read before, or if that read failed, as when its caller cancelled it. */
+  /** Returns the cached bytes, or undefined if they were not read before or that read failed, for example because it was cancelled. */
   find(name: string): Promise<Buffer | undefined> | undefined {
     return this.#reads.get(name);
   }
 
-  /** Takes room for an entry, and returns whether there was any. */
+  /** Reserves memory for an entry, and returns whether enough was available. */
   reserve(bytes: number, totalMax: number): boolean {
     if (this.#bytes + bytes + ENTRY_BYTES > totalMax) {
       if (performance.now() - this.#emptiedAtMs < RENEW_AFTER_MS) return false;
@@ -101,7 +103,7 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
   }
 
   const preload: ObjectStore['preload'] = async (objects, signal) => {
-    // The time of a larger object goes to its transfer, so fetching it on a guess would gain little.
+    // Only small objects are prefetched. For a larger object the transfer takes most of the time, so prefetching would gain little.
     const small = objects.filter(({ key, bytes }) => bytes <= limits.whole && isImmutable(key));
     await fetchAll(small, ({ key, bytes }, ahead) => orError(() => whole(key, { objectBytes: bytes, signal: ahead })), {
       signal,

@@ -36,12 +36,12 @@ import { unusableRecord } from './unusable-record.ts';
 import { STANDBY_ID_PREFIX } from './writers/writer-record.ts';
 import { isReceiptKey, receiptKey } from './copy-receipt.ts';
 
-/** What a listing shows of fulls and of the files beside them. */
+/** The full snapshots, manifests and archives of host files in a listing. */
 interface ListedHostFiles {
   hostFiles: readonly HostFilesEntry[];
-  /** By key. */
+  /** The full snapshots by key. */
   fulls: ReadonlyMap<string, FullKeyFacts>;
-  /** By the key of the full. */
+  /** The manifests by the key of their snapshot. */
   manifests: ReadonlyMap<string, ObjectInfo>;
 }
 
@@ -65,9 +65,11 @@ interface Listing {
 }
 
 /**
- * Lists a cluster's folder and reads its manifests. Reports a damaged or foreign object in the result, never as an error: one bad object
- * must not hide the good ones. An empty folder gives an inventory without timelines.
- * `onListed` gets every object, so with it the witnesses and facts are listed too, of which a cluster stores hundreds a day.
+ * Lists a cluster's folder and reads its manifests. A damaged or unknown object is reported in the result rather than thrown, because one
+ * bad object must not hide the good ones. An empty folder gives an inventory without timelines.
+ *
+ * `onListed` is called for every object. If it is given, the `witness` and `facts` folders are listed too, which grow by hundreds of
+ * objects a day.
  * @throws EtcdOpsError STORE_FAILED and CANCELLED.
  */
 export async function readInventory(
@@ -125,7 +127,7 @@ export async function readInventory(
     ...(doubts.length === 0 ? {} : { doubts }),
   };
   if (promise === undefined || lostSpans(whole).length === 0) return whole;
-  // A collection without a grace period may have changed the promise and removed backups during this reading.
+  // A garbage collection without a grace period may have changed the recorded restorable range and deleted backups during this read.
   const keys = await listPromises(store, cluster, signal);
   return keys.at(-1) === promise.keys.at(-1)
     ? whole
@@ -202,7 +204,9 @@ class InventoryBuilder {
   readonly #incomplete: IncompleteEntry[] = [];
   readonly #damaged: DamagedEntry[] = [];
   readonly #refusals = new Map<string, Error>();
-  /** Fulls whose manifests name another cluster: the folder was renamed, or they were misplaced. */
+  /**
+   * Full snapshots whose manifests name another cluster, because the folder was renamed or the snapshots were copied into the wrong folder.
+   */
   readonly #fullsWithOtherName: { full: FullObject; manifest: FullManifest }[] = [];
 
   constructor(cluster: string, foreign: string[]) {
@@ -210,7 +214,7 @@ class InventoryBuilder {
     this.#foreign = foreign;
   }
 
-  /** Records incomplete fulls; returns the complete ones. */
+  /** Records the incomplete full snapshots, and returns the complete ones. */
   addPairs({ fulls, manifests }: Listing): FullObject[] {
     for (const [key, found] of manifests) {
       if (!fulls.has(key)) {
@@ -245,9 +249,9 @@ class InventoryBuilder {
       (['timeline', 'revision', 'codec'] as const).some((name) => manifest[name] !== full[name]) ||
       manifest.encryption?.format !== full.encryption
     ) {
-      this.#damaged.push({ key: manifestKey(key), reason: 'the manifest is that of another full' });
+      this.#damaged.push({ key: manifestKey(key), reason: 'the manifest belongs to another full snapshot' });
     } else if (manifest.storedBytes !== bytes) {
-      this.#damaged.push({ key, reason: `it has ${bytes} bytes and its manifest records ${manifest.storedBytes}` });
+      this.#damaged.push({ key, reason: `it has ${bytes} bytes, but its manifest records ${manifest.storedBytes}` });
     } else if (manifest.cluster === full.cluster) this.#push(full, manifest);
     else this.#fullsWithOtherName.push({ full, manifest });
   }
@@ -256,7 +260,7 @@ class InventoryBuilder {
     this.#timeline(timeline).fulls.push({ key, timeline, revision, createdAtMs, bytes, modifiedAtMs, manifest });
   }
 
-  /** Adds the fulls of a renamed folder, under its present name. */
+  /** Adds the full snapshots of a renamed folder under the folder's current name. */
   #adoptRenamedFulls(): string | undefined {
     if (this.#fullsWithOtherName.length === 0) return undefined;
     const own = [...this.#timelines.values()].flatMap(({ fulls }) => fulls);
@@ -272,7 +276,7 @@ class InventoryBuilder {
     for (const { full, manifest } of this.#fullsWithOtherName) {
       if (former !== undefined) this.#push(full, { ...manifest, cluster: this.#cluster });
       else {
-        const reason = `it is a backup of ${manifest.cluster}, among those of ${this.#cluster}`;
+        const reason = `it is a backup of ${manifest.cluster}, but is in the repository of ${this.#cluster}`;
         this.#damaged.push({ key: manifestKey(full.key), reason });
       }
     }
@@ -303,7 +307,10 @@ class InventoryBuilder {
     (own.leases ??= []).push(encryption === undefined ? entry : { ...entry, encryption });
   }
 
-  /** @throws EtcdOpsError of the store, unless the newest manifest was read. Every writer and the usual plan need that one. */
+  /**
+   * Returns the full snapshots whose manifests the store refuses to return.
+   * @throws EtcdOpsError of the store, if the newest manifest could not be read. Every daemon and most restore plans need that manifest.
+   */
   unavailableFulls({ fulls, manifests }: Listing): UnavailableFull[] {
     const [refusal] = this.#refusals.values();
     if (refusal === undefined) return [];
@@ -347,7 +354,7 @@ class InventoryBuilder {
     try {
       return await decode();
     } catch (error) {
-      // Not found: the garbage collector removed it between our listing and our read.
+      // The garbage collector deleted the object between the listing and this read.
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
       this.#damaged.push(unusableRecord(key, error));
       if (isUnavailable(error)) this.#refusals.set(key, error);
@@ -384,8 +391,8 @@ function hostFilesEntry({ key, bytes, modifiedAtMs }: ObjectInfo, facts: HostFil
 }
 
 /**
- * Adds the files of hosts to their fulls, and returns those whose full is gone. Files beside a damaged or incomplete full belong to neither:
- * they stay as long as any part of that full does.
+ * Attaches archives of host files to their full snapshots, and returns the archives whose snapshot no longer exists. An archive next to a
+ * damaged or incomplete snapshot is neither attached nor returned, so it is kept as long as any part of that snapshot exists.
  */
 function attachHostFiles(timelines: readonly TimelineInventory[], listed: ListedHostFiles): HostFilesEntry[] {
   if (listed.hostFiles.length === 0) return [];

@@ -20,20 +20,20 @@ import { unusableRecord, type DamagedEntry } from './unusable-record.ts';
 
 export interface StoredRecord<T> {
   key: string;
-  /** By the store's clock. */
+  /** When the record was last written, by the store's clock. */
   modifiedAtMs: number;
   record: T;
 }
 
 /**
- * The records that steer garbage collection. A pin keeps a revision restorable, a hold protects objects while they are read, and a mark
+ * The records that control garbage collection. A pin keeps a revision restorable, a hold protects objects while they are read, and a mark
  * lists objects that are about to be deleted.
  */
 export interface RetentionRecords {
   pins: StoredRecord<PinRecord>[];
   holds: StoredRecord<HoldRecord>[];
   marks: StoredRecord<MarkRecord>[];
-  /** Records that cannot be read: for a pin it is then unknown what it keeps. */
+  /** Records that cannot be read. For an unreadable pin, it is unknown which revision it keeps. */
   damaged: (DamagedEntry & { kind: RetentionRecordKind; modifiedAtMs: number; isOfLaterFormat?: true })[];
   /** Records that have ended, and that the store could not delete yet (see `endRecord`). */
   ended?: ObjectInfo[];
@@ -42,8 +42,8 @@ export interface RetentionRecords {
 type Reading = { signal?: AbortSignal | undefined };
 
 /**
- * Lists each kind separately, which avoids listing all objects of a large repository. `kinds` limits the reading, and leaves the other
- * kinds empty.
+ * Reads the pins, holds and marks. Each kind is listed separately, which avoids listing all objects of a large repository. If `kinds` is
+ * given, the other kinds are left empty.
  */
 export async function readRetentionRecords(
   store: ObjectStore,
@@ -67,7 +67,8 @@ export async function readListedRecords(
     return kind === 'pin' || kind === 'hold' || kind === 'mark' ? [{ info, kind }] : [];
   });
   const read = async ({ info, kind }: (typeof wanted)[number], signal: AbortSignal) => {
-    // A locked container keeps thousands of ended holds. A pin is always read, because it must not be lost to a damage of that size.
+    // Ended records are recognised by their size, because a locked container keeps thousands of ended holds. A pin is always read, so that
+    // a damaged pin of the same size is not mistaken for an ended one.
     const isEnded = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
     const get = (): Promise<Buffer> => store.get(info.key, { bytesMax: DOCUMENT_BYTES_MAX, signal });
     return { info, kind, bytes: isEnded ? ENDED_RECORD : await orError(get) };
@@ -86,7 +87,8 @@ export async function readListedRecords(
       if (kind === 'mark') records.marks.push({ ...found, record: inPresentFolder(key, decodeMark(bytes)) });
     } catch (error) {
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) continue;
-      // Only pins grow old. Retention would clear away a hold or a mark that it cannot read.
+      // Only pins get old enough to be archived. For a hold or a mark the error is thrown, because garbage collection would delete one that
+      // is reported as unreadable.
       if (kind !== 'pin' && isUnavailable(error)) throw error;
       records.damaged.push({
         ...unusableRecord(key, error),
@@ -99,7 +101,7 @@ export async function readListedRecords(
   return records;
 }
 
-/** The full keys of the objects in a mark. */
+/** Returns the complete keys, including the cluster's folder, of the objects in a mark. */
 export function markedKeys({ record }: StoredRecord<MarkRecord>): string[] {
   const prefix = clusterPrefix(record.cluster);
   return record.keys.map((key) => `${prefix}${key}`);

@@ -11,12 +11,12 @@ interface NamedFull {
 }
 
 /**
- * Decides why a repository folder has fulls whose manifests name another cluster. Returns the former name if the folder was renamed or
- * copied as a whole, and undefined if stray fulls were copied into it.
+ * Determines why a repository has full snapshots whose manifests name another cluster. Returns the former name if the whole folder was
+ * renamed or copied, and undefined if stray snapshots were copied into it.
  *
- * After a rename, the names follow each other in time, with the present one last. A stray old full looks the same, except that it was taken
- * before its timeline began.
- * @param startedAtMs when a timeline began, by its record; undefined where there is none.
+ * After a rename, the names follow each other in time, and the current name comes last. A stray old snapshot looks the same, except that it
+ * was taken before its timeline began.
+ * @param startedAtMs Returns when a timeline began according to its record, or undefined if there is no record.
  */
 export function formerName(
   cluster: string,
@@ -34,7 +34,7 @@ export function formerName(
   return names.at(-1) === cluster && others.every(isOfTimeline) ? names.at(-2) : undefined;
 }
 
-/** Adapts a record to the folder's present name, including its keys: pins, holds and proofs refer to objects by key. */
+/** Rewrites a record for the folder's current name. This includes the object keys in pins, holds and verification results. */
 export function inPresentFolder<T extends { cluster: string }>(key: string, record: T): T {
   const cluster = decodeClusterName(key.slice(0, key.indexOf('/')));
   if (cluster === undefined || cluster === record.cluster) return record;

@@ -13,14 +13,17 @@ export interface RepositoryHead {
   timeline: number;
   /** The revision at the end of the newest contiguous chain. */
   revision: number;
-  /** RevisionDigest of the rows of that revision, sealed if stored encrypted (`digestFits`); null when the full has none of them. */
+  /**
+   * The RevisionDigest of the rows of that revision. It is sealed if the backup is encrypted (see `digestFits`), and null if the full
+   * snapshot has none of those rows.
+   */
   digest: string | null;
   clusterId: bigint;
-  /** The highest timeline that has begun: a fork starts the next one. At least `timeline`. */
+  /** The highest timeline that has begun, which is at least `timeline`. A diverged history starts the next one. */
   newestTimeline: number;
 }
 
-/** The delta itself is damaged or missing. */
+/** The errors that mean that the delta itself is damaged or missing. */
 const UNUSABLE: readonly ErrorCode[] = ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'STORE_NOT_FOUND'];
 
 interface HeadObject {
@@ -30,10 +33,10 @@ interface HeadObject {
 }
 
 /**
- * Finds the end of the newest contiguous chain, and the digest that shows whether the cluster continues from there: from the last delta
- * (one ranged read, no key) or the full's manifest. A delta with a damaged footer ends the chain before it, so that its revisions are
- * captured again. A gap also ends the chain, because etcd may still have the missing revisions.
- *
+ * Finds the end of the newest contiguous chain, and the digest that shows whether the cluster's history continues from there. The digest
+ * comes from the last delta, with one range request and without a decryption key, or from the snapshot's manifest. The chain ends before a
+ * delta with a damaged footer, so that its revisions are captured again. It also ends at a gap, because etcd may still have the missing
+ * revisions.
  * @returns undefined when the repository has nothing to resume from.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
@@ -75,7 +78,7 @@ export async function readInventoryHead(
   }
 }
 
-/** The head of the newest timeline that is not empty. Without a full, only the deltas show how far capture came. */
+/** Returns the head of the newest timeline that is not empty. Without a full snapshot, only the deltas show how far capturing got. */
 function newestHead(inventory: Inventory): HeadObject | undefined {
   const timeline = inventory.timelines.findLast(({ fulls, deltas }) => fulls.length > 0 || deltas.length > 0);
   if (timeline === undefined) return undefined;
@@ -88,11 +91,11 @@ function newestHead(inventory: Inventory): HeadObject | undefined {
   if (delta !== undefined || fullWithDigest(timeline, chain.to).manifest.lastRevisionDigest !== null) {
     return { timeline, revision: chain.to, delta };
   }
-  // A full compacted at its last revision has no rows of it; the delta that ends there does.
+  // A snapshot that was compacted at its last revision has no rows of that revision, but the delta that ends there has them.
   return { timeline, revision: chain.to, delta: timeline.deltas.findLast(({ last }) => last === chain.to) };
 }
 
-/** Returns a full at this revision, preferably one that has its rows. */
+/** Returns a full snapshot at this revision, preferably one that contains the rows of the revision. */
 function fullWithDigest(timeline: TimelineInventory, revision: number): FullEntry {
   const fulls = timeline.fulls.filter((full) => full.revision === revision);
   return fulls.findLast(({ manifest }) => manifest.lastRevisionDigest !== null) ?? fulls.at(-1)!;

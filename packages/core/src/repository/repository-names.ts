@@ -4,17 +4,17 @@ import type { DeltaEntry } from './inventory.ts';
 import { listCluster } from './read-inventory.ts';
 import type { ListedWriter } from './writers/read-writers.ts';
 
-/** Facts about the newest timeline of a cluster from object names. They may promise more than the objects contain, never less. */
+/** What the object names show about a cluster's newest timeline. The names may suggest more than the objects contain, but never less. */
 export interface RepositoryNames {
-  /** The highest timeline in any name; 0: none. */
+  /** The highest timeline in any name, or 0 if there is none. */
   newestTimeline: number;
-  /** The highest revision of a full with a manifest; 0: none. */
+  /** The highest revision of a full snapshot that has a manifest, or 0 if there is none. */
   fullsTo: Revision;
-  /** The highest revision in the names of its deltas; 0: none. */
+  /** The highest revision in the names of the deltas, or 0 if there is none. */
   deltasTo: Revision;
-  /** By their first revision. */
+  /** The deltas, sorted by their first revision. */
   deltas: readonly Pick<DeltaEntry, 'first' | 'last' | 'bytes'>[];
-  /** Records of writers; absent: none. */
+  /** The heartbeat records of the daemons, if there are any. */
   writers?: readonly ListedWriter[];
 }
 

@@ -13,8 +13,8 @@ import { clusterRecordKey } from './keys/object-key.ts';
 const WEAKENING_MS = { encryption: 7 * 86_400_000, other: 86_400_000 };
 
 /**
- * `cluster.json`: allows a fleet to be rebuilt from its store. Contains no readable credentials. The only record that is rewritten: when the
- * configuration has changed.
+ * `cluster.json` holds the configuration from which a fleet can be rebuilt. It contains no readable credentials. Unlike the backups, it is
+ * rewritten whenever the configuration changes.
  */
 export const clusterRecordSchema = lazily(() =>
   z.object({
@@ -23,15 +23,16 @@ export const clusterRecordSchema = lazily(() =>
     cluster: z.string().min(1).max(200),
     clusterId: idField(),
     createdAt: timeField(),
-    /** The configuration with which the newest full was taken, as services received it; absent in the oldest records. */
+    /** The configuration with which the newest full snapshot was taken, as the services received it. It is absent in the oldest records. */
     spec: z.record(z.string(), z.unknown()).exactOptional(),
     /** When `spec` was written. */
     specAt: timeField().exactOptional(),
-    /** The NATS that last supplied `spec`, and how many changes of configurations it had seen then. */
+    /** The NATS installation that last supplied `spec`, and the sequence number of its configuration changes at that time. */
     specSource: z.object({ fleet: z.string(), sequence: countField() }).exactOptional(),
     /**
-     * The longer retentions that `spec` has replaced without an order, for the first store or a `destination`.
-     * Each is in force from `at` to `until`, which an order sets to `at`. It stays listed while `spec` keeps less.
+     * The pending retention changes. Each entry is a longer retention policy that `spec` has replaced without confirmation, for the primary
+     * store or for a `destination`. It stays in force from `at` to `until`, and a confirmation sets `until` to `at`. The entry stays listed
+     * as long as `spec` keeps less.
      */
     heldRetentions: z
       .array(
@@ -41,24 +42,33 @@ export const clusterRecordSchema = lazily(() =>
           host: z.string(),
           at: timeField(),
           until: timeField(),
-          /** An edit has cut a duration below a day. */
+          /** Set if an edit has shortened a duration to less than a day. */
           isEdit: z.boolean().exactOptional(),
-          /** The new rules are of another kind, and reach as far back under the schedule. So no warning is raised. */
+          /**
+           * Set if the new policy is of a different kind but, under the schedule, keeps backups at least as far back. No warning is shown
+           * then.
+           */
           isLonger: z.boolean().exactOptional(),
         }),
       )
       .exactOptional(),
     /** When a daemon last found objects deleted or damaged. `what` is `fulls`, `chain` or `records`. */
     losses: z.array(z.object({ what: z.string(), at: timeField() })).exactOptional(),
-    /** An age file in base64, with which `init` hands the key and the receivers of the daemons to further hosts. */
+    /** An age file in base64, with which `init` passes the daemon's encryption key and the notification receivers to additional hosts. */
     hostSecrets: z.string().exactOptional(),
-    /** Set by `init` on a host that sends notifications, so that a further host without a key knows that it lacks them. */
+    /**
+     * Set by `init` on a host that sends notifications, so that an additional host without the encryption key can detect that its receivers
+     * are missing.
+     */
     hostsNotify: z.boolean().exactOptional(),
-    /** Set by `init` on a host that backs up the files of its control plane, so that further hosts do, too. */
+    /** Set by `init` on a host that backs up the files of its control plane, so that additional hosts back them up too. */
     filesRecipients: z.array(z.string()).exactOptional(),
-    /** The recipients that `init --rotate-key` last ordered. A change to them weakens nothing. */
+    /** The recipients that `init --rotate-key` last requested. A change to these recipients is not reported as weakening the backups. */
     rotation: z.object({ at: timeField(), recipients: z.array(z.string()) }).exactOptional(),
-    /** Where `spec` protects less than the configuration `before`. `what` is `encryption`, `recipients`, `retention` or `destinations`. */
+    /**
+     * The settings in which `spec` protects less than the earlier configuration `before`. `what` is `encryption`, `recipients`, `retention`
+     * or `destinations`.
+     */
     weakened: z
       .array(
         z.object({ what: z.string(), at: timeField(), host: z.string(), before: z.record(z.string(), z.unknown()) }),
@@ -70,7 +80,7 @@ export type ClusterRecord = z.infer<ReturnType<typeof clusterRecordSchema>>;
 export type Weakening = NonNullable<ClusterRecord['weakened']>[number];
 export type HeldRetention = NonNullable<ClusterRecord['heldRetentions']>[number];
 
-/** Returns the longer retentions that are still in force. */
+/** Returns the longer retention policies that are still in force because the change to a shorter one is pending. */
 export function standingRetentions({ heldRetentions = [] }: ClusterRecord, nowMs: number): HeldRetention[] {
   return heldRetentions.filter(({ at, until }) => until !== at && nowMs < Date.parse(until));
 }
@@ -82,7 +92,7 @@ export function standingWeakenings({ weakened = [] }: ClusterRecord, nowMs: numb
   );
 }
 
-/** `timeline.json`: the start of one unforked history of a cluster. */
+/** `timeline.json` records the start of a timeline, which is one continuous history of a cluster. */
 export const timelineRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -107,13 +117,13 @@ export function encodeClusterRecord(record: ClusterRecord): Buffer {
   return encodeDocument(CLUSTER_KIND, record);
 }
 
-/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. */
+/** @throws EtcdOpsError MANIFEST_DAMAGED, which names the failed check. */
 export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
   return decodeDocument(CLUSTER_KIND, bytes);
 }
 
 /**
- * Returns undefined where the repository has no such record.
+ * Reads `cluster.json`. Returns undefined if the repository does not have it.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function readClusterRecord(
@@ -135,7 +145,7 @@ export function encodeTimelineRecord(record: TimelineRecord): Buffer {
   return encodeDocument(TIMELINE_KIND, record);
 }
 
-/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. */
+/** @throws EtcdOpsError MANIFEST_DAMAGED, which names the failed check. */
 export function decodeTimelineRecord(bytes: Uint8Array): TimelineRecord {
   return decodeDocument(TIMELINE_KIND, bytes);
 }

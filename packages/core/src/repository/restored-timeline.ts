@@ -2,10 +2,11 @@ import { isOfCluster } from './full-of-cluster.ts';
 import type { FullEntry, Inventory } from './inventory.ts';
 
 /**
- * Returns whether the cluster of the newest timeline was restored from a snapshot, as opposed to having come back empty or on an old disk.
+ * Returns whether the cluster of the newest timeline was restored from a snapshot, rather than restarted empty or from an old disk.
  *
- * Each revision takes a raft entry, so on one disk the raft index never falls behind the revision any further. Only a restore begins the
- * raft log anew. An old disk therefore has at least the lead of the full snapshots that were taken of it. In doubt, the answer is false.
+ * Each revision needs a raft entry, so on one disk the difference between the raft index and the revision (the lead) never shrinks. Only a
+ * restore starts a new raft log. An old disk therefore has at least the lead of the full snapshots that were taken from it. If the
+ * snapshots do not settle the question, the result is false.
  */
 export function isNewestTimelineRestored({ timelines }: Pick<Inventory, 'timelines'>): boolean {
   const hasIndex = (full: FullEntry): boolean => isOfCluster(full) && full.manifest.raftIndex !== undefined;

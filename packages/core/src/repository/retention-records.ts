@@ -20,23 +20,26 @@ export const pinRecordSchema = lazily(() =>
     cluster: clusterField(),
     timeline: timelineField(),
     revision: revisionField(),
-    /** The full that the revision was based on when it was pinned. */
+    /** The full snapshot that the revision was based on when it was pinned. */
     full: keyField(),
     /** The requested time, if the pin was made for a time. */
     time: timeField().exactOptional(),
-    /** A word for this moment, which no other current pin has. */
+    /** A name for this point in time, which is unique among the current pins. */
     name: z.string().min(1).max(200).exactOptional(),
     reason: z.string().min(1).max(500),
     createdAt: timeField(),
-    /** Expiry of the pin; absent: it stays until it is removed. */
+    /** When the pin expires. Without this field, the pin stays until it is removed. */
     until: timeField().exactOptional(),
     /** For a pin that etcd-ops created itself: the timeline that began when the pinned one ended. */
     endedBy: timelineField().exactOptional(),
     /** Set if etcd-ops pinned this revision because a mass deletion of keys followed it: the id of that deletion. */
     deletion: z.string().min(1).max(64).exactOptional(),
-    /** The id of a deletion whose keys are back. This pin ends the alarm of that deletion's own pin, and expires with the alarm. */
+    /** The id of a mass deletion whose keys have been restored. This pin ends the alarm for that deletion, and expires with the alarm. */
     undone: z.string().min(1).max(64).exactOptional(),
-    /** Set on both pins of a dispute: `rival` has another etcd than `host`, which it displaced, and writes `timeline`. */
+    /**
+     * Set on both pins when two hosts have diverged histories. The host `rival` backs up a different etcd than `host`, has replaced it as
+     * the active daemon, and writes `timeline`.
+     */
     dispute: z
       .object({ host: z.string().max(1_000), rival: z.string().max(1_000), timeline: timelineField() })
       .exactOptional(),
@@ -44,7 +47,7 @@ export const pinRecordSchema = lazily(() =>
 );
 export type PinRecord = z.infer<ReturnType<typeof pinRecordSchema>>;
 
-/** `hold`: a reader is active; the objects it names are not removed while the hold is renewed. */
+/** A `hold` protects objects that are being read. Garbage collection does not delete them as long as the reader renews the hold. */
 export const holdRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -55,9 +58,9 @@ export const holdRecordSchema = lazily(() =>
     /** The reader: host and process. */
     holder: z.string().min(1).max(200),
     createdAt: timeField(),
-    /** Expires this long after the store last wrote it. */
+    /** The hold expires this long after it was last written, by the store's clock. */
     ttlMs: z.int().min(1_000).max(HOLD_TTL_MS_MAX),
-    /** The full and the deltas up to `to` that are being read; absent: the whole repository. */
+    /** The full snapshot and the deltas up to `to` that are being read. Without this field, the hold covers the whole repository. */
     chain: z.object({ timeline: timelineField(), full: keyField(), to: revisionField() }).exactOptional(),
   }),
 );
@@ -70,7 +73,7 @@ export const markRecordSchema = lazily(() =>
     kind: z.literal('mark'),
     cluster: clusterField(),
     markedAt: timeField(),
-    /** Without the cluster's folder. */
+    /** The object keys, relative to the cluster's folder. */
     keys: z.array(keyField()).min(1).max(MARK_KEYS_MAX),
     /** The keys among them that the store refused to delete, and the time of the last attempt. */
     refused: z
@@ -89,7 +92,7 @@ export function encodePin(record: PinRecord): Buffer {
   return encodeDocument(PIN, record);
 }
 
-/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule; so do the other decoders. */
+/** @throws EtcdOpsError MANIFEST_DAMAGED, which names the failed check. The other decoders throw the same error. */
 export function decodePin(bytes: Uint8Array): PinRecord {
   return decodeDocument(PIN, bytes);
 }

@@ -30,8 +30,8 @@ export function nameOfLeases(cluster: string, object: LeaseObject, packing: Pack
 }
 
 /**
- * Stores lease records once: the name identifies the content, so an existing object is the same. An unencrypted one that is damaged is an
- * error.
+ * Uploads a lease object unless it exists. The name is derived from the content, so an existing object has the same records. It is an error
+ * if an existing unencrypted object is damaged.
  * @throws EtcdOpsError OBJECT_DAMAGED, STORE_..., CANCELLED.
  */
 export async function putLeases(
@@ -57,7 +57,7 @@ export async function putLeases(
 
 /**
  * Reads and checks a lease object.
- * @throws DamagedObjectError naming it; EtcdOpsError IDENTITY_MISSING, STORE_..., CANCELLED.
+ * @throws DamagedObjectError with the object's key; EtcdOpsError IDENTITY_MISSING, STORE_..., CANCELLED.
  */
 export async function readStoredLeases(
   store: ObjectStore,
@@ -71,7 +71,7 @@ export async function readStoredLeases(
     const object = decodeLeaseObject(plain);
     const { timeline, revision, observedMs } = object;
     if (timeline !== entry.timeline || revision !== entry.revision || observedMs !== entry.observedMs) {
-      throw new EtcdOpsError('OBJECT_DAMAGED', { message: 'Its content belongs to another object name' });
+      throw new EtcdOpsError('OBJECT_DAMAGED', { message: 'Its content does not match its name' });
     }
     return object;
   });
@@ -84,7 +84,7 @@ export async function readAllLeases(
   options: {
     identities?: Identities | undefined;
     signal?: AbortSignal | undefined;
-    /** Must throw errors that should stop the reading. */
+    /** Called for each unusable object. It must rethrow any error that should stop the reading. */
     onError: (entry: LeaseEntry, error: unknown) => void;
   },
 ): Promise<LeaseObject[]> {

@@ -1,9 +1,8 @@
 import type { FullEntry } from './inventory.ts';
 
 /**
- * Finds fulls whose revisions are all in a later one, which ends no earlier and whose history reaches as far back. They are useful only if
- * the later one is damaged.
- * @param fulls of one timeline, as an inventory sorts them.
+ * Finds the full snapshots whose revisions are all contained in a later snapshot. They are useful only if that later snapshot is damaged.
+ * @param fulls The snapshots of one timeline, sorted as in an inventory.
  */
 export function supersededFulls(fulls: readonly FullEntry[]): ReadonlySet<FullEntry> {
   const superseded = new Set<FullEntry>();
@@ -11,7 +10,7 @@ export function supersededFulls(fulls: readonly FullEntry[]): ReadonlySet<FullEn
   for (const full of fulls.toReversed()) {
     const { compactRevision, stale } = full.manifest;
     if (compactRevision >= oldest) superseded.add(full);
-    // A full from a member without a quorum replaces nothing.
+    // A snapshot from a member without a quorum never supersedes another.
     if (stale !== true) oldest = Math.min(oldest, compactRevision);
   }
   return superseded;

@@ -5,18 +5,21 @@ import { isArchived, isUnavailable } from '../base/unavailable-object.ts';
 export interface DamagedEntry {
   key: string;
   reason: string;
-  /** The store refuses to read it, as in an archive. It may be intact. */
+  /** Set if the store refuses to return the object, for example because it is archived. The object may be intact. */
   isUnavailable?: true;
 }
 
-/** Describes why one record cannot be read, so that it does not hide the others. A failure that is not about that record is thrown again. */
+/**
+ * Describes why one record cannot be read, so that the other records can still be used. An error that is not specific to this record is
+ * rethrown.
+ */
 export function unusableRecord(key: string, error: unknown): DamagedEntry {
   if (isUnavailable(error)) return { key, reason: error.message.replaceAll(key, 'it'), isUnavailable: true };
   if (!isDamagedRecord(error)) throw error;
   return { key, reason: describeError(error) };
 }
 
-/** No record that etcd-ops writes exceeds the limit of its reader, so a larger one is damaged, too. */
+/** Returns whether an error means that a record is damaged. An oversized record counts too, because etcd-ops never writes one. */
 export function isDamagedRecord(
   error: unknown,
 ): error is EtcdOpsError & { code: 'MANIFEST_DAMAGED' | 'LIMIT_EXCEEDED' } {
@@ -27,7 +30,7 @@ export function isMissingOrDamaged(error: unknown): boolean {
   return isEtcdOpsError(error, 'STORE_NOT_FOUND') || isDamagedRecord(error);
 }
 
-/** With these errors, a record says nothing of a daemon. */
+/** Returns whether an error means that a daemon's record is archived, missing or damaged, and so gives no information. */
 export function isNoRecord(error: unknown): boolean {
   return isArchived(error) || isMissingOrDamaged(error);
 }

@@ -9,7 +9,7 @@ import type { RemoteStoreSpec, SpecOf, StoreSpec } from './common/store-spec.ts'
 import type { Adapter } from './remote/adapter.ts';
 import { namingStore } from './remote/naming-store.ts';
 
-/** The code of each provider of `@etcd-ops/store-providers`. */
+/** Loads the adapter of each provider in `REMOTE_PROVIDERS`. */
 const ADAPTERS: { [Name in RemoteProviderName]: () => Promise<Adapter<SpecOf<Name>>> } = {
   S3: async () => (await import('./s3/s3-adapter.ts')).s3Adapter,
   OSS: async () => (await import('./oss/oss-adapter.ts')).ossAdapter,
@@ -28,7 +28,8 @@ export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {})
 }
 
 /**
- * Reads the credentials named by a spec on this host, as the store would; sends nothing. Profiles are left to the SDK.
+ * Reads the credentials that a spec refers to on this host, as the store would, but sends no request. Profiles are not checked, because the
+ * SDK reads them.
  * @throws EtcdOpsError STORE_CREDENTIALS naming what is missing or unreadable.
  */
 export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
@@ -40,7 +41,8 @@ export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
 async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<ObjectStore> {
   if (spec.provider === 'Local') {
     const { LocalStore } = await import('./local/local-store.ts');
-    // Only services have a meter, and only they have other clusters that must go on while a mount hangs.
+    // Calls are limited only in services, which are the only callers with a meter. Their other clusters must keep working while one mount
+    // hangs.
     const limit =
       options.meter && (await import('./local/mount-limit.ts')).mountLimit(resolve(spec.bucket), options.onRequest);
     return new LocalStore(spec.bucket, { keepsReserve: true, ...(limit && { limit }) });

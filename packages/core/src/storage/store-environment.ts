@@ -13,7 +13,7 @@ export interface StoreEnvironment {
   account?: string | undefined;
   profile?: string | undefined;
   caFile?: string | undefined;
-  /** The variable that holds or names the credentials. */
+  /** The environment variable that contains or points to the credentials. */
   variable?: string | undefined;
   /** A file or folder of credentials. */
   path?: string | undefined;
@@ -23,7 +23,7 @@ export interface StoreEnvironment {
   isTemporary: boolean;
 }
 
-/** The names of a key's id and its secret in a file of credentials. Google's key is a whole file. */
+/** The field names of the access key id and secret in a credentials file. For Google, the whole file is the key. */
 export const KEY_NAMES = {
   S3: ['accessKeyID', 'secretAccessKey'],
   OSS: ['accessKeyID', 'accessKeySecret'],
@@ -82,7 +82,8 @@ const READERS: Record<RemoteProviderName, Reader> = {
 };
 
 /**
- * Collects a provider's settings from the user's variables and files, without asking a server. `profile` is one that the user has named.
+ * Collects a provider's settings from the user's environment variables and files, without contacting a server. `profile` is the profile
+ * that the user has specified.
  */
 export async function readStoreEnvironment(
   provider: RemoteProviderName,
@@ -95,7 +96,8 @@ export async function readStoreEnvironment(
 }
 
 /**
- * Returns the values that AWS_PROFILE selects in a file of S3's credentials, or undefined if the file gives the same without that variable.
+ * Returns the values that AWS_PROFILE selects in an S3 credentials file, or undefined if the file gives the same values without that
+ * environment variable.
  * @throws EtcdOpsError STORE_CREDENTIALS
  */
 export async function readSelectedProfile(file: string, environment: Environment): Promise<object | undefined> {

@@ -8,12 +8,12 @@ import type { Page } from './page.ts';
 export interface PageSource {
   readonly path: string;
   readonly pageSize: number;
-  /** Pages from here on do not belong to the file. */
+  /** Pages with this id or a higher one are not part of the database. */
   readonly highWaterMark: number;
   /**
-   * Loads a branch or leaf page, checked. The page's views are valid until the next load of this source, or with `copy`
+   * Loads and validates a branch or leaf page. The page's views are valid until the next load from this source. With `copy`, they are valid
    * until the next load into the same `page`.
-   * @throws EtcdOpsError BOLT_DAMAGED naming the page and the rule.
+   * @throws EtcdOpsError BOLT_DAMAGED with the page and the failed check.
    */
   load(id: number, page: Page, copy: boolean): void;
 }
@@ -28,7 +28,10 @@ interface Block {
 /** At least as large as any page, so that no page begins in one block and has its header in the next. */
 const BLOCK_BYTES = PAGE_SIZE_MAX;
 const BLOCKS_MIN = 4;
-/** Twice the largest value that bbolt accepts: the most that a damaged header can make us allocate, if the file has as many bytes. */
+/**
+ * The most memory that a damaged page header can cause to be allocated, if the file is that large. It is twice the largest value that bbolt
+ * accepts.
+ */
 const PAGE_RUN_BYTES_MAX = 2 ** 32;
 
 export interface BlockCacheOptions {
@@ -43,13 +46,13 @@ export interface BlockCacheOptions {
 
 /**
  * Reads a file of any size with bounded memory, by caching blocks of 64 KiB with clock-sweep eviction. Years of writes and compactions
- * scatter a tree's pages, and a whole block for each would read sixteen times too much. So a page is read alone unless it follows the
- * previous page, or lies in or right after a cached block.
+ * scatter a tree's pages, and reading a whole block for each page would read sixteen times too much. So a page is read on its own unless it
+ * follows the previous page, or lies in or right after a cached block.
  */
 export class BlockCache implements PageSource {
   readonly path: string;
   readonly pageSize: number;
-  /** The number of pages in the file. A writer raises it as it appends. */
+  /** The number of pages in the file. A writer increases it as it appends. */
   highWaterMark: number;
   readonly #descriptor: number;
   readonly #lower: LowerReader | undefined;
@@ -58,7 +61,7 @@ export class BlockCache implements PageSource {
   readonly #ring: Block[] = [];
   #hand = 0;
   #latest: Block | undefined;
-  /** The page behind the one that was loaded last. */
+  /** The id of the page after the one that was loaded last. */
   #following = -1;
 
   constructor(options: BlockCacheOptions) {

@@ -22,9 +22,9 @@ export class BoltFile implements Disposable {
   readonly path: string;
   readonly pageSize: number;
   readonly meta: BoltMeta;
-  /** Both meta pages as stored; undefined: invalid. One is enough to open the file. */
+  /** Both meta pages as stored, with undefined for an invalid one. One valid page is enough to open the file. */
   readonly metaPages: MetaPages['pages'];
-  /** Without the trailer. */
+  /** The size of the file without the trailing hash. */
   readonly fileBytes: number;
   readonly trailerBytes: number;
   /** For code that walks pages itself: the consistency check and the writer. */
@@ -70,7 +70,7 @@ export class BoltFile implements Disposable {
     }
   }
 
-  /** The bucket of buckets: its entries are the top-level buckets. */
+  /** The root bucket, whose entries are the top-level buckets. */
   get root(): Bucket {
     return this.#root;
   }

@@ -22,13 +22,16 @@ import { TreeBuilder } from './tree-builder.ts';
 
 const fsyncLater = promisify(fsync);
 const PAGE_SIZE_DEFAULT = 4096;
-/** etcd has about a dozen buckets, inline ones below a quarter of a page: this limit is far above, and bounds memory. */
+/**
+ * Limits the memory for the root bucket. It is far above what etcd needs: about a dozen buckets, of which the inline ones are below a
+ * quarter of a page.
+ */
 const ROOT_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface BoltWriterOptions {
   /**
-   * Write in the background. Callers that append much await `settle(1)` now and then, so that memory stays bounded, and end with
-   * `commitAsync`.
+   * Writes pages in the background. A caller that appends a lot of data must await `settle(1)` regularly to bound memory, and must finish
+   * with `commitAsync`.
    */
   writeBehind?: boolean;
   /** A read-only base file that supplies the existing pages. This file is then an overlay with only meta pages and appended pages. */
@@ -38,8 +41,8 @@ export interface BoltWriterOptions {
 type OpenOptions = Omit<BoltWriterOptions, 'lower'> & { lower: LowerReader | undefined };
 
 /**
- * Edits a private copy of a database file in place. Pages are only appended, and nothing counts before `commit` has written the meta pages.
- * Unreferenced pages become free automatically, since no free list is stored.
+ * Edits a private copy of a database file in place. Pages are only appended, and no change takes effect until `commit` has written the meta
+ * pages. Unreferenced pages become free automatically, because no free list is stored.
  */
 export class BoltWriter implements Disposable {
   readonly path: string;
@@ -59,12 +62,12 @@ export class BoltWriter implements Disposable {
     this.#meta = readMetaPages(descriptor, fstatSync(descriptor).size, path).current;
     this.#pages = new PageWriter(path, descriptor, this.#meta, { writeBehind, lower });
     this.#readRoot();
-    // Bytes above the mark are not part of the database (a snapshot's SHA-256 among them).
+    // Bytes above the high water mark, such as a snapshot's SHA-256, are not part of the database.
     ftruncateSync(descriptor, this.#meta.highWaterMark * this.#meta.pageSize);
   }
 
   /**
-   * Opens a private copy for editing and cuts what follows its pages.
+   * Opens a private copy for editing, and truncates anything after its pages.
    * @throws EtcdOpsError BOLT_DAMAGED, DISK_FAILED
    */
   static open(path: string, options: BoltWriterOptions = {}): BoltWriter {
@@ -144,7 +147,10 @@ export class BoltWriter implements Disposable {
     return edge;
   }
 
-  /** Gives a bucket exactly these entries, which must be in key order. For small buckets; inline when bbolt would do so. */
+  /**
+   * Replaces the content of a small bucket with these entries, which must be in key order. The bucket is stored inline if bbolt would store
+   * it inline.
+   */
   replaceBucket(name: string, entries: readonly { key: Uint8Array; value: Uint8Array }[]): void {
     entries.forEach(({ key }, index) => {
       assert(key.length > 0, 'an entry has an empty key');
@@ -165,8 +171,9 @@ export class BoltWriter implements Disposable {
   }
 
   /**
-   * Makes all changes the file's content: root leaf, length, both meta pages. Both, because a snapshot's metas do not follow bbolt's
-   * parity, and an old one left behind could win. With `sync` (the default) everything is on disk afterwards, data first.
+   * Commits all changes by writing the root leaf, the file length and both meta pages. Both meta pages are written because a snapshot's
+   * meta pages do not follow bbolt's parity rule, so bbolt could otherwise choose the old one. With `sync` (the default), the data is
+   * synced to disk first, and then the meta pages.
    */
   commit(options: { sync?: boolean } = {}): void {
     const sync = options.sync ?? true;
@@ -205,7 +212,7 @@ export class BoltWriter implements Disposable {
     if (!this.#open) return;
     this.#open = false;
     this.#lower?.[Symbol.dispose]();
-    // A thread that still writes must not find another file under this descriptor.
+    // The descriptor is closed only after background writes have ended, because its number could be reused for another file.
     const inUse = this.#pages.inUse();
     if (inUse === undefined) closeSync(this.#descriptor);
     else void inUse.then(() => closeSync(this.#descriptor));
@@ -215,7 +222,7 @@ export class BoltWriter implements Disposable {
     this.close();
   }
 
-  /** Writes all pages but the metas, and the length of the file. Returns the metas to write: the older one first. */
+  /** Writes all pages except the meta pages, and sets the file length. Returns the meta pages to write, the older one first. */
   #finishPages(): [BoltMeta, BoltMeta] {
     assert(this.#unfinished.size === 0, `unfinished right edges: ${[...this.#unfinished].join(', ')}`);
     const builder = new TreeBuilder(this.#pages);
@@ -282,7 +289,7 @@ function onDisk<T>(message: string, work: () => T): T {
   }
 }
 
-/** The value of a bucket with its own tree. */
+/** Encodes the value of a bucket that has its own tree. */
 function encodeBucketHeader(rootPage: number, sequence: bigint): Buffer {
   const value = Buffer.alloc(BUCKET_HEADER_BYTES);
   const view = new DataView(value.buffer, value.byteOffset, value.length);
@@ -291,7 +298,7 @@ function encodeBucketHeader(rootPage: number, sequence: bigint): Buffer {
   return value;
 }
 
-/** The value of an inline bucket. `pageBytes`: size of the embedded page, header and elements included. */
+/** Encodes the value of an inline bucket. `pageBytes` is the size of the embedded page, including its header and elements. */
 function encodeInlineBucket(
   entries: readonly { key: Uint8Array; value: Uint8Array }[],
   pageBytes: number,

@@ -6,7 +6,7 @@ import { Page, type LeafView } from './page.ts';
 
 /** The value of a bucket entry, decoded. */
 export interface BucketHeader {
-  /** 0: inline. */
+  /** The id of the bucket's root page, or 0 for an inline bucket. */
   rootPage: number;
   sequence: bigint;
   /** The embedded leaf page when inline. */
@@ -42,7 +42,7 @@ export class Bucket {
   readonly #source: PageSource;
   readonly #inline: Page | undefined;
 
-  /** `page` is the page that holds the bucket's entry: errors name it. */
+  /** `page` is the page that holds the bucket's entry, which is named in error messages. */
   constructor(source: PageSource, name: string, header: BucketHeader, page: number) {
     this.name = name;
     this.rootPage = header.rootPage;

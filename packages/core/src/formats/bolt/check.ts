@@ -6,7 +6,7 @@ import { boltDamaged, TREE_DEPTH_MAX } from './format.ts';
 import { readFreelist } from './freelist.ts';
 import { Page, type LeafView } from './page.ts';
 
-/** One bit per page: those that a consistency check has seen. 32 KiB per GiB of file at 4 KiB pages. */
+/** A set of the pages that a check has visited, with one bit per page. It takes 32 KiB per GiB of file with 4 KiB pages. */
 class PageBitmap {
   readonly #bits: Uint8Array;
 
@@ -18,7 +18,7 @@ class PageBitmap {
     return (this.#bits[Math.floor(page / 8)]! & (1 << (page % 8))) !== 0;
   }
 
-  /** Returns false when it was set already. */
+  /** Adds a page, and returns false if it was already in the set. */
   add(page: number): boolean {
     if (this.has(page)) return false;
     this.#bits[Math.floor(page / 8)]! |= 1 << (page % 8);
@@ -35,9 +35,9 @@ export interface BoltCheckReport {
   branches: number;
   leaves: number;
   entries: number;
-  /** Nested and inline ones included. */
+  /** The number of buckets, including nested and inline ones. */
   buckets: number;
-  /** 2 unless a commit was torn. One is enough: bbolt opens such a file, too. */
+  /** The number of valid meta pages, which is 2 unless a commit was interrupted. One is enough for bbolt to open the file. */
   validMetaPages: number;
 }
 
@@ -61,11 +61,14 @@ interface Visit {
 }
 
 /**
- * Walks every reachable page and checks what bbolt's own `Check` does and what its writer relies on: each page is referenced once, matches
- * its header and lies inside the file; keys ascend, also across pages, and lie in the range of their branch; no leaf but a bucket's root is
- * empty; a branch has at least two children; a stored free list names exactly the unreachable pages. It never follows a page twice, so it
- * ends on any input.
- * @throws EtcdOpsError BOLT_DAMAGED naming the page and the rule; CANCELLED.
+ * Walks every reachable page, and checks what bbolt's own `Check` does and what bbolt's writer relies on:
+ * - Each page is referenced once, matches its header, and lies inside the file.
+ * - Keys ascend, also across pages, and lie in the range of their branch.
+ * - Only the root leaf of a bucket may be empty, and a branch has at least two children.
+ * - A stored free list contains exactly the unreachable pages.
+ *
+ * No page is followed twice, so the check terminates on any input.
+ * @throws EtcdOpsError BOLT_DAMAGED with the page and the failed check; CANCELLED.
  */
 export async function checkBoltFile(file: BoltFile, options: BoltCheckOptions = {}): Promise<BoltCheckReport> {
   const check = new Check(file, new Yielder({ signal: options.signal }), options.onLeaf);
@@ -120,12 +123,12 @@ class Check {
       if (!(page >= 2 && page < meta.highWaterMark)) {
         throw this.#damaged(meta.freelistPage, `the free page ${page} is outside the file`);
       }
-      if (!this.#free.add(page)) throw this.#damaged(page, 'it is free twice');
+      if (!this.#free.add(page)) throw this.#damaged(page, 'it is in the free list twice');
     });
     for (let page = list.page; page < list.page + list.pageCount; page++) this.#see(page);
   }
 
-  /** One tree, depth first. Memory: the pending siblings of the path, at most one branch per level. */
+  /** Walks one tree, depth first. It keeps only the unvisited siblings along the current path in memory, at most one branch per level. */
   async #walk(root: number): Promise<void> {
     const page = new Page();
     const pending: Visit[] = [{ id: root, depth: 0, from: undefined, below: undefined }];
@@ -194,7 +197,7 @@ class Check {
     const isRootOfRoots = visit.depth === 0 && page.id === this.#file.meta.rootPage;
     for (let entry = 0; entry < page.count; entry++) {
       if (page.isBucket(entry)) this.#checkBucketEntry(page.id, page.value(entry));
-      else if (isRootOfRoots) throw this.#damaged(page.id, `entry ${entry} of the root is no bucket`);
+      else if (isRootOfRoots) throw this.#damaged(page.id, `entry ${entry} of the root is not a bucket`);
     }
   }
 

@@ -19,7 +19,7 @@ export class Cursor {
     if (inline !== undefined) this.#pages.push(inline);
   }
 
-  /** Throws when the last move returned false. */
+  /** The key of the current entry. It throws if the last move returned false. */
   get key(): Buffer {
     return this.#leaf().key(this.#position());
   }
@@ -51,7 +51,7 @@ export class Cursor {
     this.#descend((page) => (page.isLeaf ? page.lowerBound(key) : page.childIndexFor(key)));
     const leaf = this.#pages[this.#depth]!;
     if (this.#positions[this.#depth]! < leaf.count) return this.#settle();
-    // All keys of this leaf are smaller: the result is the first of the next one.
+    // All keys of this leaf are smaller, so the result is the first key of the next leaf.
     this.#positions[this.#depth] = leaf.count - 1;
     if (leaf.count === 0) return this.#settle();
     this.#valid = true;

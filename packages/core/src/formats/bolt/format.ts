@@ -25,7 +25,10 @@ export const BUCKET_HEADER_BYTES = 16;
 export const KEY_BYTES_MAX = 32_768;
 export const VALUE_BYTES_MAX = 2 ** 31 - 2;
 export const PAGE_COUNT_MAX = 0xffff;
-/** Far above any real tree: with two children per branch, 2^64 leaves. Limits the work that a damaged file can cause. */
+/**
+ * The maximum depth of a tree, which limits the work that a damaged file can cause. Even with two children per branch, it allows 2^64
+ * leaves.
+ */
 export const TREE_DEPTH_MAX = 64;
 
 /** etcd appends the SHA-256 of the file to a snapshot. */
@@ -43,7 +46,7 @@ export function writeUint64(view: DataView, offset: number, value: number): void
   view.setUint32(offset + 4, Math.floor(value / TWO_POW_32), true);
 }
 
-/** The error for every broken rule of the format. `page` is left out when the rule concerns the whole file. */
+/** Returns the error for a violation of the bbolt format. `page` is undefined if the violation concerns the whole file. */
 export function boltDamaged(path: string, page: number | undefined, rule: string): EtcdOpsError {
   const place = page === undefined ? path : `${path}, page ${page}`;
   return new EtcdOpsError('BOLT_DAMAGED', { message: `${place}: ${rule}` });

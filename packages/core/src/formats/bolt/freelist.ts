@@ -1,7 +1,10 @@
 import type { BlockCache } from './block-cache.ts';
 import { boltDamaged, FREELIST_PAGE, PAGE_HEADER_BYTES, readUint64 } from './format.ts';
 
-/** When the u16 count of the header cannot hold it, the first u64 does. Source: bbolt internal/freelist. */
+/**
+ * This count in the header means that the real count does not fit into a u16, and is stored in the first u64. Source: bbolt
+ * internal/freelist.
+ */
 const COUNT_IN_FIRST_ENTRY = 0xffff;
 const ENTRY_BYTES = 8;
 const ENTRIES_PER_READ = 8192;
@@ -26,7 +29,7 @@ export function readFreelist(pages: BlockCache, id: number, onFreePage: (page: n
     throw boltDamaged(pages.path, id, `its header says that it is page ${readUint64(view, 0)}`);
   }
   if (view.getUint16(8, true) !== FREELIST_PAGE) {
-    throw boltDamaged(pages.path, id, 'the meta page names it as free list and it is none');
+    throw boltDamaged(pages.path, id, 'the meta page refers to it as the free list, but it is not a free list page');
   }
   const pageCount = view.getUint32(12, true) + 1;
   if (id + pageCount > pages.highWaterMark) throw boltDamaged(pages.path, id, 'the free list reaches outside the file');

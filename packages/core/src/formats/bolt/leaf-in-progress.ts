@@ -6,7 +6,7 @@ const KEPT_BYTES_MAX = 1024 * 1024;
 /** Buffers the entries of the bbolt leaf that is being filled: their keys and values contiguously, and their sizes separately. */
 export class LeafInProgress {
   readonly #pageSize: number;
-  /** Room for one page; more after a larger entry. */
+  /** The keys and values. The buffer has the size of one page, and grows for a larger entry. */
   data: Buffer;
   used = 0;
   count = 0;
@@ -19,7 +19,7 @@ export class LeafInProgress {
     this.data = Buffer.allocUnsafeSlow(pageSize);
   }
 
-  /** Bytes of the page as it stands. */
+  /** The current size of the page in bytes. */
   get byteLength(): number {
     return PAGE_HEADER_BYTES + this.count * ELEMENT_BYTES + this.used;
   }
@@ -39,7 +39,7 @@ export class LeafInProgress {
     return key;
   }
 
-  /** Counts an entry whose data follows. */
+  /** Records the sizes of an entry whose data is added afterwards. */
   pushSizes(flags: number, keyLength: number, valueLength: number): void {
     if (this.count === this.#flags.length) this.#growSizes();
     this.#flags[this.count] = flags;

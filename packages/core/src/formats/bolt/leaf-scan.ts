@@ -4,9 +4,9 @@ import { boltDamaged, TREE_DEPTH_MAX } from './format.ts';
 import { Page, type LeafView } from './page.ts';
 
 /**
- * All leaves of a tree in key order, with as little work per leaf as possible: leaves are read inside the block cache. A view is valid
- * until the next step or the next read of the same file, whichever comes first.
- * @throws EtcdOpsError BOLT_DAMAGED naming the page and the rule; a file with circular references ends here, too.
+ * Yields all leaves of a tree in key order. For speed, leaves are read directly in the block cache, so a view is valid only until the next
+ * step or the next read of the same file.
+ * @throws EtcdOpsError BOLT_DAMAGED with the page and the failed check, also for a file with circular references.
  */
 export function* scanLeaves(
   source: PageSource,

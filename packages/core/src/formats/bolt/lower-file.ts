@@ -12,7 +12,7 @@ const PART_BYTES_MAX = 4 * 1024 * 1024;
  */
 export interface LowerFile {
   path: string;
-  /** Every page below this offset is read from there. */
+  /** Every page below this offset is read from the lower file. */
   bytes: number;
   /** The expected CRC-32 of each run, which is a fixed-size block of the file. A run is verified before any of its bytes are used. */
   runs?: SingleRuns | undefined;
@@ -25,8 +25,8 @@ interface Part {
 }
 
 /**
- * Reads a lower file, and checks each run (a block with its own checksum) when it is first needed: a scan of pages in their order then
- * reads the file only once.
+ * Reads a lower file, and verifies each run (a block with its own checksum) when it is first needed. A sequential scan of the pages
+ * therefore reads the file only once.
  */
 export class LowerReader implements Disposable {
   readonly bytes: number;

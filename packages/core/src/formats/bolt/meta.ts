@@ -16,23 +16,23 @@ const CHECKSUM_OFFSET = 56;
 const META_OFFSETS = [0, 4096, 8192, 16_384, 32_768, 65_536];
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn;
 
-/** One meta page, which leads to everything else. Source: bbolt internal/common/meta.go. */
+/** A meta page, which is the entry point to the database. Source: bbolt internal/common/meta.go. */
 export interface BoltMeta {
   pageSize: number;
-  /** Root page of the bucket of buckets. */
+  /** The root page of the root bucket, which holds the top-level buckets. */
   rootPage: number;
   rootSequence: bigint;
   /** Undefined when the free list is not stored (etcd on Linux); bbolt then finds the free pages itself. */
   freelistPage: number | undefined;
-  /** Pages from here on do not belong to the file, even if there are bytes. */
+  /** Pages with this id or a higher one are not part of the database, even if the file is longer. */
   highWaterMark: number;
   txid: number;
 }
 
 export interface MetaPages {
-  /** The valid one with the higher txid, which bbolt uses. */
+  /** The valid meta page with the higher txid, which is the one that bbolt uses. */
   current: BoltMeta;
-  /** Both, by page; undefined: invalid. */
+  /** Both meta pages by page id, with undefined for an invalid one. */
   pages: [BoltMeta | undefined, BoltMeta | undefined];
 }
 
@@ -43,7 +43,7 @@ export interface MetaPages {
 export function readMetaPages(descriptor: number, fileBytes: number, path: string): MetaPages {
   const first = readMetaAt(descriptor, 0);
   let second: BoltMeta | undefined;
-  // Without the first page, the page size is unknown: the second must be at one of the possible positions.
+  // If the first meta page is invalid, the page size is unknown, so every possible position of the second one is tried.
   for (let size = first?.pageSize ?? PAGE_SIZE_MIN; size <= PAGE_SIZE_MAX && second === undefined; size *= 2) {
     const candidate = readMetaAt(descriptor, size);
     if (candidate?.pageSize === size) second = candidate;
@@ -65,7 +65,7 @@ export function beginsDatabase(head: Buffer): boolean {
   );
 }
 
-/** Returns how many bytes the pages of a database take, by its first bytes; undefined if they hold no valid meta page. */
+/** Returns the size of a database's pages according to its first bytes, or undefined if they hold no valid meta page. */
 export function declaredBytes(head: Buffer): number | undefined {
   const offsets = META_OFFSETS.filter((offset) => offset + PAGE_HEADER_BYTES + META_BODY_BYTES <= head.length);
   const metas = offsets.flatMap((offset) => decodeMeta(head.subarray(offset)) ?? []);
@@ -131,14 +131,14 @@ function requirePossible(meta: BoltMeta, fileBytes: number, path: string, page: 
     throw boltDamaged(
       path,
       page,
-      `the file needs ${needed} bytes (${meta.highWaterMark} pages) and has ${fileBytes}: it is cut off`,
+      `the file needs ${needed} bytes (${meta.highWaterMark} pages) but has ${fileBytes}: it is truncated`,
     );
   }
   if (meta.rootPage < 2 || meta.rootPage >= meta.highWaterMark) {
     throw boltDamaged(path, page, `the root page ${meta.rootPage} is outside the file's ${meta.highWaterMark} pages`);
   }
   if (meta.txid >= Number.MAX_SAFE_INTEGER) {
-    throw boltDamaged(path, page, `the transaction id ${meta.txid} cannot be real`);
+    throw boltDamaged(path, page, `the transaction id ${meta.txid} is implausibly large`);
   }
   const freelist = meta.freelistPage;
   if (freelist !== undefined && (freelist < 2 || freelist >= meta.highWaterMark)) {

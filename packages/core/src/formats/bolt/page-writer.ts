@@ -8,11 +8,11 @@ import { WindowFlights, type Window } from './window-flights.ts';
 import type { Page } from './page.ts';
 import { SpaceGuard } from '../../disk/space-guard.ts';
 
-/** Size of a write. Larger writes are slower, because the kernel looks for larger pieces of memory. */
+/** The size of one write. Larger writes are slower, because the kernel has to find larger pieces of memory for them. */
 const WINDOW_BYTES = 1024 * 1024;
 const READ_CACHE_BYTES = 1024 * 1024;
 
-/** Room for one new page: fill it from `base + 16` to the size that was asked for; zeros follow. */
+/** The buffer for one new page. The caller fills it from `base + 16` up to the requested size, and the rest is zeros. */
 export interface NewPage {
   id: number;
   buffer: Buffer;
@@ -65,12 +65,12 @@ export class PageWriter implements PageSource {
 
   load(id: number, page: Page, copy: boolean): void {
     if (id >= this.#windowPage) this.flush();
-    // A block may hold old pages and pages in flight.
+    // A cached block may span both old pages and pages that are still being written, so those writes are completed first.
     this.#flights?.landNow();
     this.#cache.load(id, page, copy);
   }
 
-  /** Allocates the next pages for `bytes` bytes and writes their header. The room is valid until the next call. */
+  /** Allocates the next pages for `bytes` bytes, and writes their header. The returned buffer is valid until the next call. */
   allocate(flags: number, count: number, bytes: number): NewPage {
     const pageCount = Math.ceil(bytes / this.pageSize);
     const byteLength = pageCount * this.pageSize;
@@ -136,14 +136,14 @@ export class PageWriter implements PageSource {
   }
 
   /**
-   * Writes all data in flight now.
+   * Completes all background writes synchronously.
    * @throws EtcdOpsError DISK_FAILED
    */
   land(): void {
     this.#flights?.landNow();
   }
 
-  /** Undefined when no thread uses the file; else a promise that resolves when none does any more. */
+  /** Returns a promise that resolves when no background write uses the file any more, or undefined if none does now. */
   inUse(): Promise<void> | undefined {
     return this.#flights === undefined || this.#flights.isEmpty ? undefined : this.#flights.ended();
   }

@@ -17,9 +17,9 @@ const NOTHING = Buffer.alloc(0);
 export interface LeafView {
   readonly id: number;
   readonly count: number;
-  /** The first entry of this scan: above 0 only in the leaf that `fromKey` falls into. */
+  /** The index of the first entry that belongs to the scan. It is above 0 only in the leaf that contains `fromKey`. */
   readonly first: number;
-  /** True when entry i + 1 begins where entry i ends, as bbolt always writes it: then `run` is one piece of bytes. */
+  /** Whether entry i + 1 begins where entry i ends, as bbolt always writes it. `run` can then return several entries as one slice. */
   readonly contiguous: boolean;
   /** Bytes of the page, overflow included. */
   readonly byteLength: number;
@@ -37,8 +37,8 @@ export interface LeafView {
 }
 
 /**
- * A branch or leaf page in memory with checked elements: no accessor can reach outside the page. Reused from page to page, so that a scan
- * allocates nothing per page.
+ * A branch or leaf page in memory. Its elements are validated, so that no accessor can read outside the page. One object is reused from
+ * page to page, so that a scan allocates nothing per page.
  */
 export class Page implements LeafView {
   id = 0;
@@ -54,7 +54,7 @@ export class Page implements LeafView {
   #own: Buffer = NOTHING;
   #ownView: DataView = new DataView(NOTHING.buffer);
 
-  /** Memory of this page alone, for callers that copy a page out of a cache. Grows, never shrinks. */
+  /** Returns a buffer that only this page uses, for callers that copy a page out of a cache. The buffer grows, and never shrinks. */
   own(bytes: number): { buffer: Buffer; view: DataView } {
     if (this.#own.length < bytes) {
       this.#own = Buffer.allocUnsafeSlow(bytes);
@@ -65,7 +65,7 @@ export class Page implements LeafView {
 
   /**
    * Points this page at bytes and checks the header and every element.
-   * @throws EtcdOpsError BOLT_DAMAGED naming the page and the rule.
+   * @throws EtcdOpsError BOLT_DAMAGED with the page and the failed check.
    */
   attach(path: string, id: number, bytes: { buffer: Buffer; view: DataView }, base: number, byteLength: number): void {
     const { buffer, view } = bytes;

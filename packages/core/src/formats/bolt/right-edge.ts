@@ -9,7 +9,7 @@ import { TreeBuilder } from './tree-builder.ts';
 
 export interface RightEdgeOptions {
   pages: PageWriter;
-  /** The existing bucket; undefined begins an empty one. */
+  /** The existing bucket, or undefined to start an empty one. */
   bucket: Bucket | undefined;
   /** Every key >= this is removed. */
   dropFrom?: Uint8Array | undefined;
@@ -37,7 +37,7 @@ export class RightEdge {
     else takeSpineApart(options.pages, options.bucket.rootPage, this.#builder, options.dropFrom);
   }
 
-  /** The last key there is now, valid until the next append; undefined when the bucket is empty. */
+  /** The current last key, or undefined if the bucket is empty. It is valid until the next append. */
   get lastKey(): Buffer | undefined {
     return this.#lastKey;
   }
@@ -70,7 +70,7 @@ export class RightEdge {
    */
   appendEntries(leaf: LeafView, from: number, to: number): void {
     if (from >= to) return;
-    // By offsets: two views for each of millions of leaves would be most of the garbage of a rewrite.
+    // Offsets are used instead of views, because two views for each of millions of leaves would be most of a rewrite's allocations.
     const { buffer } = leaf;
     const first = leaf.keyOffset(from);
     this.#requireAbove(buffer, first, first + leaf.keyLength(from));
@@ -86,7 +86,7 @@ export class RightEdge {
     this.#onFinish(this.#builder.finish());
   }
 
-  /** Copied in place if possible, so that a rewrite of millions of rows creates no garbage. */
+  /** Remembers the last key. It reuses the buffer if possible, so that a rewrite of millions of rows creates no garbage. */
   #keepLastKey(bytes: Uint8Array, start = 0, end = bytes.length): void {
     if (this.#lastKey?.length !== end - start) this.#lastKey = Buffer.allocUnsafe(end - start);
     for (let index = start; index < end; index++) this.#lastKey[index - start] = bytes[index]!;
@@ -141,7 +141,7 @@ function takeSpineApart(
     });
     next = page.child(onPath);
   }
-  // From the top down: children of a lower level follow all of the levels above.
+  // Levels are added from the top down, because the children of a lower level come after those of all higher levels in key order.
   spine.forEach(({ keys, children }, index) => {
     const level = spine.length - 1 - index;
     keys.forEach((key, child) => builder.addChild(level, key, children[child]!));

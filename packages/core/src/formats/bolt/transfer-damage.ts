@@ -5,11 +5,11 @@ import { readMetaPages } from './meta.ts';
 /** What `snapshot save` appends: a SHA-256. */
 const TRAILER_BYTES = 32;
 const HEAD_BYTES = 8 * 1024 * 1024;
-/** By chance, one line end in 256 follows a CR. This many in a row mean that the file was transferred as text. */
+/** In binary data, one LF in 256 follows a CR by chance. This many in a row mean that the file was transferred as text. */
 const LINE_ENDS_MIN = 8;
 const AGAIN = {
-  en: 'Copy or save it again, or use another copy; nothing can be restored from this one.',
-  zh: '请重新复制或保存，或使用另一份副本；这一份无法用于恢复。',
+  en: 'Nothing can be restored from this file. Copy or save the snapshot again, or use another copy.',
+  zh: '该文件无法用于恢复。请重新复制或保存快照，或使用另一份副本。',
 };
 
 /**
@@ -27,15 +27,15 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
     const read = head.subarray(0, readSync(descriptor, head, 0, head.length, 0));
     if (isUtf16Encoded(read)) {
       return damaged("was written as text, as PowerShell's `>` does", {
-        en: 'Save it again, with the name of the file as argument.',
-        zh: '请重新保存，并把文件名作为参数给出。',
+        en: 'Save the snapshot again, and pass the file name as an argument instead of redirecting the output.',
+        zh: '请重新保存快照，并把文件名作为参数传入，不要重定向输出。',
       });
     }
     if (size % 512 !== TRAILER_BYTES && hasOnlyCrlf(read)) {
       return damaged(
         'was copied as text: each byte 0A in it became 0D 0A, as FTP in text mode and `autocrlf` of git do',
         {
-          en: "Copy it again in binary mode. Where the original is gone, `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` undoes it; the hash at its end then proves it.",
+          en: "Copy it again in binary mode. If the original is lost, `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` reverses the conversion, and the hash at the end of the file then verifies the result.",
           zh: "请以二进制模式重新复制。若原文件已不存在，可用 `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` 还原；文件末尾的哈希可以验证结果。",
         },
       );
@@ -43,7 +43,7 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
     const pages = pageBytes(descriptor, path);
     if (pages === undefined || size === pages || size >= pages + TRAILER_BYTES) return undefined;
     const whole = pages + TRAILER_BYTES;
-    return damaged(`is cut off: it has ${size} bytes, and the whole snapshot had ${whole}`);
+    return damaged(`is truncated: it has ${size} bytes, but the whole snapshot had ${whole}`);
   } finally {
     closeSync(descriptor);
   }

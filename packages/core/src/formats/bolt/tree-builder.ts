@@ -17,13 +17,13 @@ import type { PageWriter } from './page-writer.ts';
 const BRANCH_CHILDREN_MIN = 2;
 
 /**
- * The most that a leaf of a dense tree leaves unused. One row of 2.1 kB for each page would waste half of the file; a dense leaf takes
- * overflow pages instead, as bbolt's own leaves with large values do, until its last page is full enough. So the size of a tree is known
- * beforehand.
+ * The largest fraction of a leaf that a dense tree leaves unused. With one row of 2.1 kB per page, half of the file would be wasted. A
+ * dense leaf adds overflow pages instead, as bbolt's own leaves with large values do, until its last page is full enough. This also makes
+ * the size of a tree predictable.
  */
 export const DENSE_SLACK_SHARE = 1 / 16;
 
-/** Pages of one height without a parent. */
+/** The pages of one tree level that have no parent yet. */
 interface Level {
   keys: Buffer[];
   pages: number[];
@@ -32,8 +32,8 @@ interface Level {
 }
 
 /**
- * The tree building of the restore: grows a B+tree from the bottom at its right edge, in one pass and with memory for one
- * leaf and one branch a level.
+ * Builds the B+tree of a restore. It grows the tree from the bottom up at its right edge, in one pass, and keeps only one
+ * leaf and one branch per level in memory.
  *
  * Entries come in key order and fill a leaf. A full leaf is written and becomes a child that waits on level 0; when the
  * children waiting on a level no longer fit into one branch, a branch is written over them and waits one level higher:
@@ -46,8 +46,8 @@ interface Level {
  * leaf in progress, and on each level wait the children of the spine's branch that lie to the left of the spine. All other
  * pages of the old tree stay where they are.
  *
- * Two rules keep bbolt content: no empty leaf (but the root), and no branch with a single child. So a full level keeps its
- * last two children back, and a level that ends with one child takes the children of its left neighbour back (`#takeBack`).
+ * bbolt requires that only the root leaf is empty, and that no branch has a single child. So a full level holds back its last
+ * two children, and a level that ends with one child takes back the children of its left neighbour (`#takeBack`).
  */
 export class TreeBuilder {
   readonly #pages: PageWriter;
@@ -61,7 +61,7 @@ export class TreeBuilder {
     this.#leaf = new LeafInProgress(pages.pageSize);
   }
 
-  /** Adds one entry behind all others; the caller keeps the order. */
+  /** Adds one entry after all others. The caller must add entries in key order. */
   append(key: Uint8Array, value: Uint8Array, flags = 0): void {
     if (!this.#leaf.hasRoomFor(key.length + value.length)) this.#writeLeaf();
     this.#leaf.pushSizes(flags, key.length, value.length);
@@ -114,7 +114,7 @@ export class TreeBuilder {
     }
   }
 
-  /** Adds a finished subtree behind all others: a leaf on level 0, a branch over leaves on level 1, and so on. */
+  /** Adds a finished subtree after all others: a leaf on level 0, a branch over leaves on level 1, and so on. */
   addChild(level: number, key: Buffer, page: number): void {
     const waiting = this.#level(level);
     waiting.keys.push(key);
@@ -148,7 +148,10 @@ export class TreeBuilder {
     return leafBytes + entryBytes > allocated && allocated - leafBytes <= allocated * DENSE_SLACK_SHARE;
   }
 
-  /** Takes the data of the entries whose sizes were pushed. A run that is a whole leaf is written from where it is, as is a huge row. */
+  /**
+   * Adds the data of the entries whose sizes were pushed. Data that fills a whole leaf, or a very large row, is written without being
+   * copied.
+   */
   #takeRun(data: Buffer, start: number, end: number, fillsLeaf: boolean): void {
     const leaf = this.#leaf;
     const isWhole = leaf.used === 0 && (fillsLeaf || !this.#pages.fitsWindow(leaf.byteLength + end - start));
@@ -187,7 +190,7 @@ export class TreeBuilder {
     return this.#pages.allocate(LEAF_PAGE, 0, PAGE_HEADER_BYTES).id;
   }
 
-  /** When a level has outgrown one branch: writes the branch over all but the two last children. */
+  /** Writes a branch over all but the last two children of a level that has outgrown one branch. */
   #writeFullBranch(level: number): void {
     const waiting = this.#level(level);
     if (PAGE_HEADER_BYTES + waiting.bytes <= this.#pages.pageSize) return;
@@ -217,8 +220,8 @@ export class TreeBuilder {
   }
 
   /**
-   * Returns the children of the last branch that waits above to `level`, before those that wait there. Needed after a cut, which can leave
-   * one child on a level whose left branch is already complete.
+   * Moves the children of the last waiting branch on the next higher level back to `level`, before the children that wait there. This is
+   * needed after entries were dropped, which can leave a single child on a level whose left branch is already complete.
    */
   #takeBack(level: number): void {
     const above = this.#level(level + 1);
@@ -227,7 +230,7 @@ export class TreeBuilder {
     above.bytes -= ELEMENT_BYTES + above.keys.pop()!.length;
     const branch = new Page();
     this.#pages.load(id, branch, true);
-    if (branch.isLeaf) throw boltDamaged(this.#pages.path, id, 'a leaf stands where its neighbours are branches');
+    if (branch.isLeaf) throw boltDamaged(this.#pages.path, id, 'it is a leaf, but its neighbours are branches');
     const waiting = this.#level(level);
     const keys = Array.from({ length: branch.count }, (_, child) => Buffer.from(branch.key(child)));
     waiting.pages.unshift(...keys.map((_, child) => branch.child(child)));

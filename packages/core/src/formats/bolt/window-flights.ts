@@ -3,7 +3,9 @@ import { promisify } from 'node:util';
 import { EtcdOpsError } from '../../base/errors.ts';
 
 const writeLater = promisify(write);
-/** Number of windows in flight between two calls of `settle(1)`; windows that are not reused become garbage. */
+/**
+ * The maximum number of spare buffers, which is as many as are written between two calls of `settle(1)`. Further buffers are not reused.
+ */
 const SPARES_MAX = 4;
 
 /** Buffer for pages on their way to the file. */
@@ -78,7 +80,7 @@ export class WindowFlights {
     return this.#flights.size === 0;
   }
 
-  /** Resolves when no thread writes any more, also after failures. */
+  /** Resolves when all background writes have ended, even if some have failed. */
   async ended(): Promise<void> {
     await Promise.all(this.#flights.values());
   }

@@ -12,15 +12,15 @@ import type { Codec } from './codec.ts';
 import { deflateOptions, zstdOptions } from './compression-level.ts';
 
 /**
- * Services run with malloc settings that map buffers of 128 KiB and more anew each time (docs/operations/monitoring.md, Memory): output
- * chunks stay below that.
+ * The size of output chunks. It is below 128 KiB, because services run with malloc settings that mmap every buffer of that size or more
+ * (docs/operations/monitoring.md, Memory).
  */
 const COMPRESSED_CHUNK_BYTES = 64 * 1024;
 const PLAIN_CHUNK_BYTES = 256 * 1024;
 
 /**
- * Compresses the bytes piped through it; default level 1. `none` passes them on.
- * @param chunkSize Of the output.
+ * Returns a stream that compresses its input, by default at level 1. `none` passes the bytes through.
+ * @param chunkSize The size of the output chunks.
  */
 export function compressStream(codec: Codec, level?: number, chunkSize = COMPRESSED_CHUNK_BYTES): Transform {
   switch (codec) {
@@ -54,7 +54,7 @@ export function decompressStream(codec: Codec, options: DecompressOptions): Tran
     if (plainBytes <= options.plainBytesMax) return push(chunk);
     stream.destroy(
       new EtcdOpsError('OBJECT_DAMAGED', {
-        message: `A ${codec} stream holds more than the ${options.plainBytesMax} bytes it may have`,
+        message: `A ${codec} stream decompresses to more than the limit of ${options.plainBytesMax} bytes`,
       }),
     );
     return false;
@@ -77,7 +77,10 @@ function createDecompressor(codec: Codec): Transform {
   }
 }
 
-/** Errors of the compression library say only `incorrect header check`; those of the source pass unchanged. */
+/**
+ * Converts an error of the compression library, such as `incorrect header check`, to OBJECT_DAMAGED. Errors of the source are returned
+ * unchanged.
+ */
 function asDamage(codec: Codec, error: Error): Error {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
   if (isEtcdOpsError(error) || !/^(Z_|ZSTD_)/.test(code)) return error;

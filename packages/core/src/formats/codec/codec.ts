@@ -1,4 +1,4 @@
-/** Compression of stored bytes. Files hold the position in this list as id: append only. */
+/** The compression codecs. Files store a codec's index in this list as its id, so new codecs may only be appended. */
 export const CODECS = ['none', 'gzip', 'zlib', 'zstd'] as const;
 export type Codec = (typeof CODECS)[number];
 

@@ -11,7 +11,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import type { Codec } from './codec.ts';
 import { deflateOptions, zstdOptions } from './compression-level.ts';
 
-/** The most that a forged length can allocate. */
+/** The most memory that a forged length can cause to be allocated. */
 const CHUNK_BYTES_MAX = 1024 * 1024;
 
 /** Compresses a block held in memory, by default at level 1. `none` returns the given bytes themselves. */
@@ -37,7 +37,7 @@ export function decompressBlock(codec: Codec, bytes: Buffer, plainBytes: number)
   const plain = codec === 'none' ? bytes : inflate(codec, bytes, plainBytes);
   if (plain.length !== plainBytes) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
-      message: `A ${codec} block of ${bytes.length} bytes holds ${plain.length} bytes and not the ${plainBytes} it promises`,
+      message: `A ${codec} block of ${bytes.length} bytes decompresses to ${plain.length} bytes instead of the declared ${plainBytes}`,
     });
   }
   return plain;
@@ -46,7 +46,7 @@ export function decompressBlock(codec: Codec, bytes: Buffer, plainBytes: number)
 function inflate(codec: Exclude<Codec, 'none'>, bytes: Buffer, plainBytes: number): Buffer {
   // zlib refuses a limit of 0, but an empty block has an encoding, too.
   const maxOutputLength = Math.max(plainBytes, 1);
-  // A chunk with a byte to spare takes the whole block, which then needs no second copy.
+  // With one spare byte, the whole block fits into one chunk, and need not be copied again.
   const options = {
     maxOutputLength,
     chunkSize: Math.min(Math.max(plainBytes + 1, constants.Z_MIN_CHUNK), CHUNK_BYTES_MAX),
@@ -57,7 +57,7 @@ function inflate(codec: Exclude<Codec, 'none'>, bytes: Buffer, plainBytes: numbe
     return zstdDecompressSync(bytes, options);
   } catch (error) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
-      message: `A ${codec} block of ${bytes.length} bytes does not decompress to the ${plainBytes} bytes it promises`,
+      message: `A ${codec} block of ${bytes.length} bytes does not decompress to the declared ${plainBytes} bytes`,
       cause: error,
     });
   }

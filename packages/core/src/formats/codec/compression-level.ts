@@ -4,7 +4,10 @@ import type { Codec } from './codec.ts';
 /** The default is the fastest level, because snapshots are written far more often than read, and the disk or network is the limit. */
 export const LEVEL_DEFAULT = 1;
 
-/** Highest level of each codec; the lowest is 1. zstd's levels above 19 need memory that a reader need not have. */
+/**
+ * The highest level of each codec. The lowest is 1. zstd's levels above 19 are excluded, because they need more memory than a restoring
+ * host may have.
+ */
 export const LEVEL_MAX: Readonly<Record<Codec, number>> = { none: 1, gzip: 9, zlib: 9, zstd: 19 };
 
 export function deflateOptions(level: number = LEVEL_DEFAULT): ZlibOptions {

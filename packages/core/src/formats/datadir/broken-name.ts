@@ -1,6 +1,6 @@
 /**
- * Matches the name of old data that was moved aside within a data directory that cannot be renamed itself, because it is a mounted volume.
- * It does not make the directory occupied.
+ * Matches the name of old data that was moved aside inside a data directory. This is done when the directory is a mounted volume, and so
+ * cannot be renamed itself. A restore still treats the directory as empty.
  */
 export const brokenName = /^(?:member|wal)\.(?:broken|lost)-/;
 

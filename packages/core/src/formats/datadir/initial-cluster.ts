@@ -41,10 +41,10 @@ export function parseInitialCluster(text: string): MemberSpec[] {
 
 /** Checks and normalises members given as objects; parseInitialCluster uses it as well. */
 export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
-  if (specs.length === 0) throw usage({ en: 'it names no member', zh: '没有列出任何成员' });
+  if (specs.length === 0) throw usage({ en: 'it lists no members', zh: '没有列出任何成员' });
   if (specs.length > MEMBERS_MAX) {
     throw usage({
-      en: `it names ${specs.length} members; ${MEMBERS_MAX} is the limit`,
+      en: `it lists ${specs.length} members, and the limit is ${MEMBERS_MAX}`,
       zh: `列出了 ${specs.length} 个成员，上限是 ${MEMBERS_MAX} 个`,
     });
   }
@@ -53,7 +53,7 @@ export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
   return specs.map((spec) => {
     checkName(spec.name);
     if (names.has(spec.name)) {
-      throw usage({ en: `the member '${spec.name}' is there twice`, zh: `成员 '${spec.name}' 出现了两次` });
+      throw usage({ en: `the member '${spec.name}' is listed twice`, zh: `成员 '${spec.name}' 出现了两次` });
     }
     names.add(spec.name);
     if (spec.peerUrls.length === 0) {
@@ -62,7 +62,7 @@ export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
     const peerUrls = spec.peerUrls.map((url) => normalisePeerUrl(spec.name, url)).sort(compareUtf8);
     for (const url of peerUrls) {
       if (seenUrls.has(url)) {
-        throw usage({ en: `the peer URL ${url} is there twice`, zh: `peer URL ${url} 出现了两次` });
+        throw usage({ en: `the peer URL ${url} is listed twice`, zh: `peer URL ${url} 出现了两次` });
       }
       seenUrls.add(url);
     }
@@ -81,13 +81,13 @@ function checkName(name: string): void {
   // oxlint-disable-next-line no-control-regex -- Go releases escape control characters differently, and no real name contains them.
   if (/[\u0000-\u001f\u007f]/.test(name)) {
     throw usage({
-      en: `the member name ${JSON.stringify(name)} holds a control character`,
+      en: `the member name ${JSON.stringify(name)} contains a control character`,
       zh: `成员名称 ${JSON.stringify(name)} 含有控制字符`,
     });
   }
   if (name.includes(',') || name.includes('=')) {
     throw usage({
-      en: `the member name '${name}' must not hold ',' or '='`,
+      en: `the member name '${name}' must not contain ',' or '='`,
       zh: `成员名称 '${name}' 不能含有 ',' 或 '='`,
     });
   }
@@ -128,7 +128,7 @@ function usage(rule: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: `Initial cluster: ${rule.en}`, zh: `初始集群（--initial-cluster）有误：${rule.zh}` },
     remedy: {
-      en: 'Give every member as name=peer-URL, separated by commas, the same text for every member.',
+      en: 'List all members as name=peer-URL, separated by commas. Use the same list on every member.',
       zh: '请把每个成员写成 name=peer-URL，用逗号分隔；所有成员使用相同的内容。',
     },
   });

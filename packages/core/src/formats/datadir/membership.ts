@@ -45,7 +45,7 @@ export function memberByName(membership: Membership, name: string): Member {
     const names = membership.members.map((candidate) => `'${candidate.name}'`).join(', ');
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `The member '${name}' is not in the initial cluster, which names ${names}`,
+        en: `The member '${name}' is not in the initial cluster, whose members are ${names}`,
         zh: `成员 '${name}' 不在初始集群中；其中的成员为 ${names}`,
       },
     });

@@ -22,7 +22,7 @@ export function readProto(bytes: Buffer): ProtoField[] {
     const field = Number(tag.value >> 3n);
     const wireType = Number(tag.value & 7n);
     if (field === 0 || field > 0x1fff_ffff) {
-      throw new ProtoError(`field number ${field} at byte ${offset} is not possible`);
+      throw new ProtoError(`field number ${field} at byte ${offset} is invalid`);
     }
     if (wireType === 0) {
       const scalar = readVarint(bytes, offset);
@@ -49,7 +49,7 @@ export class ProtoMessage {
   constructor(bytes: Buffer, expectedFields: readonly number[]) {
     for (const { field, value } of readProto(bytes)) {
       if (!expectedFields.includes(field)) throw new ProtoError(`unexpected field ${field}`);
-      if (this.#fields.has(field)) throw new ProtoError(`field ${field} is there twice`);
+      if (this.#fields.has(field)) throw new ProtoError(`field ${field} occurs twice`);
       this.#fields.set(field, value);
     }
   }

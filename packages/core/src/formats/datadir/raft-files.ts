@@ -12,8 +12,9 @@ import { WAL_FILE_BYTES } from '../../disk/wal-size.ts';
 export const RESTORED_TERM = 1;
 
 /**
- * Returns a term above any that clients of the old cluster have seen. Patroni rejects a lower one until the cluster id changes
- * (StaleEtcdNodeGuard in patroni/dcs/etcd.py). No backup knows the last term, but no cluster holds an election each millisecond.
+ * Returns a raft term above any that clients of the old cluster have seen. Patroni rejects a lower term until the cluster id changes
+ * (StaleEtcdNodeGuard in patroni/dcs/etcd.py). Backups do not record the last term, so the time in milliseconds is used: no cluster holds
+ * an election every millisecond.
  */
 export function raisedTerm(nowMs: number, knownTerm = RESTORED_TERM): number {
   return Math.max(Math.floor(nowMs), knownTerm);

@@ -18,7 +18,7 @@ export interface RaftSnapshot {
 
 /**
  * Reads and validates a raft snapshot (`.snap`) file.
- * @throws EtcdOpsError RAFT_SNAPSHOT_DAMAGED naming the broken rule.
+ * @throws EtcdOpsError RAFT_SNAPSHOT_DAMAGED with the failed check.
  */
 export function readRaftSnapshot(path: string): RaftSnapshot {
   const bytes = statSync(path).size;
@@ -34,7 +34,9 @@ export function decodeRaftSnapshot(bytes: Buffer, name = 'raft snapshot'): RaftS
     const body = file.bytes(2);
     const crc = crc32c(body) >>> 0;
     if (file.varint(1) !== BigInt(crc)) {
-      throw new ProtoError(`the CRC is 0x${file.varint(1).toString(16)}, the bytes make 0x${crc.toString(16)}`);
+      throw new ProtoError(
+        `the CRC is 0x${file.varint(1).toString(16)}, but the data has the CRC 0x${crc.toString(16)}`,
+      );
     }
     const snapshot = new ProtoMessage(body, [1, 2]);
     const metadata = new ProtoMessage(snapshot.bytes(2), [1, 2, 3]);

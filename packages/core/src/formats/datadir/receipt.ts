@@ -12,14 +12,15 @@ const BYTES_MAX = 4 * 1024 * 1024;
 
 /** Record in a data directory of the restore that created it. */
 export interface Receipt {
-  /** Id of the request, so that another restore to the same place does not take the result for its own. */
+  /** The id of the request, so that another restore into the same directory does not mistake this result for its own. */
   id: string;
   /** The restore's result as JSON. */
   result: Record<string, unknown>;
 }
 
 /**
- * Receipt for a restore whose result is awaited: if the process dies before it can report, the data directories still contain the result.
+ * Requests a receipt for a restore whose result a caller is waiting for. If the process dies before it can report, the data directories
+ * still contain the result.
  */
 export interface WantedReceipt<Report> {
   id: string;
@@ -36,7 +37,7 @@ export async function readReceipt(dataDir: string): Promise<Receipt | undefined>
   return await readReceiptIn(join(dataDir, 'member'));
 }
 
-/** Writes the receipt of a restore to a file, into the directory of that file. */
+/** Writes the receipt into the given directory. It is used for a restore to a file, whose receipt is stored next to that file. */
 export async function writeReceiptIn(directory: string, { id, result }: Receipt): Promise<void> {
   const text = JSON.stringify({ tool: 'etcd-ops', version: 1, id, result });
   await writeFileAtomic(join(directory, RECEIPT_NAME), Buffer.from(`${text}\n`));

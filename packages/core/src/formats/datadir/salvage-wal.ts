@@ -6,11 +6,11 @@ import { readFrame } from './scan-wal.ts';
 import { WAL_LENGTH_FIELD_BYTES, WAL_RECORD_TYPES } from './wal-format.ts';
 import type { WalSegment } from './wal-segments.ts';
 
-/** An entry whose checksum is right. Its data stays in the segment until `EntryReader` is asked for it. */
+/** A raft log entry with a valid checksum. Its data stays in the segment until `EntryReader` reads it. */
 export interface LogEntry {
   index: number;
   term: number;
-  /** It holds a request, and neither a change of members nor the empty entry of a new leader. */
+  /** Whether the entry holds a client request, rather than a membership change or the empty entry of a new leader. */
   isRequest: boolean;
   path: string;
   /** Position of its frame in the segment. */
@@ -18,18 +18,21 @@ export interface LogEntry {
   bytes: number;
 }
 
-/** All that can be proved from the segments of a log, however damaged they are. */
+/** Everything that can be recovered and verified from the segments of a damaged WAL. */
 export interface SalvagedWal {
   clusterId: bigint | undefined;
   /** Ascending sequences of entries. Inside a run no entry is missing, and none was replaced in a part that cannot be read. */
   runs: LogEntry[][];
   /** The highest index that a record shows as committed. */
   commit: number;
-  /** The commit index before the last batch of entries, which a power failure may tear. etcd syncs a batch before it writes the next. */
+  /**
+   * The commit index before the last batch of entries, which a power failure may have left incomplete. etcd syncs each batch before it
+   * writes the next.
+   */
   syncedCommit: number;
   /** The log was written by a restore, so it begins with a database that was not empty. */
   isRestored: boolean;
-  /** Only the zeros that etcd preallocates follow the last record, so nothing suggests that the log went on. */
+  /** Whether only the zeros that etcd preallocates follow the last record, so that nothing suggests that records were lost at the end. */
   hasCleanEnd: boolean;
 }
 
@@ -46,7 +49,7 @@ const FRAME_ALIGNMENT = 8;
 const ZEROS = Buffer.alloc(64 * 1024);
 /** Every record begins with the tag of its type. */
 const TYPE_TAG = 0x08;
-/** Only the entries with which a cluster is founded have this term, because the first election raises it. */
+/** The term of a cluster's bootstrap entries. No other entry has it, because the first election increases the term. */
 const BOOTSTRAP_TERM = 1;
 
 /**
@@ -132,7 +135,7 @@ function skipZeros(source: ByteSource, offset: number): number {
   return source.bytes;
 }
 
-/** Puts proved records together by the rules of raft, under which a leader of a later term may replace entries that are not committed. */
+/** Assembles verified records by the rules of raft, under which the leader of a later term may replace uncommitted entries. */
 class RunBuilder {
   #runs: LogEntry[][] = [];
   #clusterId: bigint | undefined;
@@ -146,7 +149,7 @@ class RunBuilder {
     this.#interruptedAt ??= this.#commit;
   }
 
-  /** Returns false if the record is none of etcd's. */
+  /** Adds a record, and returns false if it is not a valid etcd record. */
   add({ type, data }: WalRecord, place: { path: string; offset: number }): boolean {
     if (type === WAL_RECORD_TYPES.crc) return true;
     try {
@@ -185,7 +188,7 @@ class RunBuilder {
     this.#commit = Math.max(this.#commit, commit);
   }
 
-  /** A snapshot that is not of this log's own entries came from a leader, and supersedes them. */
+  /** Handles a snapshot record. A snapshot that does not match this log's own entries came from a leader, and supersedes those entries. */
   #addSnapshot(index: number, term: number): void {
     if (index === 0) return;
     if (term === BOOTSTRAP_TERM) this.#isRestored = true;
@@ -200,7 +203,7 @@ class RunBuilder {
     this.#syncedCommit = this.#commit;
     if (last !== undefined && entry.index > last.index + 1) this.interrupt();
     const isInterrupted = this.#interruptedAt !== undefined;
-    // One leader never replaces its own entries, so nothing that matters was between these two.
+    // A leader never replaces its own entries, so no entry can have been lost between two consecutive entries of the same term.
     const isNext = entry.index - 1 === last?.index && entry.term === last.term;
     this.#seeTerm(entry.term);
     this.#interruptedAt = undefined;

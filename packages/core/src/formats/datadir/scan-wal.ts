@@ -44,7 +44,7 @@ export interface ScannedEntry {
  * Reads all segments with the same tolerance as etcd at startup: anything may follow the end of the last segment, and a last record torn by
  * a crash is no damage. Everything before must be valid: frames, the CRC chain across the segments, a single identity, contiguous indexes.
  * Memory is limited by the largest record.
- * @throws EtcdOpsError WAL_DAMAGED naming segment, offset and rule.
+ * @throws EtcdOpsError WAL_DAMAGED with the segment, the offset and the failed check.
  */
 export async function scanWal(
   segments: readonly WalSegment[],
@@ -150,14 +150,17 @@ class WalScan {
     this.#records++;
     if (type === WAL_RECORD_TYPES.crc) {
       // The first remaining segment begins with the CRC of the purged ones.
-      if (this.#crc !== undefined && crc !== this.#crc) throw new ProtoError('the CRC does not continue from before');
+      if (this.#crc !== undefined && crc !== this.#crc)
+        throw new ProtoError('the CRC does not continue that of the previous segment');
       this.#crc = crc;
       return;
     }
     if (this.#records === 1) throw new ProtoError(`the first record has type ${type}, not that of a CRC`);
     if (data !== undefined) this.#crc = crc32c(data, this.#crc ?? 0) >>> 0;
     if (crc !== this.#crc) {
-      throw new ProtoError(`the CRC is 0x${crc.toString(16)}, the records make 0x${(this.#crc ?? 0).toString(16)}`);
+      throw new ProtoError(
+        `the CRC is 0x${crc.toString(16)}, but the records have the CRC 0x${(this.#crc ?? 0).toString(16)}`,
+      );
     }
     this.#interpret(type, data ?? Buffer.alloc(0));
   }
@@ -165,9 +168,9 @@ class WalScan {
   finish(segments: readonly WalSegment[]): WalSummary {
     if (this.#identity === undefined) {
       const { torn } = this;
-      const why = torn === undefined ? '' : `; it breaks off at byte ${torn.offset}: ${torn.rule}`;
+      const why = torn === undefined ? '' : `; the log is truncated at byte ${torn.offset}: ${torn.rule}`;
       throw new EtcdOpsError('WAL_DAMAGED', {
-        message: `${torn?.path ?? segments[0]?.path ?? 'The write-ahead log'}: no record names the member${why}`,
+        message: `${torn?.path ?? segments[0]?.path ?? 'The write-ahead log'}: no record contains the member id${why}`,
       });
     }
     return {

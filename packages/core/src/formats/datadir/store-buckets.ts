@@ -13,7 +13,7 @@ export interface BucketEntry {
   value: Uint8Array;
 }
 
-/** Read access to the store whose buckets are rewritten; implemented by BoltFile. */
+/** Read access to the database whose buckets are rewritten, as BoltFile provides it. */
 export interface BucketSource {
   bucketEntries(bucket: string): BucketEntry[];
 }
@@ -37,8 +37,8 @@ export interface StoreBucketsOptions {
 const DECIDED_META_KEYS = ['consistent_index', 'term', 'confState'];
 
 /**
- * Gives a store the membership of a new cluster (etcd server/storage/schema): rewrites `meta`, `members`, `members_removed`, `cluster` and
- * `lease`; keeps `auth*`, and `alarm` unless `clearAlarms` is set.
+ * Gives a database the membership of a new cluster (etcd server/storage/schema). It rewrites the buckets `meta`, `members`,
+ * `members_removed`, `cluster` and `lease`. It keeps `auth*`, and keeps `alarm` unless `clearAlarms` is set.
  */
 export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, options: StoreBucketsOptions): void {
   const { membership, target } = options;
@@ -53,7 +53,10 @@ export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, opti
   if (options.clearAlarms === true) sink.replaceBucket('alarm', []);
 }
 
-/** Returns the target for a store written by this etcd version: the same release line, or the latest known one for newer ones. */
+/**
+ * Returns the target for a database written by this etcd version. It is the same release line, or the latest known line for a newer
+ * version.
+ */
 export function targetOfVersion(etcdVersion: string): EtcdTarget | undefined {
   const match = /^v?(\d+)\.(\d+)(?:\.|-|$)/.exec(etcdVersion);
   if (match === null || Number(match[1]) < 3) return undefined;

@@ -5,7 +5,9 @@ import type { BucketSink, BucketSource } from './store-buckets.ts';
 
 /** The default of etcd's --bcrypt-cost. */
 const BCRYPT_COST = 10;
-/** Each further step doubles the time of a comparison, and a backup can name any cost up to 31. */
+/**
+ * The highest bcrypt cost that is compared. Each step doubles the time of a comparison, and a hash in a backup can have any cost up to 31.
+ */
 const COMPARED_COST_MAX = 14;
 export const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/;
 /** The field of authpb.User that holds the hash. All fields of that message are length-delimited. */
@@ -36,9 +38,9 @@ export function passwordHashOf(user: Uint8Array | undefined): string | undefined
 }
 
 /**
- * Replaces password hashes in a restored database. `hashes` maps user names to bcrypt hashes. As in etcd, each change raises the auth
+ * Replaces password hashes in a restored database. `hashes` maps user names to bcrypt hashes. As in etcd, each change increments the auth
  * revision, which invalidates earlier tokens.
- * @throws EtcdOpsError USAGE for a user who has no password in the store.
+ * @throws EtcdOpsError USAGE for a user who has no password in the database.
  */
 export function replacePasswords(
   source: BucketSource,
@@ -56,7 +58,7 @@ export function replacePasswords(
         zh: `要恢复的状态中没有使用密码的用户 ${missing}`,
       },
       remedy: {
-        en: 'Restore without that password, and add the user after the start.',
+        en: 'Restore without that password, and add the user after etcd has started.',
         zh: '请去掉该密码后恢复，并在启动后添加该用户。',
       },
     });

@@ -27,7 +27,7 @@ import { RowSequence } from './row-sequence.ts';
 
 export interface DecodedDelta {
   facts: DeltaFacts;
-  /** In order; those of an uncompressed delta are views of the given bytes. */
+  /** The blocks of rows, in order. In an uncompressed delta, they are views of the given bytes. */
   rowBlocks: RowBlock[];
   leases: LeaseRecord[];
   times: ObservedTime[];
@@ -44,7 +44,7 @@ const HASH_STEP_BYTES = 8 * 1024 * 1024;
 
 /**
  * Decodes a whole delta and checks all of it: SHA-256 first, then every structure, count, revision and digest. The result can be trusted.
- * @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule, LIMIT_EXCEEDED, CANCELLED.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function decodeDelta(bytes: Buffer, options: DecodeDeltaOptions = {}): Promise<DecodedDelta> {
   const yielder = new Yielder({ signal: options.signal });
@@ -59,7 +59,7 @@ export async function decodeDelta(bytes: Buffer, options: DecodeDeltaOptions = {
   let rowBytes = 0;
   for (const location of index) {
     const block = decodeRowsBlock(bytes.subarray(location.offset, rowsEnd(footer)), location);
-    asDamage(location.offset, 'a revision is not possible', () => sequence.add(block, 0, block.rowCount));
+    asDamage(location.offset, 'a revision is invalid', () => sequence.add(block, 0, block.rowCount));
     rowBytes += block.bytes.length;
     rowBlocks.push(block);
     await yielder.tick(block.bytes.length);

@@ -36,7 +36,7 @@ export interface BlockInput {
   lastRevision: number;
 }
 
-/** Block header, stored bytes and padding, as the parts that go into the object one behind the other. */
+/** Encodes a block as its header, stored bytes and padding, which are written to the object in this order. */
 export function encodeBlock(
   block: BlockInput,
   compressionLevel?: number,
@@ -66,7 +66,7 @@ export function encodeBlock(
 
 /**
  * Decodes the block header at the start of `bytes`; `offset` is where it lies in the object.
- * @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
  */
 export function decodeBlockHeader(bytes: Buffer, offset: number): BlockHeader {
   if (bytes.length < BLOCK_HEADER_BYTES) throw damagedDelta(offset, 'the object ends inside a block header');
@@ -83,10 +83,10 @@ export function decodeBlockHeader(bytes: Buffer, offset: number): BlockHeader {
   const storedBytes = bytes.readUInt32LE(8);
   const plainBytes = bytes.readUInt32LE(12);
   if (plainBytes > DELTA_BLOCK_BYTES_MAX) {
-    throw damagedDelta(offset + 12, `a block of ${plainBytes} bytes is larger than one may be`);
+    throw damagedDelta(offset + 12, `a block of ${plainBytes} bytes exceeds the size limit`);
   }
   if (codec === 'none' ? storedBytes !== plainBytes : storedBytes >= plainBytes) {
-    throw damagedDelta(offset + 8, `${storedBytes} stored bytes do not fit ${plainBytes} plain bytes`);
+    throw damagedDelta(offset + 8, `${storedBytes} stored bytes do not match ${plainBytes} uncompressed bytes`);
   }
   return {
     type,
@@ -102,7 +102,7 @@ export function decodeBlockHeader(bytes: Buffer, offset: number): BlockHeader {
 
 /**
  * Checks the block at the start of `bytes` by its CRCs, and its padding. Does not decompress it.
- * @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
  */
 export function checkStoredBlock(
   bytes: Buffer,
@@ -117,7 +117,7 @@ export function checkStoredBlock(
   const end = BLOCK_HEADER_BYTES + header.storedBytes;
   const length = end + paddingAt(end);
   if (length > bytes.length) {
-    throw damagedDelta(offset + 8, `a block of ${header.storedBytes} stored bytes extends past its place`);
+    throw damagedDelta(offset + 8, `a block of ${header.storedBytes} stored bytes extends past its allocated range`);
   }
   const stored = bytes.subarray(BLOCK_HEADER_BYTES, end);
   if (options.crc !== false && crc32c(stored) !== header.storedCrc) {
@@ -130,7 +130,7 @@ export function checkStoredBlock(
 /**
  * Decodes the block at the start of `bytes`, which must hold it with its padding. The plain bytes of an uncompressed block are a view. With
  * `crc: false` the CRC of its stored bytes is not computed, which suits a caller that compares all of them with others.
- * @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
  */
 export function decodeBlock(
   bytes: Buffer,

@@ -19,7 +19,7 @@ import type { RowSequence } from './row-sequence.ts';
 
 export function assertDeltaHash(found: string, footer: DeltaFooter): void {
   if (found !== footer.sha256) {
-    throw damagedDelta(footer.bytes - DELTA_SHA256_BYTES, 'the bytes do not have the SHA-256 they were written with');
+    throw damagedDelta(footer.bytes - DELTA_SHA256_BYTES, 'the content does not match its SHA-256 checksum');
   }
 }
 
@@ -33,7 +33,7 @@ export function assertHeaderFits(bytes: Buffer, footer: DeltaFooter): void {
     header.timeline === footer.timeline &&
     header.epoch === footer.epoch &&
     header.firstRevision === footer.firstRevision;
-  if (!same) throw damagedDelta(0, 'header and footer are not of one delta');
+  if (!same) throw damagedDelta(0, 'the header and the footer belong to different deltas');
 }
 
 /**
@@ -74,7 +74,7 @@ export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockL
   if (last !== footer.lastRevision || rowCount !== footer.rowCount) {
     throw damagedDelta(
       footer.index.offset,
-      `the index ends at revision ${last} with ${rowCount} rows, the footer says otherwise`,
+      `the index ends at revision ${last} with ${rowCount} rows, which does not match the footer`,
     );
   }
   return locations;
@@ -91,19 +91,16 @@ export function decodeRowsBlock(bytes: Buffer, location: RowsBlockLocation, opti
   ) {
     throw damagedDelta(location.offset, 'a rows block is not the one that the index describes');
   }
-  const block = asDamage(location.offset, 'a rows block breaks its format', () => RowBlock.parse(plain));
+  const block = asDamage(location.offset, 'a rows block is malformed', () => RowBlock.parse(plain));
   if (block.rowCount !== header.items) {
     throw damagedDelta(location.offset, `a block of ${header.items} rows has ${block.rowCount}`);
   }
-  const ends = asDamage(location.offset, 'a revision is not possible', () => [
+  const ends = asDamage(location.offset, 'a revision is invalid', () => [
     block.main(0),
     block.main(block.rowCount - 1),
   ]);
   if (ends[0] !== header.firstRevision || ends[1] !== header.lastRevision) {
-    throw damagedDelta(
-      location.offset,
-      `the rows ${ends[0]} to ${ends[1]} are not those that their block header names`,
-    );
+    throw damagedDelta(location.offset, `the rows ${ends[0]} to ${ends[1]} do not match their block header`);
   }
   return block;
 }
@@ -116,7 +113,7 @@ export function assertTotals(sequence: RowSequence, rowBytes: number, footer: De
     sequence.rowCount === footer.rowCount &&
     sequence.lastRevisionRows === footer.lastRevisionRows &&
     rowBytes === footer.rowBytes;
-  if (!same) throw damagedDelta(footer.bytes - DELTA_TAIL_BYTES, 'the rows are not those that the footer describes');
+  if (!same) throw damagedDelta(footer.bytes - DELTA_TAIL_BYTES, 'the rows do not match the footer');
   if (sequence.finishDigest() !== footer.lastRevisionDigest) {
     throw damagedDelta(
       footer.bytes - DELTA_TAIL_BYTES,
@@ -128,7 +125,7 @@ export function assertTotals(sequence: RowSequence, rowBytes: number, footer: De
 export function decodeLeasesBlock(bytes: Buffer, footer: DeltaFooter): LeaseRecord[] {
   const { offset } = footer.leases!;
   const { header, plain } = decodeBlock(bytes, offset, 'leases');
-  const records = asDamage(offset, 'the lease records break their format', () => decodeLeaseRecords(plain));
+  const records = asDamage(offset, 'the lease records are malformed', () => decodeLeaseRecords(plain));
   assertTable(header, records.length, footer.leaseCount, footer, offset);
   return records;
 }
@@ -145,17 +142,17 @@ export function decodeTimesBlock(bytes: Buffer, footer: DeltaFooter): ObservedTi
     last.revision <= footer.lastRevision &&
     first.observedMs === footer.firstObservedMs &&
     last.observedMs === footer.lastObservedMs;
-  if (!fits) throw damagedDelta(offset, 'the times are not those that the footer describes');
+  if (!fits) throw damagedDelta(offset, 'the times do not match the footer');
   return times;
 }
 
 function assertTable(header: BlockHeader, found: number, expected: number, footer: DeltaFooter, offset: number): void {
   const belongs = header.firstRevision === footer.firstRevision && header.lastRevision === footer.lastRevision;
   if (belongs && found === expected && header.items === expected) return;
-  throw damagedDelta(offset, `a table of ${found} entries is not the one of ${expected} that the footer describes`);
+  throw damagedDelta(offset, `a table has ${found} entries, but the footer records ${expected}`);
 }
 
-/** Runs a decoder of another format and adds where in the delta it failed. */
+/** Runs the decoder of an embedded format, and adds the position in the delta to its error. */
 export function asDamage<T>(offset: number, rule: string, decode: () => T): T {
   try {
     return decode();

@@ -19,9 +19,9 @@ const IDENTITY_BYTES = 40;
 const PREFIX_BYTES = 16;
 
 /**
- * SHA-256 of a delta's content, independent of compression: cluster id u64, timeline u64, first revision u64, epoch (16 bytes); then, of
- * each rows block, of the leases and of the times: type u64, plain bytes u64, and these bytes. Two writers that turn the same events into a
- * delta may differ in their compression library, never in this hash.
+ * The SHA-256 of a delta's content, independent of compression. It covers the cluster id u64, timeline u64, first revision u64 and epoch
+ * (16 bytes). It then covers each rows block, the leases and the times, each as type u64, uncompressed length u64 and the uncompressed
+ * bytes. Two uploaders that build a delta from the same events get the same hash, even with different compression libraries.
  */
 export class DeltaContentHash {
   readonly #hash = createHash('sha256');
@@ -48,7 +48,7 @@ export class DeltaContentHash {
   }
 }
 
-/** Hashes the content of a delta that was just encoded: nothing of it is checked. */
+/** Hashes the content of a delta that was just encoded, without validating it. */
 export function contentSha256Of(bytes: Buffer, identity: Content): string {
   const hash = new DeltaContentHash(identity);
   for (let offset = DELTA_HEADER_BYTES; ;) {

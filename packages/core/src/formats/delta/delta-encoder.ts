@@ -49,7 +49,7 @@ export class DeltaEncoder {
   readonly #identity: Required<DeltaIdentity>;
   readonly #batcher = new RowBatcher();
   readonly #sequence = new RowSequence(
-    (rule) => new EtcdOpsError('DELTA_DAMAGED', { message: `These rows make no delta: ${rule}` }),
+    (rule) => new EtcdOpsError('DELTA_DAMAGED', { message: `These rows do not form a valid delta: ${rule}` }),
   );
   readonly #hash = createHash('sha256');
   readonly #hashesContent: boolean;
@@ -64,7 +64,7 @@ export class DeltaEncoder {
   #headerCrc = 0;
   #finished = false;
 
-  /** With `hashesContent`, `contentSha256` stays available although a sink takes the bytes. */
+  /** With `hashesContent`, `contentSha256` is available even if the bytes are streamed to a sink. */
   constructor(identity: DeltaIdentity, options: { sink?: DeltaSink; hashesContent?: boolean } = {}) {
     this.#hashesContent = options.hashesContent ?? false;
     this.#sink = options.sink ?? ((part) => void this.#parts.push(part));
@@ -102,14 +102,14 @@ export class DeltaEncoder {
     for (const batch of this.#batcher.add(block, fromRow, toRow)) this.#writeRows(batch);
   }
 
-  /** Adds lease records; of several with one id, the last one counts. */
+  /** Adds lease records. If several records have the same id, the last one applies. */
   addLeases(records: readonly LeaseRecord[]): void {
     for (const record of records) this.#leases.push(record);
   }
 
   /**
-   * Records that `revision` and all before it had been seen at `observedMs`. Times of a delta never run backwards: a clock that was set
-   * back is held at the latest known time, and of several times of one revision the first counts.
+   * Records that `revision` and all earlier ones had been seen at `observedMs`. The times in a delta never decrease, so after a clock was
+   * set back, the latest known time is used instead. If one revision gets several times, the first one applies.
    */
   addTime(revision: number, observedMs: number): void {
     assert(Number.isSafeInteger(observedMs) && observedMs > 0, 'an observed time is milliseconds since the epoch');
@@ -119,8 +119,8 @@ export class DeltaEncoder {
   }
 
   /**
-   * Completes the object. It needs at least one row, and no time outside the rows' revisions. `contentSha256` does not depend on the codec.
-   * `bytes` are those that no sink took.
+   * Completes the delta. It must have at least one row, and no time outside the rows' revisions. `contentSha256` does not depend on the
+   * codec. `bytes` is empty if a sink has received the bytes.
    */
   finish(): FinishedDelta {
     const { firstRevision, lastRevision } = this.#sequence;

@@ -23,7 +23,7 @@ import {
   type DeltaFacts,
 } from './delta-format.ts';
 
-/** All facts that the last 224 bytes of a delta hold. */
+/** The fields in the last 224 bytes of a delta. */
 export interface DeltaFooter extends DeltaFacts {
   rowsBlocks: number;
   leaseCount: number;
@@ -31,7 +31,7 @@ export interface DeltaFooter extends DeltaFacts {
   leases: BlockSpan | undefined;
   times: BlockSpan | undefined;
   index: BlockSpan;
-  /** The CRC that the header must have: it ties both ends of the object together. */
+  /** The CRC that the header must have, which shows that the header and the footer belong to the same delta. */
   headerCrc: number;
 }
 
@@ -70,9 +70,9 @@ export function encodeDeltaFooter(footer: Omit<DeltaFooter, 'sha256'>): Buffer {
 }
 
 /**
- * Decodes the last 224 bytes of an object of `totalBytes` bytes: one ranged read tells a watcher where to resume and with
- * which digest. Its own CRC is checked; the SHA-256 is reported, not checked (DeltaReader.verify and decodeDelta do).
- * @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule.
+ * Decodes the last 224 bytes of a delta of `totalBytes` bytes. With this one range request, a watcher finds the revision at which to resume
+ * and its digest. The footer's own CRC is verified. The SHA-256 is only returned, and is verified by DeltaReader.verify and decodeDelta.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
  */
 export function readDeltaFooter(tail: Buffer, totalBytes: number): DeltaFooter {
   const base = totalBytes - DELTA_TAIL_BYTES;
@@ -82,7 +82,7 @@ export function readDeltaFooter(tail: Buffer, totalBytes: number): DeltaFooter {
     throw damagedDelta(base, `a tail has ${DELTA_TAIL_BYTES} bytes and not ${tail.length}`);
   }
   if (!tail.subarray(0, 8).equals(FOOTER_MAGIC)) {
-    throw damagedDelta(base, 'there is no footer; the object may be cut short');
+    throw damagedDelta(base, 'there is no footer; the object may be truncated');
   }
   if (tail.readUInt16LE(8) !== DELTA_VERSION) throw unknownVersion(tail.readUInt16LE(8));
   if (tail.readUInt16LE(10) !== DELTA_FOOTER_BYTES) {
@@ -131,7 +131,7 @@ function parseFields(tail: Buffer, base: number, codec: Codec): DeltaFooter {
   };
 }
 
-/** Checks the plausibility of a footer before any memory is allocated by it. */
+/** Checks that a footer is plausible before its values are used to allocate memory. */
 function assertConsistent(footer: DeltaFooter, totalBytes: number, base: number): void {
   const { firstRevision, lastRevision, rowCount, lastRevisionRows, rowsBlocks } = footer;
   if (footer.bytes !== totalBytes) {
@@ -139,7 +139,7 @@ function assertConsistent(footer: DeltaFooter, totalBytes: number, base: number)
   }
   if (footer.timeline === 0) throw damagedDelta(base + 144, 'timelines are counted from 1');
   if (firstRevision === 0 || firstRevision > lastRevision) {
-    throw damagedDelta(base + 56, `revisions ${firstRevision} to ${lastRevision} are no range`);
+    throw damagedDelta(base + 56, `revisions ${firstRevision} to ${lastRevision} are not a valid range`);
   }
   if (rowCount < lastRevision - firstRevision + lastRevisionRows || lastRevisionRows === 0) {
     throw damagedDelta(base + 72, `${rowCount} rows are too few for revisions ${firstRevision} to ${lastRevision}`);
@@ -167,7 +167,7 @@ function assertConsistent(footer: DeltaFooter, totalBytes: number, base: number)
   assertTiles(footer, base);
 }
 
-/** Leases, times and index follow the rows in this order without gaps, up to the footer. */
+/** Checks that the leases, times and index follow the rows in this order, without gaps, up to the footer. */
 function assertTiles(footer: DeltaFooter, base: number): void {
   let end = base;
   for (const name of ['index', 'times', 'leases'] as const) {
@@ -193,7 +193,7 @@ export function rowsEnd(footer: DeltaFooter): number {
   return (footer.leases ?? footer.times ?? footer.index).offset;
 }
 
-/** The facts of a delta, without those that only its reader needs. */
+/** Returns the metadata of a delta, without the fields that only its reader needs. */
 export function deltaFacts(footer: DeltaFooter): DeltaFacts {
   const {
     rowsBlocks: _1,

@@ -9,7 +9,7 @@ export const DELTA_VERSION = 1;
 export const DELTA_HEADER_BYTES = 128;
 export const DELTA_FOOTER_BYTES = 192;
 export const DELTA_SHA256_BYTES = 32;
-/** Footer and SHA-256: what a ranged reader asks for first. */
+/** The size of the footer and the SHA-256, which a reader requests first. */
 export const DELTA_TAIL_BYTES = DELTA_FOOTER_BYTES + DELTA_SHA256_BYTES;
 export const BLOCK_HEADER_BYTES = 48;
 /** Every block begins at a multiple of this, so that numbers of an uncompressed block can be read in place. */
@@ -17,11 +17,11 @@ export const BLOCK_ALIGNMENT_BYTES = 8;
 export const INDEX_ENTRY_BYTES = 32;
 export const TIME_ENTRY_BYTES = 16;
 
-/** A rows block is closed before the row that would make it longer than this; one larger row is a block of its own. */
+/** The target size of a rows block. A block ends before the row that would exceed it, and a single larger row gets its own block. */
 export const ROWS_BLOCK_BYTES_TARGET = 256 * 1024;
 /** Maximum length of a block, stored or plain. */
 export const DELTA_BLOCK_BYTES_MAX = 2 ** 30;
-/** Maximum length of a delta: encoder and whole-object decoder hold one in memory. Also a limit of the ranged reader. */
+/** The maximum length of a delta, because the encoder and `decodeDelta` hold a whole delta in memory. DeltaReader has the same limit. */
 export const DELTA_BYTES_MAX = 2 ** 31 - 1;
 /** The smallest delta has a header, one rows block, an index of one entry and the tail. */
 export const DELTA_BYTES_MIN = DELTA_HEADER_BYTES + 2 * BLOCK_HEADER_BYTES + INDEX_ENTRY_BYTES + DELTA_TAIL_BYTES;
@@ -38,7 +38,7 @@ export interface DeltaIdentity {
   clusterId: bigint;
   /** Numbers the histories of a cluster from 1. A restore begins a new one, in which revisions may repeat. */
   timeline: number;
-  /** The writer's epoch: 32 lower-case hex digits. */
+  /** The epoch of the daemon that wrote the delta, as 32 lower-case hex digits. */
   epoch: string;
   /** Default: `none`. */
   codec?: Codec;

@@ -44,10 +44,11 @@ export function encodeDeltaHeader(header: DeltaHeader): Buffer {
   return bytes;
 }
 
-/** @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule. */
+/** @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check. */
 export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   if (bytes.length < DELTA_HEADER_BYTES) throw damagedDelta(0, `${bytes.length} bytes are too few for a header`);
-  if (!bytes.subarray(0, 8).equals(HEADER_MAGIC)) throw damagedDelta(0, 'it does not begin like a delta');
+  if (!bytes.subarray(0, 8).equals(HEADER_MAGIC))
+    throw damagedDelta(0, 'it does not start with the signature of a delta');
   // The version is checked before the checksum, which a later version may keep elsewhere.
   const version = bytes.readUInt16LE(8);
   if (version !== DELTA_VERSION) throw unknownVersion(version);
@@ -73,9 +74,9 @@ function assertNoKey(bytes: Buffer): void {
   const keyId = bytes.subarray(KEY_ID_OFFSET, KEY_ID_OFFSET + 16);
   if (keyId.every((byte) => byte === 0)) return;
   throw new EtcdOpsError('DELTA_DAMAGED', {
-    message: `Delta, byte ${KEY_ID_OFFSET}: it names the key ${keyId.toString('hex')}, and no version of etcd-ops writes one there`,
+    message: `Delta, byte ${KEY_ID_OFFSET}: it contains the key id ${keyId.toString('hex')}, and no version of etcd-ops writes one there`,
     remedy: {
-      en: 'If the object is sound, another program wrote it: use that one.',
+      en: 'If the object is not damaged, another program wrote it. Read it with that program.',
       zh: '若该对象完好，则它是由其他程序写入的：请使用那个程序。',
     },
   });
@@ -85,7 +86,7 @@ export function unknownVersion(version: number): EtcdOpsError {
   return new EtcdOpsError('DELTA_DAMAGED', {
     message: `Delta, byte 8: it has version ${version}, and this etcd-ops reads version ${DELTA_VERSION}`,
     remedy: {
-      en: 'If the object is sound, a newer etcd-ops wrote it: use that version or a later one.',
+      en: 'If the object is not damaged, a newer etcd-ops wrote it. Use that version or a later one.',
       zh: '若该对象完好，则它是由更新版本的 etcd-ops 写入的：请使用该版本或更新的版本。',
     },
   });

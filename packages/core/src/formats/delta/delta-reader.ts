@@ -49,14 +49,14 @@ export interface RowBlockRange {
   toRevision?: number;
   /** Whether the CRC of each block is checked; default true. See `decodeBlock`. */
   crc?: boolean;
-  /** The caller keeps no view of a block when it asks for the next one, so its memory is returned at once. */
+  /** Set if the caller keeps no view of a block after it requests the next one, so that the block's memory can be freed immediately. */
   isTransient?: boolean;
   signal?: AbortSignal | undefined;
 }
 
 /** The end of the object is fetched in one read of this size: the tables of a usual delta lie within it. */
 const TAIL_READ_BYTES = 64 * 1024;
-/** Blocks side by side are fetched together up to this size. */
+/** Adjacent blocks are downloaded together, up to this size. */
 const ROWS_READ_BYTES = 4 * 1024 * 1024;
 
 /**
@@ -81,7 +81,7 @@ export class DeltaReader {
 
   /**
    * Reads header, footer and index.
-   * @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule, and what the source throws.
+   * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check, and what the source throws.
    */
   static async open(source: DeltaSource): Promise<DeltaReader> {
     if (source.bytes < DELTA_BYTES_MIN) throw damagedDelta(0, `${source.bytes} bytes are too few for a delta`);
@@ -106,8 +106,8 @@ export class DeltaReader {
   }
 
   /**
-   * The blocks that hold rows of the range, each whole: the first and the last may hold rows outside of it
-   * (`RowBlock.firstRowAbove` cuts them).
+   * Yields the whole blocks that contain rows of the range. The first and last block may also have rows outside the range, which
+   * `RowBlock.firstRowAbove` can skip.
    */
   async *rowBlocks(range: RowBlockRange = {}): AsyncGenerator<RowBlock> {
     const { fromRevision = 0, toRevision = Infinity } = range;
@@ -132,7 +132,7 @@ export class DeltaReader {
   }
 
   /**
-   * Checks the CRCs of what a caller of `leases` and of `rowBlocks` with the same range does not read: the other rows, and the times.
+   * Verifies the CRCs of the parts that `leases` and `rowBlocks` do not read for this range, which are the other rows and the times.
    * @throws EtcdOpsError DELTA_DAMAGED
    */
   async checkUnread({ fromRevision = 0, toRevision = Infinity, signal }: RowBlockRange): Promise<void> {
@@ -145,15 +145,15 @@ export class DeltaReader {
   }
 
   /**
-   * Reads all of it, piece by piece, and checks what `decodeDelta` checks: SHA-256, sequence of the rows, totals, digest,
-   * leases and times. With `hash: false`, the SHA-256 is not checked: the download has already done that.
+   * Reads the whole delta piece by piece, and checks the same things as `decodeDelta`: the SHA-256, the sequence of the rows, the totals,
+   * the digest, the leases and the times. `hash: false` skips the SHA-256, for a caller whose download has already verified it.
    */
   async verify(options: { signal?: AbortSignal | undefined; hash?: boolean } = {}): Promise<void> {
     if (options.hash !== false) await this.#verifyHash(new Yielder(options));
     const sequence = new RowSequence((rule) => damagedDelta(0, rule));
     let rowBytes = 0;
     for await (const block of this.rowBlocks(options)) {
-      asDamage(0, 'a revision is not possible', () => sequence.add(block, 0, block.rowCount));
+      asDamage(0, 'a revision is invalid', () => sequence.add(block, 0, block.rowCount));
       rowBytes += block.bytes.length;
     }
     assertTotals(sequence, rowBytes, this.#footer);
@@ -212,7 +212,7 @@ async function* readBlocks(
   const fill = (count: number): void => {
     while (ahead.length < count && next < runs.length) {
       const reading = read(runs[next++]!);
-      // Its failure is thrown when its turn comes, if it does.
+      // A failure of this read is thrown later, if its result is ever needed.
       reading.catch(() => undefined);
       ahead.push(reading);
     }

@@ -11,8 +11,8 @@ export interface RowBatch {
 }
 
 /**
- * Splits a sequence of rows into blocks of about 256 KiB. The borders depend on the rows alone, never on the portions they came in: two
- * uploaders that got the same rows in different frames write the same bytes.
+ * Splits a sequence of rows into blocks of about 256 KiB. The block boundaries depend only on the rows, and not on how they were batched,
+ * so two uploaders that received the same rows in different frames write the same bytes.
  */
 export class RowBatcher {
   readonly #entries = Buffer.allocUnsafe(ROWS_BLOCK_BYTES_TARGET);

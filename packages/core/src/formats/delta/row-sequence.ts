@@ -2,8 +2,8 @@ import { readMain, type Revision } from '../rows/revision.ts';
 import { RevisionDigest, type RowBlock } from '../rows/row-block.ts';
 
 /**
- * Checks that a delta lacks no row. A row is one put or delete, keyed by etcd's revision (main, sub). Main revisions must be contiguous,
- * and the subs of each must count 0, 1, 2, ... It also hashes the rows of the last revision, for the delta's footer.
+ * Checks that no row is missing from a delta. A row is one put or delete, keyed by etcd's revision (main, sub). Main revisions must be
+ * contiguous, and the sub revisions of each must count 0, 1, 2, ... It also hashes the rows of the last revision, for the delta's footer.
  */
 export class RowSequence {
   readonly #errorFor: (rule: string) => Error;

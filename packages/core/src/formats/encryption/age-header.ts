@@ -10,7 +10,10 @@ export const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n', 'latin1');
 export const AGE_ARMOR_MAGIC = Buffer.from('-----BEGIN AGE ENCRYPTED FILE-----', 'latin1');
 /** Maximum header size; 20 post-quantum recipients need less. */
 export const AGE_HEADER_BYTES_MAX = 64 * 1024;
-/** Our own stanza with the "clear facts": metadata that is readable without a key, such as the recipients. age ignores unknown stanzas. */
+/**
+ * The name of our own header stanza. It holds metadata that is readable without a key (the "clear facts"), such as the recipients. age
+ * ignores unknown stanzas.
+ */
 const FACTS_STANZA = 'etcd-ops/clear-facts-1';
 const MAC_LINE = Buffer.from('\n--- ', 'latin1');
 /** Size of an empty payload after its header: a nonce and the tag of an empty chunk. */
@@ -44,7 +47,7 @@ export async function makeAgeHeader(recipients: Recipients, delta?: ClearDeltaFa
   if (fileKey === undefined || ageHeaderBytes(header) !== header.length) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `The header of an encrypted object would have ${header.length} bytes`,
-      remedy: { en: 'Name fewer recipients.', zh: '请减少接收者（recipient）的数量。' },
+      remedy: { en: 'Use fewer recipients.', zh: '请减少接收者（recipient）的数量。' },
     });
   }
   return { header, fileKey };
@@ -60,7 +63,7 @@ export function ageHeaderBytes(bytes: Buffer): number | undefined {
     const armored = AGE_ARMOR_MAGIC.subarray(0, begin.length).equals(begin)
       ? ' but is armored: `age --decrypt` reads it'
       : '';
-    throw damagedAge(`it does not begin like a binary age file${armored}`);
+    throw damagedAge(`it is not a binary age file${armored}`);
   }
   const macLine = bytes.indexOf(MAC_LINE);
   const end = macLine === -1 ? -1 : bytes.indexOf('\n', macLine + MAC_LINE.length);
@@ -70,7 +73,7 @@ export function ageHeaderBytes(bytes: Buffer): number | undefined {
 }
 
 /**
- * Reads the clear-text facts of a header; undefined for a file that another program encrypted.
+ * Reads the unencrypted metadata in a header. Returns undefined for a file that another program encrypted.
  * @throws EtcdOpsError OBJECT_DAMAGED
  */
 export async function readClearFacts(header: Buffer): Promise<ClearFacts | undefined> {
@@ -112,7 +115,7 @@ export async function openAgeHeader(
   });
   if (unwrapped !== 'no-identity') return { ...unwrapped, facts };
   const holder = facts?.recipients.find((fingerprint) => identities.fingerprints.includes(fingerprint));
-  if (holder !== undefined) throw damagedAge(`the identity of its recipient ${holder} does not open its header`);
+  if (holder !== undefined) throw damagedAge(`the private key for its recipient ${holder} cannot decrypt its header`);
   throw identityMissing(name, facts, identities);
 }
 
@@ -121,24 +124,24 @@ function identityMissing(
   facts: ClearFacts | undefined,
   identities: Identities | undefined,
 ): EtcdOpsError {
-  const to = facts === undefined ? 'recipients that it does not name' : facts.recipients.join(' or ');
+  const to = facts === undefined ? 'unknown recipients' : facts.recipients.join(' or ');
   const given =
     identities === undefined
-      ? 'no identity was given'
-      : `the identities given are of ${identities.fingerprints.join(', ')}`;
+      ? 'no private key (identity) was given'
+      : `the given private keys belong to ${identities.fingerprints.join(', ')}`;
   const find =
     facts === undefined
       ? { en: '', zh: '' }
       : {
-          en: ` Its key file holds ${to} in the line "# public key".`,
+          en: ` The right key file has ${to} in its "# public key" line.`,
           zh: `该密钥文件的 "# public key" 一行中写有 ${facts.recipients.join(' 或 ')}。`,
         };
   return new EtcdOpsError('IDENTITY_MISSING', {
-    message: `${name} is encrypted to ${to}, and ${given}`,
+    message: `${name} is encrypted to ${to}, but ${given}`,
     facts: { encryptedTo: to },
     remedy: (say) => ({
-      en: `Give the identity with ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.${find.en}`,
-      zh: `请用 --identity-file 给出密钥（identity）文件；服务请用 ETCD_OPS_IDENTITY_FILE。${find.zh}`,
+      en: `Specify the private key with ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.${find.en}`,
+      zh: `请用 --identity-file 指定密钥（identity）文件；服务请用 ETCD_OPS_IDENTITY_FILE。${find.zh}`,
     }),
   });
 }

@@ -26,13 +26,13 @@ export function sealedBytesOf(plainBytes: number): number {
 export function plainBytesOf(sealedBytes: number): number {
   const chunks = Math.max(1, Math.ceil(sealedBytes / SEALED_CHUNK_BYTES));
   const plainBytes = sealedBytes - chunks * AGE_TAG_BYTES;
-  if (plainBytes < 0 || sealedBytesOf(plainBytes) !== sealedBytes) throw damagedAge('its payload is cut short');
+  if (plainBytes < 0 || sealedBytesOf(plainBytes) !== sealedBytes) throw damagedAge('its payload is truncated');
   return plainBytes;
 }
 
 /** Encrypts or decrypts one payload chunk by chunk. */
 export class AgePayload {
-  // Created once: wrapping the key and filling a new nonce for each chunk would cost as much as half of its encryption.
+  // The key object is created once, because creating it and a new nonce for each chunk would add half of the cost of encrypting the chunk.
   readonly #key: KeyObject;
   readonly #nonce = new Uint8Array(LAST_FLAG_OFFSET + 1);
   readonly #counter = new DataView(this.#nonce.buffer);
@@ -56,7 +56,7 @@ export class AgePayload {
    */
   open(sealed: Buffer, index: number, last: boolean): Buffer {
     const end = sealed.length - AGE_TAG_BYTES;
-    if (end < 0 || sealed.length > SEALED_CHUNK_BYTES) throw damagedAge(`chunk ${index} of its payload is cut short`);
+    if (end < 0 || sealed.length > SEALED_CHUNK_BYTES) throw damagedAge(`chunk ${index} of its payload is truncated`);
     // An empty last chunk would be a second encoding of the same plain bytes, so it is refused.
     if (last && end === 0 && index > 0) throw damagedAge('its payload ends with an empty chunk');
     const decipher = createDecipheriv(CIPHER, this.#key, this.#nonceOf(index, last), TAG);
@@ -65,7 +65,7 @@ export class AgePayload {
     try {
       decipher.final();
     } catch (cause) {
-      const rule = `chunk ${index} of its payload fails its authentication: it was changed, moved or cut`;
+      const rule = `chunk ${index} of its payload fails its authentication: it was modified, moved or truncated`;
       throw damagedAge(rule, cause);
     }
     return plain;

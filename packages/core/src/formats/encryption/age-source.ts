@@ -16,12 +16,12 @@ export interface ByteSource {
   read(offset: number, length: number): Promise<Buffer>;
 }
 
-/** Enough for a header with two recipients and a delta's facts. */
+/** The size of the first read, which is enough for a header with two recipients and a delta's metadata. */
 const HEAD_READ_BYTES = 4 * 1024;
 const SEALED_CHUNK_BYTES = AGE_CHUNK_BYTES + AGE_TAG_BYTES;
 
 /**
- * Reads the clear-text facts of an encrypted object with one small read; undefined when another program encrypted it.
+ * Reads the unencrypted metadata of an encrypted object with one small read. Returns undefined if another program encrypted the object.
  * @throws EtcdOpsError OBJECT_DAMAGED, and errors of the source.
  */
 export async function readSourceFacts(source: ByteSource): Promise<ClearFacts | undefined> {
@@ -29,13 +29,13 @@ export async function readSourceFacts(source: ByteSource): Promise<ClearFacts | 
   return await readClearFacts(head.subarray(0, headerBytes));
 }
 
-/** As `readSourceFacts`, but refuses a delta whose size contradicts its header. That shows a truncation without a key. */
+/** Like `readSourceFacts`, but rejects a delta whose size does not match its header. This detects truncation without a decryption key. */
 export async function readFactsOfWhole(source: ByteSource): Promise<ClearFacts | undefined> {
   const { head, headerBytes } = await readHead(source);
   const facts = await readClearFacts(head.subarray(0, headerBytes));
   const bytes = plainBytesOf(source.bytes - headerBytes - AGE_NONCE_BYTES);
   if (facts?.delta === undefined || facts.delta.plainBytes === bytes) return facts;
-  throw damagedAge(`it holds ${bytes} bytes, and its header says ${facts.delta.plainBytes}`);
+  throw damagedAge(`it has ${bytes} bytes, but its header says ${facts.delta.plainBytes}`);
 }
 
 /**
@@ -52,8 +52,8 @@ export interface OpenedAgeSource extends ByteSource {
 }
 
 /**
- * Opens an encrypted source for random access to its plain bytes. Only the chunks that contain the requested bytes are fetched, and each is
- * checked. The last chunk is marked as such, which also proves the size.
+ * Opens an encrypted source for random access to its plaintext. Only the chunks that contain the requested bytes are downloaded, and each
+ * is authenticated. The last chunk is marked as the last, which also authenticates the size.
  * @throws EtcdOpsError IDENTITY_MISSING naming the object, OBJECT_DAMAGED, and errors of the source.
  */
 export async function openAgeSource(

@@ -68,7 +68,7 @@ async function* byBlocks(
 ): AsyncGenerator<Buffer, void, undefined> {
   const cutter = new BlockCutter(blockBytes);
   let index = 0;
-  // Passed on without joining them: the copy would cost a third of the encryption.
+  // The pieces are passed on separately, because joining them would add a third to the cost of encryption.
   for await (const bytes of source) {
     for (const block of cutter.add(bytes)) yield* turn(block, index++, false);
   }

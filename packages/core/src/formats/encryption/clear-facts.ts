@@ -17,7 +17,7 @@ const deltaFactsSchema = lazily(() =>
     lastRevision: revisionField(),
     /** Size of the delta before encryption. */
     plainBytes: countField(),
-    /** Sealed `deltaContentSha256`: shows whether another writer's delta is the same. */
+    /** The sealed `deltaContentSha256`, which shows whether a delta from another uploader has the same content. */
     content: sealedField(),
     /** Sealed RevisionDigest of the rows of `lastRevision`: shows whether the cluster continues from there. */
     lastRevisionDigest: sealedField(),
@@ -25,8 +25,8 @@ const deltaFactsSchema = lazily(() =>
 );
 
 /**
- * Clear-text facts of an encrypted object. They are stored in the age header as a custom stanza, which every age implementation ignores.
- * The header's MAC binds them to the object for holders of a key; their own checksum reveals damage without a key.
+ * The unencrypted metadata of an encrypted object. It is stored in the age header as a custom stanza, which every age implementation
+ * ignores. With the key, the header's MAC authenticates it. Without the key, its own checksum reveals damage.
  */
 export const clearFactsSchema = lazily(() =>
   z.object({
@@ -51,7 +51,7 @@ export function encodeClearFacts(facts: ClearFacts): Buffer {
   return encodeDocument(KIND, facts);
 }
 
-/** @throws EtcdOpsError OBJECT_DAMAGED naming the broken rule. */
+/** @throws EtcdOpsError OBJECT_DAMAGED with the failed check. */
 export function decodeClearFacts(bytes: Uint8Array): ClearFacts {
   return decodeDocument(KIND, bytes);
 }

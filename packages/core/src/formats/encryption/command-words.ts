@@ -5,7 +5,7 @@ const PIECE = /(?<space>\s+)|'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[^])*)"|\
 /** These characters have a meaning in a shell, so a command that contains them was written for one. */
 const OF_SHELL = /[|;&<>`$]/;
 const NO_SHELL = {
-  en: 'No shell runs it. Put pipes and variables into a script and name that, or quote the character if it is meant as it is.',
+  en: 'The command is not run by a shell. If you need pipes or variables, put them into a script and specify the script. To use the character literally, quote it.',
   zh: '它不经过 shell 运行。请把管道和变量写进脚本并指定该脚本；若就是指该字符本身，请加引号。',
 };
 
@@ -16,7 +16,7 @@ const NO_SHELL = {
 export function commandWords(text: string): [program: string, ...args: string[]] {
   const [program = '', ...args] = text.trimStart().startsWith('[') ? listedWords(text) : splitWords(text);
   if (program === '' || text.includes('\0')) {
-    throw invalidKeys({ en: '--identity-command names no program', zh: '--identity-command 没有指定程序' });
+    throw invalidKeys({ en: '--identity-command does not specify a program', zh: '--identity-command 没有指定程序' });
   }
   return [program, ...args];
 }
@@ -63,7 +63,7 @@ function listedWords(text: string): string[] {
   }
   throw invalidKeys(
     {
-      en: '--identity-command begins with [ but is no JSON list of strings',
+      en: '--identity-command begins with [ but is not a JSON list of strings',
       zh: '--identity-command 以 [ 开头，却不是 JSON 字符串列表',
     },
     { en: 'Write ["program", "argument"].', zh: '请写成 ["program", "argument"]。' },

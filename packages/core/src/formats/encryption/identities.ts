@@ -9,7 +9,7 @@ import { invalidKeys, readKeyFile } from './key-file.ts';
 import { fingerprintOf, isHybrid } from './recipients.ts';
 
 const IDENTITIES_MAX = 100;
-/** More than the deltas of a merged chain. */
+/** The maximum number of cached file keys, which is more than the number of deltas in a merged chain. */
 const FILE_KEYS_MAX = 256;
 /** Begins the line in which a key file lists its confirmed recipients. */
 export const CONFIRMED_COMMENT = '# confirmed recipients:';
@@ -31,7 +31,10 @@ export class Identities {
   readonly #secrets: readonly string[];
   /** Reused, because it has already derived the public keys. */
   #decrypter: Promise<Decrypter> | undefined;
-  /** By the hash of their headers. A command opens each delta several times, and a key exchange costs more than a small delta. */
+  /**
+   * The decrypted file keys, by the hash of their headers. A command opens each delta several times, and a key exchange costs more than
+   * decrypting a small delta.
+   */
   readonly #fileKeys = new Map<string, Uint8Array>();
 
   private constructor(secrets: readonly string[], recipients: readonly string[], confirmed = recipients) {
@@ -41,7 +44,7 @@ export class Identities {
     this.fingerprints = recipients.map(fingerprintOf);
   }
 
-  /** Makes a new identity, which is post-quantum if the recipients beside it are. */
+  /** Generates a new identity. It is post-quantum if the recipients in `beside` are. */
   static async generate({ beside = [] }: { beside?: readonly string[] } = {}): Promise<Identities> {
     const age = await import('age-encryption');
     const secret = await (beside.some(isHybrid) ? age.generateHybridIdentity() : age.generateX25519Identity());
@@ -57,8 +60,8 @@ export class Identities {
   }
 
   /**
-   * Reads identity files, and the output of a command. The command MUST come from this host's flags, variables or files: whoever can change
-   * a cluster's configuration in NATS or in the store must not be able to run programs here.
+   * Reads identity files, and the output of a command. The command MUST come from this host's flags, environment variables or files.
+   * Otherwise anyone who can change a cluster's configuration in NATS or in the store could run programs on this host.
    * @throws EtcdOpsError CONFIG_INVALID, IDENTITY_COMMAND_FAILED.
    */
   static async from({
@@ -96,7 +99,7 @@ export class Identities {
     }
     if (secrets.length > IDENTITIES_MAX) {
       throw invalidKeys({
-        en: `${secrets.length} identities are more than ${IDENTITIES_MAX}`,
+        en: `${secrets.length} private keys were given, and the limit is ${IDENTITIES_MAX}`,
         zh: `有 ${secrets.length} 个密钥，超过了上限 ${IDENTITIES_MAX}`,
       });
     }
@@ -168,8 +171,8 @@ export class Identities {
   }
 
   /**
-   * Derives another identity from the first one, which cannot be computed from the result. Both kinds of identity are 32 bytes in Bech32
-   * (https://c2sp.org/age).
+   * Derives a new identity from the first identity. The original cannot be computed from the result. Classic and post-quantum identities
+   * are both 32 bytes in Bech32 (https://c2sp.org/age).
    */
   async derive(purpose: string): Promise<Identities> {
     const { bech32 } = await import('@scure/base');
@@ -180,7 +183,7 @@ export class Identities {
     return await Identities.from({ texts: [{ name: purpose, text }] });
   }
 
-  /** Returns the secrets in the form of `age-keygen`. The text belongs in a private file, and nowhere else. */
+  /** Returns the private keys in the format of `age-keygen`. The text must be written only to a private file. */
   keyFileText(): string {
     return this.#secrets.map((secret, index) => `# public key: ${this.recipients[index]}\n${secret}\n`).join('');
   }
@@ -198,19 +201,19 @@ function placeOf(name: string, line: number): LocalizedText {
   return { en: `${name}, line ${line}`, zh: `${name} 第 ${line} 行` };
 }
 
-/** Says what a text without a key holds instead, by its first line that is no comment. */
+/** Throws an error that says what a text without a private key contains instead, based on its first line that is not a comment. */
 function refuseKeyless(name: string, whole: string): never {
   const lines = whole.split('\n').map(plainValue);
   const index = lines.findIndex((line) => line !== '' && !line.startsWith('#'));
   if (index < 0) {
-    throw invalidKeys({ en: `${name} holds no identity`, zh: `${name} 中没有密钥（identity）` });
+    throw invalidKeys({ en: `${name} contains no private key (age identity)`, zh: `${name} 中没有密钥（identity）` });
   }
   const [text, where] = [lines[index]!, placeOf(name, index + 1)];
   if (text.startsWith('-----BEGIN AGE ENCRYPTED FILE') || text.startsWith('age-encryption.org/')) {
     throw invalidKeys(
       { en: `${where.en}: the identity file is itself encrypted`, zh: `${where.zh}：密钥文件本身已加密` },
       {
-        en: 'Decrypt it to a place in memory first: `age --decrypt key.age > /dev/shm/key.txt`.',
+        en: 'Decrypt it to a memory-backed file first: `age --decrypt key.age > /dev/shm/key.txt`.',
         zh: '请先把它解密到内存中：`age --decrypt key.age > /dev/shm/key.txt`。',
       },
     );
@@ -218,16 +221,16 @@ function refuseKeyless(name: string, whole: string): never {
   if (/^-----BEGIN|^ssh-/.test(text)) {
     throw invalidKeys(
       {
-        en: `${where.en} is an SSH key, which etcd-ops does not decrypt with`,
+        en: `${where.en} is an SSH key, which etcd-ops cannot use for decryption`,
         zh: `${where.zh}是 SSH 密钥，etcd-ops 不用它解密`,
       },
-      { en: 'Use a key of `age-keygen`.', zh: '请使用 `age-keygen` 生成的密钥。' },
+      { en: 'Use a key created by `age-keygen`.', zh: '请使用 `age-keygen` 生成的密钥。' },
     );
   }
   if (text.startsWith('AGE-PLUGIN-')) {
     throw invalidKeys({
-      en: `${where.en} needs an age plugin, and etcd-ops runs none`,
-      zh: `${where.zh}需要 age 插件，而 etcd-ops 不运行插件`,
+      en: `${where.en} needs an age plugin, and etcd-ops does not support plugins`,
+      zh: `${where.zh}需要 age 插件，而 etcd-ops 不支持插件`,
     });
   }
   throw invalidKeys(
@@ -242,14 +245,14 @@ async function recipientOfSecret(text: string, where: LocalizedText): Promise<st
     new Decrypter().addIdentity(text);
     return await identityToRecipient(text);
   } catch {
-    // The library's message might quote its input.
+    // The library's message is dropped, because it might quote the key.
     throw invalidKeys(
       {
         en: `${where.en} is not an age identity: its checksum does not match`,
         zh: `${where.zh}不是 age 密钥：校验和不匹配`,
       },
       {
-        en: 'A character is wrong or missing. Compare the 58 characters behind the prefix with the original.',
+        en: 'A character is wrong or missing. Compare the 58 characters after the prefix with the original.',
         zh: '有字符错误或缺失。请将前缀之后的 58 个字符与原件核对。',
       },
     );

@@ -6,9 +6,9 @@ import { invalidKeys } from './key-file.ts';
 
 const OUTPUT_BYTES_MAX = 256 * 1024;
 const TIMEOUT_MS = 60_000;
-/** A person may have to type a PIN, or touch a token. */
+/** The timeout at a terminal is long, because the user may have to type a PIN or touch a hardware token. */
 const AT_TERMINAL_TIMEOUT_MS = 600_000;
-/** An agent that the program has started may keep its output open. */
+/** How long to wait for output after the program has exited. An agent that the program started may keep the pipe open. */
 const DRAIN_MS = 1000;
 const STDERR_CHARACTERS_MAX = 300;
 const IDENTITY = /AGE-SECRET-KEY-/i;
@@ -24,7 +24,7 @@ const answers = new Map<string, Promise<KeyText>>();
 
 /**
  * Runs the program of `--identity-command` without a shell, and returns the identities that it prints. After one success it is not run
- * again; after a failure, the next caller tries anew.
+ * again. After a failure, the next call runs it again.
  * @throws EtcdOpsError IDENTITY_COMMAND_FAILED when it fails or hangs; CONFIG_INVALID when it cannot be started, or prints no identity.
  */
 export async function identitiesOfCommand(
@@ -43,12 +43,12 @@ export async function identitiesOfCommand(
 
 async function ask(command: string, timeoutMs: number | undefined): Promise<KeyText> {
   const [program, ...args] = commandWords(command);
-  // The likeliest mistake must not put the key into a message.
+  // The most likely mistake is to pass the key itself, which must not end up in an error message.
   if (IDENTITY.test(program)) {
     throw invalidKeys(
       { en: '--identity-command is a key, not a program', zh: '--identity-command 的值是密钥，而不是程序' },
       {
-        en: 'Name a program that prints the key, or use --identity-file.',
+        en: 'Specify a program that prints the key, or use --identity-file.',
         zh: '请指定一个输出密钥的程序，或使用 --identity-file。',
       },
     );
@@ -59,11 +59,11 @@ async function ask(command: string, timeoutMs: number | undefined): Promise<KeyT
   if (text !== undefined) return { text, name };
   throw invalidKeys(
     {
-      en: `${name} (--identity-command) ${output.length === 0 ? 'is empty' : 'holds no age identity'}`,
+      en: `${name} (--identity-command) ${output.length === 0 ? 'is empty' : 'contains no age identity'}`,
       zh: `--identity-command 的输出${output.length === 0 ? '是空的' : '中没有 age 密钥'}`,
     },
     {
-      en: 'It must print AGE-SECRET-KEY-1... as it is, in Base64, or as a value in JSON.',
+      en: 'The program must print AGE-SECRET-KEY-1... as plain text, in Base64, or as a value in JSON.',
       zh: '它必须输出 AGE-SECRET-KEY-1...：原样、Base64 编码，或作为 JSON 中的值。',
     },
   );
@@ -78,7 +78,10 @@ function textOf(bytes: Uint8Array): string {
   }
 }
 
-/** The clients of key services print JSON, Base64, or Base64 inside JSON, and there is no shell for a pipe that unwraps it. */
+/**
+ * Extracts the key from a program's output. The clients of key services print JSON, Base64, or Base64 inside JSON, and without a shell the
+ * user cannot pipe the output through a decoder.
+ */
 function keyTextIn(text: string): string | undefined {
   const found = stringsIn(text).flatMap((value) => {
     const plain = /^[\w+/=\s-]+$/.test(value) && !IDENTITY.test(value) ? textOf(Buffer.from(value, 'base64')) : value;
@@ -87,7 +90,7 @@ function keyTextIn(text: string): string | undefined {
   return found.length === 0 ? undefined : found.join('\n');
 }
 
-/** All strings of a JSON document; any other text is its own only string. */
+/** Returns all strings in a JSON document. Text that is not JSON is returned as a single string. */
 function stringsIn(text: string): string[] {
   const strings: string[] = [];
   try {
@@ -102,20 +105,20 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   const isAtTerminal = process.stdin.isTTY && process.stderr.isTTY;
   const timeoutMs = givenMs ?? (isAtTerminal ? AT_TERMINAL_TIMEOUT_MS : TIMEOUT_MS);
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
-  // Questions of the program reach a person. Elsewhere its standard error would be our log, and is kept out of it.
-  // Loaded only here: most commands start no program, and it takes a millisecond.
+  // At a terminal, the program's prompts are shown to the user. Elsewhere its standard error is kept out of our log. The module is loaded
+  // only here, because loading takes a millisecond and most commands start no program.
   const { spawn } = process.getBuiltinModule('node:child_process');
   const child = spawn(program, args, {
     stdio: isAtTerminal ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'],
   });
   let [output, errorOutput] = [Buffer.alloc(0), ''];
   let timer: Disposable = new ResponseTimer(
-    () => reject(failed(program, `did not end within ${stretched(timeoutMs) / 1000} s`, errorOutput)),
+    () => reject(failed(program, `did not finish within ${stretched(timeoutMs) / 1000} s`, errorOutput)),
     timeoutMs,
   );
   const finish = (): void => {
     const { exitCode, signalCode } = child;
-    const how = exitCode === null ? `was ended by ${signalCode}` : `ended with exit code ${exitCode}`;
+    const how = exitCode === null ? `was killed by ${signalCode}` : `exited with code ${exitCode}`;
     if (exitCode === 0) resolve(output);
     else reject(failed(program, how, errorOutput));
   };
@@ -124,7 +127,7 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
     if (output.length <= OUTPUT_BYTES_MAX) return;
     reject(
       invalidKeys({
-        en: `${program} (--identity-command) printed more than ${OUTPUT_BYTES_MAX} bytes, which is no key`,
+        en: `${program} (--identity-command) printed more than ${OUTPUT_BYTES_MAX} bytes, which is too much for a key`,
         zh: `${program}（--identity-command）输出超过 ${OUTPUT_BYTES_MAX} 字节，不可能是密钥`,
       }),
     );
@@ -132,7 +135,7 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     if (errorOutput.length < OUTPUT_BYTES_MAX) errorOutput += text;
   });
-  // Node's own error lists the arguments.
+  // Node's own error is dropped, because it lists the arguments, which may contain a token.
   child.once('error', ({ code }: NodeJS.ErrnoException) => reject(notStarted(program, code)));
   child.once('close', finish);
   child.once('exit', () => {
@@ -154,13 +157,16 @@ function notStarted(program: string, code: string | undefined): EtcdOpsError {
       zh: `--identity-command 的程序 ${program} ${code === 'ENOENT' ? '不存在' : `无法启动（${code}）`}`,
     },
     {
-      en: 'Install it and make it executable, or give its whole path.',
+      en: 'Install it and make it executable, or specify its full path.',
       zh: '请安装它并赋予执行权限，或给出完整路径。',
     },
   );
 }
 
-/** A program that fails with its debug output on may print the key, or a token: long runs of letters and digits are left out. */
+/**
+ * Builds the error for a failed program. Long runs of letters and digits are removed from its output, because debug output may contain the
+ * key or a token.
+ */
 function failed(program: string, how: string, errorOutput: string): EtcdOpsError {
   const stderrText = errorOutput
     .replaceAll(/AGE-SECRET-KEY-\S*|[\w+/=]{40,}/gi, '***')

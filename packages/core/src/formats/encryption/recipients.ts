@@ -1,7 +1,7 @@
 import { plainValue } from '../../base/plain-value.ts';
 import { invalidKeys, readKeyFile } from './key-file.ts';
 
-/** Recipients of encrypted objects. Public keys, not secret. */
+/** The recipients of encrypted objects. They are public keys, so they are not secret. */
 export interface Recipients {
   /** `age1...`, as accepted by the library and the `age` tool. */
   readonly texts: readonly string[];
@@ -17,7 +17,8 @@ export interface RecipientsSpec {
 export const RECIPIENTS_MAX = 20;
 const FINGERPRINT_LETTERS = 20;
 /**
- * The first 20 characters of a recipient. Enough to distinguish keys, and to find the key file, which contains the recipient in a comment.
+ * A fingerprint is the first 20 characters of a recipient. That is enough to distinguish keys, and to find the key file, which contains the
+ * recipient in a comment.
  */
 export const FINGERPRINT = /^age1[0-9a-z]{16}$/;
 
@@ -42,11 +43,14 @@ export async function readRecipients({ recipients = [], recipientsFile }: Recipi
 export async function checkRecipients(given: readonly string[]): Promise<Recipients> {
   const texts = [...new Set(given.map(plainValue))];
   if (texts.length === 0) {
-    throw invalidKeys({ en: 'Encryption is asked for, and there is no recipient', zh: '要求加密，却没有接收者' });
+    throw invalidKeys({
+      en: 'Encryption is enabled, but no recipient (public key) is configured',
+      zh: '已启用加密，但没有配置接收者（公钥）',
+    });
   }
   if (texts.length > RECIPIENTS_MAX) {
     throw invalidKeys({
-      en: `${texts.length} recipients are more than ${RECIPIENTS_MAX}`,
+      en: `${texts.length} recipients were given, and the limit is ${RECIPIENTS_MAX}`,
       zh: `有 ${texts.length} 个接收者，超过了上限 ${RECIPIENTS_MAX}`,
     });
   }
@@ -54,8 +58,8 @@ export async function checkRecipients(given: readonly string[]): Promise<Recipie
   const hybrids = texts.filter(isHybrid).length;
   if (hybrids > 0 && hybrids < texts.length) {
     throw invalidKeys({
-      en: 'Post-quantum recipients (age1pq1...) and others are mixed: the others would undo what the first are for',
-      zh: '后量子接收者（age1pq1...）与其他接收者混用：后者会使前者失去意义',
+      en: 'Post-quantum recipients (age1pq1...) cannot be mixed with classic recipients, which would defeat the post-quantum protection',
+      zh: '后量子接收者（age1pq1...）不能与传统接收者混用，否则后量子保护会失效',
     });
   }
   return { texts, fingerprints: texts.map(fingerprintOf) };
@@ -75,7 +79,7 @@ async function checkOne(text: string): Promise<void> {
   if (/^(?:ssh-|ecdsa-)/.test(text)) {
     throw invalidKeys(
       {
-        en: `${shown} is an SSH key, which etcd-ops does not encrypt to`,
+        en: `${shown} is an SSH key, which etcd-ops cannot use for encryption`,
         zh: `${shown} 是 SSH 密钥，etcd-ops 不用它加密`,
       },
       { en: 'Create a separate key: `age-keygen -o key.txt`.', zh: '请另建一个密钥：`age-keygen -o key.txt`。' },
@@ -84,8 +88,8 @@ async function checkOne(text: string): Promise<void> {
   if (/^age1(?:tag|tagpq)1/.test(text) || (/^age1[a-z0-9-]+1/.test(text) && !isHybrid(text) && text.length !== 62)) {
     throw invalidKeys(
       {
-        en: `${shown} needs an age plugin to be decrypted, and etcd-ops runs none`,
-        zh: `${shown} 解密时需要 age 插件，而 etcd-ops 不运行插件`,
+        en: `${shown} needs an age plugin to be decrypted, and etcd-ops does not support plugins`,
+        zh: `${shown} 解密时需要 age 插件，而 etcd-ops 不支持插件`,
       },
       { en: 'Create a separate key: `age-keygen -o key.txt`.', zh: '请另建一个密钥：`age-keygen -o key.txt`。' },
     );
@@ -97,7 +101,7 @@ async function checkOne(text: string): Promise<void> {
     throw invalidKeys(
       { en: `${shown} is not an age recipient`, zh: `${shown} 不是 age 接收者` },
       {
-        en: 'A recipient looks like age1ql3z7h... and ends in a checksum: copy the whole of it.',
+        en: 'A recipient looks like age1ql3z7h... and ends in a checksum. Make sure that you copy all of it.',
         zh: '接收者形如 age1ql3z7h...，末尾是校验和：请完整复制。',
       },
       cause,

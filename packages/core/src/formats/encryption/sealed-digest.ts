@@ -21,8 +21,9 @@ const scryptAsync = promisify(scrypt) as (
 ) => Promise<Buffer>;
 
 /**
- * Seals a digest (64 hex digits), so that it can be stored in clear beside encrypted data. A reader who has the digest can check that it
- * matches; guessing the hashed content costs one scrypt per guess. Two seals of one digest differ.
+ * Seals a digest (64 hex digits) with a salted scrypt hash, so that it can be stored unencrypted next to encrypted data. A reader that has
+ * the digest can check that it matches, but guessing the content costs one scrypt per guess. Sealing the same digest twice gives different
+ * results.
  */
 export async function sealDigest(digest: string): Promise<string> {
   const salt = randomBytes(SALT_BYTES);

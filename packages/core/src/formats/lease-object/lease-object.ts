@@ -14,7 +14,7 @@ const CRC_OFFSET = HEADER_BYTES - 4;
 const SHA256_BYTES = 32;
 export const LEASE_OBJECT_MAGIC = Buffer.from('89454f4c0d0a1a0a', 'hex');
 
-/** Maximum number of records, because an object is held in memory. More records make more objects. */
+/** The maximum number of records, because an object is held in memory. Further records go into additional objects. */
 export const LEASE_OBJECT_RECORDS_MAX = 2 ** 18;
 /** Maximum size: header, an incompressible block, its padding, and the SHA-256. */
 export const LEASE_OBJECT_BYTES_MAX =
@@ -36,7 +36,7 @@ export interface LeaseObject {
   records: readonly LeaseRecord[];
 }
 
-/** Encodes a lease object. The same facts give the same bytes (with a codec: with the same build of its library). */
+/** Encodes a lease object. The same input gives the same bytes, provided that the same build of the compression library is used. */
 export function encodeLeaseObject(object: LeaseObject, codec: Codec = 'none', compressionLevel?: number): Buffer {
   const { records, revision } = object;
   assert(records.length > 0 && records.length <= LEASE_OBJECT_RECORDS_MAX, 'a lease object has records, and a limit');
@@ -58,7 +58,7 @@ export function encodeLeaseObject(object: LeaseObject, codec: Codec = 'none', co
 
 /**
  * Decodes a whole lease object.
- * @throws EtcdOpsError OBJECT_DAMAGED naming the rule.
+ * @throws EtcdOpsError OBJECT_DAMAGED with the failed check.
  */
 export function decodeLeaseObject(bytes: Buffer): LeaseObject & { codec: Codec } {
   try {
@@ -68,7 +68,7 @@ export function decodeLeaseObject(bytes: Buffer): LeaseObject & { codec: Codec }
   }
 }
 
-/** Distinguishes objects of one revision and time in their names: 8 hex digits, independent of the codec. */
+/** Returns 8 hex digits that distinguish the names of objects with the same revision and time. They do not depend on the codec. */
 export function leaseObjectTag(object: LeaseObject): string {
   const facts = encodeHeader(object, 'none');
   return createHash('sha256').update(facts).update(encodeLeaseRecords(object.records)).digest('hex').slice(0, 8);
@@ -92,7 +92,8 @@ function encodeHeader({ clusterId, timeline, revision, observedMs, records }: Le
 function decode(bytes: Buffer): LeaseObject & { codec: Codec } {
   if (bytes.length < LEASE_OBJECT_BYTES_MIN) throw new Error(`${bytes.length} bytes are too few`);
   if (bytes.length > LEASE_OBJECT_BYTES_MAX) throw new Error(`${bytes.length} bytes are too many`);
-  if (!bytes.subarray(0, 8).equals(LEASE_OBJECT_MAGIC)) throw new Error('it does not begin like one');
+  if (!bytes.subarray(0, 8).equals(LEASE_OBJECT_MAGIC))
+    throw new Error('it does not start with the signature of a lease object');
   const version = bytes.readUInt16LE(8);
   if (version !== LEASE_OBJECT_VERSION) {
     throw new Error(`it has version ${version}, and this etcd-ops reads version ${LEASE_OBJECT_VERSION}`);
@@ -103,9 +104,9 @@ function decode(bytes: Buffer): LeaseObject & { codec: Codec } {
   }
   const { facts, codec, count } = decodeHeader(bytes);
   const { header, plain, length } = decodeBlock(bytes.subarray(HEADER_BYTES, end), HEADER_BYTES, 'leases');
-  if (length !== end - HEADER_BYTES) throw new Error('something follows its block');
+  if (length !== end - HEADER_BYTES) throw new Error('extra bytes follow its block');
   if (header.items !== count || plain.length !== count * LEASE_RECORD_BYTES) {
-    throw new Error(`its header promises ${count} records, and the block has ${plain.length} bytes`);
+    throw new Error(`its header declares ${count} records, but the block has ${plain.length} bytes`);
   }
   return { ...facts, codec, records: decodeLeaseRecords(plain) };
 }
@@ -122,7 +123,7 @@ function decodeHeader(bytes: Buffer): { facts: Omit<LeaseObject, 'records'>; cod
   const count = bytes.readUInt32LE(28);
   const timeline = bytes.readUInt32LE(24);
   if (timeline === 0) throw new Error('timelines are counted from 1');
-  if (count === 0 || count > LEASE_OBJECT_RECORDS_MAX) throw new Error(`${count} records are none, or too many`);
+  if (count === 0 || count > LEASE_OBJECT_RECORDS_MAX) throw new Error(`the record count ${count} is out of range`);
   return {
     facts: {
       clusterId: bytes.readBigUInt64LE(16),

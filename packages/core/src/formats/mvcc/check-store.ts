@@ -9,8 +9,8 @@ import { isTombstoneRow, rowMain } from './row-key.ts';
 import { readStoreRevisions, ROW_BUCKET } from './store-info.ts';
 
 /**
- * Checks all pages of a database as `checkBoltFile` does and hashes all its rows, in one pass.
- * @returns what HashKV gives for a store that holds just these rows: compacted at its last revision, or never.
+ * Checks all pages of a database as `checkBoltFile` does, and hashes all its rows, in one pass.
+ * @returns the HashKV of an etcd that holds exactly these rows, and was compacted at its last revision or never.
  * @throws EtcdOpsError BOLT_DAMAGED, CANCELLED
  */
 export async function checkAndHashRows(
@@ -39,7 +39,7 @@ export async function checkPagesAndRows(file: BoltFile, signal: AbortSignal | un
   });
 }
 
-/** @throws EtcdOpsError MVCC_DAMAGED unless the row holds a key of its revision. */
+/** @throws EtcdOpsError MVCC_DAMAGED unless the row holds a KeyValue that has a key and matches the row's revision. */
 export function checkRow(leaf: LeafView, entry: number): void {
   const value = leaf.value(entry);
   // Rows written by --bump-revision have no value.
@@ -49,11 +49,11 @@ export function checkRow(leaf: LeafView, entry: number): void {
     row = scanKeyValue(value);
   } catch (error) {
     if (!isEtcdOpsError(error, 'MVCC_DAMAGED')) throw error;
-    throw damagedRow(leaf, entry, `has no mvccpb.KeyValue for a value: ${error.message}`);
+    throw damagedRow(leaf, entry, `has a value that is not an mvccpb.KeyValue: ${error.message}`);
   }
-  if (row.key.length === 0) throw damagedRow(leaf, entry, 'names no key');
+  if (row.key.length === 0) throw damagedRow(leaf, entry, 'has an empty key');
   if (!isTombstoneRow(leaf, entry) && row.modRevision !== rowMain(leaf, entry)) {
-    throw damagedRow(leaf, entry, `says that it is of ${row.modRevision}`);
+    throw damagedRow(leaf, entry, `has the mod_revision ${row.modRevision}`);
   }
 }
 

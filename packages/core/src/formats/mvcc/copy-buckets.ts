@@ -15,7 +15,7 @@ interface Entry {
 const COMPACT_KEYS = ['finishedCompactRev', 'scheduledCompactRev'];
 const META = 'meta';
 
-/** Copies all buckets but that of the rows; with `compactRevision`, records a finished compaction in `meta`. */
+/** Copies all buckets except `key`, which holds the rows. With `compactRevision`, it records a finished compaction in `meta`. */
 export async function copyOtherBuckets(
   source: BoltFile,
   writer: BoltWriter,
@@ -72,10 +72,10 @@ function entriesOf(source: BoltFile, name: string, bytesMax: number): Entry[] | 
   return entries;
 }
 
-/** etcd has no nested buckets. Fail on one, because skipping it would lose data silently. */
+/** Throws for a nested bucket. etcd has none, and skipping one would silently lose data. */
 function requireNoBucket(isBucket: boolean, name: string): void {
   if (!isBucket) return;
   throw new EtcdOpsError('MVCC_DAMAGED', {
-    message: `The bucket ${name} holds a bucket: this is not an etcd database`,
+    message: `The bucket ${name} contains a nested bucket: this is not an etcd database`,
   });
 }

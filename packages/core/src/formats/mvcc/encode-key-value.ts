@@ -11,8 +11,8 @@ const LEASE = 0x30;
 const OVERHEAD_BYTES_MAX = 66;
 
 /**
- * The bytes that etcd stores for a put: fields ascending, zero fields left out. The value of a tombstone is the same with nothing but
- * the key.
+ * Encodes a KeyValue exactly as etcd stores it for a put, with fields in ascending order and zero fields omitted. The value of a tombstone
+ * has the same encoding, with only the key.
  */
 export function encodeKeyValue(row: KeyValue): Buffer {
   const { key, value } = row;

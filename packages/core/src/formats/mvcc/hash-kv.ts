@@ -12,7 +12,7 @@ import { findSupersededRows, type RevisionRange, type SupersededRows } from './s
 export interface HashKVOptions {
   /** The newest revision to include; 0 or undefined: the file's current one. */
   revision?: Revision | undefined;
-  /** Hashes as a store compacted at this revision would; default: the file's own. -1: never compacted. */
+  /** Computes the hash as if etcd had been compacted at this revision, or never for -1. The default is the file's own compact revision. */
   compactRevision?: Revision | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -25,9 +25,9 @@ export interface HashKVResult {
 }
 
 /**
- * What etcd's HashKV answers for this store: CRC-32C over the bucket's name and its rows up to `revision`, without the rows
- * at or below the compact revision that are no longer alive at `revision`. Source: etcd server/storage/mvcc/hash.go.
- * One pass when no row is at or below the compact revision, else two.
+ * Computes what etcd's HashKV would return for this database. The hash is a CRC-32C over the bucket's name and its rows up to `revision`.
+ * Rows at or below the compact revision are left out if they are no longer current at `revision`. Source: etcd server/storage/mvcc/hash.go.
+ * It takes one pass if no row is at or below the compact revision, and otherwise two.
  * @throws EtcdOpsError ETCD_COMPACTED below the compact revision, REVISION_NOT_RESTORABLE above the file's last one.
  */
 export async function hashKV(file: BoltFile, options: HashKVOptions = {}): Promise<HashKVResult> {
@@ -83,7 +83,7 @@ async function hashRows(
   return hash;
 }
 
-/** Only called for rows at or below the compact revision. */
+/** Returns whether HashKV skips a row. It is called only for rows at or below the compact revision. */
 function isFiltered(
   leaf: LeafView,
   entry: number,

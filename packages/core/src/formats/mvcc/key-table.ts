@@ -3,13 +3,13 @@ import { requireMemory } from '../../disk/require-memory.ts';
 const SEGMENTS = 64;
 const SEGMENT_SHIFT = 26;
 const FIRST_SLOTS = 16;
-/** Value + 1 (0: free), low and high half of the hash: one cache line holds five slots. */
+/** A slot has three words: the value + 1 (0 means free), and the low and high half of the hash. One cache line holds five slots. */
 const SLOT_WORDS = 3;
 
 /**
- * Maps tens of millions of user keys to small numbers. Only 64 bits of a hash are kept per key; at 10 million keys, the chance that two of
- * them collide is 1 in 300,000. Memory: 15 to 30 bytes a key. Open addressing in segments that grow one by one, so that little is held
- * twice.
+ * Maps tens of millions of etcd keys to small numbers, using 15 to 30 bytes per key. Only a 64-bit hash of each key is kept. With 10
+ * million keys, the chance of any collision is 1 in 300,000. The table uses open addressing in segments that grow one at a time, so that
+ * growing needs little extra memory.
  */
 export class KeyTable {
   size = 0;

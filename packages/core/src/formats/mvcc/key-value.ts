@@ -9,7 +9,7 @@ export interface KeyValue {
   /** 1 for a key's first value since it was created. */
   version: number;
   value: Uint8Array;
-  /** 0n: none. Signed, as in etcd. */
+  /** The lease id, or 0n for none. It is signed, as in etcd. */
   lease: bigint;
 }
 
@@ -65,7 +65,7 @@ export class ProtoScanner {
     this.#bytes = bytes;
   }
 
-  /** Moves to the next field; its content must be taken or skipped. False at the end. */
+  /** Moves to the next field, whose content the caller must then read or skip. Returns false at the end. */
   nextField(): boolean {
     if (this.#offset >= this.#bytes.length) return false;
     this.tag = this.takeNumber();

@@ -10,12 +10,12 @@ export const LEASE_RECORD_BYTES = 32;
 export const LEASE_SOURCES = ['unknown', 'ttl', 'file', 'gone'] as const;
 export type LeaseSource = (typeof LEASE_SOURCES)[number];
 
-/** What was learned about one lease, and when. Grants send no watch event, so this is recorded beside the rows. */
+/** The TTL of one lease, and when it was read. A lease grant causes no watch event, so leases are recorded separately from the rows. */
 export interface LeaseRecord {
   id: bigint;
   /** The granted TTL in seconds; 0 when unknown or gone. */
   grantedTtlSeconds: number;
-  /** The store revision that etcd named in its answer. */
+  /** The revision in the header of etcd's response. */
   askedAtRevision: number;
   source: LeaseSource;
 }

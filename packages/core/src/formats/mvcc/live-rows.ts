@@ -1,7 +1,9 @@
 import { requireMemory } from '../../disk/require-memory.ts';
 import { KeyHash } from './key-table.ts';
 
-/** Records are addressed in units of 8 bytes: the chunk in the upper bits, the place in it in the lower 17. */
+/**
+ * Records are addressed in units of 8 bytes. The upper bits of an address select the chunk, and the lower 17 bits are the position in it.
+ */
 const UNIT_BYTES = 8;
 const CHUNK_SHIFT = 17;
 const CHUNK_UNITS = 1 << CHUNK_SHIFT;
@@ -39,7 +41,7 @@ export class LiveRows {
   readonly #hash = new KeyHash();
   readonly #chunks: Chunk[] = [];
   #usedUnits = CHUNK_UNITS;
-  /** By size, the address + 1 of a free record; its first word links to the next one. */
+  /** The free lists by record size. Each entry is the address + 1 of a free record, whose first word links to the next one. */
   readonly #free = new Map<number, number>();
 
   /** `position` identifies the row, and `rowBytes` is its size. */
@@ -176,7 +178,7 @@ export class LiveRows {
       slots[slot + 1] = old[from + 1]!;
     }
     this.#slots = slots;
-    // The garbage collector would free it much later.
+    // The old table is freed now, because the garbage collector would free it much later.
     old.buffer.transfer(0);
   }
 }

@@ -12,7 +12,7 @@ export interface RowsAboveOptions {
   upTo?: Revision | undefined;
   /** A block ends with the row that reaches this size; default 256 KiB. */
   blockBytes?: number | undefined;
-  /** Gets the stored KeyValue at [start, end); default: all rows are wanted. */
+  /** Filters the rows. It receives the stored KeyValue at [start, end). By default, all rows are returned. */
   isWanted?: ((bytes: Buffer, start: number, end: number) => boolean) | undefined;
 }
 

@@ -14,7 +14,7 @@ export interface StoredAlarm {
   alarm: string;
 }
 
-/** The revisions of a store. */
+/** The current revision and the compaction revisions of an etcd database. */
 export interface StoreRevisions {
   /** Main revision of the last row; 0 when there is no row. */
   lastRow: Revision;
@@ -24,11 +24,11 @@ export interface StoreRevisions {
   finishedCompact: Revision;
   /** Rows at or below this revision may be missing. -1: never compacted. */
   compactRevision: Revision;
-  /** The store's current revision, 1 for an empty one. May be above `lastRow` when compaction took the newest rows. */
+  /** The current revision, which is 1 for an empty database. It may be above `lastRow` if compaction removed the newest rows. */
   revision: Revision;
 }
 
-/** Facts about the store in a database file, read from a handful of pages. */
+/** The metadata of an etcd database file, which is read from a handful of pages. */
 export interface StoreInfo extends StoreRevisions {
   consistentIndex: bigint;
   /** etcd 3.5 and newer. */
@@ -50,7 +50,7 @@ export function readStoreInfoAt(path: string): StoreInfo {
   return readStoreInfo(file);
 }
 
-/** @throws EtcdOpsError MVCC_DAMAGED when the file is sound bbolt but no etcd store, BOLT_DAMAGED when it is damaged. */
+/** @throws EtcdOpsError MVCC_DAMAGED if the file is valid bbolt but not an etcd database, and BOLT_DAMAGED if it is damaged. */
 export function readStoreInfo(file: BoltFile): StoreInfo {
   const { rows, meta } = storeBuckets(file);
   const revisions = readStoreRevisions(file);

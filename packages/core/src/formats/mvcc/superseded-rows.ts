@@ -60,8 +60,9 @@ export async function findSupersededRows(
 }
 
 /**
- * One pass over the rows up to `revision`. For each key with rows at or below `compactRevision`, the table holds the newest of them; every
- * later row of the key, or a tombstone, marks it. Memory: 12 to 40 bytes for each such key, one bit per row.
+ * Marks the superseded rows in one pass over the rows up to `revision`. For each key with rows at or below `compactRevision`, a table holds
+ * the newest of those rows. Any later row or tombstone of the key marks that row. It needs 12 to 40 bytes for each such key, and one bit
+ * per row.
  */
 export async function markSupersededRows(
   bucket: Bucket,
@@ -91,7 +92,7 @@ export async function markSupersededRows(
   return { superseded, lastIsPut };
 }
 
-/** Whether a key that has rows only above the compact revision is alive. Called only when no other key is. */
+/** Returns whether any key exists that has rows only above the compact revision. It is called only if no other key exists. */
 async function anyAliveAbove(bucket: Bucket, range: RevisionRange, yielder: Yielder): Promise<boolean> {
   const states = new KeyTable();
   const hash = new KeyHash();

@@ -17,7 +17,7 @@ export interface RevisionKey {
   tombstone: boolean;
 }
 
-/** Writes the 17 or 18 bytes of a revision key at `offset`; returns the offset behind them. */
+/** Writes the 17 or 18 bytes of a revision key at `offset`, and returns the offset after them. */
 export function writeRevisionKey(
   target: Uint8Array,
   offset: number,

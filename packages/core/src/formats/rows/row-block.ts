@@ -6,11 +6,11 @@ import { compareBytes } from '../../base/compare-bytes.ts';
 import { REVISION_KEY_BYTES, readMain, TOMBSTONE_KEY_BYTES, writeRevisionKey, type Revision } from './revision.ts';
 
 /**
- * A row block is a run of rows of etcd's bucket `key`, as the bus carries and a delta stores them (docs/internals/FORMAT.md):
+ * A row block is a sequence of rows of etcd's bucket `key`, as NATS carries them and a delta stores them (docs/internals/FORMAT.md):
  *
  *     count u32 LE | count x (value length << 1 | tombstone) u32 LE | key 0 value 0 key 1 value 1 ...
  *
- * The last part is byte for byte what a bbolt leaf page holds, so that HashKV and restore take whole runs of it.
+ * The last part has the same bytes as a bbolt leaf page, so that HashKV and a restore can process many rows at once.
  */
 export const ROW_BLOCK_COUNT_BYTES = 4;
 export const ROW_ENTRY_BYTES = 4;
@@ -20,13 +20,13 @@ const ROW_VALUE_BYTES_MAX = 2 ** 30;
 /** Initial allocation of a builder. */
 const ROWS_MIN = 8;
 const DATA_BYTES_MIN = 512;
-/** Memory above this is kept for the next block only if this one used at least this fraction of it. */
+/** A buffer above this size is kept for the next block only if the current block used enough of it. */
 const DATA_BYTES_KEPT = 4096;
 const KEPT_SHARE = 4;
 
 /**
- * Collects rows in revision order and encodes them. Reusable: `take` empties it. A fleet has one per cluster, so a calm one holds little
- * memory.
+ * Collects rows in revision order, and encodes them. `take` empties the builder for reuse. A fleet has one builder per cluster, so the
+ * builder of an idle cluster keeps little memory.
  */
 export class RowBlockBuilder {
   #entries = new Uint32Array(0);
@@ -94,7 +94,7 @@ export class RowBlockBuilder {
     this.#entries = new Uint32Array(0);
   }
 
-  /** Makes room for a row and writes its key; returns the position of the value in `#data`. */
+  /** Reserves space for a row and writes its key. Returns the position of the value in `#data`. */
   #begin(main: Revision, sub: number, tombstone: boolean, valueLength: number): number {
     const keyBytes = tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
     this.#reserve(keyBytes + valueLength);
@@ -116,7 +116,8 @@ export class RowBlockBuilder {
   #reserve(bytes: number): void {
     const needed = this.#used + bytes;
     if (needed <= this.#data.length) return;
-    // Not from the shared pool of small buffers, which would be held as long as the builder exists.
+    // The buffer does not come from Node's shared pool, because a slice of the pool would keep the whole pool alive as long as the builder
+    // exists.
     const larger = Buffer.allocUnsafeSlow(Math.max(needed, DATA_BYTES_MIN, this.#data.length * 2));
     this.#data.copy(larger, 0, 0, this.#used);
     freeBuffer(this.#data);
@@ -142,7 +143,7 @@ export class RowBlock {
 
   /**
    * Checks lengths, key shapes and strictly ascending revision keys.
-   * @throws EtcdOpsError ROW_BLOCK_DAMAGED naming the row and the rule.
+   * @throws EtcdOpsError ROW_BLOCK_DAMAGED with the row and the failed check.
    */
   static parse(bytes: Buffer): RowBlock {
     if (bytes.length < ROW_BLOCK_COUNT_BYTES) throw damaged(`${bytes.length} bytes are too few for a row count`);
@@ -220,8 +221,8 @@ export class RowBlock {
 const LENGTH = Buffer.alloc(4);
 
 /**
- * The digest of one revision's rows: SHA-256 over (key length u32 LE, key, value length u32 LE, value) of each row in order.
- * It is what a resumed watch is compared with, and what tells a fork from a continuation (docs/internals/FORMAT.md).
+ * The digest of one revision's rows: SHA-256 over (key length u32 LE, key, value length u32 LE, value) of each row in order. A resumed
+ * watch is compared with this digest, to detect whether the cluster's history has diverged (docs/internals/FORMAT.md).
  */
 export class RevisionDigest {
   readonly #hash: Hash = createHash('sha256');

@@ -6,15 +6,15 @@ const NOT_PLAIN = /[^A-Za-z0-9_-]+/g;
 const ENCODED = /^(?:[A-Za-z0-9_-]|=[0-9A-F]{2})+$/;
 
 /**
- * Encodes the name of a cluster for object keys and bus names: every byte (of its UTF-8) outside [A-Za-z0-9_-] becomes `=XX`, upper-case
- * hex. `etcd.bak` becomes `etcd=2Ebak`.
+ * Encodes a cluster name for use in object keys and NATS names. Every UTF-8 byte outside [A-Za-z0-9_-] becomes `=XX` in upper-case hex, so
+ * `etcd.bak` becomes `etcd=2Ebak`.
  * @throws EtcdOpsError CONFIG_INVALID when the name is empty, too long, or not well-formed text.
  */
 export function encodeClusterName(name: string): string {
   if (name === '' || !name.isWellFormed()) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: `${JSON.stringify(name)} is not a name for a cluster`,
+        en: `${JSON.stringify(name)} is not a valid cluster name`,
         zh: `${JSON.stringify(name)} 不能用作集群名称`,
       },
     });
@@ -25,7 +25,7 @@ export function encodeClusterName(name: string): string {
   if (encoded.length > ENCODED_BYTES_MAX) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: `The cluster name ${JSON.stringify(`${name.slice(0, 60)}...`)} is too long: encoded it has ${encoded.length} letters, and ${ENCODED_BYTES_MAX} are allowed`,
+        en: `The cluster name ${JSON.stringify(`${name.slice(0, 60)}...`)} is too long: its encoded form has ${encoded.length} characters, and the limit is ${ENCODED_BYTES_MAX}`,
         zh: `集群名称 ${JSON.stringify(`${name.slice(0, 60)}...`)} 过长：编码后有 ${encoded.length} 个字符，最多允许 ${ENCODED_BYTES_MAX} 个`,
       },
     });

@@ -1,4 +1,7 @@
-/** Returns the folder of the displaced host's store (`displacedStore`) that a key belongs to. That repository is read by itself. */
+/**
+ * Returns the `displaced-<timeline>/` folder that contains a key, if any. Such a folder holds the backups of a host whose history has
+ * diverged (see `displacedStore`), and is read as a separate repository.
+ */
 export function displacedFolder(key: string): string | undefined {
   return /^[^/]+\/displaced-\d+\//.exec(key)?.[0];
 }

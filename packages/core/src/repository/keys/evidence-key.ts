@@ -2,20 +2,20 @@ import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 import { PROOF_KINDS, PROOF_VERDICTS, type ProofKind, type ProofVerdict } from '../proofs/proof-record.ts';
 
-/** The fields in the object key of a proof, which is the stored result of verifying a full snapshot and its deltas. */
+/** The fields in the object key of a verification result (`proof`) for a full snapshot and its deltas. */
 export interface ProofKeyFacts {
   cluster: string;
   timeline: number;
-  /** The revision and the time of the full that the proof is about: together they identify it. */
+  /** The revision and the time of the verified full snapshot, which together identify it. */
   revision: number;
   createdAtMs: number;
   provedAtMs: number;
   proof: ProofKind;
-  /** Part of the name, so that a listing alone shows a failure. */
+  /** The verdict is part of the name, so that a listing alone shows a failure. */
   verdict: ProofVerdict;
 }
 
-/** The fields in the object key of a witness, which is a member's HashKV response, stored to verify backups against. */
+/** The fields in the object key of a `witness` record, which is a member's HashKV response that backups are verified against. */
 export interface WitnessKeyFacts {
   cluster: string;
   timeline: number;
@@ -27,7 +27,7 @@ export interface WitnessKeyFacts {
 
 export type ParsedEvidenceKey = ({ kind: 'proof' } & ProofKeyFacts) | ({ kind: 'witness' } & WitnessKeyFacts);
 
-/** Returns `<cluster>/proof/`, under which one listing finds the proofs of all timelines. */
+/** Returns `<cluster>/proof/`, the folder with the verification results of all timelines. */
 export function proofPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/proof/`;
 }
@@ -37,7 +37,7 @@ export function witnessPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/witness/`;
 }
 
-/** Returns `<cluster>/proof/t<timeline>-<S>-<ms of the full>-<ms of the proof>-<edge|chain>-<ok|failed|open>.json`. */
+/** Returns `<cluster>/proof/t<timeline>-<revision>-<ms of the snapshot>-<ms of the verification>-<edge|chain>-<ok|failed|open>.json`. */
 export function proofKey(facts: ProofKeyFacts): string {
   const name = [
     positionSegment(facts),
@@ -59,7 +59,7 @@ const PROOF = new RegExp(
 );
 const WITNESS = /^([^/]+)\/witness\/t(\d{8})-(\d{20})-(\d{13})-(0|[1-9a-f][0-9a-f]{0,15})\.json$/;
 
-/** Parses the key of a proof or witness; undefined for every other key. */
+/** Parses the key of a `proof` or `witness` record. Returns undefined for every other key. */
 export function parseEvidenceKey(key: string): ParsedEvidenceKey | undefined {
   const parsed = parseProofKey(key) ?? parseWitnessKey(key);
   if (parsed === undefined || parsed.timeline === 0 || parsed.revision === 0) return undefined;
@@ -101,7 +101,7 @@ function positionSegment({ timeline, revision }: { timeline: number; revision: n
   return `t${digits(timeline, TIMELINE_DIGITS)}-${digits(revision, REVISION_DIGITS)}`;
 }
 
-/** A proof as listed; its content has not been read. */
+/** A verification result as the listing shows it. Its content has not been read. */
 export interface ProofEntry extends ProofKeyFacts {
   key: string;
 }

@@ -1,20 +1,22 @@
 import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 
-/** The encrypted files of one host, stored beside a full. Timeline, revision and time are those of the full. */
+/**
+ * The fields in the key of one host's encrypted files, which are stored next to a full snapshot and share its timeline, revision and time.
+ */
 export interface HostFilesKeyFacts {
   cluster: string;
   timeline: number;
   revision: number;
   createdAtMs: number;
   host: string;
-  /** When these files came into use. Only those of a control plane have it, because they are stored again after each change. */
+  /** When these files came into use. It is set only for the files of a control plane, which are uploaded again after each change. */
   changedAtMs?: number | undefined;
 }
 
 const HOST_FILES = /^([^/]+)\/t(\d{8})\/full\/(\d{20})-(\d{13})\.host-([^/.]+)(?:\.v(\d{13}))?\.tar\.gz\.age$/;
 
-/** The folder of a full, and the beginning of its names there. */
+/** Returns the folder of a full snapshot, and the prefix of the object names that belong to the snapshot. */
 export function hostFilesFolder(facts: Omit<HostFilesKeyFacts, 'host'>): { folder: string; full: string } {
   return {
     folder: `${encodeClusterName(facts.cluster)}/t${digits(facts.timeline, TIMELINE_DIGITS)}/full/`,
@@ -22,7 +24,10 @@ export function hostFilesFolder(facts: Omit<HostFilesKeyFacts, 'host'>): { folde
   };
 }
 
-/** `<cluster>/t<timeline>/full/<S 20 digits>-<ms 13 digits>.host-<host>[.v<ms>].tar.gz.age`: sorted beside the full. */
+/**
+ * Returns `<cluster>/t<timeline>/full/<revision 20 digits>-<ms 13 digits>.host-<host>[.v<ms>].tar.gz.age`, which sorts next to the
+ * snapshot.
+ */
 export function hostFilesKey(facts: HostFilesKeyFacts): string {
   const { folder, full } = hostFilesFolder(facts);
   const version = facts.changedAtMs === undefined ? '' : `.v${digits(facts.changedAtMs, TIME_DIGITS)}`;
@@ -46,7 +51,7 @@ export function parseHostFilesKey(key: string): ({ kind: 'host-files' } & HostFi
   };
 }
 
-/** Identifies a full within its cluster. */
+/** Returns a string that identifies a full snapshot within its cluster. */
 export function fullId(full: { timeline: number; revision: number; createdAtMs: number }): string {
   return `${full.timeline}/${full.revision}/${full.createdAtMs}`;
 }

@@ -14,7 +14,7 @@ const MANIFEST_SUFFIX = '.json';
 export interface FullKeyFacts {
   cluster: string;
   timeline: number;
-  /** S: the last revision of the file. */
+  /** The last revision in the snapshot, called S in FORMAT.md. */
   revision: number;
   createdAtMs: number;
   codec: Codec;
@@ -26,16 +26,16 @@ export interface DeltaKeyFacts {
   timeline: number;
   first: number;
   last: number;
-  /** 0 when no time is known. */
+  /** When the last revision was observed, or 0 if no time is known. */
   lastObservedMs: number;
   encryption?: Encryption | undefined;
 }
 
-/** Lease records that no later rows followed. */
+/** The fields in the key of a lease object, which holds lease records that were captured while no key changed. */
 export interface LeaseObjectKeyFacts {
   cluster: string;
   timeline: number;
-  /** The last captured revision when they were learned. */
+  /** The last captured revision at the time when the leases were read. */
   revision: number;
   observedMs: number;
   /** Hash of the content: 8 hex digits. */
@@ -43,7 +43,7 @@ export interface LeaseObjectKeyFacts {
   encryption?: Encryption | undefined;
 }
 
-/** Encryption of the stored bytes, whether compressed or not; absent: unencrypted. */
+/** The encryption format of the stored bytes, whether or not they are compressed. Unencrypted objects have none. */
 export type Encryption = 'age';
 const ENCRYPTED_SUFFIX = '.age';
 
@@ -89,7 +89,7 @@ export function fullKey({ cluster, timeline, revision, createdAtMs, codec, encry
   return `${timelinePrefix(cluster, timeline)}full/${name}.db${codecSuffix(codec)}${encryptionSuffix(encryption)}`;
 }
 
-/** The manifest is stored beside its full and written last: a full without a manifest does not exist. */
+/** Returns the key of a full snapshot's manifest. The manifest is written last, so a snapshot without one counts as unfinished. */
 export function manifestKey(key: string): string {
   return `${key}${MANIFEST_SUFFIX}`;
 }

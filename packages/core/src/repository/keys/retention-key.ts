@@ -2,7 +2,7 @@ import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, TIME_DIGITS } from './key-digits.ts';
 
 /**
- * The records in the store that steer garbage collection. A `pin` keeps a revision restorable, a `hold` protects objects while they are
+ * The records in the store that control garbage collection. A `pin` keeps a revision restorable, a `hold` protects objects while they are
  * read, and a `mark` lists objects that are about to be deleted.
  */
 export const RETENTION_RECORDS = ['pin', 'hold', 'mark'] as const;
@@ -15,7 +15,7 @@ export interface RetentionKeyFacts {
   id: string;
 }
 
-/** The id of a record created now. `random`: 8 lower-case hex digits. */
+/** Returns the id of a record that is created at `nowMs`. `random` must be 8 lower-case hex digits. */
 export function retentionRecordId(nowMs: number, random: string): string {
   return `${digits(nowMs, TIME_DIGITS)}-${random}`;
 }

@@ -13,7 +13,7 @@ export interface SummaryName {
 
 export interface SummaryEntry extends SummaryName {
   key: string;
-  /** Stored size. */
+  /** The size of the object in the store. */
   bytes: number;
 }
 
@@ -50,7 +50,7 @@ export function outermostSummaries(all: readonly SummaryEntry[] | undefined, tim
   return outermost;
 }
 
-/** Returns the summaries of deletions that can be undone: the revision before them is in one of the restorable ranges. */
+/** Returns the summaries of the deletions that can still be undone, because the revision before them is restorable. */
 export function summariesOfRestorable(
   all: readonly SummaryEntry[] | undefined,
   timeline: number,

@@ -6,9 +6,12 @@ const BACKUP_KINDS = ['cluster', 'timeline', 'full', 'manifest', 'delta'];
 export interface ListingChange {
   /** The keys of the objects that were deleted or replaced. */
   gone: string[];
-  /** A part of the backups is gone, or a mark of retention. Objects outside the compared range are then probably gone, too. */
+  /**
+   * Whether a backup object or a garbage collection mark has disappeared. If so, objects outside the compared range were probably deleted
+   * too.
+   */
   hasRemovals: boolean;
-  /** The backups have changed in another way than by deltas that continue or merge the earlier ones, or a proof has failed. */
+  /** Whether a verification has failed, or the backups have changed in any way except by new deltas that continue or merge earlier ones. */
   isUnusual: boolean;
 }
 
@@ -38,7 +41,9 @@ function kindsOf(keys: readonly string[]): Set<string | undefined> {
   return new Set(keys.map((key) => parseObjectKey(key)?.kind));
 }
 
-/** Returns whether each added delta begins where those before it end, or begins and ends with smaller ones, as a merged delta does. */
+/**
+ * Returns whether each added delta either continues the earlier deltas, or begins and ends where smaller deltas do, as a merged delta does.
+ */
 function fitIn(added: ReadonlyMap<string, unknown>, all: readonly ObjectInfo[]): boolean {
   const deltas = all.flatMap(({ key }) => {
     const name = parseObjectKey(key);

@@ -3,12 +3,12 @@ import type { Inventory } from '../inventory.ts';
 import { readInventory } from '../read-inventory.ts';
 import { ListingCache } from './listing-cache.ts';
 
-/** An older inventory is never reused, because a user may take any time to confirm a plan. */
+/** The maximum age of an inventory that is reused. A limit is needed because a user may take any time to confirm a plan. */
 const REUSED_MS_MAX = 60_000;
 
 /**
- * Returns a reader for one request that needs the inventory several times. The first call lists the repository. A later call with `isFresh`
- * lists only where objects are added, and one without it returns the last result.
+ * Returns a reader for a request that needs the inventory several times. The first call lists the whole repository. A later call with
+ * `isFresh` lists only the ranges where new objects appear, and a call without it returns the previous result.
  */
 export function followInventory(
   store: ObjectStore,

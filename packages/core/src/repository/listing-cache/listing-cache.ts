@@ -1,10 +1,12 @@
-// A process that runs for months keeps the listing of each repository, and lists again only where objects are added.
+// Caches the object listing of each repository for long-running processes, because listing a large bucket is slow and costs money. A
+// refresh lists only the ranges where new objects appear:
 //
-// - Names in the large folders of a timeline begin with a revision, so only the end of such a folder is listed. Small ones are listed whole.
-// - The whole repository is listed at an interval that grows with its size, so that the cost for each hour does not.
-// - It is also listed when a part shows that something was removed, or that a timeline has begun.
+// - In the large folders of a timeline, names begin with a revision, so only the end of the folder is listed. Small folders are listed
+//   completely.
+// - The whole repository is listed periodically. The interval grows with the number of objects, so that the hourly cost does not.
+// - The whole repository is also listed when a partial listing shows that an object was deleted, or that a new timeline has begun.
 //
-// So an old object may be gone although it is shown. Retention, pins, holds and restores MUST list the store itself.
+// The cache may therefore still show an old object that has been deleted. Retention, pins, holds and restores MUST list the store directly.
 import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { Semaphore } from '../../base/semaphore.ts';
@@ -22,30 +24,33 @@ import { pack, PackedNames, unpack } from './packed-names.ts';
 
 /** The time between two listings of a range. At S3's prices for requests and egress, any range then costs about $0.26 a month. */
 const RELIST_MS = { perObject: 300, min: 10 * 60_000, max: 6 * 3_600_000 };
-/** Up to this size, a repository is always listed whole, because its names cost less than one more request. */
+/** A repository with up to this many objects is always listed completely, because that costs less than one more request. */
 const SMALL_OBJECTS_MAX = 200;
-/** The end of a folder includes this many known objects, so that their loss shows. They are ten minutes of deltas by default. */
+/** A partial listing includes this many known objects, so that their loss is detected. By default, they are ten minutes of deltas. */
 const END_OBJECTS = 60;
-/** Retention's default grace period. If the marks were not listed for longer, one may have come and gone with its objects. */
+/**
+ * The default grace period of garbage collection. If the marks were not listed for longer than this, a mark may have been written and then
+ * deleted together with its objects.
+ */
 const MARK_LIFE_MS = 15 * 60_000;
-/** Limit of the compressed records that are kept for one cluster. Further ones are read each time. */
+/** The maximum size of the compressed records that are cached for one cluster. Further records are read from the store each time. */
 const RECORD_BYTES_MAX = 2 * 1024 * 1024;
 const RECORD_KINDS = new Set(['manifest', 'proof', 'pin', 'mark', 'promise', 'timeline']);
-/** A cache is dropped after this time without use, as when its cluster has left the fleet. */
+/** A cache is dropped when it has not been used for this long, for example because its cluster was removed from the fleet. */
 const UNUSED_MS = 2 * 3_600_000;
-/** The services of a process that starts share a whole listing for this long. */
+/** When a process starts, its services share one complete listing for this long. */
 const START_MS = 60_000;
 
 const CLUSTER_FOLDERS = ['hold', 'mark', 'pin', 'promise', 'proof', 'writer'] as const;
 const PARTS = [...CLUSTER_FOLDERS, 'deleted', 'delta', 'full', 'lease', 'timeline'] as const;
 type Part = (typeof PARTS)[number];
 
-/** How many milliseconds ago each part may have been listed. `others` applies to the parts that are not named. */
+/** The maximum age of each part of the listing, in milliseconds. `others` applies to the parts that are not named. */
 export type ListingAges = Partial<Record<Part | 'whole', number>> & { others: number };
 
 const caches = new WeakMap<ObjectStore, Map<string, { cache: ListingCache; unused: NodeJS.Timeout }>>();
 
-/** Returns the cache that all users of this store share. Ask for it at each use. */
+/** Returns the cache that all users of this store share. Call this function for each use, and do not keep the result. */
 export function listingCacheOf(store: ObjectStore, cluster: string): ListingCache {
   const ofStore = caches.get(store) ?? caches.set(store, new Map()).get(store)!;
   const entry = ofStore.get(cluster) ?? {
@@ -58,7 +63,8 @@ export function listingCacheOf(store: ObjectStore, cluster: string): ListingCach
 }
 
 /**
- * Returns a view for finding out where the backups end. The newest objects are listed now, and the others at most a minute ago.
+ * Returns a view of the store for finding out where the backups end. It lists the newest objects now, and the rest of the listing is at
+ * most a minute old.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function withFreshEnd(store: ObjectStore, cluster: string, signal?: AbortSignal): Promise<ObjectStore> {
@@ -66,7 +72,7 @@ export async function withFreshEnd(store: ObjectStore, cluster: string, signal?:
   return cache.isCheap ? store : await cache.view({ whole: START_MS, others: 0 }, signal);
 }
 
-/** The listing of one cluster's repository, and its small records. The methods that ask the store throw STORE_... and CANCELLED. */
+/** The cached listing and small records of one cluster's repository. Methods that call the store throw STORE_... and CANCELLED. */
 export class ListingCache {
   readonly #store: ObjectStore;
   readonly #cluster: string;
@@ -86,12 +92,12 @@ export class ListingCache {
     this.#cluster = cluster;
   }
 
-  /** It stays the same while the backups only get deltas that continue or merge the earlier ones. */
+  /** A token that stays the same as long as the only changes are new deltas that continue or merge earlier ones. */
   get state(): symbol {
     return this.#state;
   }
 
-  /** Whether the repository is small or local, so that nothing is saved by listing it less often. */
+  /** Whether the repository is small or local, in which case listing it less often saves nothing. */
   get isCheap(): boolean {
     return this.#isSmall || this.#store.localPath !== undefined;
   }
@@ -116,7 +122,9 @@ export class ListingCache {
     this.#records = new Map();
   }
 
-  /** Lists what is older than allowed. Returns a store for reading that takes listings and small records from memory. */
+  /**
+   * Refreshes the parts that are older than `ages` allows. Returns a read-only store that serves listings and small records from memory.
+   */
   async view(ages: ListingAges, signal?: AbortSignal): Promise<ObjectStore> {
     const askedMs = performance.now();
     using _turn = await this.#turn.take(signal);
@@ -132,7 +140,7 @@ export class ListingCache {
     return this.#asStore();
   }
 
-  /** Lists the deltas, leases and summaries of a timeline again, from a revision on. */
+  /** Lists the deltas, leases and summaries of a timeline again, starting at a revision. */
   async listFrom({ timeline, first }: { timeline: number; first: number }, signal?: AbortSignal): Promise<void> {
     using _turn = await this.#turn.take(signal);
     const folders = ['deleted', 'delta', 'lease'].map((name) => `${timelinePrefix(this.#cluster, timeline)}${name}/`);
@@ -140,8 +148,8 @@ export class ListingCache {
   }
 
   /**
-   * Compares single objects with the store, at a twelfth of the price of a listing each. With `deltasFrom`, it also lists the newest deltas,
-   * and from time to time all from that revision on. A difference shows in `state`.
+   * Checks individual objects against the store. Each check costs a twelfth of the price of a listing. With `deltasFrom`, it also lists the
+   * newest deltas, and occasionally all deltas from that revision on. `state` changes if a difference is found.
    */
   async probe(keys: readonly string[], deltasFrom: number | undefined, signal: AbortSignal): Promise<void> {
     using _turn = await this.#turn.take(signal);
@@ -199,10 +207,10 @@ export class ListingCache {
     this.#listedMs.set('chain', beganMs).set('delta', beganMs);
   }
 
-  /** Returns the key after which the end of a folder begins. The end reaches back at least to the revision `first`. */
+  /** Returns the key after which a partial listing of a folder starts. The listing goes back at least to the revision `first`. */
   #startOf(folder: string, first = Number.MAX_SAFE_INTEGER): string {
     const wanted = folder + String(first).padStart(20, '0');
-    // Foreign objects may sort after all revisions.
+    // Objects that etcd-ops did not write may sort after all revisions.
     const own = this.#names(folder)
       .last()
       .filter(({ key }) => key.startsWith(`${folder}0000`));
@@ -229,7 +237,7 @@ export class ListingCache {
       this.#state = Symbol();
       this.expire();
     } else if (folder.endsWith('/full/') && secondOf(found) !== secondOf(known)) {
-      // Only a listing is compared with a listing, in case the server dates an object differently in its headers.
+      // The folder is listed again to confirm the difference, because a server may report different dates in headers and in listings.
       await this.#listFolder(folder, '', signal);
     }
   }
@@ -242,7 +250,7 @@ export class ListingCache {
     this.#folders.set(Buffer.from(folder).toString(), names);
     if (change.isUnusual) this.#state = Symbol();
     if (change.gone.length > 0) {
-      // A read that is under way adds its result to the old map.
+      // The map is replaced, so that a read that is still in progress adds its result only to the old map.
       this.#records = new Map(this.#records);
       for (const key of change.gone) this.#records.delete(key);
     }
@@ -287,7 +295,9 @@ export class ListingCache {
     return body;
   }
 
-  /** Witnesses, notices and facts are no part of an inventory. */
+  /**
+   * Returns whether a prefix is cached. The `witness`, `notices` and `facts` folders are not, because an inventory does not include them.
+   */
   #isCached(prefix: string): boolean {
     const isBelow = (folder: (cluster: string) => string): boolean => prefix.startsWith(folder(this.#cluster));
     return isBelow(clusterPrefix) && !isBelow(witnessPrefix) && !isBelow(noticesPrefix) && !prefix.endsWith('/facts/');
@@ -310,12 +320,12 @@ function folderOf(key: string): string {
   return key.slice(0, key.lastIndexOf('/') + 1);
 }
 
-/** The header Last-Modified has whole seconds. */
+/** Returns the modification time in whole seconds, which is the precision of the Last-Modified header. */
 function secondOf(object: ObjectInfo | undefined): number {
   return Math.floor((object?.modifiedAtMs ?? 0) / 1_000);
 }
 
-/** Waits for all requests before it reports a failure, so that none ends in the turn of the next caller. */
+/** Waits for all requests before it reports a failure, so that no request is still running when the next caller starts to list. */
 async function settleAll(requests: readonly Promise<void>[]): Promise<void> {
   await Promise.allSettled(requests);
   await Promise.all(requests);

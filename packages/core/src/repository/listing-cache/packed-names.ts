@@ -24,7 +24,7 @@ export function unpack(packed: string): Buffer {
 export class PackedNames {
   readonly #blocks: Block[] = [];
 
-  /** Counts the objects after a key, and up to a block more. */
+  /** Returns an upper bound of the number of objects after a key. It is too high by at most one block. */
   countAfter(after: string): number {
     return this.#blocks.reduce((sum, { lastKey, count }) => (lastKey > after ? sum + count : sum), 0);
   }
@@ -39,13 +39,13 @@ export class PackedNames {
     return block && objectsOf(block).find((object) => object.key === key);
   }
 
-  /** Returns at least the last block's worth of objects. */
+  /** Returns the last objects of the folder, at least as many as fit into one block. */
   last(): ObjectInfo[] {
     return this.#blocks.slice(-2).flatMap(objectsOf);
   }
 
   replaceAfter(after: string, objects: readonly ObjectInfo[]): void {
-    // Without a block above the key, the index is -1, and the last block is filled up.
+    // If no block ends after the key, the index is -1, which selects the last block to be filled up.
     const [first] = this.#blocks.splice(this.#blocks.findIndex(({ lastKey }) => lastKey > after));
     const all = [...(first === undefined ? [] : objectsOf(first).filter(({ key }) => key <= after)), ...objects];
     for (let start = 0; start < all.length; start += BLOCK_OBJECTS) {

@@ -9,9 +9,9 @@ export interface CapturedLater {
   /** The timeline and revision at which the restorable history ends. */
   timeline: number;
   revision: number;
-  /** The timeline of the later objects: the same one, or a newer one that has no full. */
+  /** The timeline of the later objects. It is the same timeline, or a newer one that has no full snapshot. */
   laterTimeline: number;
-  /** The highest revision in any of their names. */
+  /** The highest revision in the names of the later objects. */
   capturedTo: number;
   /** The lowest revision in readable deltas after the gap; absent when there are none. */
   resumesAt?: number;
@@ -22,14 +22,14 @@ export interface CapturedLater {
 export interface CapturedLaterOptions {
   /** Check only this timeline: if it was requested by number, newer ones do not matter. */
   only?: boolean;
-  /** Consider only newer timelines that had begun by then; default: all. */
+  /** Ignores newer timelines that began after this time. By default, all newer timelines are considered. */
   timeMs?: number;
 }
 
 /**
- * Looks for anything captured after `revision`, the end of what can be restored of `timeline`: deltas after a gap, deltas and fulls that
- * are damaged or incomplete, and newer timelines with rows but without a full. Ignores fulls whose manifest is not written yet, because
- * they were never finished.
+ * Looks for anything that was captured after `revision`, the last restorable revision of `timeline`. It finds deltas after a gap, damaged
+ * or incomplete deltas and full snapshots, and newer timelines that have deltas but no full snapshot. Snapshots without a manifest are
+ * ignored, because their upload never finished.
  */
 export function capturedLater(
   inventory: Inventory,
@@ -63,18 +63,18 @@ export function capturedLater(
   return undefined;
 }
 
-/** Describes the gap and the unusable objects: `revisions 51 to 105 are missing, and deltas behind them reach 151`. */
+/** Describes the gap and the unusable objects: `revisions 51 to 105 are missing, though later deltas reach revision 151`. */
 export function describeLater(later: CapturedLater): string {
   const { timeline, revision, laterTimeline, capturedTo, resumesAt, unusable } = later;
   const [first] = unusable;
   const others = unusable.length > 1 ? `, and ${unusable.length - 1} more` : '';
   const named = first === undefined ? '' : `: ${first.key} (${first.reason}${others})`;
   if (laterTimeline !== timeline) {
-    return `timeline ${laterTimeline} has rows up to revision ${capturedTo}, but no full that can be used${named}`;
+    return `timeline ${laterTimeline} has changes up to revision ${capturedTo}, but no usable full snapshot${named}`;
   }
-  if (resumesAt === undefined) return `objects that reach revision ${capturedTo} cannot be used${named}`;
+  if (resumesAt === undefined) return `backups up to revision ${capturedTo} exist, but cannot be used${named}`;
   const [gapFirst, gapLast] = [revision + 1, resumesAt - 1];
-  return `${missingRevisionsText(gapFirst, gapLast)}, though deltas behind ${gapFirst === gapLast ? 'it' : 'them'} reach ${capturedTo}${named}`;
+  return `${missingRevisionsText(gapFirst, gapLast)}, though later deltas reach revision ${capturedTo}${named}`;
 }
 
 /** Warns that a plan for the newest state ends before what was captured. */
@@ -89,13 +89,13 @@ export function laterWarning(later: CapturedLater): Warning {
   });
 }
 
-/** Error for a request of the newest state when an older one is the newest restorable state. */
+/** Returns the error for a request to restore the newest state when only an older state is restorable. */
 export function newestNotRestorable(later: CapturedLater): EtcdOpsError {
   const { timeline, revision, laterTimeline, capturedTo, resumesAt, unusable } = later;
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
-    message: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but more was captured: ${describeLater(later)}`,
+    message: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but later changes were captured: ${describeLater(later)}`,
     remedy: (say) =>
-      `Bring the missing objects back (a copy of the repository, older versions in the bucket); or accept an older state: \`restore --revision ${revision} --timeline ${timeline}\`, or ${say.option('allow-older')} for the newest restorable revision.`,
+      `Recover the missing objects from a copy of the repository or from older versions in the bucket. Or restore an older state: \`restore --revision ${revision} --timeline ${timeline}\`, or ${say.option('allow-older')} for the newest restorable revision.`,
     facts: {
       revision,
       timeline,
@@ -122,7 +122,7 @@ interface Unusable {
 
 function unusableIn({ damaged, incomplete }: Inventory): Unusable[] {
   const withoutData = incomplete.filter(({ missing }) => missing === 'data');
-  return [...damaged, ...withoutData.map(({ key }) => ({ key, reason: 'its full is gone' }))].flatMap(
+  return [...damaged, ...withoutData.map(({ key }) => ({ key, reason: 'its full snapshot is missing' }))].flatMap(
     ({ key, reason }): Unusable[] => {
       const parsed = parseObjectKey(key);
       if (parsed?.kind === 'delta') return [{ key, reason, timeline: parsed.timeline, to: parsed.last }];

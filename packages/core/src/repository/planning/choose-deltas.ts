@@ -2,21 +2,21 @@ import { firstIndex } from '../../base/first-index.ts';
 import type { DeltaEntry } from '../inventory.ts';
 
 /**
- * Cost of one more object, as the number of bytes that could be read in the same time: a request and its latency. A merged delta is used
- * when it saves this much, and not when only a small part of it is needed.
+ * The cost of one more request, expressed as the number of bytes that could be downloaded in the same time. A merged delta is used if it
+ * saves this much, and is not used if only a small part of it is needed.
  */
 export const OBJECT_COST_BYTES = 1024 * 1024;
 
 /**
- * Finds the cheapest deltas that lead from `from` to `to`, in order: few objects, and few unneeded bytes. They may overlap; the caller
- * skips rows that it already has. The choice is deterministic. Of deltas with equal ranges it takes the later one, which was stored because
- * the earlier one was unreadable.
+ * Finds the cheapest sequence of deltas from `from` to `to`, which has few objects and few unneeded bytes. The deltas may overlap, and the
+ * caller skips rows that it already has. The choice is deterministic. If two deltas have the same range, the later one is chosen, because
+ * it was uploaded to replace an unreadable one.
  * @returns undefined when there is a gap.
  */
 export function chooseDeltas(deltas: readonly DeltaEntry[], from: number, to: number): DeltaEntry[] | undefined {
   if (from >= to) return [];
   const useful = latestOfEachRange(deltas.filter(({ first, last }) => last > from && first <= to).toSorted(byLast));
-  // Paths that no later one can improve: the farther one reaches, the more it costs. Ends and costs both ascend.
+  // The best paths so far. A path that reaches further costs more, so both the ends and the costs are in ascending order.
   const paths: DeltaPath[] = [{ end: from, cost: 0, delta: undefined, before: undefined }];
   for (const delta of useful) {
     // The delta may begin anywhere up to the end of the path that it extends.
@@ -39,7 +39,7 @@ interface DeltaPath {
   before: DeltaPath | undefined;
 }
 
-/** The cheapest path that reaches `revision`: the first one that does, because costs ascend with ends. */
+/** Returns the cheapest path that reaches `revision`. It is the first such path, because costs increase with the ends. */
 function firstReaching(paths: readonly DeltaPath[], revision: number): DeltaPath | undefined {
   return paths[firstIndex(paths.length, (index) => paths[index]!.end >= revision)];
 }
@@ -50,14 +50,17 @@ function deltasOf(path: DeltaPath): DeltaEntry[] {
   return chosen.toReversed();
 }
 
-/** Expects sorted deltas. Needed because an unreadable delta may be smaller, and so cheaper, than its replacement. */
+/**
+ * Keeps only the latest of the sorted deltas for each range. Otherwise an unreadable delta could be chosen because it is smaller than its
+ * replacement.
+ */
 function latestOfEachRange(sorted: readonly DeltaEntry[]): DeltaEntry[] {
   return sorted.filter(
     ({ first, last }, index) => sorted[index + 1]?.first !== first || sorted[index + 1]!.last !== last,
   );
 }
 
-/** Puts the later one of two equal ranges last. */
+/** Orders deltas by their last revision. If two ranges are equal, the later delta comes last. */
 function byLast(left: DeltaEntry, right: DeltaEntry): number {
   return (
     left.last - right.last ||

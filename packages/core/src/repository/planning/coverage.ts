@@ -5,17 +5,17 @@ import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../inv
 import { raiseBefore } from '../origins.ts';
 
 /**
- * A full with the deltas that continue it. S is the full's revision, and C its compact revision. All planning follows this rule within one
- * timeline (docs/internals/FORMAT.md, "What is restorable"):
+ * A chain is a full snapshot with the deltas that continue it. S is the snapshot's last revision, and C is its compact revision. Within one
+ * timeline, all planning decides by this rule whether a revision R is restorable (docs/internals/FORMAT.md, "What is restorable"):
  *
- *     restorable(R)  <=>  some full has C <= R <= S,
- *                         or some full has S < R <= D, where deltas cover every revision of (S, D].
+ *     restorable(R)  <=>  some full snapshot has C <= R <= S,
+ *                         or some full snapshot has S < R <= D, where deltas cover every revision of (S, D].
  */
 export interface Chain {
   full: FullEntry;
-  /** Lowest restorable revision: C, at least 1. */
+  /** The lowest restorable revision, which is C, or 1 if etcd was never compacted. */
   from: number;
-  /** D: the end of the contiguous deltas above S; S when there are none. */
+  /** D in the rule: the last revision of the contiguous deltas above S, or S if there are none. */
   to: number;
 }
 
@@ -23,7 +23,10 @@ export interface RestorableRange {
   timeline: number;
   from: number;
   to: number;
-  /** Time by which `from` had been reached, and last observation of the cluster in the range. Absent when no time is known. */
+  /**
+   * The time by which `from` had been reached, and the last time the cluster was observed in the range. They are absent if no time is
+   * known.
+   */
   fromTimeMs?: number;
   toTimeMs?: number;
 }
@@ -35,7 +38,7 @@ export interface Gap {
   after: number;
   /** The revision after the gap; undefined when it has no known end. */
   before: number | undefined;
-  /** The highest revision known to exist in the gap: a delta has it, but nothing connects to that delta. */
+  /** The highest revision known to exist in the gap. A delta contains it, but no chain leads to that delta. */
   capturedTo?: number;
 }
 
@@ -52,25 +55,27 @@ export class DeltaCoverage {
     }
   }
 
-  /** The end of the run that contains the revision after `revision`; `revision` itself when no delta contains that one. */
+  /**
+   * Returns the last revision that contiguous deltas reach after `revision`, or `revision` itself if no delta contains the next revision.
+   */
   reachFrom(revision: number): number {
     const run = this.runs[firstIndex(this.runs.length, (index) => this.runs[index]!.to > revision)];
     return run !== undefined && run.from <= revision + 1 ? run.to : revision;
   }
 }
 
-/** One chain for each full, in the order of the fulls. */
+/** Returns one chain for each full snapshot, in the order of the snapshots. */
 export function chains(timeline: TimelineInventory): Chain[] {
   const coverage = new DeltaCoverage(timeline.deltas);
   return timeline.fulls.map((full) => ({ full, from: lowestRevision(full), to: coverage.reachFrom(full.revision) }));
 }
 
-/** Returns the lowest revision that a full can restore, which is its compaction revision or else 1. */
+/** Returns the lowest revision that a full snapshot can restore, which is its compact revision or else 1. */
 export function lowestRevision(full: FullEntry): number {
   return Math.max(full.manifest.compactRevision, 1);
 }
 
-/** Everything that can be restored, by timeline, as ranges that neither touch nor overlap. */
+/** Returns all restorable revisions, by timeline, as ranges that neither touch nor overlap. */
 export function restorableRanges(inventory: Inventory): RestorableRange[] {
   return inventory.timelines.flatMap(rangesOf);
 }
@@ -86,12 +91,12 @@ export function rangesOf(timeline: TimelineInventory): RestorableRange[] {
   return withTimes(ranges, timeline);
 }
 
-/** A restore that raised the revision within a timeline. */
+/** A restore that bumped the revision within a timeline. */
 export interface Raise {
   origin: Origin;
-  /** The restorable revision before it. */
+  /** The last restorable revision before the bump. */
   after: number;
-  /** The first full of the restored cluster. */
+  /** The first full snapshot of the restored cluster. */
   full: FullEntry;
 }
 
@@ -109,11 +114,11 @@ export function raisesOf(
 }
 
 /**
- * The holes between the restorable ranges of a timeline, and after the last one if later deltas connect to nothing. The revisions that a
- * restore has skipped never existed, so they are none. promised.ts decides which holes are losses.
+ * Returns the holes between the restorable ranges of a timeline, and the hole after the last range if later deltas belong to no chain.
+ * Revisions that a revision bump skipped never existed, so they are not a hole. promised.ts decides which holes are gaps.
  */
 export function holesOf(timeline: TimelineInventory, ranges: readonly RestorableRange[]): Gap[] {
-  // For each delta, the highest revision of all deltas up to it: they are sorted by their first revision.
+  // For each delta, the highest revision in that delta or any earlier one. The deltas are sorted by their first revision.
   const reach: number[] = [];
   for (const { last } of timeline.deltas) reach.push(Math.max(last, reach.at(-1) ?? 0));
   const raises = raisesOf(timeline, ranges).filter(({ origin, after }) => origin.revision <= after);

@@ -24,9 +24,9 @@ type Reading = Pick<OpenDeltaOptions, 'identities' | 'signal'>;
 const WHOLE_BYTES_MAX = 1024 * 1024;
 
 /**
- * Refuses a plan whose revisions two writers have stored with different rows, because nothing in the repository says which rows are the
- * cluster's. It makes no request where no objects overlap.
- * @throws EtcdOpsError PROOF_FAILED, which names the newest revision that is not in question; STORE_..., CANCELLED.
+ * Refuses a plan if two daemons have uploaded different rows for its revisions, because the repository does not show which rows are the
+ * cluster's. No request is made if no objects overlap.
+ * @throws EtcdOpsError PROOF_FAILED, which names the newest unaffected revision; STORE_..., CANCELLED.
  */
 export async function requireOneHistory(
   store: ObjectStore,
@@ -37,7 +37,7 @@ export async function requireOneHistory(
   const { full, deltas, timeline, revision: to } = plan;
   if (deltas.length === 0) return;
   const candidates = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? deltas;
-  // The full's own revision counts, because the deltas after it may continue either history.
+  // The snapshot's own revision is compared too, because the deltas after it may continue either history.
   const overlaps = findOverlaps(candidates, { from: full.revision, to });
   const found = (await compareWithFull(store, plan, reading)) ?? (await findDivergence(store, overlaps, reading));
   if (found === undefined || found.revision > to) return;
@@ -46,12 +46,12 @@ export async function requireOneHistory(
   const flags = (say: Surface): string => `${say.option('revision', newest)} ${say.option('timeline', timeline)}`;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {
-      en: `Timeline ${timeline} holds two histories, as after a host was cloned: ${keys.join(' and ')} differ at revision ${revision}`,
-      zh: `时间线 ${timeline} 中有两段不同的历史（例如主机被克隆后）：${keys.join(' 与 ')} 在 revision ${revision} 处不一致`,
+      en: `Timeline ${timeline} contains two diverged histories, for example because a host was cloned: ${keys.join(' and ')} differ at revision ${revision}`,
+      zh: `时间线 ${timeline} 中出现了历史分叉（例如主机被克隆后）：${keys.join(' 与 ')} 在 revision ${revision} 处不一致`,
     },
     remedy: (say) => ({
-      en: `Revision ${newest} can still be restored, with ${flags(say)}, and so can each full snapshot, with ${say.option('snapshot')}. If the cluster still runs, stop the second writer and take a full snapshot.`,
-      zh: `仍可用 ${flags(say)} 恢复到 revision ${newest}，也可用 --snapshot 恢复任一全量备份。若集群仍在运行，请停止第二个写入者并做一次全量备份。`,
+      en: `Revision ${newest} can still be restored, with ${flags(say)}, and so can each full snapshot, with ${say.option('snapshot')}. If the cluster is still running, stop the second daemon that writes to this repository and take a full snapshot.`,
+      zh: `仍可用 ${flags(say)} 恢复到 revision ${newest}，也可用 --snapshot 恢复任一全量备份。若集群仍在运行，请停止向该仓库写入的第二个守护进程并做一次全量备份。`,
     }),
     facts: { key: keys[1], revision, newest, timeline },
   });
@@ -97,7 +97,10 @@ async function compareWithFull(
   return digest === undefined || digestFits(recorded, digest.hex()) ? undefined : { keys: [key, delta.key], revision };
 }
 
-/** A delta that is damaged, gone or encrypted to another key contradicts nothing. A reader that needs it reports that itself. */
+/**
+ * Skips a delta that is damaged, missing or encrypted with another key, because it cannot show a divergence. Code that needs the delta
+ * reports the error itself.
+ */
 async function readIfPossible<Result>(
   store: ObjectStore,
   delta: DeltaEntry,

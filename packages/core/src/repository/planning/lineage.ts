@@ -3,7 +3,7 @@ import type { Inventory, TimelineInventory } from '../inventory.ts';
 import { noBackup } from './not-restorable.ts';
 import { forkOriginOf } from '../origins.ts';
 
-/** The revisions above `after`, up to `to`, as one timeline has them. */
+/** The revisions of one timeline from above `after` up to `to`. */
 export interface Stretch {
   timeline: TimelineInventory;
   after: number;
@@ -17,13 +17,14 @@ export interface Stretch {
 export interface Lineage {
   inventory: Inventory;
   timeline: TimelineInventory;
-  /** Oldest first and contiguous. The last one is that of `timeline`, and has no end. */
+  /** The stretches, oldest first and contiguous. The last stretch belongs to `timeline`, and has no end. */
   stretches: Stretch[];
 }
 
 /**
- * Follows a timeline back as far as the origins in the inventory lead. Pure; `openLineage` also finds the origins that are not recorded.
- * @param wanted Default: the newest timeline that holds anything.
+ * Follows a timeline back through the origins that the inventory records. It does not read the store. `openLineage` also finds origins that
+ * are not recorded.
+ * @param wanted Default: the newest timeline that has any backups.
  * @throws EtcdOpsError NO_BACKUP
  */
 export function lineageOf(inventory: Inventory, wanted?: number): Lineage {
@@ -41,12 +42,12 @@ function stretchesTo(inventory: Inventory, timeline: TimelineInventory, to: numb
   if (origin === undefined || source === undefined) return whole;
   const cut = Math.min(origin.revision, endOf(source), to);
   const earlier = stretchesTo(inventory, source, cut);
-  // Retention may have removed that state; the first full of this timeline still has its keys.
+  // Retention may have deleted the restored state. The first full snapshot of this timeline still has its keys.
   if (!rangesOf(earlier.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to)) return whole;
   return cut < to ? [...earlier, { timeline, after: cut, to }] : earlier;
 }
 
-/** Returns the newest restorable revision of a timeline, and 0 without one. */
+/** Returns the newest restorable revision of a timeline, or 0 if there is none. */
 export function endOf(timeline: TimelineInventory): number {
   return rangesOf(timeline).at(-1)?.to ?? 0;
 }

@@ -9,8 +9,8 @@ import { parseObjectKey } from '../keys/object-key.ts';
 const RANGES_NAMED_MAX = 5;
 
 /**
- * Error when no full can be used: there is none (NO_BACKUP), or all are damaged (OBJECT_DAMAGED, MANIFEST_DAMAGED). Monitoring must be able
- * to distinguish the two.
+ * Returns the error for a repository without a usable full snapshot. Either there is no snapshot (NO_BACKUP), or all are damaged
+ * (OBJECT_DAMAGED, MANIFEST_DAMAGED). The codes differ so that monitoring can distinguish the two cases.
  */
 export function noBackup(inventory: Inventory, timeline?: number): EtcdOpsError {
   const { cluster, incomplete, damaged } = inventory;
@@ -47,13 +47,13 @@ export function noBackup(inventory: Inventory, timeline?: number): EtcdOpsError 
     message,
     facts,
     remedy: (say) => ({
-      en: `Take a new full while the cluster lives (${say.command('snapshot', '--once', '--like-daemon')}), or bring back an undamaged copy of these files; ${say.command('list')} names all of them.`,
-      zh: `趁集群还在，执行 ${say.command('snapshot', '--once', '--like-daemon')} 重新备份，或找回这些文件的完好副本；${say.command('list')} 会列出它们。`,
+      en: `If the cluster is still running, take a new full snapshot with ${say.command('snapshot', '--once', '--like-daemon')}. Otherwise recover an undamaged copy of these files; ${say.command('list')} shows all of them.`,
+      zh: `如果集群仍在运行，请执行 ${say.command('snapshot', '--once', '--like-daemon')} 重新做一次全量备份；否则请找回这些文件的完好副本，${say.command('list')} 会列出它们。`,
     }),
   });
 }
 
-/** Error code for the newest full that would exist if it were not damaged. */
+/** Returns the error code for the newest damaged full snapshot. */
 function codeOfDamage(
   damaged: Inventory['damaged'],
   timeline: number | undefined,
@@ -70,7 +70,10 @@ function codeOfDamage(
   return newest === 'full' ? 'OBJECT_DAMAGED' : 'MANIFEST_DAMAGED';
 }
 
-/** Error that names the nearest restorable revisions and, within a gap, the gap. `all` includes the timelines that were not searched. */
+/**
+ * Returns an error that names the nearest restorable revisions, and the gap if the revision is in one. `all` includes the timelines that
+ * were not searched.
+ */
 export function revisionNotRestorable(
   timelines: readonly TimelineInventory[],
   revision: number,
@@ -89,16 +92,16 @@ export function revisionNotRestorable(
     (range) => range.from - revision,
   );
   const neighbours = [
-    below === undefined ? undefined : `before it ${below.to}${inTimeline(below.timeline, timelines)}`,
-    above === undefined ? undefined : `after it ${above.from}${inTimeline(above.timeline, timelines)}`,
+    below === undefined ? undefined : `${below.to}${inTimeline(below.timeline, timelines)} before it`,
+    above === undefined ? undefined : `${above.from}${inTimeline(above.timeline, timelines)} after it`,
   ].filter((text) => text !== undefined);
   const holder = all.flatMap(rangesOf).findLast(({ from, to }) => from <= revision && revision <= to)?.timeline;
   const raise = timelines
     .flatMap((timeline) => raisesOf(timeline))
     .find(({ origin, after }) => revision > Math.max(after, origin.revision) && revision < origin.startsAt);
-  const skipped = raise && ` It never existed: a restore raised the revision to ${raise.origin.startsAt}.`;
+  const skipped = raise && ` It never existed: a restore bumped the revision to ${raise.origin.startsAt}.`;
   const why = skipped ?? (gap === undefined ? '' : ` It lies in a gap: ${describeGap(gap)}.`);
-  const message = `Revision ${revision} cannot be restored.${why} The nearest restorable: ${neighbours.join(', ')}`;
+  const message = `Revision ${revision} cannot be restored.${why} Nearest restorable revisions: ${neighbours.join(', ')}`;
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message,
     remedy: (say) => `Restorable: ${describeRanges(ranges)}.${adviseTimeline(revision, holder, all, say)}`,
@@ -122,8 +125,9 @@ function adviseTimeline(
   all: readonly TimelineInventory[],
   say: Surface,
 ): string {
-  if (holder !== undefined) return ` Timeline ${holder} has a revision ${revision}: ${say.option('timeline', holder)}.`;
-  return all.length > 1 ? ` ${say.option('timeline')} chooses among the timelines.` : '';
+  if (holder !== undefined)
+    return ` Timeline ${holder} contains revision ${revision}: use ${say.option('timeline', holder)}.`;
+  return all.length > 1 ? ` Use ${say.option('timeline')} to select another timeline.` : '';
 }
 
 export function timeNotRestorable(
@@ -147,13 +151,14 @@ function shortRanges(ranges: readonly RestorableRange[]): string {
     .join(', ');
 }
 
-/** Describes a gap as far as it is known: `revisions 101 to 199 of timeline 1 are covered by no chain`. */
+/** Describes a gap as far as it is known: `revisions 101 to 199 of timeline 1 are not in any backup chain`. */
 export function describeGap(gap: Gap): string {
   const first = gap.after + 1;
-  const captured = gap.capturedTo === undefined ? '' : `, though deltas hold some up to ${gap.capturedTo}`;
-  if (gap.before === undefined) return `there is no unbroken chain from ${first} on${captured}`;
+  const captured =
+    gap.capturedTo === undefined ? '' : `, though deltas contain some changes up to revision ${gap.capturedTo}`;
+  if (gap.before === undefined) return `there is no unbroken backup chain from revision ${first} on${captured}`;
   const last = gap.before - 1;
-  return `${revisionsText(first, last)} of timeline ${gap.timeline} ${first === last ? 'is' : 'are'} covered by no chain${captured}`;
+  return `${revisionsText(first, last)} of timeline ${gap.timeline} ${first === last ? 'is' : 'are'} not in any backup chain${captured}`;
 }
 
 export function describeRanges(ranges: readonly RestorableRange[]): string {

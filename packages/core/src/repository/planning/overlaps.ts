@@ -1,17 +1,18 @@
-// What the names of overlapping deltas allow. Restores, merges, retention, copies and exports all decide by this file.
+// The rules for overlapping deltas, based only on their names. Restores, merges, retention, copies and exports all follow these rules.
 //
-// - A merged delta ends with the revision and the time of its last input. Only such a delta replaces others, because a merge compares rows.
-// - Other deltas that share a revision are rivals. They may be of two histories, which only a reader with the key can tell
-//   (diverged-deltas.ts). So nothing replaces a rival, and rivals are kept and copied together.
+// - A merged delta ends with the revision and the time of its last input. Only a merged delta replaces other deltas, because merging has
+//   compared their rows.
+// - Any other deltas that share a revision are called rivals. They may belong to diverged histories, which can be detected only with the
+//   decryption key (diverged-deltas.ts). So a rival is never replaced, and rivals are kept and copied together.
 //
-// The dates of the store decide nothing, because a tool that moves the objects renews them.
+// Modification times in the store are ignored, because they change when a tool moves the objects.
 import { DeltaCoverage } from './coverage.ts';
 import type { DeltaEntry } from '../inventory.ts';
 
 /** Two deltas that share revisions. */
 export type Overlap = readonly [DeltaEntry, DeltaEntry];
 
-/** Returns the pairs of a span whose rows have to be compared. If all pairs agree, all deltas do. */
+/** Returns the pairs of deltas in a revision range whose rows must be compared. If every pair matches, all the deltas are consistent. */
 export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from: number; to: number }): Overlap[] {
   const sorted = deltas.toSorted((left, right) => left.first - right.first || left.last - right.last);
   const { merged, others } = splitMerged(sorted);
@@ -21,20 +22,23 @@ export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from
   return pairsOf(compared.filter(({ first, last }) => last >= from && first <= to));
 }
 
-/** Returns the rivals among the deltas of one timeline, which must be in the order of an inventory. */
+/** Returns the overlapping deltas of one timeline that no merge explains (rivals). The deltas must be sorted as in an inventory. */
 export function findRivals(deltas: readonly DeltaEntry[]): Overlap[] {
   return pairsOf(splitMerged(deltas).others);
 }
 
-/** Returns the rivals that share the revision of a full. They belong to its chain, because the deltas after it may continue either. */
+/**
+ * Returns the rivals that contain the revision of a full snapshot. They belong to the snapshot's chain, because later deltas may continue
+ * either of them.
+ */
 export function rivalsAt(rivals: readonly Overlap[], revision: number): DeltaEntry[] {
   return rivals.filter((pair) => pair.every(({ first, last }) => first <= revision && revision <= last)).flat();
 }
 
 /**
- * Returns the keys of the deltas that a merged one replaces.
- * @param deltas of one timeline, in the order of an inventory.
- * @param mayReplace whether a merged delta is trusted enough.
+ * Returns the keys of the deltas that a merged delta replaces.
+ * @param deltas The deltas of one timeline, sorted as in an inventory.
+ * @param mayReplace Returns whether a merged delta is reliable enough to replace its inputs.
  */
 export function supersededDeltas(
   deltas: readonly DeltaEntry[],
@@ -58,7 +62,7 @@ export function contains(larger: DeltaEntry, { first, last, lastObservedMs }: De
   return isLarger && larger.first <= first && larger.last >= last && larger.lastObservedMs >= lastObservedMs;
 }
 
-/** Maps each merged delta to its smallest last input, without which it is not recognised. */
+/** Maps each merged delta to the smallest input that ends where it ends. Without that input, a delta is not recognised as merged. */
 export function lastInputs(sorted: readonly DeltaEntry[]): Map<DeltaEntry, DeltaEntry> {
   const byEnd = Map.groupBy(sorted, ({ last, lastObservedMs }) => `${last} ${lastObservedMs}`);
   return new Map(
@@ -71,7 +75,7 @@ function splitMerged(sorted: readonly DeltaEntry[]): { merged: Map<DeltaEntry, D
   return { merged, others: sorted.filter((delta) => !merged.has(delta)) };
 }
 
-/** Pairs each delta with the earlier one that reaches farthest into it. */
+/** Pairs each delta with the earlier delta that overlaps it furthest. */
 function pairsOf(sorted: readonly DeltaEntry[]): Overlap[] {
   const overlaps: Overlap[] = [];
   let farthest: DeltaEntry | undefined;

@@ -24,44 +24,51 @@ export type RestoreTarget =
   | { kind: 'latest'; timeline?: number }
   | { kind: 'revision'; revision: number; timeline?: number }
   | { kind: 'time'; timeMs: number; timeline?: number }
-  /** Exactly this full: the key of its data, or the last part of the key. The name or id of a pin means its state. */
+  /** One specific full snapshot, given by its object key or the last part of that key. The name or id of a pin selects the pinned state. */
   | { kind: 'snapshot'; key: string };
 
 export interface RestorePlan {
   cluster: string;
   timeline: number;
-  /** Revision of the restored store. */
+  /** The revision of the restored database. */
   revision: number;
   full: FullEntry;
-  /** The revision is below that of the full, whose later rows are removed. */
+  /** Whether the revision is below that of the full snapshot, so that the snapshot's later rows must be removed. */
   cutFull: boolean;
-  /** In the order in which to apply them. They may overlap the full and each other: existing rows are skipped. */
+  /**
+   * The deltas in the order in which to apply them. They may overlap the snapshot and each other, and rows that already exist are skipped.
+   */
   deltas: DeltaEntry[];
   /** The lease objects of the chain, if any. They are too small to count in the sizes. */
   leases?: LeaseEntry[];
   bytesToFetch: number;
-  /** An estimate: the full's file and all bytes of the deltas. */
+  /** An estimate of the database size: the size of the snapshot file plus all bytes of the deltas. */
   expectedDbBytes: number;
   /** What the operator should know before the restore. */
   warnings: Warning[];
   /**
-   * Time by which `revision` had certainly been reached: the earliest known time of it, or of a later one. Absent when no time is known.
+   * A time by which `revision` had certainly been reached, which is the earliest known time of this or any later revision. It is absent if
+   * no time is known.
    */
   latestObservedMs?: number;
 }
 
 export interface PlanOptions {
-  /** Keys that proved damaged or missing: the plan avoids them. */
+  /** The keys of objects that were found to be damaged or missing. The plan avoids them. */
   exclude?: ReadonlySet<string>;
-  /** `latest` means the newest restorable state, even if the listing shows that more was captured; that is then a warning. */
+  /**
+   * Makes `latest` select the newest restorable state even if the listing shows that later changes were captured. The plan then has a
+   * warning.
+   */
   allowOlder?: boolean | undefined;
 }
 
 /**
- * Chooses the objects for the target: the nearest full at or below it with deltas (the leases are then known at the target), otherwise a
- * full above it, without its later rows. Pure: resolves a time only from names, to the end of a delta (`resolveTime` reads the times in a
- * delta).
+ * Chooses the objects that restore the target. It prefers the nearest full snapshot at or below the target, plus deltas, because the leases
+ * at the target are then known. Otherwise it uses a later snapshot without its later rows.
  *
+ * This function does not read the store, so it resolves a time only to the end of a delta, by object names. `resolveTime` reads the times
+ * inside a delta.
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE (which name the alternatives),
  * STORE_NOT_FOUND for an unknown snapshot.
  */
@@ -75,8 +82,8 @@ export function planRestore(inventory: Inventory, named: RestoreTarget, options:
 }
 
 /**
- * Replaces a plan that needs objects marked for removal, if other objects that are neither marked nor in doubt give the same revision of
- * the same timeline. Otherwise keeps the plan: a hold protects the objects while they are read.
+ * Replaces a plan that needs objects marked for deletion, if objects that are neither marked nor suspect can restore the same revision of
+ * the same timeline. Otherwise the plan is kept, and a hold protects its objects while they are read.
  */
 function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
   const marked = new Set(inventory.retention?.marks.flatMap(markedKeys));
@@ -95,8 +102,8 @@ function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }
 }
 
 /**
- * Replaces a plan that needs objects in doubt, if other objects give the same revision of the same timeline. Otherwise keeps the plan, with
- * a warning for each: the operator decides whether to use them.
+ * Replaces a plan that needs objects that failed verification, if other objects can restore the same revision of the same timeline.
+ * Otherwise the plan is kept with a warning for each such object, and the operator decides whether to use it.
  */
 function avoidDoubtedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
   const doubts = inventory.doubts ?? [];
@@ -116,7 +123,7 @@ function avoidDoubtedObjects(inventory: Inventory, plan: RestorePlan, { isFixed 
   return { ...plan, warnings: [...plan.warnings, ...warnings] };
 }
 
-/** Plans from the objects in `usable`. `inventory` also has those that must be avoided. */
+/** Builds a plan from the objects in `usable`. `inventory` also includes the objects that must be avoided. */
 function planOf(
   usable: Inventory,
   target: RestoreTarget,
@@ -154,7 +161,7 @@ function planOf(
   }
 }
 
-/** The inventory as if some objects did not exist. */
+/** Returns a copy of the inventory without the excluded objects. */
 export function without(inventory: Inventory, exclude: ReadonlySet<string>): Inventory {
   if (exclude.size === 0) return inventory;
   const timelines = inventory.timelines.map((timeline) => ({
@@ -165,7 +172,7 @@ export function without(inventory: Inventory, exclude: ReadonlySet<string>): Inv
   return { ...inventory, timelines };
 }
 
-/** Timelines with at least one full, newest first. */
+/** Returns the timelines that have at least one full snapshot, newest first. */
 export function timelinesFor(inventory: Inventory, timeline: number | undefined): TimelineInventory[] {
   const found = inventory.timelines.filter(
     (one) => one.fulls.length > 0 && (timeline === undefined || one.timeline === timeline),
@@ -194,8 +201,8 @@ function planAt(
   warnings: readonly Warning[],
 ): RestorePlan {
   const all = chains(timeline);
-  // A full below the revision comes first, because deltas know the leases granted or ended in between; a cut full does not.
-  // Fulls are sorted by revision, then time: the last match is the nearest, and the newest of several at one revision.
+  // A snapshot below the revision is preferred, because the deltas record which leases were granted or ended in between. A later snapshot
+  // that is cut back does not. Snapshots are sorted by revision and then by time, so the last match is the nearest and newest.
   const leading = all.filter(({ full, to }) => full.revision <= revision && revision <= to);
   const base = leading.findLast(({ full }) => !missesAuthChange(full, leading));
   if (base !== undefined) {
@@ -213,8 +220,8 @@ function planAt(
 }
 
 /**
- * Returns whether a full has outdated users and roles. An interim full is built from an older full and deltas, which hold no auth data. So
- * it can have a higher revision than a real snapshot of the cluster, and yet older users.
+ * Returns whether a full snapshot has outdated users and roles. An interim snapshot is built from an older snapshot and deltas, and deltas
+ * hold no auth data. So it can have a higher revision than a snapshot taken from the cluster, but older users.
  */
 function missesAuthChange({ manifest }: FullEntry, leading: readonly { full: FullEntry }[]): boolean {
   if (manifest.interim !== true || isOfCluster({ manifest })) return false;
@@ -230,21 +237,21 @@ function planSnapshot(inventory: Inventory, key: string): RestorePlan {
   const damage = inventory.damaged.find((found) => found.key === key || found.key === `${key}.json`);
   if (damage !== undefined) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
-      message: `The full ${key} cannot be used: ${damage.reason}`,
+      message: `The full snapshot ${key} cannot be used: ${damage.reason}`,
       facts: { key },
     });
   }
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
   const kind = parseObjectKey(key)?.kind;
-  const hint = kind === 'delta' || kind === 'manifest' ? `; it names a ${kind}` : '';
+  const hint = kind === 'delta' || kind === 'manifest' ? `; that is the key of a ${kind}` : '';
   const names = pinNames(inventory.retention?.pins ?? []);
   throw new EtcdOpsError('STORE_NOT_FOUND', {
     message: {
-      en: `Cluster ${inventory.cluster} has no full snapshot ${key}${hint || ', and no pin of that name'}${names && `; its named pins: ${names}`}`,
+      en: `Cluster ${inventory.cluster} has no full snapshot ${key}${hint || ', and no pin of that name'}${names && `; named pins: ${names}`}`,
       zh: `集群 ${inventory.cluster} 没有全量备份 ${key}，也没有同名的固定点${names && `；已命名的固定点：${names}`}`,
     },
     remedy: {
-      en: '`list` shows the keys of the fulls and the names of the pins.',
+      en: '`list` shows the keys of the full snapshots and the names of the pins.',
       zh: '`list` 会列出全量备份的 key 与固定点的名称。',
     },
     facts: { key, cluster: inventory.cluster },

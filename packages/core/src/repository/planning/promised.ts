@@ -6,12 +6,16 @@ import { subtract, type Span } from './spans.ts';
 import { isLivePin } from '../find-pin.ts';
 import { unknownSpans } from './unavailable-fulls.ts';
 
-/** A promise has the newest of its spans and fulls up to this number, which keeps it below the maximum size of a document. */
+/**
+ * The maximum number of spans and full snapshots in a `promise` record. Keeping only the newest ones keeps the record below the size limit
+ * of stored JSON documents.
+ */
 const ENTRIES_MAX = 4_000;
 
 /**
- * Returns the promised revisions that cannot be restored. This is the only definition of a gap. Promised are the pins, what retention or a
- * copy has recorded, and all that was captured since. Without a record, that is everything from the oldest restorable revision on.
+ * Returns the revisions that should be restorable but are not. This is the only definition of a gap. The revisions that should be
+ * restorable are the pinned ones, the range that garbage collection or a copy has recorded (the `promise` record), and everything captured
+ * since. Without that record, they are all revisions from the oldest restorable one on.
  */
 export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
   const pinned = (inventory.retention?.pins ?? [])
@@ -24,7 +28,7 @@ export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
   );
 }
 
-/** Returns the gaps as spans. A pin is its own record, so it counts only if it is among `further`. */
+/** Returns the gaps as spans. Pins have their own records, so a pinned revision counts only if the caller passes it in `further`. */
 export function lostSpans(inventory: Inventory, further: readonly Span[] = []): Span[] {
   const { timelines = [], spans = [] } = inventory.promise?.record ?? {};
   const captured = inventory.timelines.flatMap((found) => {
@@ -41,7 +45,10 @@ export function lostSpans(inventory: Inventory, further: readonly Span[] = []): 
   return subtract([...recorded, ...captured, ...further], kept);
 }
 
-/** Returns whether a span is exactly the jump of a revision bump. Versions up to 0.9 took some of those for gaps, and promised them. */
+/**
+ * Returns whether a span is exactly the revisions that a bump skipped. Versions up to 0.9 mistook some of these spans for gaps, and
+ * recorded them in the restorable range.
+ */
 function isSkipped({ timeline, from, to }: Span, { timelines }: Inventory): boolean {
   const found = timelines.find((one) => one.timeline === timeline);
   return (found === undefined ? [] : raisesOf(found)).some(
@@ -50,8 +57,8 @@ function isSkipped({ timeline, from, to }: Span, { timelines }: Inventory): bool
 }
 
 /**
- * Returns the record that promises these revisions of a repository, and no others up to its newest full. The deltas after that full need no
- * record, so it does not change with each of them.
+ * Returns a `promise` record that declares exactly these revisions restorable, up to the newest full snapshot. Deltas after that snapshot
+ * are included implicitly, so the record does not change with each new delta.
  */
 export function promiseOf(
   inventory: Inventory,

@@ -34,9 +34,9 @@ interface ResolveTimeOptions extends PlanOptions {
 }
 
 /**
- * Finds the largest revision that is certainly not later than `timeMs`, by reading the times in the one delta that matters (in each
- * timeline that had begun by then; mostly that is one). If that delta is damaged, or encrypted and no given identity decrypts it, uses its
- * name instead; in the latter case `undecryptedDeltas` contains it.
+ * Finds the highest revision that is certainly not later than `timeMs`. It reads the timestamps inside the delta that spans this time, in
+ * each timeline that had begun by then (usually just one). If that delta is damaged or cannot be decrypted, the time in its name is used
+ * instead. Deltas that cannot be decrypted are listed in `undecryptedDeltas`.
  * @throws EtcdOpsError NO_BACKUP, TIME_NOT_RESTORABLE, STORE_FAILED, CANCELLED.
  */
 export async function resolveTime(
@@ -50,7 +50,7 @@ export async function resolveTime(
   const locked: string[] = [];
   for (const timeline of timelinesAt(timelines, timeMs)) {
     seen.set(timeline.timeline, await readTimes(store, timeline, timeMs, { ...options, locked }));
-    // Once something is known to be that old, older timelines need not be read.
+    // Once a timeline has a revision at or before that time, older timelines need not be read.
     if (seen.get(timeline.timeline)!.some(({ observedMs }) => observedMs <= timeMs)) break;
     if (timeline.fulls.some((full) => reachedMsOf(full) <= timeMs)) break;
   }
@@ -58,7 +58,7 @@ export async function resolveTime(
   return locked.length === 0 ? resolved : { ...resolved, undecryptedDeltas: locked };
 }
 
-/** As `planRestore`, but resolves a time as precisely as the deltas allow, and refuses deltas that contradict each other. */
+/** Works like `planRestore`, but resolves a time as precisely as the deltas allow, and refuses deltas that contradict each other. */
 export async function planRestoreFrom(
   store: ObjectStore,
   inventory: Inventory,

@@ -20,7 +20,7 @@ function unite(spans: readonly Span[]): Span[] {
   return united;
 }
 
-/** Only `others` may end at Infinity. */
+/** Returns the revisions of `spans` that are not in `others`. Only a span in `others` may end at Infinity. */
 export function subtract(spans: readonly Span[], others: readonly Span[]): Span[] {
   const byTimeline = Map.groupBy(unite(others), ({ timeline }) => timeline);
   return unite(spans).flatMap(({ timeline, from, to }) => {
@@ -40,7 +40,7 @@ export function intersect(spans: readonly Span[], others: readonly Span[]): Span
   return subtract(spans, subtract(spans, others));
 }
 
-/** Returns the index of the first of the ascending spans of one timeline that reaches a revision. */
+/** Returns the index of the first span that ends at or after a revision. The spans must belong to one timeline, in ascending order. */
 export function firstEndingFrom(spans: readonly Span[], revision: number): number {
   return firstIndex(spans.length, (index) => spans[index]!.to >= revision);
 }

@@ -24,9 +24,9 @@ export function describeTimeBehindEnd(
   const time = new Date(timeMs).toISOString();
   const later = capturedLater(inventory, { timeline, revision }, { only, timeMs });
   if (later !== undefined) {
-    const why = `The state of ${time} cannot be restored: ${describeLater(later)}`;
+    const why = `The state at ${time} cannot be restored: ${describeLater(later)}`;
     throw timeNotRestorable(
-      `${why}. Ask for revision ${revision} of timeline ${timeline}, the last before`,
+      `${why}. The last restorable state before that time is revision ${revision} of timeline ${timeline}`,
       timelines,
       time,
     );

@@ -27,13 +27,13 @@ export interface ResolvedTime {
   /** Time by which that revision had certainly been reached. */
   observedMs: number;
   /**
-   * Set when later revisions, up to this one, may also be as old as the time: their individual times were not recorded, only that all of
-   * them existed at `timeMs`.
+   * Set if later revisions, up to this one, may also have existed at the requested time. Their individual times were not recorded. It is
+   * only known that all of them existed at `timeMs`.
    */
   uncertainTo?: { revision: number; timeMs: number };
-  /** A newer timeline that had begun by then, but has nothing known to be that old. */
+  /** A newer timeline that had begun by the requested time, but has no revision that is known to be that old. */
   fellBackFrom?: number;
-  /** Encrypted deltas whose times might be more precise: no given identity decrypts them. */
+  /** Encrypted deltas that may contain more precise times, but that none of the given identities can decrypt. */
   undecryptedDeltas?: string[];
 }
 
@@ -62,13 +62,13 @@ export function resolveTimeByPoints(
   const earliest = points.reduce((first, point) => Math.min(first, point.timeMs), Infinity);
   const time = iso(timeMs);
   if (earliest <= timeMs || earliest === Infinity) {
-    throw timeNotRestorable(`No restorable revision is known to be as old as ${time}`, timelines, time);
+    throw timeNotRestorable(`No restorable revision is known to have existed at ${time}`, timelines, time);
   }
   const beginsAt = iso(earliest);
   throw timeNotRestorable(`The backups begin at ${beginsAt}, which is after ${time}`, timelines, time, beginsAt);
 }
 
-/** Timelines that had begun at a time; later ones cannot be meant. */
+/** Returns the timelines that had begun at a time. Later timelines cannot contain the requested state. */
 export function timelinesAt(timelines: readonly TimelineInventory[], timeMs: number): TimelineInventory[] {
   return timelines.filter(({ record }) => record === undefined || Date.parse(record.startedAt) <= timeMs);
 }
@@ -81,14 +81,14 @@ export function deltaAroundTime(timeline: TimelineInventory, timeMs: number): De
   const reached = known?.revision ?? 0;
   const bound = next === -1 ? Infinity : points[next]!.revision;
   const holding = timeline.deltas.filter(({ first, last }) => last > reached && first <= bound);
-  // The lowest one continues where the known times end.
+  // The delta with the lowest revisions continues where the known times end.
   return holding.reduce<DeltaEntry | undefined>(
     (best, delta) => (best === undefined || delta.last < best.last ? delta : best),
     undefined,
   );
 }
 
-/** Warnings for the plan about a time that could not be matched exactly. */
+/** Returns the plan's warnings about a time that could not be matched exactly. */
 export function describeResolved(resolved: ResolvedTime): Warning[] {
   const warnings: Warning[] = [];
   if (resolved.fellBackFrom !== undefined) {
@@ -131,14 +131,14 @@ function resolveInTimeline(
 }
 
 /**
- * A time between the last known one before a gap and the first one after it belongs to a state that was not captured. The operator decides
- * what to restore instead: it is not silently resolved to the state before the gap.
+ * Returns the error for a time inside a gap, whose state was not captured. Such a time is not silently resolved to the state before the
+ * gap, because the operator must decide what to restore instead.
  */
 function insideGap(gap: Gap, found: TimePoint, timeMs: number, all: readonly TimelineInventory[]): EtcdOpsError {
-  const behind = gap.before === undefined ? '' : `, or for revision ${gap.before}, the first after it`;
-  const message = `The state of ${iso(timeMs)} was not captured: ${describeGap(gap)}`;
+  const behind = gap.before === undefined ? '' : `, or revision ${gap.before}, the first after the gap`;
+  const message = `The state at ${iso(timeMs)} was not captured: ${describeGap(gap)}`;
   const reached = gap.after === found.revision ? `, reached at ${iso(found.timeMs)}` : '';
-  return timeNotRestorable(`${message}. Ask for revision ${gap.after}${reached}${behind}`, all, iso(timeMs));
+  return timeNotRestorable(`${message}. You can restore revision ${gap.after}${reached}${behind}`, all, iso(timeMs));
 }
 
 function isRestorable(ranges: readonly RestorableRange[], revision: number): boolean {
@@ -146,8 +146,8 @@ function isRestorable(ranges: readonly RestorableRange[], revision: number): boo
 }
 
 /**
- * The known times of a timeline by ascending revision, never decreasing: writers on several machines have different clocks, and a revision
- * is certainly not later than T only when none before it is.
+ * Returns the known times of a timeline in revision order, adjusted so that they never decrease. Daemons on different hosts have different
+ * clocks, and a revision is certainly not later than a time T only if no earlier revision is later than T.
  */
 function timePoints(timeline: TimelineInventory, seen: readonly ObservedTime[]): TimePoint[] {
   const points: TimePoint[] = [

@@ -1,20 +1,21 @@
-// A full whose manifest the store refuses to read is in no timeline of the inventory. Whether its revisions can be restored is unknown:
-// they are no gap, retention keeps their deltas, and a plan for them fails with the error of the store.
+// Handles full snapshots whose manifests the store refuses to return. The inventory lists them outside its timelines, and it is unknown
+// whether their revisions can be restored. So those revisions are not reported as a gap, retention keeps their deltas, and a plan for them
+// fails with the store's error.
 import { restorableRanges } from './coverage.ts';
 import type { Inventory, UnavailableFull } from '../inventory.ts';
 import { subtract, type Span } from './spans.ts';
 
-/** The fields of a `RestoreTarget`. The latest state has none of the first three. */
+/** The fields of a `RestoreTarget`. A target for the latest state has no key, revision or time. */
 type Wanted = { key?: string; revision?: number; timeMs?: number; timeline?: number | undefined; kind: string };
 
-/** Returns the revisions that only these fulls may restore. */
+/** Returns the revisions that could be restored only from snapshots with unreadable manifests. */
 export function unknownSpans(inventory: Inventory): Span[] {
   if (inventory.unavailable === undefined) return [];
   const spans = inventory.unavailable.map((full) => spanOf(inventory, full));
   return subtract(spans, restorableRanges(inventory));
 }
 
-/** Returns the revisions between the readable neighbours of a full. */
+/** Returns the revisions between the readable snapshots before and after an unavailable one. */
 function spanOf({ timelines }: Inventory, { timeline, revision }: UnavailableFull): Span {
   const { fulls = [], deltas = [] } = timelines.find((one) => one.timeline === timeline) ?? {};
   const next = fulls.find((full) => full.revision >= revision);
@@ -22,7 +23,7 @@ function spanOf({ timelines }: Inventory, { timeline, revision }: UnavailableFul
   return { timeline, from: fulls.findLast((full) => full.revision < revision)?.revision ?? 1, to };
 }
 
-/** @throws EtcdOpsError of the store, if the target needs a full whose manifest cannot be read. */
+/** @throws EtcdOpsError of the store, if the target needs a full snapshot whose manifest cannot be read. */
 export function requireAvailable(inventory: Inventory, target: Wanted): void {
   if (inventory.unavailable === undefined) return;
   const restorable = restorableRanges(inventory);

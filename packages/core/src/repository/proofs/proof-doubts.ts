@@ -2,17 +2,18 @@ import type { DeltaEntry, Doubt, Inventory } from '../inventory.ts';
 import type { ProofRecord } from './proof-record.ts';
 
 /**
- * Derives from the edge proofs of a repository which objects are in doubt. An edge proof compares a full with the deltas before it. Two
- * sources that differ do not show which one is wrong; a third does:
+ * Determines from the consistency checks (`edge` records) of a repository which objects are suspect. A consistency check compares a full
+ * snapshot with the deltas before it. If the two differ, a third source is needed to decide which one is wrong:
  *
- * - The edge of a full fails: the full and the deltas from the first difference on are both in doubt.
- * - Another full agrees with the same deltas (its edge is `ok`): the deltas are correct, and only the first full stays in doubt.
- * - Another full differs from the deltas in the same way (the same rows at the same revision): the fulls are correct, and only the deltas
- *   stay in doubt.
- * - The same full is proved again, and now agrees: the doubt is removed (it was a bad read).
+ * - If the check of a snapshot fails, the snapshot and the deltas from the first difference on are all suspect.
+ * - If another snapshot matches the same deltas, the deltas are correct, and only the first snapshot stays suspect.
+ * - If another snapshot differs from the deltas in the same way (the same rows at the same revision), the snapshots are correct, and only
+ *   the deltas stay suspect.
+ * - If the same snapshot is checked again and passes, the failure was a bad read, and nothing stays suspect.
  *
- * Deltas are in doubt by their content, not by name: a delta that was merged from doubted ones, or from which a doubted one was merged, has
- * the same rows. `deltas`: all current ones.
+ * Deltas are suspect because of their content, not their names. A merged delta has the same rows as its inputs, so if either is suspect,
+ * both are.
+ * @param deltas All deltas that currently exist.
  */
 export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly DeltaRange[] = []): Doubt[] {
   const doubts = new Map<string, string>();
@@ -26,20 +27,22 @@ export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly DeltaRa
       ({ verdict, from, to }) => verdict === 'ok' && from <= difference.revision && difference.revision <= to,
     );
     const what = `at revision ${difference.revision}, ${difference.rule}`;
-    // One full agrees with the deltas, another disagrees: both sides stay in doubt.
+    // If one snapshot matches the deltas and another does not, both sides stay suspect.
     if (!fullsAgree || areDeltasConfirmed) doubts.set(full, `it differs from the deltas before it: ${what}`);
     if (areDeltasConfirmed && !fullsAgree) continue;
     const concerned = deltas.filter(({ timeline, first, last }) => {
       return timeline === failed.timeline && first <= failed.to && last >= difference.revision;
     });
     for (const key of [...(failed.deltaKeys ?? []), ...concerned.map((delta) => delta.key)]) {
-      if (!doubts.has(key)) doubts.set(key, `it differs from the full ${full}: ${what}`);
+      if (!doubts.has(key)) doubts.set(key, `it differs from the full snapshot ${full}: ${what}`);
     }
   }
   return [...doubts].map(([key, reason]) => ({ key, reason }));
 }
 
-/** Returns the objects that chain proofs could not read, unless they were removed, or replaced by some of another size. */
+/**
+ * Returns the objects that test restores could not read, unless they have since been deleted or replaced by objects of a different size.
+ */
 export function damageOf(chains: readonly ProofRecord[], objects: readonly { key: string; bytes: number }[]): Doubt[] {
   return objects
     .filter(({ key, bytes }) => chains.some(({ damaged }) => damaged?.key === key && damaged.bytes === bytes))
@@ -47,8 +50,8 @@ export function damageOf(chains: readonly ProofRecord[], objects: readonly { key
 }
 
 /**
- * Groups doubts by reason for display, because one difference may affect thousands of deltas. `key`: the first one, and the number of
- * others.
+ * Groups suspect objects by reason for display, because one difference may affect thousands of deltas. In each group, `key` names the first
+ * object and the number of further ones.
  */
 export function groupDoubts(doubts: readonly Doubt[]): Doubt[] {
   return doubtsByReason(doubts).map(({ key, others, reason }) => ({
@@ -63,14 +66,15 @@ export function doubtsByReason(doubts: readonly Doubt[]): (Doubt & { others: num
 }
 
 /**
- * Maps each object that must not be relied on to the reason: the listing shows it damaged, a reader found it so, or a proof contradicts it.
- * No such object replaces another one, or is the source of a computed full. For deltas that contradict each other, see overlaps.ts.
+ * Maps each unreliable object to the reason: the listing shows that it is damaged, a read found damage, or it failed verification. An
+ * unreliable object never replaces another object, and is never the source of a derived snapshot. For deltas that contradict each other,
+ * see overlaps.ts.
  */
 export function unusableObjects({ damaged = [], doubts = [] }: Partial<Inventory>): Map<string, string> {
   return new Map([...damaged, ...doubts].map(({ key, reason }) => [key, reason]));
 }
 
-/** The deltas of a timeline without those in doubt, which may lack changes or have wrong ones. */
+/** Returns the deltas of a timeline, except the suspect ones, in which changes may be missing or wrong. */
 export function deltasNotInDoubt(inventory: Inventory, timeline: number): DeltaEntry[] {
   const unusable = unusableObjects(inventory);
   const deltas = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
@@ -79,7 +83,10 @@ export function deltasNotInDoubt(inventory: Inventory, timeline: number): DeltaE
 
 type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
 
-/** End of the revisions settled by the edges of a timeline, so that a later full need not compare them again; 0 for none. */
+/**
+ * Returns the last revision that the consistency checks of a timeline have covered, or 0. A later snapshot need not compare those revisions
+ * again.
+ */
 export function settledTo(edges: readonly ProofRecord[], timeline: number): number {
   const newest = newestOfEach(edges).filter((edge) => edge.timeline === timeline);
   return newest.reduce((settled, edge) => {
@@ -89,7 +96,7 @@ export function settledTo(edges: readonly ProofRecord[], timeline: number): numb
   }, 0);
 }
 
-/** Two fulls that differ from the deltas in the same way confirm each other. */
+/** Returns whether two full snapshots differ from the deltas in the same way, in which case they confirm each other. */
 function agrees(left: ProofRecord, right: ProofRecord): boolean {
   if (left.verdict !== 'failed' || right.verdict !== 'failed') return false;
   if (left.difference === undefined || right.difference === undefined) return false;
@@ -98,7 +105,7 @@ function agrees(left: ProofRecord, right: ProofRecord): boolean {
   );
 }
 
-/** A proof that could not compare anything does not replace an earlier one. */
+/** Returns the newest check of each snapshot. A check that could not compare anything does not replace an earlier one. */
 function newestOfEach(edges: readonly ProofRecord[]): ProofRecord[] {
   const newest = new Map<string, ProofRecord>();
   for (const edge of edges) {

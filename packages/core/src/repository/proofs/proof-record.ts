@@ -10,11 +10,14 @@ import {
 } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
 
-/** `edge`: compares the rows of a full with those of the deltas before it. `chain`: rebuilds a chain and hashes it as etcd does. */
+/**
+ * The two kinds of verification. `edge` is a consistency check, which compares the rows of a full snapshot with the deltas before it.
+ * `chain` is a test restore, which rebuilds a chain and hashes it as etcd does.
+ */
 export const PROOF_KINDS = ['edge', 'chain'] as const;
 export type ProofKind = (typeof PROOF_KINDS)[number];
 
-/** `open`: found no contradiction, but could not prove anything either; `problem` says what was missing. */
+/** `open` means inconclusive: the verification found no error, but could not confirm the backup either. `problem` says what was missing. */
 export const PROOF_VERDICTS = ['ok', 'failed', 'open'] as const;
 export type ProofVerdict = (typeof PROOF_VERDICTS)[number];
 
@@ -27,11 +30,11 @@ const keyField = lazily(() => z.string().min(1).max(1_000));
 const comparisonField = lazily(() =>
   z.object({
     with: z.enum(['full', 'witness', 'cluster']),
-    /** Key of the object on the other side; absent for the cluster itself. */
+    /** The key of the object that the chain was compared with. It is absent for a comparison with the running cluster. */
     key: keyField().exactOptional(),
     revision: revisionField(),
     compactRevision: compactField(),
-    /** HashKV of the other side. */
+    /** The HashKV of that object or of the cluster. */
     expected: hashField(),
     /** HashKV of the rebuilt chain; absent when it was not computed. */
     found: hashField().exactOptional(),
@@ -41,35 +44,35 @@ const comparisonField = lazily(() =>
 );
 export type ProofComparison = z.infer<ReturnType<typeof comparisonField>>;
 
-/** The first difference between a full and the deltas before it. */
+/** The first difference between a full snapshot and the deltas before it. */
 const differenceField = lazily(() =>
   z.object({
     revision: revisionField(),
     rule: reasonField(),
     /** The delta that contains the revision. */
     delta: keyField().exactOptional(),
-    /** RevisionDigest of the revision's rows in the full and in the delta; null where there are none. */
+    /** The RevisionDigest of the revision's rows in the snapshot and in the delta. It is null on a side that has no such rows. */
     fullDigest: sha256Field().nullable(),
     deltaDigest: sha256Field().nullable(),
   }),
 );
 export type ProofDifference = z.infer<ReturnType<typeof differenceField>>;
 
-/** What a restore with default options gives, and whether a cluster can start from it. */
+/** The result of a restore with default options, and whether a cluster can start from it. */
 const outcomeField = lazily(() =>
   z.object({
     revision: revisionField(),
     databaseBytes: countField(),
     /** The backend quota. It is absent if the quota is switched off. */
     quotaBytes: countField().exactOptional(),
-    /** The backups record no quota, so this is etcd's default. */
+    /** Set if the backups record no quota, so that etcd's default is assumed. */
     isQuotaAssumed: z.literal(true).exactOptional(),
-    /** An etcd started from the database and took a write. */
+    /** Set if an etcd started from the restored database and accepted a write. */
     recovery: z
       .object({
         etcdVersion: textField(),
         restoreMs: countField(),
-        /** From the start of the restore until the first write succeeded. */
+        /** The time from the start of the restore until the first write succeeded. */
         recoveryMs: countField(),
         /** The operator's own check passed. */
         isChecked: z.literal(true).exactOptional(),
@@ -82,7 +85,7 @@ const outcomeField = lazily(() =>
 );
 export type ProofOutcome = z.infer<ReturnType<typeof outcomeField>>;
 
-/** The result of one proof. Written once, in a separate object, because manifests never change. */
+/** The result of one verification. It is written once, as a separate object, because manifests never change. */
 export const proofRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -91,9 +94,12 @@ export const proofRecordSchema = lazily(() =>
     verdict: z.enum(PROOF_VERDICTS),
     cluster: z.string().min(1).max(200),
     timeline: timelineField(),
-    /** The full whose edge was compared, or with which the chain begins. */
+    /** The full snapshot that was checked for consistency, or with which the chain begins. */
     full: keyField(),
-    /** The compared revisions, both inclusive; for a chain, those that it restores. `to` below `from`: none. */
+    /**
+     * The compared revisions, both inclusive. For a test restore, they are the revisions that the chain restores. The range is empty if
+     * `to` is below `from`.
+     */
     from: countField(),
     to: countField(),
     provedAt: timeField(),
@@ -101,29 +107,29 @@ export const proofRecordSchema = lazily(() =>
     deltas: countField(),
     rows: countField(),
     rowBytes: countField(),
-    /** For a chain: duration of the restore until its database was durable, and the bytes that it fetched and wrote. */
+    /** For a test restore: the time until its database was synced to disk, and the bytes that it downloaded and wrote. */
     restoreMs: countField().exactOptional(),
     bytesFetched: countField().exactOptional(),
     databaseBytes: countField().exactOptional(),
-    /** The hash comparisons of a chain proof. */
+    /** The hash comparisons of a test restore. */
     comparisons: z.array(comparisonField()).max(1_000).exactOptional(),
-    /** For a chain that is `ok`: the highest revision that the cluster confirmed. Absent in older records. */
+    /** For a test restore that passed: the highest revision that a hash from the cluster confirmed. It is absent in older records. */
     provenTo: revisionField().exactOptional(),
-    /** For the chain of the last state that was verified. Its failure fails the proof. */
+    /** Set for the chain of the last state that was verified. If the outcome is a failure, the test restore fails. */
     outcome: outcomeField().exactOptional(),
-    /** For an open proof: its objects could not be read here, such as without a key. */
+    /** For an inconclusive result: set if this process could not read the objects, for example because it had no decryption key. */
     isUnreadable: z.literal(true).exactOptional(),
-    /** For a failed chain: the object that could not be read, and its size then. */
+    /** For a failed test restore: the object that could not be read, and its size at that time. */
     damaged: z.object({ key: keyField(), bytes: countField() }).exactOptional(),
-    /** The first difference that a failed edge proof found. */
+    /** The first difference that a failed consistency check found. */
     difference: differenceField().exactOptional(),
-    /** For a failed edge: the deltas that were compared. */
+    /** For a failed consistency check: the deltas that were compared. */
     deltaKeys: z.array(keyField()).max(10_000).exactOptional(),
-    /** Number of leases whose TTL differs between the deltas and the full: worth a check, but no row is wrong. */
+    /** The number of leases whose TTL differs between the deltas and the snapshot. This is worth investigating, but no row is wrong. */
     leasesDiffering: countField().exactOptional(),
-    /** Why it failed or is open. */
+    /** Why the verification failed or was inconclusive. */
     problem: reasonField().exactOptional(),
-    /** The worker that made the proof. */
+    /** The worker that ran the verification. */
     worker: textField().exactOptional(),
   }),
 );
@@ -131,12 +137,12 @@ export type ProofRecord = z.infer<ReturnType<typeof proofRecordSchema>>;
 
 const KIND = recordKind('proof record', proofRecordSchema);
 
-/** Encodes a proof deterministically. Throws (a programming error) when a field is missing, invalid or unknown. */
+/** Encodes a verification result deterministically. A missing, invalid or unknown field is a programming error, and throws. */
 export function encodeProofRecord(record: ProofRecord): Buffer {
   return encodeDocument(KIND, record);
 }
 
-/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. */
+/** @throws EtcdOpsError MANIFEST_DAMAGED, which names the failed check. */
 export function decodeProofRecord(bytes: Uint8Array): ProofRecord {
   return decodeDocument(KIND, bytes);
 }

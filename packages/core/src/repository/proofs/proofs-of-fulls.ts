@@ -3,19 +3,22 @@ import { fullId } from '../keys/host-files-key.ts';
 import type { FullEntry } from '../inventory.ts';
 import type { ProofRecord, ProofVerdict } from './proof-record.ts';
 
-/** A proof as its name describes it. If it was read, the record decides the verdict. */
+/** A verification result as its object name describes it. If the record was read, the verdict comes from the record instead. */
 export interface ListedProof extends Omit<ProofEntry, 'verdict'> {
   verdict: ProofVerdict | 'unreadable';
   record?: ProofRecord | undefined;
 }
 
-/** Returns a lookup of the proofs of each full, in the given order. */
+/** Returns a function that looks up the verification results of a full snapshot, in the given order. */
 export function proofsOfFulls(listed: readonly ListedProof[] = []): (full: FullEntry) => ListedProof[] {
   const byFull = Map.groupBy(listed, fullId);
   return (full) => byFull.get(fullId(full)) ?? [];
 }
 
-/** Returns the verdict on a full, given its proofs newest first. Only a test restore proves it, and an open one revokes nothing. */
+/**
+ * Returns the verdict on a full snapshot, given its verification results, newest first. Only a test restore can confirm a snapshot, and an
+ * inconclusive test does not cancel an earlier result.
+ */
 export function verdictOfFull(proofs: readonly ListedProof[]): ListedProof['verdict'] | 'none' {
   if (proofs.find(({ proof }) => proof === 'edge')?.verdict === 'failed') return 'failed';
   const restores = proofs.filter(({ proof }) => proof === 'chain');
@@ -23,8 +26,8 @@ export function verdictOfFull(proofs: readonly ListedProof[]): ListedProof['verd
 }
 
 /**
- * Leaves out the comparisons that could not run for lack of a key, because they speak neither for nor against a backup. Only its record
- * tells such a one from one that met a damaged delta, so an undecided comparison that was not read is left out, too.
+ * Leaves out the consistency checks that could not run without a decryption key, because they say nothing about the backup. Inconclusive
+ * checks whose records were not read are left out too, because only the record distinguishes a missing key from a damaged delta.
  */
 export function shownProofs(listed: readonly ListedProof[] = []): ListedProof[] {
   return listed.filter(
@@ -33,7 +36,7 @@ export function shownProofs(listed: readonly ListedProof[] = []): ListedProof[] 
   );
 }
 
-/** Returns whether the record of a test restore cannot be read. Nobody can then say that none has passed. */
+/** Returns whether the record of a test restore cannot be read. In that case it is unknown whether a test restore has passed. */
 export function hasUnreadableProof(listed: readonly ListedProof[] = []): boolean {
   return listed.some(({ proof, verdict }) => proof === 'chain' && verdict === 'unreadable');
 }

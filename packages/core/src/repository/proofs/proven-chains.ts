@@ -3,25 +3,25 @@ import type { ProofEntry } from '../keys/evidence-key.ts';
 import type { ProofRecord, StoredProof } from './proof-record.ts';
 
 /**
- * A chain (a full and its deltas) whose trial restore had the same HashKV as the cluster. The cluster's hash came from a later snapshot, a
- * running member, or a witness, which is a stored HashKV response. A proof is the stored result of such a check.
+ * A chain (a full snapshot and its deltas) whose test restore had the same HashKV as the cluster. The cluster's hash came from a later
+ * snapshot, from a running member, or from a stored HashKV response (a `witness` record).
  */
 export interface ProvenChain extends StoredProof {
   /** Last confirmed revision; the chain may continue after it. */
   provenTo: number;
 }
 
-/** Returns whether a full exists whose manifest shows that it came from a member of the cluster. */
+/** Returns whether a full snapshot exists, and its manifest shows that it came from a member of the cluster. */
 type IsClusterFull = (fullKey: string) => Promise<boolean>;
 
-/** Maximum number of proofs to read per full, newest first. */
+/** The maximum number of test restore records to read for each full snapshot, newest first. */
 const PROOFS_READ_MAX = 5;
 
 /**
- * Finds what is proven about each full: the result of its newest chain proof that decided anything. An `open` proof revokes nothing,
- * because it found the chain intact and only had no hash to compare with.
- * @param entries all proofs, newest first.
- * @param fulls one entry of each full to look at.
+ * Finds the chains that passed a test restore. For each full snapshot, the newest conclusive test decides. An inconclusive (`open`) test
+ * does not cancel an earlier result, because it found the chain intact and only had no hash to compare with.
+ * @param entries All verification results, newest first.
+ * @param fulls One entry for each full snapshot to examine.
  */
 export async function findProvenChains(
   entries: readonly ProofEntry[],
@@ -44,19 +44,19 @@ export async function findProvenChains(
   return found.flat().toSorted((left, right) => Date.parse(right.record.provedAt) - Date.parse(left.record.provedAt));
 }
 
-/** Returns the record; changes it to `open` if it says `ok` without a comparison with anything from the cluster. */
+/** Returns the record, with its verdict changed from `ok` to `open` if the chain was not compared with any data from the cluster. */
 export async function downgradeIfUnconfirmed(
   record: ProofRecord,
   isOfClusterFull: IsClusterFull,
 ): Promise<ProofRecord> {
   if (record.verdict !== 'ok' || (await findProvenEnd(record, isOfClusterFull)) !== undefined) return record;
-  const problem = 'It was compared only with a state computed from backups, which proves nothing about them';
+  const problem = 'The restored data was compared only with a snapshot derived from the backups, not with etcd';
   return { ...record, verdict: 'open', problem };
 }
 
 /**
- * The last revision of a chain that the cluster confirmed; undefined: none. Older records do not contain it, and may have mistaken derived
- * fulls for fulls from the cluster.
+ * Returns the last revision of a chain that a hash from the cluster confirmed, or undefined. Older records do not contain this revision,
+ * and may have mistaken derived snapshots for snapshots from the cluster.
  */
 async function findProvenEnd(
   { verdict, provenTo, comparisons = [] }: ProofRecord,

@@ -30,26 +30,32 @@ export interface DamagedRecord {
 }
 
 /**
- * The stored verification results (proofs) of a repository. A chain proof restores a full with its deltas, and compares its HashKV with the
- * cluster's. An edge proof compares a full with the deltas before it. The verdict `open` means inconclusive.
+ * The stored verification results of a repository. A test restore (`chain`) restores a full snapshot with its deltas, and compares its
+ * HashKV with the cluster's. A consistency check (`edge`) compares a full snapshot with the deltas before it. The verdict `open` means
+ * inconclusive.
  */
 export interface Proofs {
   /**
-   * The newest chain proof of each full that has one, newest first; at most `CHAINS_READ_MAX`. A proof that says `ok` but was compared only
-   * with derived backups, as in older versions, is `open` here.
+   * The newest test restore of each full snapshot, newest first, up to `CHAINS_READ_MAX`. Older versions recorded `ok` after comparing only
+   * with derived snapshots. Such a result is `open` here.
    */
   chains: StoredProof[];
-  /** Failed edges and, for timelines with failed ones, also their other edges: newest first. */
+  /** The failed consistency checks, and the other checks in the same timelines, newest first. */
   edges: StoredProof[];
-  /** What the cluster confirmed, newest proof first: retention keeps the chain of the first full that still exists. */
+  /**
+   * The chains that passed a test restore, most recently tested first. Retention keeps the first chain whose full snapshot still exists.
+   */
   provenChains: ProvenChain[];
   /** The first of `provenChains`. */
   proven?: ProvenChain;
-  /** Duration of the newest restore in scratch space, whatever the result of its proof. */
+  /** The duration of the newest test restore, whatever its verdict. */
   restoreMs?: number;
-  /** Time from the start of a restore until etcd took a write, in the newest proof that started one. Absent after a later failure. */
+  /**
+   * The time from the start of a restore until etcd accepted a write, in the newest test that started an etcd. It is absent after a later
+   * failure.
+   */
   recovery?: { recoveryMs: number; measuredAt: string };
-  /** Every stored proof, newest first, if there are any. */
+  /** All stored verification results, newest first, if there are any. */
   listed?: ListedProof[];
   /** Records that cannot be read. */
   damaged: DamagedRecord[];
@@ -57,13 +63,16 @@ export interface Proofs {
 
 type Reading = { signal?: AbortSignal | undefined };
 
-/** Maximum number of chain proofs to read: records are small, but a remote store may be slow. */
+/** The maximum number of test restore records to read. The records are small, but a remote store may be slow. */
 const CHAINS_READ_MAX = 16;
 const EDGES_READ_MAX = 200;
-/** Without a key, each full has an undecided edge proof. A damaged delta shows in the newest ones, which try it again. */
+/**
+ * The maximum number of inconclusive consistency checks to read. Without a decryption key, every full snapshot has one. The newest ones are
+ * enough to reveal a damaged delta, because each check tries to read it again.
+ */
 const OPEN_EDGES_READ_MAX = 5;
 
-/** Lists all proofs by timeline, then by the revision of their full, oldest first; reads none. */
+/** Lists all verification results by timeline and then by the revision of their snapshot, oldest first. It does not read the records. */
 export async function listProofs(store: ObjectStore, cluster: string, options: Reading = {}): Promise<ProofEntry[]> {
   const entries: ProofEntry[] = [];
   for await (const { key } of store.list(proofPrefix(cluster), withSignal(options))) {
@@ -74,7 +83,7 @@ export async function listProofs(store: ObjectStore, cluster: string, options: R
 }
 
 /**
- * Reads what is proven about a cluster's repository, and how long a restore takes. Needs one listing, and a few small objects.
+ * Reads the verification results of a cluster's repository, and how long a restore takes. It needs one listing and a few small objects.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED. A damaged record is reported in the result.
  */
 export async function readProofs(
@@ -101,7 +110,7 @@ export async function readProofs(
   const wanted = newestOfEachFull(entries, 'chain').slice(0, CHAINS_READ_MAX);
   const all = await read(wanted, async (record) => await downgradeIfUnconfirmed(record, isOfClusterFull));
   const outcomes = all.filter(({ record }) => record.outcome !== undefined);
-  // An outcome is about the cluster, not about one full: a newer one replaces its failure.
+  // An outcome describes the cluster rather than one snapshot, so a newer outcome replaces an older failure.
   const chains = all.filter((proof) => proof.record.outcome?.failure === undefined || proof === outcomes[0]);
   const recovery = newestRecovery(outcomes);
   const edges = await read(edgesRelevantToDoubts(entries).toSorted(byTimeOfProof));
@@ -140,7 +149,10 @@ function newestRecovery(outcomes: readonly StoredProof[]): Proofs['recovery'] {
   return undefined;
 }
 
-/** Reads the manifest of each full at most once. A full that is gone or damaged confirms nothing. */
+/**
+ * Returns a function that checks whether a snapshot came from the cluster, and reads each manifest at most once. A missing or damaged
+ * snapshot does not count.
+ */
 function fullsOfCluster(store: ObjectStore, options: Reading): (key: string) => Promise<boolean> {
   const known = new Map<string, Promise<boolean>>();
   return async (key) => {
@@ -152,7 +164,7 @@ function fullsOfCluster(store: ObjectStore, options: Reading): (key: string) => 
 }
 
 /**
- * Reads the manifest of a full by the full's key; undefined when it is gone or damaged.
+ * Reads the manifest of a full snapshot, given the snapshot's key. Returns undefined if the manifest is missing or damaged.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function readManifest(
@@ -171,8 +183,8 @@ export async function readManifest(
 }
 
 /**
- * Finds the objects that failed proofs put in doubt. `keys`, `fulls` and `deltas` are all that were listed. Reads nothing unless a
- * proof failed.
+ * Finds the objects that are suspect because a verification failed. `keys`, `fulls` and `deltas` must hold all listed objects. Nothing is
+ * read unless a verification has failed.
  */
 export async function readDoubts(
   store: ObjectStore,
@@ -200,8 +212,9 @@ export async function readDoubts(
 }
 
 /**
- * Selects the edges that matter for doubts: the failed ones, however old, because later good ones do not resolve a doubt; and of the others
- * in the same timeline, those of the fulls nearest to a failed one, which were compared with the same revisions.
+ * Selects the consistency checks that determine which objects are suspect. These are all failed checks, however old, because later passes
+ * do not clear a failure. They also include the checks of the nearest snapshots in the same timeline, which were compared with the same
+ * revisions.
  */
 function edgesRelevantToDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
   const edges = entries.filter(({ proof }) => proof === 'edge');
@@ -221,7 +234,7 @@ function edgesRelevantToDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
   return [...failed, ...others.map(({ edge }) => edge)];
 }
 
-/** Writes a proof under a name that contains its result. `createdAtMs` and `revision`: those of its full. */
+/** Writes a verification result under a name that contains its verdict. `createdAtMs` and `revision` are those of its full snapshot. */
 export async function writeProof(
   store: ObjectStore,
   record: ProofRecord,
@@ -235,7 +248,7 @@ export async function writeProof(
   return key;
 }
 
-/** Reads the record of one entry; undefined, and recorded in `damaged`, when it cannot be read. */
+/** Reads the record of one entry. If the record cannot be read, it is added to `damaged` and the result is undefined. */
 export async function readProof(
   store: ObjectStore,
   key: string,
@@ -245,7 +258,7 @@ export async function readProof(
   return await readRecord(store, key, { decode: decodeProofRecord, damaged, ...options });
 }
 
-/** Lists the witnesses, or those from a revision on, by timeline and then by revision; reads none. */
+/** Lists the hashes recorded from etcd, optionally from a revision on, by timeline and then by revision. It does not read the records. */
 export async function listWitnesses(
   store: ObjectStore,
   cluster: string,
@@ -288,16 +301,16 @@ async function readRecord<T extends { cluster: string; timeline: number }>(
     if (named !== undefined && 'timeline' in named && named.timeline === record.timeline) {
       return inPresentFolder(key, record);
     }
-    damaged.push({ key, reason: 'it records something else' });
+    damaged.push({ key, reason: 'its content does not match its name' });
   } catch (error) {
-    // Not found: it was cleaned up between our listing and our read.
+    // The record was deleted between the listing and this read.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
     damaged.push(unusableRecord(key, error));
   }
   return undefined;
 }
 
-/** Returns the newest proof of this kind for each full. `entries` must be sorted newest first. */
+/** Returns the newest verification of this kind for each full snapshot. `entries` must be sorted newest first. */
 function newestOfEachFull(entries: readonly ProofEntry[], proof: ProofEntry['proof']): ProofEntry[] {
   const newest = new Map<string, ProofEntry>();
   for (const entry of entries) {
@@ -312,7 +325,7 @@ function isFailedEdge({ proof, verdict }: ProofEntry): boolean {
   return proof === 'edge' && verdict === 'failed';
 }
 
-/** Newest first; at the same time, the higher full first. */
+/** Orders verification results newest first. If the times are equal, the snapshot with the higher revision comes first. */
 function byTimeOfProof(left: ProofEntry, right: ProofEntry): number {
   return right.provedAtMs - left.provedAtMs || right.timeline - left.timeline || right.revision - left.revision;
 }

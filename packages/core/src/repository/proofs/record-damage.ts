@@ -8,9 +8,10 @@ import { writeProof } from './read-proofs.ts';
 import { isLiveWriter, readWriters } from '../writers/read-writers.ts';
 
 /**
- * Records damage that a reader has found as a failed proof of its chain. Each later inventory then lists the object as unusable, `status`
- * warns, and the daemon takes a full snapshot if the newest state needs one. A repository without a running writer stays unchanged, because
- * no daemon would repair it. Failures are ignored: the reader reports the damage itself, and may have no permission to write.
+ * Records damage that was found during a read as a failed test restore of the affected chain. Later inventories then list the object as
+ * unusable, `status` warns, and the daemon takes a full snapshot if the newest state needs one. Nothing is written if no daemon is active,
+ * because nothing would repair the repository. Errors are ignored, because the caller reports the damage itself and may have no write
+ * permission.
  */
 export async function recordDamage(
   store: ObjectStore,
@@ -59,8 +60,8 @@ interface BrokenChain {
 }
 
 /**
- * Assigns each newly damaged object to the full snapshot whose record will name it. Only the newest record of a full counts, so a chain
- * gets its first damaged delta, and none if an earlier one is known.
+ * Assigns each newly damaged object to the full snapshot whose record will name it. Only the newest record of a snapshot counts, so only
+ * the first damaged delta of a chain is recorded, and nothing is recorded if an earlier one is already known.
  */
 function brokenChains(
   { fulls, deltas }: TimelineInventory,

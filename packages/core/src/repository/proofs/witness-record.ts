@@ -4,9 +4,9 @@ import { countField, idField, revisionField, textField, timeField, timelineField
 import { lazily } from '../../base/lazily.ts';
 
 /**
- * A witness is a stored HashKV result of the live cluster: the hash up to `revision` on a member compacted at `compactRevision`.
- * Verification computes the same hash from the backups and compares the two. If the backups lack the history to compute it, the witness is
- * unusable, which does not mean that they are damaged.
+ * A `witness` record is a HashKV result from the live cluster: the hash up to `revision` on a member that was compacted at
+ * `compactRevision`. A test restore computes the same hash from the backups, and compares the two. If the backups do not have enough
+ * history to compute the hash, the record is unusable, which does not mean that the backups are damaged.
  */
 export const witnessRecordSchema = lazily(() =>
   z
@@ -32,12 +32,12 @@ export type WitnessRecord = z.infer<ReturnType<typeof witnessRecordSchema>>;
 
 const KIND = recordKind('witness', witnessRecordSchema);
 
-/** Encodes a witness deterministically. Throws (a programming error) when a field is missing, invalid or unknown. */
+/** Encodes a recorded hash deterministically. A missing, invalid or unknown field is a programming error, and throws. */
 export function encodeWitness(witness: WitnessRecord): Buffer {
   return encodeDocument(KIND, witness);
 }
 
-/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. */
+/** @throws EtcdOpsError MANIFEST_DAMAGED, which names the failed check. */
 export function decodeWitness(bytes: Uint8Array): WitnessRecord {
   return decodeDocument(KIND, bytes);
 }

@@ -14,7 +14,7 @@ export const azureAdapter: Adapter<AzureSpec> = {
 };
 
 /**
- * Opens the Azure Blob container of a spec. The SDK is loaded only now.
+ * Opens the Azure Blob container that a store spec describes. The SDK is not loaded before this call.
  * @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID.
  */
 async function openAzureBucket(spec: AzureSpec, environment: Environment): Promise<RemoteBucket> {

@@ -27,18 +27,18 @@ const MEBIBYTE = 1024 * 1024;
 const PAGE_BLOBS = 1000;
 
 /**
- * A container of Azure Blob Storage. Source of all requests: the REST reference of the Blob service.
+ * A container of Azure Blob Storage. All requests follow the REST reference of the Blob service.
  *
- * A large object is staged as blocks under its name, and committed by their list. Blocks that are never committed cannot be listed by age
- * or deleted; the service removes them after a week.
+ * A large object is uploaded as blocks, which are then committed with a block list. Uncommitted blocks cannot be listed by age or deleted,
+ * but Azure removes them after a week.
  */
 export class AzureBucket implements RemoteBucket {
   readonly limits: BucketLimits;
   readonly conditionalPut: boolean;
   readonly #connection: AzureConnection;
-  /** Every blob is encrypted at rest; a key of one's own is named by its encryption scope. */
+  /** Azure encrypts every blob at rest. A customer-managed key is selected by its encryption scope. */
   readonly #encryption: { encryptionScope?: string };
-  /** Only the answer to a write shows whether the account keeps versions. */
+  /** Whether the account keeps versions, which only the response to a write shows. */
   #keepsVersions: boolean | undefined;
 
   constructor(connection: AzureConnection, spec: AzureSpec) {
@@ -64,7 +64,7 @@ export class AzureBucket implements RemoteBucket {
   ): Promise<'created' | 'exists'> {
     const options = {
       ...this.#encryption,
-      // The service compares it with what arrives, and keeps it.
+      // Azure verifies this MD5 against the received body, and stores it with the blob.
       blobHTTPHeaders: { blobContentMD5: hash('md5', body, 'buffer') },
       conditions: ifAbsent ? { ifNoneMatch: '*' } : {},
     };
@@ -83,13 +83,13 @@ export class AzureBucket implements RemoteBucket {
     );
   }
 
-  /** The service has no range that counts from the end, so that takes a second request, for the size. */
+  /** Reads a range. Azure has no range that counts from the end, so such a read first needs a request for the size. */
   async read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     const { signal } = options;
     if ('last' in range || isEmptyRange(range)) {
       const object = await this.#existing(key, options);
       if (!('last' in range) || range.last === 0 || object.bytes === 0) return emptyRead(object, range);
-      // A blob that is replaced between the two requests gives a range that does not fit its size, which the caller notices.
+      // If the blob is replaced between the two requests, the range does not match its size, and the caller detects this.
       return await this.read(key, { from: Math.max(0, object.bytes - range.last) }, options);
     }
     const count = range.to === undefined ? undefined : range.to - range.from;
@@ -124,7 +124,10 @@ export class AzureBucket implements RemoteBucket {
     return { ...page, objects: page.objects.filter(({ key }) => key !== options.after) };
   }
 
-  /** An account with a hierarchical namespace lists `prod/` before `prod-eu/`, against the byte order. Source: "List Blobs", Remarks. */
+  /**
+   * Lists one page of folders. An account with a hierarchical namespace lists `prod/` before `prod-eu/`, which is not byte order. Source:
+   * "List Blobs", Remarks.
+   */
   async listFoldersPage(prefix: string, options: PageOptions): Promise<ReturnType<typeof parseFolders>> {
     return await this.#connection.call(
       (container) => container.listBlobsByHierarchy('/', { prefix }).byPage(pageAt(options)).next(),
@@ -149,7 +152,10 @@ export class AzureBucket implements RemoteBucket {
     });
   }
 
-  /** Sends no request. The upload id is a random prefix for block ids, which keeps the blocks of two writers apart. */
+  /**
+   * Starts an upload without sending a request. The upload id is a random prefix for block ids, so that the blocks of two concurrent
+   * uploads do not mix.
+   */
   startUpload(): Promise<string> {
     return Promise.resolve(randomBytes(12).toString('hex'));
   }
@@ -183,7 +189,7 @@ export class AzureBucket implements RemoteBucket {
     return await this.#properties(key, options, lockOf);
   }
 
-  /** Needs a container with version-level immutability. */
+  /** Extends the lock of a blob. The container must have version-level immutability enabled. */
   async extendLock(
     key: string,
     { retainUntilMs, mode }: LockExtension,
@@ -202,7 +208,7 @@ export class AzureBucket implements RemoteBucket {
   }
 
   async bucketFacts({ signal }: RequestOptions): Promise<BucketFacts> {
-    const unreadable = ['lifecycle rules and the default period of locks: only Azure Resource Manager shows them'];
+    const unreadable = ['lifecycle rules and the default lock period: only Azure Resource Manager shows them'];
     const headers = await this.#connection
       .call((container) => container.getProperties(), {
         action: 'Reading the settings of the container',
@@ -220,7 +226,7 @@ export class AzureBucket implements RemoteBucket {
       (name) => headers?.[name] === 'true',
     );
     const keepsVersions = locksVersions || this.#keepsVersions;
-    if (keepsVersions === undefined) unreadable.push('versioning: only a write shows it');
+    if (keepsVersions === undefined) unreadable.push('versioning: Azure reports it only in the response to a write');
     const { clockAheadMs } = this.#connection.http;
     return {
       unreadable,
@@ -277,7 +283,7 @@ function pageAt({ next }: PageOptions): { maxPageSize: number; continuationToken
   return { maxPageSize: PAGE_BLOBS, ...(next === undefined ? {} : { continuationToken: next }) };
 }
 
-/** `startFrom` includes the name itself, and a marker takes its place on further pages. */
+/** Returns the listing options for a page. `startFrom` includes the given name itself, and later pages use the marker instead. */
 function rangeOf(prefix: string, { after, next }: PageOptions): ContainerListBlobsOptions {
   return after === undefined || next !== undefined || after <= prefix ? { prefix } : { prefix, startFrom: after };
 }

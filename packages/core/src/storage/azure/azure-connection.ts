@@ -22,8 +22,8 @@ import type { CachedCredentials } from '../remote/remote-bucket.ts';
 import type { AzureIdentity, AzureSettings, AzureSettingsSource } from './azure-settings.ts';
 
 /**
- * The oldest version of the service whose lists can start at a name. The SDK would ask for its newest, which reaches the other clouds of
- * Azure and Azurite months later.
+ * The oldest API version whose listings can start at a name. By default the SDK requests its newest version, which Azure's sovereign clouds
+ * and Azurite support only months later.
  */
 const SERVICE_VERSION = '2026-02-06';
 /** Source: "Authorize with Shared Key", on the Date header. */
@@ -55,7 +55,7 @@ const versionPolicy: RequestPolicyFactory = {
 export class AzureConnection implements Dialect {
   secrets: string[] = [];
   readonly http: HttpConnection;
-  /** The client keeps its token until that expires. A key or a SAS is read for each request. */
+  /** The client caches its token until the token expires. An account key or a SAS is read again for each request. */
   readonly credentials: CachedCredentials = {
     refusals: ['STORE_CREDENTIALS'],
     renew: async () => {
@@ -74,7 +74,7 @@ export class AzureConnection implements Dialect {
     this.#source = source;
     this.#settings = settings;
     this.http = new HttpConnection(options, this);
-    // The setting for a store's certificate does not lower the protection of an identity.
+    // Token requests always verify certificates, even if verification is disabled for the store.
     this.#tokenHttp = new StoreHttp({ ...options, insecureSkipVerify: false });
   }
 
@@ -119,7 +119,7 @@ export class AzureConnection implements Dialect {
     if (ended instanceof InterceptedRequest) return ended.wire;
     if (ended instanceof EtcdOpsError) throw ended;
     // Nothing was sent to the store yet, so the failure must come from fetching a token.
-    const detail = ended instanceof Error ? ended.message : 'the SDK wrote no request';
+    const detail = ended instanceof Error ? ended.message : 'the SDK did not create a request';
     throw this.http.failure(action, { reason: 'CredentialsProviderError', detail });
   }
 

@@ -34,11 +34,12 @@ function pageOf(answer: WireAnswer): { text: string; blobs: string[]; next: stri
     throw new WrongAnswer(`${describeAnswer(answer)} instead of EnumerationResults`);
   }
   const text = Buffer.from(body.buffer, body.byteOffset, body.length).toString();
-  // The list of an account's containers has the same root.
+  // The listing of an account's containers has the same root element.
   if (!/<Blobs[\s/>]/.test(text)) throw new WrongAnswer('a list without blobs');
   const [head = '', ...entries] = text.split('<Blob>');
   const next = element(entries.at(-1) ?? head, 'NextMarker') || element(head, 'NextMarker');
-  // Accounts with hierarchical names list their directories. An encoded name has characters that no key has.
+  // Accounts with a hierarchical namespace also list directories, which are skipped. Encoded names are skipped too, because they contain
+  // characters that no valid key has.
   const blobs = entries.filter(
     (blob) => element(blob, 'ResourceType') !== 'directory' && !blob.includes('<Name Encoded="true"'),
   );
@@ -70,7 +71,10 @@ function versionOf(blob: string): RemoteVersion {
   };
 }
 
-/** The id is the time at which the version was created, with seven digits after the second. Source: "Blob versioning", Version ID. */
+/**
+ * Parses a version id, which is the time at which the version was created, with seven fractional digits. Source: "Blob versioning", Version
+ * ID.
+ */
 function timeOfVersion(versionId: string | undefined): number | undefined {
   const [, second, fraction] = /^([\d:T-]{19})(\.\d+)Z$/.exec(versionId ?? '') ?? [];
   return second === undefined ? undefined : Date.parse(`${second}Z`) + Number(fraction) * 1000;

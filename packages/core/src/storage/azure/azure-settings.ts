@@ -8,27 +8,27 @@ import type { Environment } from '../common/proxy-environment.ts';
 import type { SpecOf } from '../common/store-spec.ts';
 
 const JSON_REMEDY = {
-  en: 'Write one object, as {"storageAccount": "...", "storageKey": "..."}. docs/operations/azure.md has the other fields.',
-  zh: '请写成一个对象，如 {"storageAccount": "...", "storageKey": "..."}。其他字段见 docs/zh/operations/azure.md。',
+  en: 'The file must contain one JSON object, such as {"storageAccount": "...", "storageKey": "..."}. docs/operations/azure.md lists the other fields.',
+  zh: '文件内容应为一个 JSON 对象，如 {"storageAccount": "...", "storageKey": "..."}。其他字段见 docs/zh/operations/azure.md。',
 };
 
 export type AzureSpec = SpecOf<'ABS'>;
 
 export type AzureIdentity =
-  /** A token of Kubernetes, which Microsoft Entra exchanges for one of its own. */
+  /** A Kubernetes service account token, which Microsoft Entra exchanges for an access token. */
   | { kind: 'workload'; tenantId: string; clientId: string; tokenFile: string; authorityHost: string | undefined }
   | { kind: 'key'; account: string; key: string }
   | { kind: 'sas'; token: string }
-  /** The SDK's own chain: a service principal in the environment, the managed identity of the machine, `az login`. */
+  /** The SDK's default credential chain: a service principal in the environment, the machine's managed identity, or `az login`. */
   | { kind: 'sdk' };
 
 export interface AzureSettings {
-  /** Address of the storage account, without a slash at its end. */
+  /** The URL of the storage account, without a trailing slash. */
   endpoint: string;
   identity: AzureIdentity;
 }
 
-/** Maps the name of each credential file to the equivalent variable of the Azure CLI or the workload identity webhook. */
+/** Maps the name of each credential file to the equivalent environment variable of the Azure CLI or the workload identity webhook. */
 export const VARIABLES = {
   storageAccount: 'AZURE_STORAGE_ACCOUNT',
   storageKey: 'AZURE_STORAGE_KEY',
@@ -40,7 +40,7 @@ export const VARIABLES = {
   tokenPath: 'AZURE_FEDERATED_TOKEN_FILE',
 };
 
-/** Reads the settings anew at each call, so that a changed key needs no restart. */
+/** Reads the settings again at each call, so that credentials can be rotated without a restart. */
 export class AzureSettingsSource {
   readonly #spec: AzureSpec;
   readonly #environment: Environment;
@@ -51,7 +51,7 @@ export class AzureSettingsSource {
     this.#environment = environment;
   }
 
-  /** @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID. No message contains a value. */
+  /** @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID. The messages never contain a secret. */
   async read(): Promise<AzureSettings> {
     const spec = this.#spec;
     const files = await (this.#files ??= credentialFiles(credentialSource(spec, this.#environment)));
@@ -64,13 +64,13 @@ export class AzureSettingsSource {
     const origin =
       files === undefined ? 'the environment' : hasOwnCredentials ? files.path : `${files.path} or the environment`;
     if (hasOwnCredentials && !['tokenPath', 'storageKey', 'sasToken'].some((name) => name in values)) {
-      throw unusable(`In ${origin} there is no storageKey, sasToken, connectionString or token`);
+      throw unusable(`No storageKey, sasToken, connectionString or token was found in ${origin}`);
     }
     const { endpoint, account } = locate(spec, values, origin);
     const identity = this.#identityOf(values, account, origin);
     if (endpoint.startsWith('http:') && (identity.kind === 'workload' || identity.kind === 'sdk')) {
       throw unusable(
-        `There is neither a key nor a SAS in ${origin}, and a token is never sent to ${endpoint} without TLS`,
+        `There is neither an account key nor a SAS token in ${origin}, and an access token is never sent to ${endpoint} without TLS`,
       );
     }
     return { endpoint, identity };
@@ -85,31 +85,31 @@ export class AzureSettingsSource {
     if (storageKey !== undefined) {
       if (account === undefined) throw noAccount();
       if (!/^[A-Za-z0-9+/]+={0,2}$/.test(storageKey) || storageKey.length % 4 !== 0) {
-        throw unusable(`The storage key in ${origin} is not in base64, as the keys of an account are`);
+        throw unusable(`The storage key in ${origin} is not valid base64, so it is not an account key`);
       }
       return { kind: 'key', account, key: storageKey };
     }
     if (sasToken !== undefined) {
-      // The portal also offers it as part of a URL.
+      // The Azure portal also shows the SAS token as part of a URL.
       const token = sasToken.slice(sasToken.indexOf('?') + 1);
       if (/^[\x21-\x7e]+$/.test(token) && new URLSearchParams(token).has('sig')) return { kind: 'sas', token };
-      throw unusable(`The SAS in ${origin} is no query with a signature, as sv=...&sig=... is`);
+      throw unusable(`The SAS token in ${origin} is not a signed query string such as sv=...&sig=...`);
     }
     if (tokenPath !== undefined) {
-      throw unusable(`The token of a workload identity in ${origin} needs clientID and tenantID`);
+      throw unusable(`The workload identity token in ${origin} also needs clientID and tenantID`);
     }
     return { kind: 'sdk' };
   }
 }
 
-/** The order of Gardener's etcd-backup-restore (getCredentials in abs_snapstore.go). */
+/** Finds the source of the credentials, in the same order as Gardener's etcd-backup-restore (getCredentials in abs_snapstore.go). */
 function credentialSource({ credentials }: AzureSpec, environment: Environment): CredentialPlace | undefined {
   if (credentials?.profile !== undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: 'Azure has no profiles', zh: 'Azure 没有 profile' },
       remedy: (say) => ({
-        en: `Use ${say.option('store-credentials-dir')}, or sign in with \`az login\` and give ${say.option('store-account')}.`,
-        zh: '请使用 --store-credentials-dir，或用 `az login` 登录并给出 --store-account。',
+        en: `Use ${say.option('store-credentials-dir')}, or sign in with \`az login\` and specify ${say.option('store-account')}.`,
+        zh: '请使用 --store-credentials-dir，或用 `az login` 登录并指定 --store-account。',
       }),
     });
   }
@@ -121,10 +121,10 @@ function credentialSource({ credentials }: AzureSpec, environment: Environment):
   return directory === undefined ? undefined : { directory };
 }
 
-/** A folder of Gardener may hold one JSON file instead of a file for each value. */
+/** Opens the credential files. A Gardener secret may hold one JSON file instead of a file for each value. */
 async function credentialFiles(place: CredentialPlace | undefined): Promise<CredentialFiles | undefined> {
   if (place === undefined || 'file' in place) return place && new CredentialFiles(place, { jsonRemedy: JSON_REMEDY });
-  // A folder that cannot be read is reported when its values are.
+  // An unreadable folder is reported later, when its values are read.
   const names = await readdir(place.directory).catch((): string[] => []);
   const json = names.includes('storageAccount')
     ? undefined
@@ -140,7 +140,7 @@ async function valuesOfFiles(files: CredentialFiles): Promise<CredentialValues> 
   const values = withConnectionString(Object.fromEntries(Object.entries(all).filter(([, value]) => value !== '')));
   const tokenPath = values['tokenPath'] ?? (values['token'] === undefined ? undefined : join(files.path, 'token'));
   if (tokenPath !== undefined) return { ...values, tokenPath };
-  // An empty key, or a folder for another provider, must not lead to the identity of the machine.
+  // An empty key, or a folder meant for another provider, must not silently fall back to the machine's identity.
   if (values['storageKey'] === undefined && values['sasToken'] === undefined) {
     if (blank.length > 0) throw unusable(`In ${files.path}, ${blank.join(' and ')} must not be empty`);
     if (values['endpoint'] === undefined) files.require(values, ['storageAccount']);
@@ -185,9 +185,9 @@ function locate(
 ): { endpoint: string; account: string | undefined } {
   const named = spec.account ?? values['storageAccount'];
   if (named !== undefined && !/^[a-z0-9]{3,24}$/.test(named)) {
-    throw unusable(`The storage account in ${origin} is no name of 3 to 24 lower-case letters and digits`);
+    throw unusable(`The storage account in ${origin} must be a name of 3 to 24 lower-case letters and digits`);
   }
-  // An address that came with the credentials belongs to their account.
+  // An endpoint that came with the credentials applies only to the account of those credentials.
   const isOtherAccount = spec.account !== undefined && (values['storageAccount'] ?? spec.account) !== spec.account;
   const written = spec.endpoint ?? (isOtherAccount ? undefined : values['endpoint']);
   if (written === undefined && named === undefined) throw noAccount();
@@ -195,12 +195,12 @@ function locate(
   const url = URL.parse(/^https?:\/\//i.test(text) ? text : `https://${text}`);
   if (url === null || url.search !== '' || url.username !== '') {
     throw unusable(
-      `The endpoint or domain in ${origin} is no plain address, as https://account.blob.core.windows.net is`,
+      `The endpoint or domain in ${origin} is not a plain URL such as https://account.blob.core.windows.net`,
     );
   }
   const inPath = url.pathname.split('/')[1] || undefined;
   const account = spec.account ?? inPath ?? named ?? /^([a-z0-9]+)\.(?:\w+\.)?blob\./.exec(url.hostname)?.[1];
-  // An emulator has no host name for each account.
+  // An emulator does not have a separate host name for each account.
   const isEmulatorHost = url.hostname === 'localhost' || isIP(url.hostname.replaceAll(/[[\]]/g, '')) !== 0;
   const path = inPath ?? (isEmulatorHost ? account : undefined);
   if (isEmulatorHost && path === undefined) throw noAccount();
@@ -209,10 +209,13 @@ function locate(
 
 function noAccount(): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: 'The storage account of the Azure container is not known', zh: '不知道该 Azure 容器所属的存储账户' },
+    message: {
+      en: 'The storage account of the Azure container is not known',
+      zh: '无法确定该 Azure 容器所属的存储账户',
+    },
     remedy: (say) => ({
-      en: `Give ${say.option('store-account')}, AZURE_STORAGE_ACCOUNT, or a file named storageAccount beside the credentials.`,
-      zh: '请给出 --store-account 或 AZURE_STORAGE_ACCOUNT，或在凭证旁放一个名为 storageAccount 的文件。',
+      en: `Specify it with ${say.option('store-account')}, AZURE_STORAGE_ACCOUNT, or a file named storageAccount next to the credentials.`,
+      zh: '请指定 --store-account 或 AZURE_STORAGE_ACCOUNT，或在凭证旁放一个名为 storageAccount 的文件。',
     }),
   });
 }
@@ -221,8 +224,8 @@ function unusable(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
     remedy: {
-      en: 'Give storageAccount with storageKey or sasToken, or a workload identity: see docs/operations/azure.md.',
-      zh: '请给出 storageAccount 以及 storageKey 或 sasToken，或使用工作负载身份；参见 docs/zh/operations/azure.md。',
+      en: 'Provide storageAccount with storageKey or sasToken, or use a workload identity. See docs/operations/azure.md.',
+      zh: '请提供 storageAccount 以及 storageKey 或 sasToken，或使用工作负载身份；参见 docs/zh/operations/azure.md。',
     },
   });
 }

@@ -4,7 +4,10 @@ import { responseTimeout } from '../../base/response-timer.ts';
 import { readDocument, type StoreHttp } from '../common/store-http.ts';
 import type { AzureIdentity } from './azure-settings.ts';
 
-/** Returns the source of tokens for an identity. This file is loaded only for these two kinds, because its library is large. */
+/**
+ * Returns the token source for a workload identity or the SDK's default chain. This file is loaded only for those two, because its library
+ * is large.
+ */
 export function tokenCredential(
   identity: Extract<AzureIdentity, { kind: 'workload' | 'sdk' }>,
   http: StoreHttp,
@@ -16,7 +19,7 @@ export function tokenCredential(
     clientId,
     tokenFilePath: tokenFile,
     ...(authorityHost === undefined ? {} : { authorityHost }),
-    // Otherwise the public cloud is asked about the authority, which a private network or another cloud cannot do.
+    // Instance discovery contacts Azure's public cloud, which may be unreachable from a private network or a sovereign cloud.
     disableInstanceDiscovery: true,
     retryOptions: { maxRetries: 0 },
     httpClient: clientOf(http),

@@ -11,8 +11,8 @@ import { systemErrorCode } from './local-errors.ts';
 const FILE_BYTES_MAX = 1024 * 1024;
 const FILES_MAX = 100;
 const ACCESS_KEY_REMEDY: LocalizedText = {
-  en: 'Write one object, as {"accessKeyID": "...", ...}. A configuration of the SDK is read with --store-profile instead.',
-  zh: '请写成一个对象，如 {"accessKeyID": "...", ...}。SDK 的配置文件请改用 --store-profile 读取。',
+  en: 'The file must contain one JSON object, such as {"accessKeyID": "...", ...}. To use an SDK configuration file, specify --store-profile instead.',
+  zh: '文件内容应为一个 JSON 对象，如 {"accessKeyID": "...", ...}。SDK 的配置文件请改用 --store-profile 读取。',
 };
 
 /** Values under the names used by the Go etcd-ops and gardener's tools: `accessKeyID`, `region`, ... */
@@ -22,9 +22,9 @@ export type CredentialValues = Readonly<Record<string, string>>;
 export type CredentialPlace = { directory: string } | { file: string };
 
 interface FileFormat {
-  /** Shows the provider's fields to someone whose file is no JSON object. */
+  /** The advice for a file that is not a JSON object, which shows the provider's fields. */
   jsonRemedy?: LocalizedText;
-  /** Replaces the reader of JSON, for a provider whose files have further forms. */
+  /** Replaces the JSON parser, for a provider whose credential files have other formats too. */
   parse?: (path: string, text: string) => CredentialValues | Promise<CredentialValues>;
 }
 
@@ -68,7 +68,7 @@ export class CredentialFiles {
     if (missing.length === 0) return this.#refuseNonAscii(values);
     throw new EtcdOpsError('STORE_CREDENTIALS', {
       message: `In ${this.path}, ${missing.join(' and ')} ${missing.length === 1 ? 'is' : 'are'} missing`,
-      remedy: { en: `It must hold ${names.join(', ')}.`, zh: `其中必须包含 ${names.join('、')}。` },
+      remedy: { en: `The credentials must include ${names.join(', ')}.`, zh: `其中必须包含 ${names.join('、')}。` },
     });
   }
 
@@ -81,9 +81,9 @@ export class CredentialFiles {
       const code = /[^\x20-\x7e]/u.exec(values[name] ?? '')?.[0].codePointAt(0);
       if (code === undefined) continue;
       throw new EtcdOpsError('STORE_CREDENTIALS', {
-        message: `In ${this.path}, ${name} holds the character U+${code.toString(16).toUpperCase().padStart(4, '0')}, which is not ASCII`,
+        message: `In ${this.path}, ${name} contains the character U+${code.toString(16).toUpperCase().padStart(4, '0')}, which is not ASCII`,
         remedy: {
-          en: 'Type it again with an English keyboard: full-width and invisible characters look like plain ones.',
+          en: 'Retype the value with an English keyboard layout. Full-width and invisible characters are easy to overlook.',
           zh: '请用英文输入法重新输入：全角字符和不可见字符看起来与普通字符无异。',
         },
       });
@@ -105,7 +105,7 @@ function unreadable(error: unknown, path: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `The credentials of the store cannot be read from ${pathOf(error) ?? path}${codeOf(error)}`,
     remedy: {
-      en: 'Name an existing folder or file that this user may read.',
+      en: 'Specify an existing folder or file that this user has permission to read.',
       zh: '请指定一个存在且当前用户可读的目录或文件。',
     },
   });
@@ -114,7 +114,7 @@ function unreadable(error: unknown, path: string): EtcdOpsError {
 /** File names that are value names, such as `s3ForcePathStyle`. Other files in the folder are ignored. */
 const VALUE_NAME = /^([A-Za-z][A-Za-z0-9]{0,63})(?:\.txt|\.TXT)?$/;
 
-/** Mounted Kubernetes secrets also contain hidden folders (`..data`). */
+/** Lists the credential files of a folder. It skips the hidden folders (`..data`) of a mounted Kubernetes Secret. */
 async function listCredentialFiles(directory: string): Promise<string[]> {
   const names = (await readdir(directory)).filter((name) => VALUE_NAME.test(name)).toSorted();
   return names.slice(0, FILES_MAX).map((name) => join(directory, name));
@@ -158,13 +158,13 @@ async function readText(path: string): Promise<string> {
 }
 
 /**
- * Numbers and booleans are converted to text; nested values are ignored. The parser's own error is dropped, because it would quote the
- * file.
+ * Parses a JSON credentials file. Numbers and booleans are converted to text, and nested values are ignored. The parser's own error is
+ * dropped, because it would quote secrets from the file.
  */
 function parseJson(path: string, text: string, remedy: LocalizedText): CredentialValues {
   const parsed = tryParseJson(text);
   if (parsed === undefined) throw notJson(path, 'not JSON', remedy);
-  if (typeof parsed !== 'object' || parsed === null) throw notJson(path, 'no JSON object', remedy);
+  if (typeof parsed !== 'object' || parsed === null) throw notJson(path, 'not a JSON object', remedy);
   const values: Record<string, string> = {};
   for (const [name, value] of Object.entries(parsed)) {
     if (['string', 'number', 'boolean'].includes(typeof value)) values[name] = credentialValue(name, String(value));
@@ -176,7 +176,7 @@ function notJson(path: string, what: string, remedy: LocalizedText): EtcdOpsErro
   return new EtcdOpsError('STORE_CREDENTIALS', { message: `The credentials file ${path} is ${what}`, remedy });
 }
 
-/** Returns the path from the system's error if it has one: in a folder, a single file may be unreadable for this user. */
+/** Returns the path in a system error, if any. It identifies the file when only one file of a folder is unreadable. */
 function pathOf(error: unknown): string | undefined {
   return error instanceof Error && 'path' in error && typeof error.path === 'string' ? error.path : undefined;
 }

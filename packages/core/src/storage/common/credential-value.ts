@@ -28,13 +28,13 @@ function withoutName(name: string, line: string): string {
   if (ofShell !== undefined) return ofShell;
   const [, written = '', value] = NAMED_LINE.exec(line) ?? [];
   const isName = written.replaceAll('_', '').toLowerCase().endsWith(name.toLowerCase());
-  // A secret may contain an equals sign, so only the value's own name is removed.
+  // A secret may contain an equals sign, so the text before it is removed only if it is the name of this value.
   return isName && value !== undefined ? value : line;
 }
 
 /**
- * Decodes values that were copied from a Kubernetes Secret and are still in base64. A secret key may look like base64 by chance, so
- * decoding needs one of two proofs:
+ * Decodes values that were copied from a Kubernetes Secret and are still in base64. A secret key may look like base64 by chance, so the
+ * values are decoded only in one of two cases:
  * - The access key id ends in `=`, which no provider allows, or decodes to an id with a known prefix.
  * - The Azure storage key, which is base64 itself, still looks like a storage key after decoding.
  */

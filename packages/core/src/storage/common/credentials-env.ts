@@ -1,7 +1,7 @@
 import type { RemoteProviderName } from '../providers/providers.ts';
 import type { Environment } from './proxy-environment.ts';
 
-/** The variables that hold or name credentials, in the order in which each adapter takes them. */
+/** The environment variables that contain or point to credentials, in the order in which each adapter checks them. */
 const VARIABLES: Record<RemoteProviderName, readonly string[]> = {
   S3: ['AWS_APPLICATION_CREDENTIALS', 'AWS_APPLICATION_CREDENTIALS_JSON', 'AWS_PROFILE', 'AWS_ACCESS_KEY_ID'],
   OSS: [
@@ -24,7 +24,7 @@ const VARIABLES: Record<RemoteProviderName, readonly string[]> = {
   GCS: ['GOOGLE_APPLICATION_CREDENTIALS'],
 };
 
-/** Returns the name of the variable that gives a store its credentials if its settings name none. */
+/** Returns the name of the environment variable that supplies a store's credentials if its settings specify none. */
 export function credentialsVariable(
   provider: RemoteProviderName,
   environment: Environment = process.env,

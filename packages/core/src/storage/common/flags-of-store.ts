@@ -1,7 +1,7 @@
 import { providerOf } from '../providers/providers.ts';
 import type { StoreSpec } from './store-spec.ts';
 
-/** Returns the values of the flags that read a configured store, by their names in camel case. Credentials are named only by their paths. */
+/** Returns the command-line flags that select a configured store, keyed by their camel-case names. Credentials appear only as paths. */
 export function flagsOfStore(store: StoreSpec): Record<string, string | true> {
   const place = { storageProvider: store.provider, bucket: store.bucket };
   if (store.provider === 'Local') return place;

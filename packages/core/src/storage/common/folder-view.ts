@@ -1,8 +1,8 @@
 import type { ObjectInfo, ObjectStore } from './object-store.ts';
 
 /**
- * Shows the folder `real` of a store under the name `shown`. This makes a repository readable whose folder was copied or renamed by hand to
- * a name that no cluster has. Both names end in `/`. All other keys are unchanged.
+ * Shows the folder `real` of a store under the name `shown`. This makes a repository readable after its folder was copied or renamed by
+ * hand to a name that is not a valid cluster name. Both names end in `/`. All other keys are unchanged.
  */
 export function folderView(store: ObjectStore, { shown, real }: { shown: string; real: string }): ObjectStore {
   const toRealKey = (key: string): string => (key.startsWith(shown) ? real + key.slice(shown.length) : key);

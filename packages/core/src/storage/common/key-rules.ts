@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 
-/** This sorts after every letter of a key, so a folder's name with it sorts after all keys in the folder. */
+/** A character that sorts after every character of a key. Appended to a folder's name, it sorts after all keys in the folder. */
 export const END_OF_FOLDER = '~';
 /** Maximum lengths of a key and of one of its parts that every store and file system accepts. */
 export const KEY_BYTES_MAX = 900;
@@ -28,7 +28,8 @@ export function assertKey(key: string): void {
 }
 
 /**
- * Requires a slash at the end, because `prod` would also list `prod-2`, and collecting one cluster's objects would delete the other's.
+ * Validates a listing prefix. A trailing slash is required, because `prod` would also list `prod-2`, and garbage collection for one cluster
+ * would then delete the backups of the other.
  * @throws EtcdOpsError STORE_KEY_INVALID unless `prefix` is empty or a valid path that ends in `/`.
  */
 export function assertPrefix(prefix: string): void {

@@ -2,8 +2,8 @@ import { END_OF_FOLDER } from './key-rules.ts';
 import type { ObjectStore } from './object-store.ts';
 
 /**
- * Lists the names of the folders directly below a prefix, in no particular order. It takes at most one request for each folder, whatever
- * its size.
+ * Lists the names of the folders directly below a prefix, in no particular order. It needs at most one request for each folder, however
+ * large the folder is.
  * @throws EtcdOpsError of the store.
  */
 export async function listFolders(
@@ -14,7 +14,7 @@ export async function listFolders(
   return await (store.folders?.(prefix, options) ?? skipThroughFolders(store, prefix, options));
 }
 
-/** Finds each folder by the first key after the one before. */
+/** Finds the folders one by one, by listing the first key after the previous folder. */
 export async function skipThroughFolders(
   store: ObjectStore,
   prefix: string,

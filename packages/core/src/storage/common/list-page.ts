@@ -12,7 +12,7 @@ export interface ListPage {
 
 const ENTITIES: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'" };
 
-/** Also matches an ampersand that begins no entity, then without a group. */
+/** Matches an XML entity. It also matches a stray ampersand, in which case no group is set. */
 const ENTITY = /&(?:#(\d{1,7});|#x([0-9A-Fa-f]{1,6});|(\w{2,4});)?/g;
 
 /**
@@ -52,7 +52,7 @@ function parseObject(text: string, names: ListedNames): ObjectInfo {
   return { key, bytes, modifiedAtMs: wholeSeconds(modifiedAtMs) };
 }
 
-/** Rounds to the precision of the header of a single object, so that both sources give the same time. */
+/** Rounds a time to whole seconds, so that a listing gives the same time as an object's Last-Modified header. */
 export function wholeSeconds(timeMs: number): number {
   return Math.floor(timeMs / 1000) * 1000;
 }

@@ -3,11 +3,11 @@ import { firstFailure } from '../../base/first-failure.ts';
 import { explainDeadline } from './store-deadline.ts';
 
 const REMEDIES: Record<string, string> = {
-  ENOSPC: 'The file system is full: free space there, or lower the retention (max-backups).',
-  EDQUOT: 'The disk quota is used up: raise it, or lower the retention (max-backups).',
-  EACCES: 'The user that etcd-ops runs as needs read, write and search rights on the bucket directory.',
-  EPERM: 'The user that etcd-ops runs as needs read, write and search rights on the bucket directory.',
-  EROFS: 'The file system is mounted read-only: mount it writable, or look into the kernel log for the reason.',
+  ENOSPC: 'The file system is full: free up disk space, or shorten the retention (max-backups).',
+  EDQUOT: 'The disk quota is exceeded: increase it, or shorten the retention (max-backups).',
+  EACCES: 'The user that etcd-ops runs as needs read, write and execute permissions on the bucket directory.',
+  EPERM: 'The user that etcd-ops runs as needs read, write and execute permissions on the bucket directory.',
+  EROFS: 'The file system is mounted read-only: mount it writable, or check the kernel log for the reason.',
   EIO: 'The disk is failing: check the kernel log, and do not trust its data.',
   EMFILE: 'Too many open files: raise the limit of the process (ulimit -n).',
   ENFILE: 'Too many open files on this machine.',
@@ -52,7 +52,7 @@ export function storeError(action: string, key: string, thrown: unknown): EtcdOp
   return new EtcdOpsError('STORE_FAILED', { message, remedy, facts: { key, systemError: code }, cause: error });
 }
 
-/** With `store`, a deadline that has passed is reported as its failure. */
+/** Throws if the signal is aborted. If `store` is given, an expired deadline is reported as a failure of that store. */
 export function throwIfAborted(
   signal: AbortSignal | undefined,
   action: string,

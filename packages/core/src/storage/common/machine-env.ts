@@ -1,6 +1,9 @@
 import type { Environment } from './proxy-environment.ts';
 
-/** Returns the variables of this process without the empty ones, which charts and units write for settings that are not given. */
+/**
+ * Returns the environment variables of this process that are not empty. Helm charts and systemd units write empty values for unset
+ * settings.
+ */
 export function setVariables(): Environment {
   return Object.fromEntries(Object.entries(process.env).filter(([, value]) => value?.trim() !== ''));
 }

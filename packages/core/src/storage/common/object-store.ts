@@ -14,19 +14,19 @@ export interface ReadOptions {
   length?: number;
   /** The size of the whole object, if the caller has it from a listing. */
   objectBytes?: number;
-  /** The reader of a stream is done with each chunk when it asks for the next, so the store may use that memory again. */
+  /** Set if the caller no longer uses a chunk once it requests the next one, so that the store may reuse the memory. */
   mayReuseChunks?: boolean;
   signal?: AbortSignal;
 }
 
 export interface ListOptions {
-  /** Only keys above this one are listed. */
+  /** Only keys that sort after this key are listed. */
   after?: string;
-  /** Marks objects that the caller does not need. A store MAY leave them out, and with each the rest of its folder. */
+  /** Identifies objects that the caller does not need. A store MAY skip such an object together with the rest of its folder. */
   isIgnored?: ((key: string) => boolean) | undefined;
-  /** The caller keeps the whole list, so a store MAY fetch all pages first. No order of theirs can then fail the call. */
+  /** Set if the caller keeps the whole list. A store MAY then fetch all pages first, so that out-of-order pages cannot fail the call. */
   readsAll?: boolean;
-  /** Asks for short pages, so that a probe can try paging with few objects. A store MAY ignore it. */
+  /** Requests short pages, so that a probe can test pagination with few objects. A store MAY ignore it. */
   pageKeysMax?: number;
   signal?: AbortSignal;
 }
@@ -47,11 +47,11 @@ export interface StreamWriteOptions extends WriteOptions {
 
 /** Capabilities of a store. They may change from true to false during use, when a server turns out to ignore a condition. */
 export interface StoreCapabilities {
-  /** `put` with `ifAbsent` is atomic. Without it, two writers at the same moment may both get `created`. */
+  /** Whether `put` with `ifAbsent` is atomic. If it is not, two concurrent callers may both get `created`. */
   readonly conditionalPut: boolean;
   /** Large objects are uploaded in parts. An interrupted upload leaves parts behind, which `sweepAbandoned` removes. */
   readonly multipart: boolean;
-  /** The store can protect objects; `objectLock` returns until when. */
+  /** Whether the store can lock objects against deletion. The method `objectLock` returns when a lock expires. */
   readonly objectLock: boolean;
 }
 
@@ -62,18 +62,18 @@ export interface ObjectLock {
   /** `governance` can be lifted with a special permission; `compliance` cannot be lifted. */
   mode?: 'governance' | 'compliance';
   legalHold: boolean;
-  /** It follows from one policy for the whole bucket, and cannot be extended for this object alone. */
+  /** Set if the lock comes from a bucket-wide policy, and so cannot be extended for this object alone. */
   ofBucket?: boolean;
 }
 
-/** A later end for a lock. Azure and Google call the two modes unlocked and locked. */
+/** A later expiry time for a lock. Azure and Google call the two lock modes unlocked and locked. */
 export interface LockExtension {
   /** Milliseconds since the epoch, in whole seconds. */
   retainUntilMs: number;
   mode: 'governance' | 'compliance';
 }
 
-/** Names one version of an object; without an id, the current one. */
+/** Selects one version of an object. Without an id, it selects the current version. */
 export interface VersionChoice {
   versionId?: string | undefined;
 }
@@ -96,20 +96,20 @@ export interface LifecycleRule {
   storageClass?: string;
   /** Days after which a version that was deleted or replaced is removed for good, unless it is locked. */
   expireVersionsAfterDays?: number;
-  /** Whether every older version goes in the end. It is set only where the days above do not tell that. */
+  /** Whether all noncurrent versions are eventually deleted. It is set only if `expireVersionsAfterDays` does not imply the answer. */
   expiresAllVersions?: boolean;
-  /** Days after which unfinished multipart uploads are removed. This rule is useful. */
+  /** Days after which unfinished multipart uploads are removed. Unlike the other actions, this one is recommended. */
   abortUploadsAfterDays?: number;
 }
 
-/** Settings of the bucket. A setting that may not be read is undefined, and `unreadable` gives the reason. */
+/** The settings of the bucket. A setting that cannot be read is undefined, and `unreadable` gives the reason. */
 export interface BucketFacts {
   versioning?: 'off' | 'on' | 'suspended';
   objectLock?: {
     enabled: boolean;
     defaultMode?: 'governance' | 'compliance';
     defaultDays?: number;
-    /** The store does not tell whether new objects are locked by default. */
+    /** Set if the store does not report whether new objects are locked by default. */
     isDefaultUnknown?: boolean;
     /** New objects get an event hold, which lasts until it is released. */
     hasDefaultHold?: boolean;
@@ -133,13 +133,13 @@ export interface ObjectStore {
   /** Description for people: `Local /var/backups/etcd`, `S3 backups/prod at https://s3.example.com`. Contains no secret. */
   readonly description: string;
   readonly capabilities: StoreCapabilities;
-  /** Set for a view of the past (`storeAsOf`), which can only be read. */
+  /** Set for a read-only view of the store at an earlier time (`storeAsOf`). */
   readonly asOfMs?: number | undefined;
 
   /**
-   * Stores a small object (held in memory). Use only this method to commit something, because it is conditional where the store supports
-   * that; a completed multipart upload is not conditional everywhere. With `ifAbsent`, an existing object is kept and the result is
-   * `exists`.
+   * Stores a small object from memory. With `ifAbsent`, an existing object is kept and the result is `exists`. Use only this method for a
+   * write that commits something, because it is conditional wherever the store supports that. Completing a multipart upload is not
+   * conditional in every store.
    */
   put(key: string, body: Uint8Array, options?: WriteOptions & { ifAbsent?: boolean }): Promise<'created' | 'exists'>;
   /** Stores a local file of any size with bounded memory. With `move`, the store MAY move the file instead of copying it. */
@@ -157,7 +157,7 @@ export interface ObjectStore {
   stat(key: string): Promise<ObjectInfo | undefined>;
   /** Lists the objects whose key begins with `prefix` (which MUST be empty or end in `/`), in ascending key order. */
   list(prefix: string, options?: ListOptions): AsyncIterable<ObjectInfo>;
-  /** Present where `listFolders` cannot skip from folder to folder, because the store may list their names in another order. */
+  /** Lists folders. It is present if `listFolders` cannot skip from folder to folder, because the store may not list them in byte order. */
   folders?: ((prefix: string, options?: { signal?: AbortSignal }) => Promise<string[]>) | undefined;
   /**
    * Deletes any number of objects; a missing key is no error. If some cannot be deleted, the others are still deleted, and the call
@@ -166,16 +166,17 @@ export interface ObjectStore {
   delete(keys: readonly string[]): Promise<void>;
 
   /**
-   * Removes invisible remains of writers that died while writing keys below `prefix`: temporary files and parts of uploads. Remains that
-   * grew within `olderThanMs` are kept, however long ago the write began. The limit must be far above the longest pause of a writer.
-   * @returns the number of removed remains.
+   * Removes what interrupted uploads have left below `prefix`: temporary files and uploaded parts, which listings do not show. An upload
+   * that received data within `olderThanMs` is kept, however long ago it began. The limit must be far above the longest pause of a running
+   * upload.
+   * @returns the number of leftovers removed.
    */
   sweepAbandoned?(prefix: string, options: SweepOptions): Promise<number>;
   /** Returns the store's protection of an object; undefined when there is none. Only with `capabilities.objectLock`. */
   objectLock?(key: string, version?: VersionChoice): Promise<ObjectLock | undefined>;
   /**
-   * Locks an object until a later time, or for the first time. A bucket without locks of single objects refuses. Callers MUST NOT ask for
-   * an earlier time than the object has.
+   * Locks an object, or extends its lock. The call fails if the bucket cannot lock individual objects. Callers MUST NOT request an earlier
+   * expiry than the object already has.
    * @throws EtcdOpsError STORE_NOT_FOUND
    */
   extendLock?(key: string, lock: LockExtension, version?: VersionChoice): Promise<void>;
@@ -185,19 +186,25 @@ export interface ObjectStore {
   bucketFacts?(options?: { signal?: AbortSignal }): Promise<BucketFacts>;
   /** Returns the path of an object that is an ordinary local file, so that a restore can clone it; undefined for remote stores. */
   localPath?(key: string): string | undefined;
-  /** Present with a cache (`withReadCache`). Fetches objects that will probably be read, as far as they fit, and ignores failures. */
+  /**
+   * Downloads objects that will probably be read into the cache, as far as they fit, and ignores failures. It is present only with
+   * `withReadCache`.
+   */
   preload?(objects: readonly Pick<ObjectInfo, 'key' | 'bytes'>[], signal?: AbortSignal): Promise<void>;
   /** Closes idle connections. The store must not be used afterwards. */
   close?(): Promise<void>;
 }
 
-/** Access to the versions of a store. The keys are the store's. A bucket without versioning shows each object as its only version. */
+/**
+ * Access to the object versions of a store. Keys are relative to the store's prefix. In a bucket without versioning, each object is its own
+ * only version.
+ */
 export interface StoreVersions {
   /** Lists every key below `prefix` (empty or ending in `/`) that has a version, also deleted keys, in ascending key order. */
   list(prefix: string, options?: { signal?: AbortSignal }): AsyncIterable<KeyHistory>;
   /**
-   * Lists with one request the first keys above `after` that begin with `prefix`, which may be any text. Each of them has all its versions.
-   * `isLast`: no key follows.
+   * Lists, with one request, the first keys after `after` that begin with `prefix`, which may be any text. Each key comes with all its
+   * versions. `isLast` is set if no further key follows.
    */
   page(
     prefix: string,
@@ -205,7 +212,10 @@ export interface StoreVersions {
   ): Promise<{ histories: KeyHistory[]; isLast: boolean }>;
   /** Returns the versions of one key, oldest first; none if it never existed. */
   ofKey(key: string, options?: { signal?: AbortSignal }): Promise<ObjectVersion[]>;
-  /** Returns whether a delete marker hides the key. It needs no permission to list versions. Undefined where the provider does not tell. */
+  /**
+   * Returns whether a delete marker hides the key, or undefined if the provider does not report it. It needs no permission to list
+   * versions.
+   */
   isHidden(key: string): Promise<boolean | undefined>;
   /**
    * Streams a version, or a range of it.

@@ -6,20 +6,26 @@
  * - Azure Blob notes nothing. The key has versions and none of them is current, so the time of the deletion is unknown.
  */
 export interface ObjectVersion {
-  /** The provider's id or generation. Its text has no order. An object of a bucket without versioning has an id too, such as `null`. */
+  /**
+   * The provider's version id or generation. Ids cannot be sorted by their text. In a bucket without versioning, an object still has an id,
+   * such as `null`.
+   */
   versionId: string;
-  /** When it was written, in milliseconds by the store's clock and as exactly as the store tells it. It may have a fraction. */
+  /**
+   * When the version was written, in milliseconds by the store's clock. It has the precision that the store reports, so it may have a
+   * fraction.
+   */
   createdAtMs: number;
   /** Orders the versions of a key that have the same `createdAtMs`, where the listing does not. The newer one has the higher number. */
   ordinal?: number;
-  /** When it was deleted or replaced, if the provider tells that. */
+  /** When the version was deleted or replaced, if the provider reports it. */
   endedAtMs?: number;
-  /** It is what a request without a version id finds, or the delete marker that hides the key now. */
+  /** Whether a request without a version id finds this version, or this is the delete marker that currently hides the key. */
   isCurrent: boolean;
   isDeleteMarker: boolean;
   /** 0 for a delete marker. */
   bytes: number;
-  /** A digest from the listing (ETag, MD5). Equal tags mean equal content; different tags prove nothing. */
+  /** A digest from the listing (ETag or MD5). Equal tags mean equal content, but different tags do not imply different content. */
   contentTag?: string;
 }
 
@@ -30,8 +36,8 @@ export interface KeyHistory {
 }
 
 /**
- * Returns the version that a reader found at that time; undefined if the key did not exist then. A key whose deletion has no time counts as
- * still there, because a rescue must rather show too much than too little.
+ * Returns the version that was current at a time, or undefined if the key did not exist then. If the time of a deletion is unknown, the key
+ * counts as still present, because showing too much is safer for a recovery than showing too little.
  */
 export function versionAt(versions: readonly ObjectVersion[], timeMs: number): ObjectVersion | undefined {
   const version = versions.findLast(({ createdAtMs }) => createdAtMs <= timeMs);

@@ -1,14 +1,17 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-/** The deadline is below retention's default grace period, which protects the objects of a restore once its hold has expired. */
+/**
+ * How long reads are retried during an outage. The deadline is shorter than the default grace period of garbage collection, which protects
+ * the objects of a restore after its hold has expired.
+ */
 export const OUTAGE_RETRIES = { deadlineMs: 10 * 60_000, delayMsMax: 4_000 };
-/** The phase that is reported before each further attempt. */
+/** The progress phase that is reported before each retry. */
 export const OUTAGE_PHASE = 'store-outage';
 
 interface OutageContext {
-  /** Ends the wait of calls that take no signal. */
+  /** Cancels the retries of calls that take no signal of their own. */
   signal?: AbortSignal | undefined;
-  /** Without it nothing waits, because the work would seem to hang. */
+  /** Reports the waiting. Without this callback, reads do not wait for the store, because the command would seem to hang. */
   onProgress?: ((phase: typeof OUTAGE_PHASE, done: number, total: number) => void) | undefined;
 }
 
@@ -17,8 +20,9 @@ type OutageWait = OutageContext & { isOver: boolean };
 const waits = new AsyncLocalStorage<OutageWait>();
 
 /**
- * Runs work whose reads wait through an outage of a remote store. The wait belongs to the work and not to the store, because a service
- * shares its stores with checks that have to fail soon. A store that has never served a request, or has a `retryDeadlineMs`, does not wait.
+ * Runs `work` so that its reads keep retrying during an outage of a remote store. This is a setting of the work rather than the store,
+ * because a service shares its stores with health checks that must fail quickly. It does not apply to a store that has never served a
+ * request, or that has `retryDeadlineMs` set.
  */
 export async function outlastOutages<Result>(
   { signal, onProgress }: OutageContext,

@@ -62,7 +62,7 @@ export class PartReader {
   }
 }
 
-/** @throws EtcdOpsError STORE_FAILED when the file's size is no longer `bytes`: a partial file must not pass for a whole one. */
+/** @throws EtcdOpsError STORE_FAILED if the file's size is no longer `bytes`, so that a partial file is not mistaken for a complete one. */
 export function fileParts(file: FileHandle, path: string, bytes: number): PartReader {
   let position = 0;
   return new PartReader(async (buffer, signal) => {
@@ -89,14 +89,14 @@ export async function withStreamParts<Result>(
     return await work(streamParts(iterator, bytesMax), bytesMax);
   } finally {
     const closing = iterator.return?.().catch(() => undefined);
-    // After an abort, do not wait: a source that is silent may take long to close.
+    // After an abort, the closing is not awaited, because a stalled source may take long to close.
     if (signal?.aborted !== true) await closing;
   }
 }
 
 /**
- * @throws EtcdOpsError LIMIT_EXCEEDED when the stream has more than `bytesMax` bytes; errors of the source; CANCELLED, even while the
- * source is silent.
+ * @throws EtcdOpsError LIMIT_EXCEEDED if the stream has more than `bytesMax` bytes; errors of the source; CANCELLED, even while the source
+ * is stalled.
  */
 function streamParts(source: AsyncIterator<Uint8Array>, bytesMax: number): PartReader {
   let rest: Uint8Array = new Uint8Array(0);

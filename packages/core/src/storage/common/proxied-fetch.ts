@@ -49,7 +49,7 @@ export async function proxiedFetch(input: string | URL, init: RequestInit = {}):
   return new Response(hasBody ? (Readable.toWeb(answer) as ReadableStream) : null, { status, headers: pairs });
 }
 
-/** Returns the proxy that the variables of this process name for an address; undefined where it is reached directly. */
+/** Returns the proxy that this process's environment variables specify for a URL, or undefined for a direct connection. */
 export function proxyOf(url: string): string | undefined {
   return Object.values(namedProxy(url, setVariables()))[0];
 }

@@ -2,14 +2,15 @@ import { channel } from 'node:diagnostics_channel';
 import { BlockList, isIP } from 'node:net';
 import type { LocalizedText } from '../../base/localized-text.ts';
 
-/** Variables by name. */
+/** Environment variables by name. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Returns the `proxyEnv` of node's agents for requests to an endpoint and to names below it; empty where requests go directly. This is
- * decided here, because the agents apply a name in NO_PROXY only to that one host, do not support 10.0.0.0/8, and ignore a proxy without a
- * scheme. curl, Go and Amazon's SDKs apply it to the whole domain, support ranges, and default to HTTP. Lower-case variables take
- * precedence, as with curl.
+ * Returns the `proxyEnv` option of Node's HTTP agents for an endpoint and its subdomains. It is empty for a direct connection.
+ *
+ * The rules are applied here, because Node's agents match a NO_PROXY name only against that one host, do not support ranges such as
+ * 10.0.0.0/8, and ignore a proxy without a scheme. In contrast, curl, Go and Amazon's SDKs match the whole domain, support ranges, and
+ * default to HTTP. Lower-case environment variables take precedence, as in curl.
  */
 export function proxyEnvironment(endpoint: string, env: Environment): Record<string, string> {
   const named = namedProxy(endpoint, env);
@@ -19,7 +20,7 @@ export function proxyEnvironment(endpoint: string, env: Environment): Record<str
   const scheme = address.split(':', 1)[0];
   if (address !== '') {
     noteDirect(url, {
-      en: `${name.toUpperCase()} names a ${scheme} proxy, which is not supported`,
+      en: `${name.toUpperCase()} specifies a ${scheme} proxy, which is not supported`,
       zh: `${name.toUpperCase()} 指定的是 ${scheme} 代理，不受支持`,
     });
   } else if ((env['all_proxy'] || env['ALL_PROXY']) && !isDirect(url, env)) {
@@ -32,12 +33,12 @@ export function proxyEnvironment(endpoint: string, env: Environment): Record<str
 function noteDirect({ host, protocol }: URL, why: LocalizedText): void {
   const variable = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
   channel('etcd-ops:notice').publish({
-    en: `${why.en}, so ${host} is reached WITHOUT a proxy. Name an HTTP proxy in ${variable}, or add the host to NO_PROXY.`,
+    en: `${why.en}, so ${host} is reached WITHOUT a proxy. Set an HTTP proxy in ${variable}, or add the host to NO_PROXY.`,
     zh: `${why.zh}，因此将不经代理直接连接 ${host}。请在 ${variable} 中指定 HTTP 代理，或把该主机加入 NO_PROXY。`,
   });
 }
 
-/** Returns the proxy variable that applies to an endpoint, such as `{ https_proxy: 'socks5://host' }`, whatever its scheme. */
+/** Returns the proxy environment variable that applies to an endpoint, such as `{ https_proxy: 'socks5://host' }`, whatever its scheme. */
 export function namedProxy(endpoint: string, env: Environment): Record<string, string> {
   const url = new URL(endpoint);
   const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';
@@ -48,7 +49,10 @@ export function namedProxy(endpoint: string, env: Environment): Record<string, s
   return { [name]: URL.canParse(address) ? address : address.replace(/\/\/.*@/s, '//') };
 }
 
-/** Addresses of this machine and of its link, such as a cloud's metadata service, never use a proxy, which would treat them as its own. */
+/**
+ * Returns whether a URL bypasses the proxy. Loopback and link-local addresses, such as a cloud's metadata service, always do, because the
+ * proxy would resolve them on its own host.
+ */
 function isDirect({ hostname, port, protocol }: URL, env: Environment): boolean {
   const host = hostname.replaceAll(/[[\]]/g, '').toLowerCase();
   if (host === 'localhost' || host.endsWith('.localhost') || isWithin(host, ['127.0.0.0/8', '::1', '169.254.0.0/16'])) {

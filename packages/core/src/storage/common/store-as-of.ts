@@ -18,9 +18,9 @@ import { closedOnDispose, type OpenedStore } from './opened-store.ts';
 const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 /**
- * Shows a versioned store as it was at a time of its own clock. Nothing can be written or deleted through the view; locks can be read and
- * extended. Closing the view closes the store.
- * @throws EtcdOpsError CONFIG_INVALID when the store keeps no versions: its present would pass for its past.
+ * Shows a versioned store as it was at a given time, by the store's clock. Nothing can be written or deleted through the view, but locks
+ * can be read and extended. Closing the view closes the store.
+ * @throws EtcdOpsError CONFIG_INVALID if the store keeps no versions, because its current content would be mistaken for the earlier one.
  */
 export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<OpenedStore> {
   const { versions } = store;
@@ -38,15 +38,16 @@ export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<Ope
       zh: `--store-as-of 需要已开启版本控制的 bucket，而 ${store.description} ${versioning === 'off' ? '不保留版本' : '中看不到任何版本'}`,
     },
     remedy: {
-      en: 'Leave it out. For the keys of etcd at an earlier time, give --time.',
-      zh: '请去掉该参数。若要查看 etcd 在较早时刻的数据，请使用 --time。',
+      en: 'Omit --store-as-of. To select the state of etcd at an earlier point in time, use --time.',
+      zh: '请去掉该参数。若要查看 etcd 在较早时间点的数据，请使用 --time。',
     },
   });
 }
 
 /**
- * Looks for proof of versioning in a bucket that does not tell the setting: Azure never does, and a reader's credentials may not allow the
- * question. Without versioning, S3, OSS and Azure list the id `null`, and Google lists the number that every object has.
+ * Looks for evidence of versioning in a bucket whose setting cannot be read. Azure never reports the setting, and read-only credentials may
+ * not have the permission. Without versioning, S3, OSS and Azure list the version id `null`, while Google lists a generation for every
+ * object.
  */
 async function showsVersioning(versions: StoreVersions): Promise<boolean> {
   try {
@@ -57,7 +58,7 @@ async function showsVersioning(versions: StoreVersions): Promise<boolean> {
     }
     return false;
   } catch (error) {
-    // Credentials that are limited to the folder of one cluster must still be able to rescue it.
+    // Credentials that are limited to one cluster's folder must still be able to recover that cluster.
     if (isEtcdOpsError(error, 'STORE_DENIED')) return true;
     throw error;
   }
@@ -67,7 +68,7 @@ class PastStore implements ObjectStore {
   readonly versions: StoreVersions;
   readonly asOfMs: number;
   readonly #store: ObjectStore;
-  /** The past does not change, so each folder is listed once, however often a command asks. */
+  /** Caches the listing of each folder, because a past state does not change. */
   readonly #folders = new Map<string, Map<string, ObjectVersion>>();
 
   constructor(store: ObjectStore, versions: StoreVersions, timeMs: number) {
@@ -169,10 +170,10 @@ class PastStore implements ObjectStore {
 
   #readOnly(): EtcdOpsError {
     return new EtcdOpsError('STORE_REFUSED', {
-      message: `${this.description}, can only be read`,
+      message: `${this.description}, is read-only`,
       remedy: {
-        en: 'Leave out --store-as-of, or what writes to the store.',
-        zh: '请去掉 --store-as-of，或去掉会写入存储的操作。',
+        en: 'Omit --store-as-of, or use a command that does not write to the store.',
+        zh: '请去掉 --store-as-of，或改用不写入存储的命令。',
       },
     });
   }

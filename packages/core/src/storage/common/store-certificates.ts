@@ -29,7 +29,7 @@ export async function readStoreCertificates(path: string): Promise<string> {
         zh: `无法从 ${path} 读取存储的 CA 证书`,
       },
       remedy: (say) => ({
-        en: `Name a readable file of certificates (PEM) with ${say.option('store-cacert')}.`,
+        en: `Specify a readable PEM file of certificates with ${say.option('store-cacert')}.`,
         zh: '请用 --store-cacert 指定可读的证书文件（PEM）。',
       }),
       facts: { localFile: 'certificates' },

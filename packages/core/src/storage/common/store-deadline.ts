@@ -2,8 +2,8 @@ import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { isTimedOut } from '../../base/response-timer.ts';
 
 /**
- * Returns the error of a call to a store. If the caller's deadline has cancelled the call, that is a failure of the store. The circuit
- * breaker sits below this, so a short deadline does not count as an outage there.
+ * Converts a call that the caller's deadline has cancelled into a timeout of the store, and returns other errors unchanged. The circuit
+ * breaker is in a lower layer, so it does not count a short deadline as an outage.
  */
 export function explainDeadline(
   error: unknown,
@@ -12,6 +12,6 @@ export function explainDeadline(
 ): unknown {
   if (!isEtcdOpsError(error, 'CANCELLED') || !isTimedOut(signal)) return error;
   return new EtcdOpsError('STORE_UNREACHABLE', {
-    message: { en: `${store.description} did not answer in time`, zh: `${store.description} 未及时响应` },
+    message: { en: `${store.description} did not respond in time`, zh: `${store.description} 未及时响应` },
   });
 }

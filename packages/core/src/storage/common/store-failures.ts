@@ -7,7 +7,7 @@ export interface RequestFailure {
   action: string;
   /** The bucket's description: `S3 backups at https://s3.example.com`. */
   store: string;
-  /** HTTP status of the answer; undefined when there was none. */
+  /** The HTTP status, or undefined if there was no response. */
   status?: number | undefined;
   /** The error code of the service (`NoSuchBucket`) or of the system (`ECONNREFUSED`). */
   reason: string;
@@ -20,7 +20,7 @@ export interface RequestFailure {
   secrets?: readonly string[];
 }
 
-/** OpenSSL's words for an answer without TLS. */
+/** Matches OpenSSL's error texts for a server that responds without TLS. */
 const PLAIN_HTTP = /wrong version number|packet length too long|http request/i;
 const DETAIL_CHARACTERS_MAX = 300;
 const RETRY_AFTER_MS_MAX = 10 * 60_000;
@@ -35,7 +35,7 @@ export class StoreBusyError extends EtcdOpsError {
   }
 }
 
-/** No source provided a key. Retriable, because a metadata service that is slow once looks the same as none. */
+/** No source provided credentials. The error is retriable, because a metadata service that is slow once looks the same as a missing one. */
 export class NoCredentialsError extends EtcdOpsError {
   constructor(details: ErrorDetails) {
     super('STORE_CREDENTIALS', details);
@@ -47,15 +47,15 @@ export class NoCredentialsError extends EtcdOpsError {
 }
 
 /**
- * The answer came from something other than the store. Retriable, because the cause may be temporary: a gateway being restarted, an expired
- * session.
+ * The response came from something other than the store. The error is retriable, because the cause may be temporary, such as a restarting
+ * gateway or an expired proxy session.
  */
 export class WrongAnswerError extends EtcdOpsError {
   constructor({ place, came }: { place: string; came: string }) {
     super('STORE_FAILED', {
-      message: `${place}: what answers there is not the store: ${came}`,
+      message: `${place}: the response did not come from an object store: ${came}`,
       remedy: (say) =>
-        `Check ${say.option('store-endpoint')} with its port, ${say.option('store-addressing')}, and proxies and sign-in pages before the store.`,
+        `Check ${say.option('store-endpoint')} including its port, ${say.option('store-addressing')}, and any proxy or sign-in page in front of the store.`,
       facts: { foreignAnswer: came },
     });
   }
@@ -113,7 +113,7 @@ const CODE_OF_REASON: Readonly<Record<string, SpecificCode>> = {
   ContainerNotFound: 'STORE_NO_BUCKET',
   ContainerBeingDeleted: 'STORE_NO_BUCKET',
   InvalidResourceName: 'STORE_NO_BUCKET',
-  // The blocks are gone: another writer of the same blob has committed.
+  // The uploaded blocks were discarded, because another upload of the same blob was committed first.
   InvalidBlockList: 'STORE_NOT_FOUND',
   BlobImmutableDueToPolicy: 'STORE_DENIED',
   BlobImmutableDueToLegalHold: 'STORE_DENIED',
@@ -126,40 +126,40 @@ const CODE_OF_REASON: Readonly<Record<string, SpecificCode>> = {
 const ARCHIVED = ['InvalidObjectState', 'BlobArchived'];
 
 const TOKEN_EXPIRED = {
-  en: 'The session token has run out: renew it where it comes from; a changed file is picked up without a restart.',
+  en: 'The session token has expired. Renew it at its source; a changed credentials file is picked up without a restart.',
   zh: '会话 token 已过期：请在其来源处续期；文件变更后无需重启即可生效。',
 };
 
 const NAME_CREDENTIALS: Remedy = (say) => ({
-  en: `Give ${say.option('store-credentials-dir')}, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (S3), AZURE_STORAGE_KEY (Azure) or GOOGLE_APPLICATION_CREDENTIALS (Google).`,
-  zh: '请给出 --store-credentials-dir，或设置 AWS_ACCESS_KEY_ID 与 AWS_SECRET_ACCESS_KEY（S3）、AZURE_STORAGE_KEY（Azure）或 GOOGLE_APPLICATION_CREDENTIALS（Google）。',
+  en: `Specify ${say.option('store-credentials-dir')}, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (S3), AZURE_STORAGE_KEY (Azure) or GOOGLE_APPLICATION_CREDENTIALS (Google).`,
+  zh: '请指定 --store-credentials-dir，或设置 AWS_ACCESS_KEY_ID 与 AWS_SECRET_ACCESS_KEY（S3）、AZURE_STORAGE_KEY（Azure）或 GOOGLE_APPLICATION_CREDENTIALS（Google）。',
 });
 
 const REMEDY_OF_REASON: Readonly<Record<string, Remedy>> = {
   InvalidObjectState: {
-    en: 'Restore the object first (`aws s3api restore-object`, `ossutil restore`), which takes hours, then try again; and take away the lifecycle rule that archives backups.',
+    en: 'Restore the object first (`aws s3api restore-object`, `ossutil restore`), which takes hours, and then try again. Also remove the lifecycle rule that archives backups.',
     zh: '请先解冻该对象（`aws s3api restore-object`、`ossutil restore`，需要数小时），然后重试；并删除会归档备份的生命周期规则。',
   },
   PublicEndpointForbidden: {
-    en: 'This account may not use the public endpoint of OSS. Inside Alibaba Cloud, give --store-endpoint oss-REGION-internal.aliyuncs.com. Elsewhere, bind your own domain to the bucket, and give it with --store-addressing cname.',
-    zh: '该账号不能使用 OSS 的外网 endpoint。在阿里云内请给出 --store-endpoint oss-REGION-internal.aliyuncs.com；在云外请为 bucket 绑定自定义域名，以它为 endpoint 并加上 --store-addressing cname。',
+    en: 'This account may not use the public endpoint of OSS. Inside Alibaba Cloud, use --store-endpoint oss-REGION-internal.aliyuncs.com. Elsewhere, bind your own domain to the bucket, and use it as the endpoint with --store-addressing cname.',
+    zh: '该账号不能使用 OSS 的外网 endpoint。在阿里云内请使用 --store-endpoint oss-REGION-internal.aliyuncs.com；在云外请为 bucket 绑定自定义域名，以它为 endpoint 并加上 --store-addressing cname。',
   },
   ExpiredToken: TOKEN_EXPIRED,
   SecurityTokenExpired: TOKEN_EXPIRED,
   BlobArchived: {
-    en: 'Rehydrate the blob first (`az storage blob set-tier --tier Hot`), which takes hours, then try again; and take away the lifecycle rule that archives backups.',
+    en: 'Rehydrate the blob first (`az storage blob set-tier --tier Hot`), which takes hours, and then try again. Also remove the lifecycle rule that archives backups.',
     zh: '请先解冻该 blob（`az storage blob set-tier --tier Hot`，需要数小时），然后重试；并删除会归档备份的生命周期规则。',
   },
   AuthenticationFailed: {
-    en: 'The key does not belong to the account, or the SAS has run out or is for another container.',
+    en: 'The key does not belong to the account, or the SAS token has expired or is for another container.',
     zh: '密钥不属于该账户，或 SAS 已过期或属于另一个容器。',
   },
   AuthorizationFailure: {
-    en: "Check the key, and whether the account's firewall lets this host in.",
+    en: "Check the account key, and whether the account's firewall allows access from this host.",
     zh: '请检查密钥，以及该账户的防火墙是否允许本机访问。',
   },
   AuthorizationPermissionMismatch: {
-    en: 'Grant the role or the permissions of a SAS that docs/operations/azure.md lists.',
+    en: 'Grant the role or the SAS permissions that docs/operations/azure.md lists.',
     zh: '请授予 docs/zh/operations/azure.md 所列的角色或 SAS 权限。',
   },
   PermanentRedirect: (say) => ({
@@ -171,8 +171,8 @@ const REMEDY_OF_REASON: Readonly<Record<string, Remedy>> = {
     zh: '该 bucket 位于其他地域：请更正 --store-region。',
   }),
   SignatureDoesNotMatch: {
-    en: 'The secret does not match the access key (and a proxy must not change requests).',
-    zh: 'secret 与 access key 不匹配（代理也不得改动请求）。',
+    en: 'The secret key does not match the access key, or a proxy has modified the request.',
+    zh: 'secret key 与 access key 不匹配，或请求被代理改动。',
   },
 };
 
@@ -188,9 +188,9 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
   const code = CODE_OF_REASON[reason] ?? codeOfStatus(status);
   if (code === 'STORE_TLS' && PLAIN_HTTP.test(failure.detail)) {
     return new EtcdOpsError(code, {
-      message: `${action} failed at ${store}: it speaks plain HTTP, not TLS`,
+      message: `${action} failed at ${store}: the server uses plain HTTP, not TLS`,
       remedy: (say) =>
-        `Write the scheme in ${say.option('store-endpoint')}: http://host:port. Without one, https:// is meant.`,
+        `Include the scheme in ${say.option('store-endpoint')}: http://host:port. The default is https://.`,
       facts: { speaks: 'http' },
     });
   }
@@ -213,20 +213,20 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
 }
 
 /**
- * The bytes that arrived do not have the checksum that the store named.
+ * Returns the error for a download whose bytes do not match the checksum that the store reported.
  * @param mismatch Completes the sentence: `its CRC-64 is 1, not 2`.
  */
 export function changedOnItsWay(key: string, { from, mismatch }: { from: string; mismatch: string }): EtcdOpsError {
   return new EtcdOpsError('OBJECT_DAMAGED', {
-    message: `The object ${key} was changed on its way from ${from}: ${mismatch}`,
+    message: `The object ${key} was corrupted during the download from ${from}: ${mismatch}`,
     remedy: {
-      en: 'Read it again. If this recurs, something between this host and the store changes the data.',
-      zh: '请重新读取。若再次出现，说明本机与存储之间有东西改动了数据。',
+      en: 'Try again. If the error recurs, something between this host and the store is modifying the data.',
+      zh: '请重试。若再次出现，说明数据在本机与存储之间的传输途中被改动。',
     },
   });
 }
 
-/** Parses the delay in an answer's `Retry-After` header: seconds or a date. */
+/** Parses the `Retry-After` header of a response, which holds either seconds or a date. */
 export function parseRetryAfter(value: string | undefined, nowMs: number): number | undefined {
   if (value === undefined) return undefined;
   const seconds = Number(value);
@@ -234,7 +234,7 @@ export function parseRetryAfter(value: string | undefined, nowMs: number): numbe
   return Number.isFinite(waitMs) && waitMs >= 0 ? waitMs : undefined;
 }
 
-/** Without an answer the connection failed; node has many error codes for that. */
+/** Maps an HTTP status to an error code. No status means that the connection failed, for which Node has many error codes. */
 function codeOfStatus(status: number | undefined): SpecificCode {
   if (status === undefined) return 'STORE_UNREACHABLE';
   if (status === 408) return 'STORE_UNREACHABLE';
@@ -248,7 +248,7 @@ function codeOfStatus(status: number | undefined): SpecificCode {
 function sentenceOf(reason: string, code: SpecificCode): string {
   switch (code) {
     case 'STORE_NO_BUCKET':
-      return `there is no such bucket here (${reason})`;
+      return `the bucket does not exist at this endpoint (${reason})`;
     case 'STORE_NOT_FOUND':
       return 'it does not exist';
     case 'STORE_DENIED':
@@ -257,7 +257,7 @@ function sentenceOf(reason: string, code: SpecificCode): string {
       if (reason === 'CredentialsProviderError') return 'no credentials could be obtained';
       return `the credentials are not accepted (${reason})`;
     case 'STORE_CLOCK_SKEW':
-      return 'the clocks differ too much';
+      return 'the clocks of this host and the store differ too much';
     case 'STORE_TLS':
       return `the certificate is not trusted (${reason})`;
     case 'STORE_UNREACHABLE':

@@ -10,7 +10,7 @@ export interface StoreHttpOptions {
   /** Maximum time without any transferred byte during a request. */
   idleTimeoutMs: number;
   socketsMax: number;
-  /** Returns the variables that name the proxy for an origin. */
+  /** Returns the proxy environment variables for an origin. */
   proxyEnvOf: (origin: string) => NodeJS.ProcessEnv;
 }
 
@@ -41,14 +41,15 @@ export class StoreHttp {
     this.#options = options;
   }
 
-  /** Resolves with the head of the answer. The caller must read or destroy its body. */
+  /** Resolves when the response headers have arrived. The caller must read or destroy the body. */
   async send({ method, url, headers, body }: WireRequest, signal: AbortSignal | undefined): Promise<IncomingMessage> {
     const address = new URL(url);
     const options = { method, headers, agent: this.#agentOf(address), ...(signal === undefined ? {} : { signal }) };
     const outgoing = address.protocol === 'https:' ? httpsRequest(address, options) : httpRequest(address, options);
     return await new Promise<IncomingMessage>((resolve, reject) => {
       let response: IncomingMessage | undefined;
-      // A server that refuses early closes the connection while the body is still being sent: its answer counts, not the broken pipe.
+      // A server that rejects a request early closes the connection while the body is still being sent. Its response is then reported
+      // instead of the broken pipe.
       outgoing.on('error', (error) => (response === undefined ? reject(error) : response.destroy(error)));
       outgoing.once('response', (incoming) => {
         response = incoming;
@@ -92,12 +93,12 @@ export class StoreHttp {
       socket.once('connect', stop).once('close', stop);
     });
     outgoing.setTimeout(idleTimeoutMs, () => {
-      // Unread data means that the reader is slow, not that the server is silent.
+      // Unread data means that our reader is slow, not that the server has stopped sending.
       if ((response()?.readableLength ?? 0) > 0) {
         outgoing.setTimeout(idleTimeoutMs);
         return;
       }
-      outgoing.destroy(new StoreTimeoutError(`nothing came for ${idleTimeoutMs} ms`));
+      outgoing.destroy(new StoreTimeoutError(`no data was received for ${idleTimeoutMs} ms`));
     });
   }
 }
@@ -116,13 +117,13 @@ async function writeAll(outgoing: ClientRequest, chunks: AsyncIterable<Uint8Arra
   outgoing.end();
 }
 
-/** Reads the body of an answer that is a document. */
+/** Reads the whole body of a response that is an XML or JSON document. */
 export async function readDocument(response: IncomingMessage): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > ANSWER_BYTES_MAX) throw new Error(`an answer of more than ${ANSWER_BYTES_MAX} bytes`);
+    if (bytes > ANSWER_BYTES_MAX) throw new Error(`a response of more than ${ANSWER_BYTES_MAX} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks, bytes);

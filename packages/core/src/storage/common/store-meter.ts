@@ -30,13 +30,13 @@ export const STORE_OPERATIONS = [
 ] as const;
 export type StoreOperation = (typeof STORE_OPERATIONS)[number];
 
-/** A missing object is no failure of the store, because many records are optional. */
+/** The outcome of an operation. A missing object does not count as a failure, because many records are optional. */
 export type StoreOutcome = 'ok' | 'not-found' | 'failed';
 
 export interface StoreMeter {
   /** An operation has begun. */
   began?(): void;
-  /** A part of a stream, or a name of a listing, has arrived. */
+  /** Called when a chunk of a stream, or an entry of a listing, has arrived. */
   received?(bytes: number): void;
   /** An operation has finished. `bytes`: size of the transferred object content. */
   operated(operation: StoreOperation, outcome: StoreOutcome, facts: { seconds: number; bytes: number }): void;
@@ -47,11 +47,11 @@ export interface StoreMeter {
 export interface OpenStoreOptions {
   /** Receives the metrics of each operation. */
   meter?: StoreMeter | undefined;
-  /** Called when a single request is sent to a store. What it returns is called at the end, with the error if there was one. */
+  /** Called when a request is sent to a store. The returned function is called when the request ends, with the error if there was one. */
   onRequest?: (() => ((error?: unknown) => void) | undefined) | undefined;
-  /** For commands that a person waits for: a store that never answered is given up after this time, counted from the first failure. */
+  /** For interactive commands: how long to keep retrying a store that has never responded, counted from the first failure. */
   firstAnswerMs?: number;
-  /** A process that stops aborts it. All requests to a remote store then end with CANCELLED, also those that already wait. */
+  /** Aborted when the process stops. All requests to a remote store then end with CANCELLED, including those that are waiting. */
   signal?: AbortSignal | undefined;
   clock?: Clock;
   random?: () => number;

@@ -26,14 +26,14 @@ const bucketNameSchema = lazily(() =>
     .refine((name) => name.length > 1, {
       abort: true,
       ...rule({
-        en: 'the name of the bucket is too short: stores ask for at least 3 characters',
+        en: 'the bucket name is too short: object stores require at least 3 characters',
         zh: 'bucket 名称太短：对象存储要求至少 3 个字符',
       }),
     })
     .regex(
       /^[A-Za-z0-9][A-Za-z0-9._-]{1,254}$/,
       rule({
-        en: 'the name of a bucket: letters, digits, dots and dashes',
+        en: 'a bucket name may contain only letters, digits, dots and dashes',
         zh: 'bucket 名称只能包含字母、数字、点和短横线',
       }),
     ),
@@ -45,12 +45,12 @@ const prefixSchema = lazily(() =>
     .refine(
       (prefix) => prefix.replace(/\/$/, '').split('/').every(isKeyPart),
       rule({
-        en: 'a path of letters, digits, dots, dashes, underscores and =',
+        en: 'a path may contain only letters, digits, dots, dashes, underscores and =',
         zh: '路径只能包含字母、数字、点、短横线、下划线和 =',
       }),
     ),
 );
-/** Must not contain secrets, nor anything after the host that could be mistaken for a path. */
+/** An endpoint, which must not contain credentials, or anything after the host that could be mistaken for a path. */
 const endpointSchema = lazily(() =>
   z
     .string()
@@ -58,7 +58,7 @@ const endpointSchema = lazily(() =>
     .regex(
       /^(https?:\/\/)?[^\s/@?#]+\/?$/,
       rule({
-        en: 'host, host:port or http(s)://host:port, without credentials and path',
+        en: 'must be host, host:port or http(s)://host:port, without credentials or a path',
         zh: '应为 host、host:port 或 http(s)://host:port，不带凭证和路径',
       }),
     )
@@ -76,13 +76,16 @@ function endpointWithPath({ pattern, shown }: NonNullable<RemoteProvider['endpoi
     .refine(
       isEndpoint,
       rule({
-        en: `host, host:port or http(s)://host:port, without credentials; the only path is ${shown}`,
+        en: `must be host, host:port or http(s)://host:port, without credentials; the only allowed path is ${shown}`,
         zh: `应为 host、host:port 或 http(s)://host:port，不带凭证；路径只能是 ${shown}`,
       }),
     );
 }
 
-/** Location of secrets on the hosts that open the store; never the secrets themselves. Default: the SDK's own chain and environment. */
+/**
+ * Where the credentials are on the hosts that open the store. The spec never contains the secrets themselves. By default, the SDK's
+ * credential chain and the environment variables are used.
+ */
 const credentialsSchema = lazily(() =>
   z
     .strictObject({
@@ -95,13 +98,16 @@ const credentialsSchema = lazily(() =>
     })
     .refine(
       (given) => Object.keys(given).length === 1,
-      rule({ en: 'exactly one of directory, file and profile', zh: 'directory、file 和 profile 必须且只能给出一个' }),
+      rule({
+        en: 'specify exactly one of directory, file and profile',
+        zh: 'directory、file 和 profile 必须且只能给出一个',
+      }),
     ),
 );
 
 const encryptionSchema = lazily(() =>
   z.strictObject({
-    /** `AES256`: keys of the store itself. `KMS`: its key service, by default with the bucket's default key. */
+    /** `AES256` uses keys that the store manages. `KMS` uses the provider's key service, by default with the bucket's default key. */
     mode: z.enum(['AES256', 'KMS']),
     kmsKeyId: z.string().min(1).max(2048).exactOptional(),
   }),
@@ -111,11 +117,17 @@ const remoteFields = lazily(() => ({
   bucket: bucketNameSchema(),
   /** Folder in the bucket that contains all repositories. */
   prefix: prefixSchema().exactOptional(),
-  /** Default: the endpoint from the credentials' folder, the environment or the profile; else the provider's own, by region. */
+  /**
+   * By default, the endpoint comes from the credentials folder, the environment or the profile, or else is the provider's regional
+   * endpoint.
+   */
   endpoint: endpointSchema().exactOptional(),
   region: z
     .string()
-    .regex(/^[A-Za-z0-9-]{1,64}$/, rule({ en: 'letters, digits and dashes', zh: '只能包含字母、数字和短横线' }))
+    .regex(
+      /^[A-Za-z0-9-]{1,64}$/,
+      rule({ en: 'may contain only letters, digits and dashes', zh: '只能包含字母、数字和短横线' }),
+    )
     .exactOptional(),
   /** CA certificates (PEM) to trust in addition to the system's. */
   caFile: pathSchema().exactOptional(),
@@ -135,7 +147,7 @@ const remoteFields = lazily(() => ({
   requestTimeoutMs: z.number().int().min(1000).max(3_600_000).exactOptional(),
   /** How long a request is retried. */
   retryDeadlineMs: z.number().int().min(0).max(86_400_000).exactOptional(),
-  /** False: the server ignores the condition of a put, so existence can only be checked beforehand. */
+  /** Set it to false if the server ignores conditional puts. etcd-ops then checks whether the object exists before it writes. */
   conditionalPut: z.boolean().exactOptional(),
 }));
 
@@ -160,14 +172,14 @@ type RemoteSchemas = {
 function remoteStoreSchema(name: RemoteProviderName): RemoteSchemas[RemoteProviderName] {
   const { endpointPath } = providerOf(name);
   const endpoint = endpointPath === undefined ? {} : { endpoint: endpointWithPath(endpointPath).exactOptional() };
-  // Passing `z` itself would put all of zod, with its sixty languages, into every command.
+  // Passing `z` itself would bundle all of zod, with its sixty locales, into every command.
   const settings = REMOTE_PROVIDERS[name].settings({ boolean: z.boolean, enum: z.enum, string: z.string });
   const fields = { provider: z.literal(name), ...remoteFields(), ...endpoint, ...settings };
   // The compiler does not see that the name and the settings belong to the same provider.
   return z.strictObject(fields) as RemoteSchemas[RemoteProviderName];
 }
 
-/** Location of repositories, as configured. An unknown field is an error. Credentials are references only. */
+/** The configuration of a store. An unknown field is an error. Credentials are given only as references. */
 export const storeSpecSchema = lazily(() =>
   z.discriminatedUnion('provider', [localStoreSchema(), ...REMOTE_PROVIDER_NAMES.map(remoteStoreSchema)]),
 );
@@ -209,7 +221,7 @@ export function describeStoreSpec(spec: StoreSpec): string {
   return `${spec.provider} ${spec.bucket}${prefix}`;
 }
 
-/** Returns where an object lies, as file managers and the storage's own tools name it. */
+/** Returns the path or URL of an object, in the form that file managers and the provider's own tools use. */
 export function placeOfObject(store: StoreSpec, key: string): string {
   if (store.provider === 'Local') return join(resolve(store.bucket), key);
   const prefix = store.prefix === undefined ? '' : `${store.prefix.replace(/\/$/, '')}/`;

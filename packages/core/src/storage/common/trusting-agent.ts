@@ -35,13 +35,16 @@ function createContext(further: readonly string[]): SecureContext {
   return createSecureContext({ ca: [...distinct.values()] });
 }
 
-/** Node reads NODE_EXTRA_CA_CERTS only at its start, but a command may take that variable from the installed service later. */
+/**
+ * Reads the file in NODE_EXTRA_CA_CERTS. Node reads it only at startup, but a command may adopt this environment variable from the
+ * installed service later.
+ */
 function readExtraCas(): string[] {
   const path = setVariables()['NODE_EXTRA_CA_CERTS'];
   try {
     return path === undefined ? [] : [readFileSync(path, 'utf8')];
   } catch {
-    // Node goes on without such a file, too.
+    // Node also ignores a file that it cannot read.
     return [];
   }
 }

@@ -4,7 +4,7 @@ import { WrongAnswer } from './wrong-answer.ts';
 
 export interface VersionPage {
   versions: (ObjectVersion & { key: string })[];
-  /** Requests the next page. */
+  /** The token for the next page. */
   next?: string | undefined;
 }
 
@@ -17,8 +17,8 @@ export interface VersionPlace {
 const ENTRY = /<(Version|DeleteMarker)(?:\s[^>]*)?>([^]*?)<\/\1>/g;
 
 /**
- * Parses a page of ListObjectVersions, which S3 and OSS write alike. The libraries of both put versions and delete markers into separate
- * lists, and so lose the order of those that have the same second.
+ * Parses a page of ListObjectVersions, which has the same format in S3 and OSS. Both SDKs put versions and delete markers into separate
+ * lists, and so lose the order of entries from the same second.
  * @throws WrongAnswer when it is not a list as these services write it.
  */
 export function parseVersionPage(body: Buffer): VersionPage {

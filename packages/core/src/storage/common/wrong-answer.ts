@@ -1,7 +1,7 @@
 /** Maximum number of bytes searched for the root element of a document. */
 const HEAD_BYTES_MAX = 2048;
 const TAIL_BYTES_MAX = 256;
-/** Names in messages come from the server. This limit is above the length of any element name of S3 and OSS. */
+/** The maximum length of an element name that is quoted in a message. It is above the length of any element name of S3 and OSS. */
 const NAME_CHARACTERS_MAX = 64;
 
 /**
@@ -12,7 +12,7 @@ export class WrongAnswer extends Error {
   override readonly name = 'WrongAnswer';
 }
 
-/** An answer as received. */
+/** An HTTP response as it was received. */
 export interface WireAnswer {
   status: number;
   headers: Readonly<Record<string, string | string[] | undefined>>;
@@ -20,8 +20,8 @@ export interface WireAnswer {
 }
 
 /**
- * The successful answer that a service's reference defines for an operation. `body`: the root element of a document, `none`, or `object`
- * for the bytes of an object (and for HEAD, which has none).
+ * The successful response that a service's API reference defines for an operation. `body` is the root element of a document, `none`, or
+ * `object` for the bytes of an object (and for HEAD, which has no body).
  */
 export interface DefinedAnswer {
   status: readonly number[];
@@ -29,23 +29,23 @@ export interface DefinedAnswer {
   body: 'none' | 'object' | { element: string; alias?: string };
 }
 
-/** @throws WrongAnswer unless a successful answer matches the definition. `body` may be empty if it is an object. */
+/** @throws WrongAnswer unless a successful response matches the definition. `body` may be empty if it is an object. */
 export function assertDefined(answer: WireAnswer, defined: DefinedAnswer): void {
   const { status, headers, body } = answer;
   if (!defined.status.includes(status)) throw new WrongAnswer(`${describeAnswer(answer)} with the status ${status}`);
   if (defined.body === 'object') {
-    // Repositories contain no web pages, and a web page may well have an ETag.
+    // A web page is never a backup object, even if it has an ETag.
     if (isWebPage(answer)) throw new WrongAnswer(describeAnswer(answer));
   } else if (defined.body === 'none') {
-    if (body.length > 0) throw new WrongAnswer(`${describeAnswer(answer)} instead of an empty answer`);
+    if (body.length > 0) throw new WrongAnswer(`${describeAnswer(answer)} instead of an empty response`);
   } else if (![defined.body.element, defined.body.alias].includes(rootElement(body) ?? '')) {
     throw new WrongAnswer(`${describeAnswer(answer)} instead of ${defined.body.element}`);
   }
   const missing = defined.headers?.find((name) => (headers[name] ?? '') === '');
-  if (missing !== undefined) throw new WrongAnswer(`an answer without the header ${missing}`);
+  if (missing !== undefined) throw new WrongAnswer(`a response without the header ${missing}`);
 }
 
-/** Statuses that a gateway or proxy may send itself; the status alone is sufficient. */
+/** Statuses that a gateway or proxy may send itself, so the body of such a response need not be in the store's format. */
 const GATEWAY_STATUSES = [401, 403, 407, 408, 429];
 
 /**
@@ -55,14 +55,15 @@ const GATEWAY_STATUSES = [401, 403, 407, 408, 429];
 export function isRefusalByStatus({ status, headers }: Omit<WireAnswer, 'body'>): boolean {
   // S3 and OSS redirect only with 301 and 307.
   if (status === 302 || status === 303) {
-    throw new WrongAnswer(`a redirection to ${redirectOrigin(headers['location'])}`);
+    throw new WrongAnswer(`a redirect to ${redirectOrigin(headers['location'])}`);
   }
   return status >= 500 || GATEWAY_STATUSES.includes(status);
 }
 
 /**
- * Checks that a refusal came from the store: those of S3 and OSS are documents named Error, or empty. A 404 page from another server must
- * not pass for a missing object, because a pin or record that seems to be missing protects nothing.
+ * Checks that an error response came from the store. Those of S3 and OSS are empty, or are XML documents with the root element Error. A 404
+ * page from another server must not be mistaken for a missing object, because a pin that seems to be missing no longer protects its
+ * backups.
  * @throws WrongAnswer
  */
 export function assertRefusal(answer: WireAnswer): void {
@@ -70,16 +71,16 @@ export function assertRefusal(answer: WireAnswer): void {
   throw new WrongAnswer(`${describeAnswer(answer)} with the status ${answer.status}`);
 }
 
-/** Returns only the host part of an address, which may contain a token. */
+/** Returns only the host part of a redirect's address, because the rest may contain a token. */
 function redirectOrigin(location: string | string[] | undefined): string {
   return typeof location === 'string' && URL.canParse(location) ? new URL(location).origin : 'another page';
 }
 
-/** Describes an answer in a few words, for messages: `a web page`, `ListAllMyBucketsResult`. */
+/** Describes a response in a few words, for messages: `a web page`, `ListAllMyBucketsResult`. */
 export function describeAnswer(answer: WireAnswer): string {
   if (isWebPage(answer)) return 'a web page';
-  if (answer.body.length === 0) return 'an empty answer';
-  return rootElement(answer.body)?.slice(0, NAME_CHARACTERS_MAX) ?? 'an answer that is no XML';
+  if (answer.body.length === 0) return 'an empty response';
+  return rootElement(answer.body)?.slice(0, NAME_CHARACTERS_MAX) ?? 'a response that is not XML';
 }
 
 function isWebPage({ headers, body }: WireAnswer): boolean {
@@ -87,7 +88,7 @@ function isWebPage({ headers, body }: WireAnswer): boolean {
   return /^\s*text\/html\b/i.test(type) || /^\s*<(?:!doctype html|html)\b/i.test(textOf(body, 0, HEAD_BYTES_MAX));
 }
 
-/** Returns the name of a document's root element without its namespace; undefined when the document is truncated or is none. */
+/** Returns the name of an XML document's root element without its namespace, or undefined if the body is truncated or is not XML. */
 export function rootElement(body: Uint8Array): string | undefined {
   const head = textOf(body, 0, HEAD_BYTES_MAX);
   const found = /^(?:\xEF\xBB\xBF)?\s*(?:<\?xml[^>]*>\s*)?(?:<!--[^>]*-->\s*)*<([\w.-]+:)?([\w.-]+)([^>]*)>/.exec(head);

@@ -50,17 +50,17 @@ const JSON_TYPE = 'application/json; charset=UTF-8';
 const CONTENT_TYPE = 'application/octet-stream';
 
 /**
- * A bucket of Google Cloud Storage. Source of all requests: the reference of the JSON API, and "Perform resumable uploads".
+ * A bucket of Google Cloud Storage. All requests follow the reference of the JSON API, and "Perform resumable uploads".
  *
- * A large object is a resumable upload. Parts that are composed afterwards could travel in parallel, but they are objects themselves, which
- * a locked bucket would keep. An upload that is never finished costs nothing, and ends after a week.
+ * A large object is sent as a resumable upload. Parts that are composed afterwards could be uploaded in parallel, but each part is an
+ * object, which a locked bucket would keep. An unfinished resumable upload costs nothing, and expires after a week.
  */
 export class GcsBucket implements RemoteBucket {
   readonly limits: BucketLimits;
   readonly conditionalPut: boolean;
   readonly #connection: GcsConnection;
   readonly #path: string;
-  /** Every object is encrypted at rest; this names a key of Cloud KMS for it. */
+  /** The Cloud KMS key for encryption at rest. Without one, Google encrypts objects with its own keys. */
   readonly #kmsKeyName: string | undefined;
   #policy: { untilMs: number; resource: Promise<GcsBucketResource | undefined> } | undefined;
 
@@ -115,7 +115,8 @@ export class GcsBucket implements RemoteBucket {
       },
     );
     if (typeof outcome === 'string') return this.#requireBucket<'created'>(`Writing ${key}`, outcome);
-    // A policy of the organisation or the bucket refuses with 412 too. Source: "HTTP status and error codes for JSON".
+    // An organisation or bucket policy also causes a 412, so the object's existence is checked. Source: "HTTP status and error codes for
+    // JSON".
     if ((await this.stat(key, { signal })) !== undefined) return 'exists';
     throw this.#connection.http.failure(`Writing ${key}`, { ...outcome, status: 412 });
   }
@@ -172,7 +173,10 @@ export class GcsBucket implements RemoteBucket {
     return await deleteEach(keys, async (key) => await this.#delete(key, { signal }));
   }
 
-  /** @returns the query of the session's address. Its origin is not followed, because behind a proxy it is not the one that was asked. */
+  /**
+   * @returns the query string of the upload session's URL. The origin of that URL is ignored, because behind a proxy it differs from the
+   * configured endpoint.
+   */
   async startUpload(key: string, { signal }: RequestOptions): Promise<string> {
     const session = await this.#connection.call(
       {
@@ -189,7 +193,7 @@ export class GcsBucket implements RemoteBucket {
         refusals: { notFound: 'no bucket' },
         read: (answer): string => {
           const address = URL.parse(headerOf(answer, 'location'));
-          if (address?.searchParams.has('upload_id') !== true) throw new WrongAnswer('an answer that names no upload');
+          if (address?.searchParams.has('upload_id') !== true) throw new WrongAnswer('a response without an upload id');
           return address.search;
         },
       },
@@ -215,10 +219,11 @@ export class GcsBucket implements RemoteBucket {
     if (typeof stored === 'number') return stored;
     if (stored !== 'gone') {
       if (Number(stored.size) === total?.bytes && stored.crc32c === checksum) return 'complete';
-      // Google refuses such an upload. An emulator ignores the checksum, and appends a piece twice when it is repeated.
+      // Google rejects an upload with a wrong checksum. An emulator ignores the checksum, and appends a retried piece twice.
       await this.#delete(key, { signal, versionId: stored.generation });
     }
-    const detail = stored === 'gone' ? 'the upload has ended' : 'what arrived is not what was sent';
+    const detail =
+      stored === 'gone' ? 'the upload session has expired' : 'the stored object differs from the data that was sent';
     throw this.#connection.http.failure(action, { reason: 'NoSuchUpload', detail });
   }
 
@@ -232,14 +237,17 @@ export class GcsBucket implements RemoteBucket {
   async objectLock(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined> {
     const lock = await this.#metadata(key, options, lockOf);
     if (lock?.ofBucket !== true) return lock;
-    // Only the bucket tells whether its policy can be lifted, and whether single objects can be locked for longer.
+    // Only the bucket's metadata shows whether its policy can be removed, and whether individual objects can be locked for longer.
     if (this.#policy === undefined || monotonicMs() > this.#policy.untilMs) {
       this.#policy = { untilMs: monotonicMs() + POLICY_KEPT_MS, resource: this.#resource({}).catch(() => undefined) };
     }
     return lockOfPolicy(lock, await this.#policy.resource);
   }
 
-  /** Needs a bucket with object retention. Without `overrideUnlockedRetention` no lock can be shortened. */
+  /**
+   * Extends the lock of an object. The bucket must have object retention enabled. The request omits `overrideUnlockedRetention`, so it
+   * cannot shorten a lock.
+   */
   async extendLock(
     key: string,
     { retainUntilMs, mode }: LockExtension,
@@ -313,7 +321,7 @@ export class GcsBucket implements RemoteBucket {
     const object = await this.stat(key, options);
     if (object === undefined) throw notFound(key, this.description);
     if (isEmptyRange(range) || object.bytes <= ('from' in range ? range.from : 0)) return emptyRead(object, range);
-    const detail = 'no content of an object that exists';
+    const detail = 'no content for an object that exists';
     throw this.#connection.http.failure(`Reading ${key}`, { reason: 'WrongAnswer', detail });
   }
 

@@ -13,7 +13,7 @@ import type { GcsIdentity, GcsSettings, GcsSettingsSource } from './gcs-settings
 import type { TokenSource } from './gcs-tokens.ts';
 
 export interface GcsRequest extends Pick<WireRequest, 'method' | 'body'> {
-  /** From the origin on: `/storage/v1/b/backups/o`. */
+  /** The path of the URL, such as `/storage/v1/b/backups/o`. */
   path: string;
   query?: Readonly<Record<string, string | undefined>>;
   headers?: WireRequest['headers'];
@@ -23,7 +23,7 @@ export interface GcsRequest extends Pick<WireRequest, 'method' | 'body'> {
 export class GcsConnection implements Dialect {
   secrets: string[] = [];
   readonly http: HttpConnection;
-  /** The library would send a revoked token until it expires. */
+  /** Allows the cached token to be replaced, because the library would keep sending a revoked token until it expires. */
   readonly credentials: CachedCredentials = {
     refusals: ['STORE_CREDENTIALS'],
     renew: async () => {
@@ -64,7 +64,7 @@ export class GcsConnection implements Dialect {
     const error = jsonOf(answer)?.['error'] as
       | { code?: number; message?: string; errors?: { reason?: string }[] }
       | undefined;
-    // Refusals of downloads and uploads may be plain text, and then only this header shows who wrote them.
+    // The error responses to downloads and uploads may be plain text. Only this header then shows that they came from Google.
     if (error?.code !== status && headers['x-guploader-uploadid'] === undefined) return undefined;
     const detail = error?.message ?? body.toString();
     if (status === 401) return { reason: 'authError', detail };
@@ -82,7 +82,8 @@ export class GcsConnection implements Dialect {
       this.secrets = [headers.get('authorization')?.replace(/^Bearer /, '') ?? ''];
       return Object.fromEntries(headers);
     } catch (error) {
-      // The library remembers that it found no metadata server, which may only have been slow to start.
+      // The token source is discarded, because the library remembers that it found no metadata server, which may only have been slow to
+      // start.
       this.#tokens = undefined;
       const detail = error instanceof Error ? error.message : 'no token';
       throw this.http.failure(action, { reason: 'CredentialsProviderError', detail });

@@ -5,18 +5,18 @@ import type { BucketFacts, LifecycleRule, ObjectLock } from '../common/object-st
 import { describeAnswer, WrongAnswer, type WireAnswer } from '../common/wrong-answer.ts';
 import type { RemoteObject, RemoteVersion } from '../remote/remote-bucket.ts';
 
-/** The fields that are used of the resources Objects and Buckets of the JSON API. Numbers of 64 bits are text. */
+/** The fields that etcd-ops uses from the Objects and Buckets resources of the JSON API. 64-bit numbers are strings. */
 export interface GcsObject {
   name: string;
   size?: string;
   generation: string;
   timeCreated: string;
-  /** Only a generation that is no longer live has it. */
+  /** Set only for a noncurrent generation. */
   timeDeleted?: string;
   crc32c?: string;
   md5Hash?: string;
   retention?: { mode?: string; retainUntilTime?: string };
-  /** The later end of the object's own retention and the bucket's policy. */
+  /** When the object's own retention or the bucket's retention policy expires, whichever is later. */
   retentionExpirationTime?: string;
   temporaryHold?: boolean;
   eventBasedHold?: boolean;
@@ -47,7 +47,7 @@ interface GcsRule {
   } & Record<string, unknown>;
 }
 
-/** Lists ask for these alone, which makes them a fifth as large. */
+/** The fields that listings request. Omitting the others reduces a page to a fifth of its size. */
 export const LISTED_FIELDS = 'kind,nextPageToken,items(name,size,generation,timeCreated,timeDeleted,md5Hash)';
 
 export function jsonOf({ body }: WireAnswer): Record<string, unknown> | undefined {
@@ -60,7 +60,7 @@ interface Resources {
   bucket: GcsBucketResource;
 }
 
-/** @throws WrongAnswer unless the answer is a resource of this kind. */
+/** @throws WrongAnswer unless the response is a resource of this kind. */
 export function resourceOf<Kind extends keyof Resources>(answer: WireAnswer, kind: Kind): Resources[Kind] {
   const resource = jsonOf(answer);
   if (resource?.['kind'] === `storage#${kind}`) return resource as unknown as Resources[Kind];
@@ -68,8 +68,8 @@ export function resourceOf<Kind extends keyof Resources>(answer: WireAnswer, kin
 }
 
 /**
- * Converts an object resource to a `RemoteObject`. The time is that of the content: `updated` also changes with a lock. The generation
- * serves as the tag.
+ * Converts an object resource to a `RemoteObject`. It uses the creation time, because `updated` also changes when a lock is set. The
+ * generation serves as the ETag.
  */
 export function objectOf({ name, size = '0', timeCreated, generation }: GcsObject): RemoteObject {
   const [bytes, createdAtMs] = [Number(size), Date.parse(timeCreated)];
@@ -138,10 +138,13 @@ export function factsOf(bucket: GcsBucketResource): BucketFacts {
   };
 }
 
-/** Conditions that only generations that are no longer live, or objects with a custom time, can meet. Ours have no custom time. */
+/**
+ * Lifecycle conditions that never match a current backup, because they apply only to noncurrent generations or to objects with a custom
+ * time.
+ */
 const NOT_FOR_BACKUPS = ['daysSinceNoncurrentTime', 'noncurrentTimeBefore', 'daysSinceCustomTime', 'customTimeBefore'];
 
-/** Rules have no names, and one may have several prefixes. Source: "Object Lifecycle Management". */
+/** Converts one Google lifecycle rule, which has no name and may have several prefixes. Source: "Object Lifecycle Management". */
 function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleRule[] {
   const { age, createdBefore, isLive, numNewerVersions = 0, matchesPrefix = [''] } = condition;
   const withEffect = (effect: object | undefined): LifecycleRule[] =>
@@ -157,7 +160,7 @@ function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleR
   const days = age ?? (createdBefore === undefined ? 0 : undefined);
   const effect = {
     Delete: { expireAfterDays: days, expireByDate: createdBefore },
-    // Every class of Cloud Storage can be read at once, so a move costs money but harms no restore.
+    // Every storage class of Cloud Storage can be read immediately, so a transition costs money but does not delay a restore.
     SetStorageClass: { storageClass: action.storageClass },
     AbortIncompleteMultipartUpload: { abortUploadsAfterDays: days },
   }[action.type];

@@ -30,11 +30,14 @@ export interface GcsSettings {
   identity: GcsIdentity;
 }
 
-/** The names in a secret of Gardener (gcs_snapstore.go of etcd-backup-restore): workload identity first, then a key. */
+/** The file names in a Gardener secret (gcs_snapstore.go of etcd-backup-restore): workload identity first, then a service account key. */
 const GARDENER_FILES = ['credentialsConfig', 'serviceaccount.json'];
 const ENDPOINT_FILE = 'storageAPIEndpoint';
 
-/** Reads the settings anew at each call, so that a changed key needs no restart. The identity stays the same object while its file does. */
+/**
+ * Reads the settings again at each call, so that credentials can be rotated without a restart. The same identity object is returned until
+ * its file changes.
+ */
 export class GcsSettingsSource {
   readonly #spec: GcsSpec;
   readonly #environment: Environment;
@@ -45,7 +48,7 @@ export class GcsSettingsSource {
     this.#environment = environment;
   }
 
-  /** @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID. No message contains a value. */
+  /** @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID. The messages never contain a secret. */
   async read(): Promise<GcsSettings> {
     const { directory, file, profile } = this.#spec.credentials ?? {};
     if (profile !== undefined) {
@@ -62,7 +65,7 @@ export class GcsSettingsSource {
     const endpoint = originOf(
       this.#spec.endpoint ?? (await endpointBeside(path)) ?? emulatorOf(this.#environment) ?? 'storage.googleapis.com',
     );
-    // Google never answers without TLS, so this is an emulator. It needs no token, and none is sent where anybody could read it.
+    // Google always uses TLS, so this endpoint is an emulator. It needs no token, and a token must not be sent unencrypted.
     if (endpoint.startsWith('http:')) return { endpoint, identity: 'anonymous' };
     if (path === undefined) return { endpoint, identity: 'sdk' };
     const text = await readCredentialFile(path);
@@ -81,7 +84,7 @@ async function findCredentialFile(place: string): Promise<string> {
   const name = GARDENER_FILES.find((known) => names.includes(known)) ?? (others.length === 1 ? others[0] : undefined);
   if (name !== undefined) return join(place, name);
   throw unusable(
-    `${place} holds neither ${GARDENER_FILES.join(' nor ')}, and ${others.length} other JSON files instead of one`,
+    `${place} contains neither ${GARDENER_FILES.join(' nor ')}, and has ${others.length} other JSON files instead of exactly one`,
   );
 }
 
@@ -92,41 +95,41 @@ async function endpointBeside(credentialFile: string | undefined): Promise<strin
   return credentialValue(ENDPOINT_FILE, await readCredentialFile(path)) || undefined;
 }
 
-/** As in Google's libraries, this variable means plain HTTP unless it has a scheme. */
+/** Reads STORAGE_EMULATOR_HOST. As in Google's libraries, a value without a scheme means plain HTTP. */
 function emulatorOf(environment: Environment): string | undefined {
   const host = environment['STORAGE_EMULATOR_HOST']?.trim();
   return host === undefined || host.includes('://') ? host : `http://${host}`;
 }
 
-/** Gardener and Google's Go library write the endpoint with the path of the API, `/storage/v1/`. */
+/** Returns the origin of an endpoint. Gardener and Google's Go library include the API path `/storage/v1/` in the endpoint. */
 function originOf(text: string): string {
   const url = URL.parse(text.includes('://') ? text : `https://${text}`);
   if (url !== null && /^https?:$/.test(url.protocol) && /^(?:\/storage\/v1)?\/?$/.test(url.pathname)) return url.origin;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `The endpoint in ${ENDPOINT_FILE} or STORAGE_EMULATOR_HOST is no address of Cloud Storage`,
+      en: `The endpoint in ${ENDPOINT_FILE} or STORAGE_EMULATOR_HOST is not a valid Cloud Storage URL`,
       zh: `${ENDPOINT_FILE} 或 STORAGE_EMULATOR_HOST 中的 endpoint 不是 Cloud Storage 的地址`,
     },
     remedy: { en: 'Write it as https://storage.googleapis.com.', zh: '请写成 https://storage.googleapis.com。' },
   });
 }
 
-/** The errors of the parsers are dropped, because they would quote the file. */
+/** Parses a credentials file. The errors of the parsers are dropped, because they would quote secrets from the file. */
 function parseCredential(path: string, text: string): GoogleCredential {
   const credential = parseObject(text) ?? parseObject(Buffer.from(text, 'base64').toString());
-  if (credential === undefined) throw unusable(`The credentials file ${path} is no JSON object`);
+  if (credential === undefined) throw unusable(`The credentials file ${path} is not a JSON object`);
   const type = Object.keys(FIELDS_OF_TYPE).find((known) => known === credential['type']) as
     | GoogleCredential['type']
     | undefined;
   if (type === undefined) {
-    throw unusable(`The type of the credentials file ${path} is none of ${Object.keys(FIELDS_OF_TYPE).join(', ')}`);
+    throw unusable(`The type of the credentials file ${path} is not one of ${Object.keys(FIELDS_OF_TYPE).join(', ')}`);
   }
   const missing = FIELDS_OF_TYPE[type].filter((name) => (credential[name] ?? '') === '');
-  if (missing.length > 0) throw unusable(`The credentials file ${path} lacks ${missing.join(' and ')}`);
+  if (missing.length > 0) throw unusable(`The credentials file ${path} is missing ${missing.join(' and ')}`);
   try {
     if (type === 'service_account') createPrivateKey(String(credential['private_key']));
   } catch {
-    throw unusable(`The private_key in ${path} is no key in PEM`);
+    throw unusable(`The private_key in ${path} is not a PEM-encoded key`);
   }
   return { ...credential, type };
 }
@@ -140,8 +143,8 @@ function unusable(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
     remedy: {
-      en: "Give the configuration of a workload identity or a service account's key, as gcloud writes them: see docs/operations/gcs.md.",
-      zh: '请给出由 gcloud 生成的工作负载身份配置或服务账号密钥；参见 docs/zh/operations/gcs.md。',
+      en: 'Provide a workload identity configuration or a service account key, as created by gcloud. See docs/operations/gcs.md.',
+      zh: '请提供由 gcloud 生成的工作负载身份配置或服务账号密钥；参见 docs/zh/operations/gcs.md。',
     },
   });
 }

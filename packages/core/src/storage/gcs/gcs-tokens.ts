@@ -9,11 +9,14 @@ import { stretched } from '../../base/response-timer.ts';
 import { proxiedFetch } from '../common/proxied-fetch.ts';
 import type { GcsIdentity } from './gcs-settings.ts';
 
-/** What the identity may do is decided by its roles. The scopes of storage alone cannot be exchanged for a service account's token. */
+/**
+ * The OAuth scope. It is broad because a token with only storage scopes cannot be exchanged for a service account's token. The identity's
+ * IAM roles decide what it may do.
+ */
 const SCOPES = ['https://www.googleapis.com/auth/cloud-platform'];
 const TOKEN_TIMEOUT_MS = 30_000;
 
-/** Gives the headers that authorise a request, and renews their token in time. */
+/** Provides the headers that authorise a request, and renews the token before it expires. */
 export interface TokenSource {
   getRequestHeaders(url: string): Promise<Headers>;
 }
@@ -33,7 +36,7 @@ export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenS
   switch (identity.type) {
     case 'external_account': {
       const options = { ...identity, ...clientOptions, scopes: SCOPES } as unknown as IdentityPoolClientOptions;
-      // Only the library's own transport shows a client certificate.
+      // Only the library's own transport can present a client certificate.
       if (options.credential_source?.certificate !== undefined) {
         options.transporterOptions = { timeout: stretched(TOKEN_TIMEOUT_MS) };
       }

@@ -21,7 +21,7 @@ export async function syncFile(path: string, mode: number | undefined): Promise<
       cause: error,
     });
   });
-  if (!found.isFile()) throw new EtcdOpsError('STORE_FAILED', { message: `${path} is not an ordinary file` });
+  if (!found.isFile()) throw new EtcdOpsError('STORE_FAILED', { message: `${path} is not a regular file` });
   await using file = await open(path, 'r');
   if (mode !== undefined) await file.chmod(mode);
   await file.sync();
@@ -70,7 +70,7 @@ export async function writeStream(
   }
 }
 
-/** Appends to a file that is synced at its end. A paced job syncs each piece at once, unless it is small. */
+/** Appends to a file that is synced when it is complete. With I/O throttling, each piece is synced immediately unless it is small. */
 export async function append(file: FileHandle, bytes: Uint8Array): Promise<void> {
   const pace = paceFor(file);
   if (pace === undefined || bytes.length < TRANSFER_BYTES_MIN) return await file.appendFile(bytes);

@@ -73,7 +73,8 @@ export async function linkIfAbsent(temporary: string, target: string): Promise<'
       cause: error,
     });
   } finally {
-    // Also when the file exists: its writer may not have synced the directory yet, and our caller will rely on it.
+    // The directory is synced even if the file already existed, because its creator may not have synced it yet, and the caller relies on
+    // the file being durable.
     await syncDirectory(dirname(target));
   }
 }

@@ -18,8 +18,8 @@ export interface ListRequest extends ListOptions {
 }
 
 /**
- * Walks a directory in ascending byte order of the keys, with the names of one directory per level in memory. Skips names that are no valid
- * keys (such as temporary files), symbolic links, and files that vanish in the meantime.
+ * Walks a directory in ascending byte order of the keys, and keeps the names of only one directory per level in memory. It skips names that
+ * are not valid keys (such as temporary files), symbolic links, and files that are deleted during the walk.
  */
 export async function* listDirectory(request: ListRequest): AsyncGenerator<ObjectInfo> {
   const { directory, prefix, after, isIgnored, signal, limit } = request;
@@ -27,7 +27,7 @@ export async function* listDirectory(request: ListRequest): AsyncGenerator<Objec
   const names = (await limit(() => readEntries(directory), signal))
     .map(sortName)
     .filter((name) => isWanted(prefix + name, after) && isIgnored?.(prefix + name) !== true);
-  // `a-b` comes before `a/b`, and that before `a0`: a directory sorts with its slash. Keys are ASCII, so this is byte order.
+  // A directory is sorted with its trailing slash, which gives the order `a-b`, `a/b`, `a0`. Keys are ASCII, so this is byte order.
   names.sort((left, right) => (left < right ? -1 : 1));
   for (let index = 0; index < names.length;) {
     throwIfAborted(signal, 'Listing', prefix);

@@ -41,7 +41,7 @@ function assertInside(realRoot: string, relative: string, real: string): string 
   throw new EtcdOpsError('STORE_FAILED', {
     message: `${join(realRoot, relative)} leads through a symbolic link to ${real}`,
     remedy: {
-      en: 'Links are not followed inside a bucket: make the bucket itself the link, or mount the other disk there.',
+      en: 'Symbolic links inside the bucket directory are not followed. Make the bucket directory itself the link, or mount the other disk there.',
       zh: 'bucket 内部的符号链接不会被跟随：请让 bucket 本身成为链接，或把另一块磁盘挂载到该位置。',
     },
   });
@@ -51,7 +51,8 @@ function assertInside(realRoot: string, relative: string, real: string): string 
 export class DirectoryMaker {
   readonly #root: string;
   /**
-   * Directories that this process created or synced. Existing ones are synced once, because their creator may have died before it could.
+   * The directories that this process has created or synced. An existing directory is synced once, because its creator may have crashed
+   * before syncing it.
    */
   readonly #durable = new Set<string>();
 
@@ -73,7 +74,7 @@ export class DirectoryMaker {
     const directory = await checkedDirectory(this.#root, relative);
     if (directory === undefined) {
       throw new EtcdOpsError('STORE_FAILED', {
-        message: `${join(parent, basename(relative))} was removed while it was being made`,
+        message: `${join(parent, basename(relative))} was deleted while it was being created`,
       });
     }
     this.#durable.add(relative);
@@ -82,14 +83,14 @@ export class DirectoryMaker {
 
   async #makeRoot(): Promise<string> {
     const firstMade = await makeDirectories(this.#root, DIRECTORY_MODE).catch((cause: unknown) => {
-      // `storeError` would take this code for a missing object.
+      // ENOENT is handled here, because `storeError` would report it as a missing object.
       if (systemErrorCode(cause) !== 'ENOENT') throw cause;
       throw new EtcdOpsError('STORE_FAILED', {
         message: {
           en: `The bucket directory ${this.#root} cannot be created`,
           zh: `无法创建 bucket 目录 ${this.#root}`,
         },
-        remedy: { en: 'Name a directory on a disk.', zh: '请指定磁盘上的目录。' },
+        remedy: { en: 'Specify a directory on a disk.', zh: '请指定磁盘上的目录。' },
         cause,
       });
     });
@@ -116,8 +117,9 @@ export function parentOf(relative: string): string {
 }
 
 /**
- * Gives what root has created to the owner of its directory. Only their owner can read objects, so after `sudo etcd-ops pin` the service
- * could not read its own repository. Where root may not, as on NFS with root_squash, the file stays as it is.
+ * Changes the owner of a file that root has created to the owner of its directory. Objects are readable only by their owner, so after `sudo
+ * etcd-ops pin` the service could otherwise not read its own repository. If root cannot change the owner, as on NFS with root_squash, the
+ * file is left unchanged.
  */
 export async function inheritOwner(path: string): Promise<void> {
   if (process.getuid?.() !== 0) return;

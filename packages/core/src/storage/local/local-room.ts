@@ -9,8 +9,8 @@ import { currentPurpose } from '../../disk/work-purpose.ts';
 /** A stream checks the free space again after this many bytes, because other processes write to the disk, too. */
 const POLL_BYTES = 16 * 1024 * 1024;
 const ADVICE: Remedy = (say) => ({
-  en: `Free space there, or lower the retention (${say.command('gc', 'plan')}).`,
-  zh: `请腾出空间，或缩短保留期（${say.command('gc', 'plan')}）。`,
+  en: `Free up disk space, or shorten the retention (${say.command('gc', 'plan')}).`,
+  zh: `请释放磁盘空间，或缩短保留期（${say.command('gc', 'plan')}）。`,
 });
 
 interface Target {
@@ -19,7 +19,8 @@ interface Target {
 }
 
 /**
- * Returns how much more would fit after `bytes` of an object, of which `writtenBytes` are there already.
+ * Checks that `bytes` more of an object fit on the disk, and returns how many further bytes would fit. `writtenBytes` of the object are
+ * already on the disk.
  * @throws EtcdOpsError STORE_FAILED if they do not fit.
  */
 export async function requireObjectRoom({ key, folder }: Target, bytes: number, writtenBytes = 0): Promise<number> {
@@ -33,7 +34,7 @@ export async function requireObjectRoom({ key, folder }: Target, bytes: number, 
   throw new EtcdOpsError('STORE_FAILED', { ...details, facts: { ...details.facts, key } });
 }
 
-/** Passes on the chunks of an object, and throws before one that does not fit. */
+/** Passes on the chunks of an object, and throws before a chunk that does not fit on the disk. */
 export async function* withinRoom(chunks: AsyncIterable<Uint8Array>, target: Target): AsyncGenerator<Uint8Array> {
   let uncheckedBytes = 0;
   let writtenBytes = 0;

@@ -58,8 +58,9 @@ export class LocalStore implements ObjectStore {
   readonly #limit: Limit;
 
   /**
-   * A relative bucket path is resolved from the working directory. With `keepsReserve`, writes fail before the disk is full, which leaves a
-   * reserve of free space for an etcd on the same disk. The scratch store of a restore omits it, because it may need all the space.
+   * A relative bucket path is resolved from the working directory. With `keepsReserve`, writes fail before the disk is full, which leaves
+   * reserved disk space for an etcd on the same disk. The temporary store of a restore does not set it, because a restore may need all the
+   * space.
    */
   constructor(bucket: string, { keepsReserve = false, limit = UNLIMITED } = {}) {
     this.#limit = limit;
@@ -130,7 +131,7 @@ export class LocalStore implements ObjectStore {
       const bytesMax = options.bytesMax ?? GET_BYTES_MAX_DEFAULT;
       if (end - start > bytesMax) {
         throw new EtcdOpsError('LIMIT_EXCEEDED', {
-          message: `${key}: ${end - start} bytes are more than the ${bytesMax} that may be read at once`,
+          message: `${key}: ${end - start} bytes exceed the limit of ${bytesMax} bytes for one read`,
         });
       }
       const bytes = Buffer.allocUnsafe(end - start);
@@ -218,7 +219,7 @@ export class LocalStore implements ObjectStore {
   async #move(path: string, key: string, bytes: number): Promise<boolean> {
     const directory = await this.#directories.make(parentOf(key));
     const target = join(directory, basename(key));
-    // A move takes no more space, but the file then stays, and so must leave more than a temporary one.
+    // A move needs no extra space. But the file becomes permanent, and permanent files must leave more free space than temporary ones.
     if (this.#keepsReserve) await requireObjectRoom({ key, folder: directory }, 0, bytes);
     const isMoved = await renameOnDevice(path, target);
     if (isMoved) await inheritOwner(target);
@@ -250,7 +251,10 @@ export class LocalStore implements ObjectStore {
     return await openObject(path, key);
   }
 
-  /** A long write waits until the mount answers, and then holds no slot: it would delay deltas, and its source may need one. */
+  /**
+   * Runs a long write. It first waits until the mount responds, and then runs outside the mount's concurrency limit. Holding a slot would
+   * delay deltas, and the source of the data may need a slot too.
+   */
   async #transfer<T>(key: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
     if (this.#limit !== UNLIMITED) await this.#run('Writing', key, signal, () => this.#find(key));
     return await this.#run('Writing', key, signal, work, UNLIMITED);
@@ -299,7 +303,9 @@ async function sweepDirectory(
   return swept;
 }
 
-/** Also returns false for files that their writer has renamed or removed in the meantime. */
+/**
+ * Returns whether a file has not been modified since a time. The result is false if the file has been renamed or deleted in the meantime.
+ */
 async function isUntouchedSince(path: string, modifiedBeforeMs: number): Promise<boolean> {
   try {
     return (await lstat(path)).mtimeMs < modifiedBeforeMs;

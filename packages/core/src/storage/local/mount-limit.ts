@@ -5,7 +5,10 @@ import type { OpenStoreOptions } from '../common/store-meter.ts';
 /** Runs work that has at most one call to the file system in flight. */
 export type Limit = <Result>(work: () => Promise<Result>, signal?: AbortSignal) => Promise<Result>;
 
-/** This is a quarter of the threads that the launchers give a service (UV_THREADPOOL_SIZE). */
+/**
+ * The maximum number of concurrent calls to one mount, which is a quarter of the threads that a service is started with
+ * (UV_THREADPOOL_SIZE).
+ */
 const CALLS_MAX = 4;
 
 const slotsByMount = new Map<string, Semaphore>();
@@ -15,7 +18,7 @@ const slotsByMount = new Map<string, Semaphore>();
  * pool that all files, compression and name lookups share (docs.libuv.org, "Thread pool work scheduling").
  */
 export function mountLimit(folder: string, onRequest: OpenStoreOptions['onRequest'], mounts = readMounts()): Limit {
-  // A folder that seems to be on the root file system may be a link to a share, so it gets slots of its own.
+  // A folder that seems to be on the root file system may be a link to a network share, so it gets its own limit.
   const around = mounts.filter((mount) => `${folder}/`.startsWith(`${mount}/`));
   const mount = around.toSorted((left, right) => right.length - left.length)[0] ?? folder;
   const slots = slotsByMount.get(mount) ?? new Semaphore(CALLS_MAX);
@@ -33,7 +36,7 @@ export function mountLimit(folder: string, onRequest: OpenStoreOptions['onReques
   };
 }
 
-/** Lists the mount points without touching them. Their blanks are written in octal (fstab(5)). macOS has no such file. */
+/** Lists the mount points without accessing them. Spaces in their paths are escaped in octal (fstab(5)). macOS has no such list. */
 function readMounts(): string[] {
   try {
     return [...readFileSync('/proc/self/mounts', 'utf8').matchAll(/^\S+ (\S+)/gm)].map(([, path]) =>

@@ -28,7 +28,7 @@ export async function readWorm(calls: OssCalls, bucket: string, { signal }: Requ
   return { days: Number(found.days ?? 0), enabled: found.state === 'Locked' };
 }
 
-/** Reads the bucket's settings. Settings that the key may not read are omitted and named. */
+/** Reads the bucket's settings. Settings that the credentials have no permission to read are omitted, and listed in `unreadable`. */
 export async function ossBucketFacts(calls: OssCalls, bucket: string, options: RequestOptions): Promise<BucketFacts> {
   const unreadable: string[] = [];
   const readable = async <T>(fact: string, read: () => Promise<T>): Promise<T | undefined> => {
@@ -43,7 +43,7 @@ export async function ossBucketFacts(calls: OssCalls, bucket: string, options: R
   const versioning = await readable('versioning', async () => await readVersioning(calls, bucket, options));
   const objectLock = await readable('retention policy', async () => {
     const worm = await readWorm(calls, bucket, options);
-    // Locks of single objects need versioning, and exclude a policy for the bucket.
+    // Locks on individual objects require versioning, and cannot be combined with a bucket-wide policy.
     const isPerObject = worm === undefined && versioning !== 'off';
     return (isPerObject ? await readObjectWorm(calls, bucket, options) : undefined) ?? lockOf(worm);
   });
@@ -81,7 +81,7 @@ const day = z
   .transform((date) => date.slice(0, 10))
   .optional();
 const actionSchema = z.object({ days: count, createdBeforeDate: day, date: day, storageClass: z.string().optional() });
-/** The SDK returns a single element without its list. */
+/** Accepts one element or a list, because the SDK does not wrap a single element in a list. */
 const actions = z.preprocess((value) => (value === undefined ? [] : [value].flat()), z.array(actionSchema));
 const ruleSchema = z.object({
   id: z.string().default(''),

@@ -62,7 +62,7 @@ export class OssBucket implements RemoteBucket {
     };
   }
 
-  /** The SDK sends an MD5 of the body, so that OSS refuses data damaged on the way. */
+  /** Uploads an object. The SDK sends an MD5 of the body, so that OSS rejects data that was corrupted in transit. */
   async put(
     key: string,
     body: Uint8Array,
@@ -75,7 +75,7 @@ export class OssBucket implements RemoteBucket {
       async (sdk) => await sdk.put(key, bytes, { headers }),
     );
     if (done === 'FileAlreadyExists') return 'exists';
-    // Not retriable for a conditional put: a retry would find the damaged object and take it for another writer's.
+    // A conditional put is not retried, because the retry would find the corrupted object and assume that another daemon wrote it.
     this.#checkCrc(key, done.res.headers['x-oss-hash-crc64ecma'], crc64(bytes), { again: !ifAbsent });
     return 'created';
   }
@@ -106,7 +106,7 @@ export class OssBucket implements RemoteBucket {
     return page;
   }
 
-  /** The answer names the deleted keys; any other key was not deleted. */
+  /** Deletes a batch of keys. The response lists the deleted keys, so any other key was not deleted. */
   async deleteBatch(keys: readonly string[], { signal }: RequestOptions): Promise<DeleteFailure[]> {
     const { deleted } = await this.#calls.run(
       { operation: 'DeleteMultipleObjects', action: 'Deleting', key: keys[0] ?? '', signal },
@@ -115,7 +115,7 @@ export class OssBucket implements RemoteBucket {
     const gone = new Set(deleted.map(({ Key }) => Key));
     return keys
       .filter((key) => !gone.has(key))
-      .map((key) => ({ key, reason: 'OSS kept it: it may be under retention', denied: true }));
+      .map((key) => ({ key, reason: 'OSS did not delete it; a retention policy may protect it', denied: true }));
   }
 
   async startUpload(key: string, { signal }: RequestOptions): Promise<string> {
@@ -190,7 +190,10 @@ export class OssBucket implements RemoteBucket {
     return { partsMs, next: page.isTruncated === 'true' ? page.nextPartNumberMarker : undefined };
   }
 
-  /** A bucket has either one retention policy, a number of days from the time an object was written, or locks of single objects. */
+  /**
+   * Returns the lock of an object. A bucket has either locks on individual objects, or one retention policy that counts days from when each
+   * object was written.
+   */
   async objectLock(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined> {
     const worm = await readWorm(this.#calls, this.#bucket, options);
     if (worm === undefined) return await readOssRetention(this.#calls, { bucket: this.#bucket, key }, options);
@@ -225,10 +228,10 @@ export class OssBucket implements RemoteBucket {
   #checkCrc(key: string, stated: string | string[] | undefined, own: string, { again }: { again: boolean }): void {
     if (typeof stated !== 'string' || stated === own) return;
     throw new EtcdOpsError(again ? 'STORE_FAILED' : 'OBJECT_DAMAGED', {
-      message: `${this.description} received other bytes of ${key} than were sent: their CRC-64 is ${stated}, not ${own}`,
+      message: `${this.description} received corrupted data for ${key}: its CRC-64 is ${stated}, not ${own}`,
       remedy: {
-        en: 'Something between this host and the store changes the data: look for a proxy, and for faulty memory.',
-        zh: '本机与存储之间有东西改动了数据：请排查代理和内存故障。',
+        en: 'Something between this host and the store is modifying the data. Check for a proxy, and for faulty memory.',
+        zh: '数据在本机与存储之间的传输途中被改动：请排查代理和内存故障。',
       },
     });
   }

@@ -8,13 +8,13 @@ import { ossSdk, type OssSdk } from './oss-sdk.ts';
 import type { OssExchange, OssTransport } from './oss-transport.ts';
 
 interface Call<Expected extends string> {
-  /** Name in the API reference; determines which answers are valid. */
+  /** The operation's name in the API reference, which determines the valid responses. */
   operation: OssOperation;
   /** Action for error messages: `Reading`. */
   action: string;
   key: string;
   signal?: AbortSignal | undefined;
-  /** `work` reads the answer's body itself. */
+  /** Set if `work` reads the response body itself. */
   readsBody?: boolean;
   /** OSS error codes that `run` returns instead of throwing, such as `NoSuchKey`. */
   expected?: readonly Expected[];
@@ -57,7 +57,7 @@ export class OssCalls {
     return this.#sdk.endpoint.url;
   }
 
-  /** Difference between the server's clock and ours in its last answer, in whole seconds. */
+  /** The difference between the server's clock and ours in its last response, in whole seconds. */
   get clockAheadMs(): number | undefined {
     return this.#clockAheadMs;
   }

@@ -59,7 +59,7 @@ export function credentialProfile(path: string, wanted: string | undefined): Oss
       const profile = config?.profiles.find((candidate) => candidate.name === (wanted ?? config.current));
       if (profile === undefined || !['AK', 'StsToken', undefined].includes(profile.mode)) {
         if (wanted === undefined) return undefined;
-        throw unusable(name, 'there is no such profile of the mode AK or StsToken');
+        throw unusable(name, 'there is no such profile with the mode AK or StsToken');
       }
       const {
         access_key_id: accessKeyId = '',
@@ -68,7 +68,7 @@ export function credentialProfile(path: string, wanted: string | undefined): Oss
         region_id: defaultRegion,
       } = profile;
       const securityToken = profile.mode === 'StsToken' ? token : undefined;
-      if (accessKeyId === '' || accessKeySecret === '') throw unusable(name, 'the profile holds no key');
+      if (accessKeyId === '' || accessKeySecret === '') throw unusable(name, 'the profile contains no access key');
       return withoutEmpty({ accessKeyId, accessKeySecret, securityToken, defaultRegion });
     },
   };
@@ -117,7 +117,7 @@ function unusable(name: string, reason: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `The credentials for OSS in ${name} cannot be used: ${reason}`,
     remedy: {
-      en: 'Name a profile of the mode AK or StsToken of a file that the user that etcd-ops runs as may read.',
+      en: 'Specify a profile with the mode AK or StsToken, and make sure that the user that runs etcd-ops can read its file.',
       zh: '请指定模式为 AK 或 StsToken 的 profile，且运行 etcd-ops 的用户能读取其文件。',
     },
   });

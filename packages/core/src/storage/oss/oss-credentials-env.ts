@@ -5,7 +5,7 @@ import { credentialPlace, credentialProfile, withoutEmpty } from './oss-credenti
 import type { OssCredentialSource } from './oss-credentials.ts';
 import { ecsRoleSource, oidcRoleSource } from './oss-role-credentials.ts';
 
-/** Variable names for key, secret and token, as read by the vendor's SDKs and tools. */
+/** The environment variables for the access key id, secret and token, as Alibaba's SDKs and tools read them. */
 export const KEY_VARIABLES = [
   ['OSS_ACCESS_KEY_ID', 'OSS_ACCESS_KEY_SECRET', 'OSS_SESSION_TOKEN'],
   ['ALIBABA_CLOUD_ACCESS_KEY_ID', 'ALIBABA_CLOUD_ACCESS_KEY_SECRET', 'ALIBABA_CLOUD_SECURITY_TOKEN'],
@@ -14,7 +14,8 @@ export const KEY_VARIABLES = [
 
 /**
  * Lists the sources of an OSS access key, in order. A source in the store's spec (`named`) is used alone, and so is one in
- * `ALICLOUD_APPLICATION_CREDENTIALS` or `..._JSON`. Otherwise the order is: key variables, OIDC role, CLI profile, ECS instance role.
+ * `ALICLOUD_APPLICATION_CREDENTIALS` or `..._JSON`. Otherwise the order is: environment variables, OIDC role, CLI profile, ECS instance
+ * role.
  */
 export function ossCredentialSources(
   named: { directory?: string; file?: string; profile?: string } | undefined,
@@ -43,7 +44,7 @@ export function ossPlaceOfEnvironment(env: Environment = process.env): { endpoin
   return { ...(endpoint === undefined ? {} : { endpoint }), ...(region === undefined ? {} : { region }) };
 }
 
-/** The environment that may name a proxy. */
+/** Returns the environment variables that may specify a proxy. */
 export function machineEnvironment(env: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
   return env;
 }
@@ -64,7 +65,7 @@ export function loadedSilently<T>(load: () => T, env: NodeJS.ProcessEnv = proces
 
 function variableSource(env: Environment, [id, secret, token]: (typeof KEY_VARIABLES)[number]): OssCredentialSource {
   return {
-    name: `the variables ${id} and ${secret}`,
+    name: `the environment variables ${id} and ${secret}`,
     read: async () => {
       const [accessKeyId, accessKeySecret] = [readVariable(env, id), readVariable(env, secret)];
       if (accessKeyId === undefined || accessKeySecret === undefined) return undefined;
@@ -82,7 +83,9 @@ function oidcSources(env: Environment): OssCredentialSource[] {
   return [oidcRoleSource({ roleArn, providerArn, tokenFile, sessionName, stsUrl: stsUrl(env) })];
 }
 
-/** Pods may reach their region's service only within the cloud's network, not at its public address. */
+/**
+ * Returns the URL of the Security Token Service. Pods may be able to reach it only inside the cloud's network, not at its public address.
+ */
 function stsUrl(env: Environment): string {
   const region = readVariable(env, 'ALIBABA_CLOUD_STS_REGION');
   if (region === undefined) return 'https://sts.aliyuncs.com';

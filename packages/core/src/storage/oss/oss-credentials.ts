@@ -1,7 +1,7 @@
 import { monotonicMs, systemClock, type Clock } from '../../base/clock.ts';
 import { NoCredentialsError } from '../common/store-failures.ts';
 
-/** An OSS key, possibly temporary, and settings found beside it. */
+/** An OSS access key, which may be temporary, and the settings that were stored with it. */
 export interface OssCredentials {
   accessKeyId: string;
   accessKeySecret: string;
@@ -11,7 +11,7 @@ export interface OssCredentials {
   /** Endpoint and region for the key, if its source has them. */
   endpoint?: string;
   region?: string;
-  /** The region of a profile, which is for all services of the cloud, and so may not be that of the bucket. */
+  /** The region of a profile. It applies to all Alibaba Cloud services, so the bucket may be in another region. */
   defaultRegion?: string;
 }
 
@@ -87,7 +87,7 @@ export class OssCredentialChain {
       if (found !== undefined) return found;
     }
     throw new NoCredentialsError({
-      message: `No credentials for OSS were found; looked in ${this.#sources.map(({ name }) => name).join(', ')}`,
+      message: `No credentials for OSS were found; checked ${this.#sources.map(({ name }) => name).join(', ')}`,
       remedy: {
         en: 'Set ALICLOUD_APPLICATION_CREDENTIALS to a directory with the files accessKeyID, accessKeySecret and storageEndpoint.',
         zh: '请把 ALICLOUD_APPLICATION_CREDENTIALS 设为一个目录，其中包含 accessKeyID、accessKeySecret 和 storageEndpoint 三个文件。',

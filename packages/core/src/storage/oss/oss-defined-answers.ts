@@ -9,7 +9,7 @@ import type { OssExchange } from './oss-transport.ts';
 
 const document = (element: string): DefinedAnswer => ({ status: [200], body: { element } });
 
-/** Successful answers by operation, as defined by the OSS API reference (section Response elements or headers). */
+/** The successful responses by operation, as the OSS API reference defines them (section Response elements or headers). */
 const DEFINED = {
   PutObject: { status: [200], headers: ['etag'], body: 'none' },
   GetObject: { status: [200, 206], headers: ['etag'], body: 'object' },
@@ -34,8 +34,8 @@ const DEFINED = {
 export type OssOperation = keyof typeof DEFINED;
 
 /**
- * Describes an answer that did not come from OSS; undefined for a valid answer, or for none. The SDK would read a web page as an empty
- * list.
+ * Describes a response that did not come from OSS, which the SDK would read as an empty list. Returns undefined for a valid response, or if
+ * there was no response.
  */
 export function wrongOssAnswer({ answer, failure }: OssExchange, operation: OssOperation): WrongAnswer | undefined {
   if (failure !== undefined || answer === undefined) return undefined;

@@ -14,7 +14,7 @@ export interface OssEndpoint {
 interface EndpointSettings {
   bucket: string;
   region?: string | undefined;
-  /** It counts only if neither `region` nor the endpoint's name gives one. */
+  /** Used only if neither `region` nor the endpoint's host name gives a region. */
   defaultRegion?: string | undefined;
   addressing?: OssAddressing | undefined;
 }
@@ -22,8 +22,9 @@ interface EndpointSettings {
 const REGION_OF_HOST = /^(?:[^.]+\.)?oss-([a-z]{2}-[a-z0-9-]+?)(?:-internal)?\.aliyuncs\.com$/;
 
 /**
- * Parses an endpoint. `given` may lack its scheme (default https); a bucket name before the host is removed. Without an endpoint, the
- * region's public one is used. By default the bucket's name goes before the host, or into the path if the host is an IP address.
+ * Parses an endpoint. The scheme of `given` defaults to https, and a bucket name before the host is removed. Without an endpoint, the
+ * region's public endpoint is used. By default, requests put the bucket name before the host, or into the path if the host is an IP
+ * address.
  * @throws EtcdOpsError CONFIG_INVALID
  */
 export function parseOssEndpoint(
@@ -36,10 +37,10 @@ export function parseOssEndpoint(
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
           en: `Neither endpoint nor region is known for the OSS bucket ${bucket}`,
-          zh: `不知道 OSS bucket ${bucket} 的 endpoint 或 region`,
+          zh: `无法确定 OSS bucket ${bucket} 的 endpoint 或 region`,
         },
         remedy: {
-          en: 'Write a file storageEndpoint beside the credentials, or name the endpoint or region of the bucket.',
+          en: 'Create a file named storageEndpoint next to the credentials, or specify the endpoint or region of the bucket.',
           zh: '请在凭证旁放一个 storageEndpoint 文件，或指定该 bucket 的 endpoint 或 region。',
         },
       });
@@ -69,7 +70,7 @@ function parseUrl(given: string): URL {
   if (plain) return url;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: 'The OSS endpoint is not one: a host, or a URL without path or credentials, is expected',
+      en: 'The OSS endpoint is invalid: it must be a host name, or a URL without a path or credentials',
       zh: 'OSS endpoint 无效：应为主机名，或不带路径与凭证的 URL',
     },
     remedy: {

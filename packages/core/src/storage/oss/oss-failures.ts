@@ -15,7 +15,7 @@ interface RequestContext {
   credentials: OssCredentials;
 }
 
-/** A refusal by OSS. */
+/** An error response from OSS. */
 interface OssRejection {
   code: string;
   message: string;
@@ -24,7 +24,7 @@ interface OssRejection {
   endpoint: string | undefined;
 }
 
-/** Returns the code of OSS's refusal; '' when there was none. */
+/** Returns the error code in OSS's response, or '' if there was no error response. */
 export function ossCodeOf({ answer, failure }: OssExchange): string {
   return failure === undefined && answer !== undefined && answer.status >= 300 ? refusalOf(answer).code : '';
 }
@@ -50,7 +50,7 @@ export function ossFailure(
     return storeFailure({
       ...common,
       status: answer?.status ?? 200,
-      reason: 'an answer that is not understood',
+      reason: 'an unrecognised response',
       detail: textOf(error),
     });
   }
@@ -77,8 +77,8 @@ function wrongRegionError(
     return new EtcdOpsError('STORE_NO_BUCKET', {
       message: `${action} failed: the OSS bucket ${bucket} is not at ${endpoint.url} but at ${actualEndpoint}`,
       remedy: (say) => ({
-        en: `Write ${actualEndpoint} into the file storageEndpoint, or give it with ${say.option('store-endpoint')}.`,
-        zh: `请把 ${actualEndpoint} 写入文件 storageEndpoint，或用 --store-endpoint 给出。`,
+        en: `Write ${actualEndpoint} into the file storageEndpoint, or specify it with ${say.option('store-endpoint')}.`,
+        zh: `请把 ${actualEndpoint} 写入文件 storageEndpoint，或用 --store-endpoint 指定。`,
       }),
       cause,
     });
@@ -87,7 +87,7 @@ function wrongRegionError(
     return new EtcdOpsError('STORE_NO_BUCKET', {
       message: `${action} failed: ${endpoint.url} is not in the region ${endpoint.region ?? 'unknown'}`,
       remedy: (say) => ({
-        en: `Correct ${say.option('store-region')}, or leave it out where the endpoint names its region.`,
+        en: `Correct ${say.option('store-region')}, or omit it if the endpoint contains the region.`,
         zh: '请更正 --store-region；若端点中已含地域，可将其省略。',
       }),
       cause,
@@ -103,7 +103,7 @@ function refusalOf(answer: NonNullable<OssExchange['answer']>): OssRejection {
   const found = element(xml, 'Code');
   const requestId = element(xml, 'RequestId') ?? textHeader(headers['x-oss-request-id']);
   return {
-    // An answer to HEAD has no body, so only the status is known.
+    // A response to HEAD has no body, so only the status is known.
     code: found ?? (status === 404 ? 'NoSuchKey' : status === 416 ? 'InvalidRange' : `HTTP ${status}`),
     message: element(xml, 'Message') ?? '',
     requestId,

@@ -16,7 +16,7 @@ type Body = AsyncIterable<Buffer> & { destroy(): void };
 
 /**
  * Downloads an object or a range. If a range is not completely inside the object, OSS sends the whole object, unless the request asks for
- * the standard behaviour. Where even that is ignored, the surplus is cut off here.
+ * standard range handling. If the server ignores that too, the extra bytes are dropped here.
  */
 export async function ossRead(calls: OssCalls, wanted: ReadRequest): Promise<RemoteRead> {
   const { key, range, signal } = wanted;
@@ -55,7 +55,7 @@ export function remoteObject(key: string, headers: NodeJS.Dict<string | string[]
   };
 }
 
-/** The range contains no byte of the object, or ends beyond it. */
+/** Handles a range that contains no byte of the object, or that ends beyond it. */
 async function outOfRange(calls: OssCalls, wanted: ReadRequest): Promise<RemoteRead> {
   const object = await wanted.stat();
   if (object === undefined) {

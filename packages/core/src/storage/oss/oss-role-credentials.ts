@@ -7,7 +7,7 @@ import { proxiedFetch } from '../common/proxied-fetch.ts';
 import type { OssCredentials, OssCredentialSource } from './oss-credentials.ts';
 
 const METADATA_URL = 'http://100.100.100.200';
-/** The metadata service is on the machine's own network: if it does not answer at once, this is not a machine of Alibaba Cloud. */
+/** The metadata service is link-local, so if it does not respond quickly, this machine is not in Alibaba Cloud. */
 const METADATA_TIMEOUT_MS = 2000;
 const STS_TIMEOUT_MS = 15_000;
 const SESSION_SECONDS = 3600;
@@ -50,9 +50,9 @@ export function ecsRoleSource({
         token = await metadataToken(ask, baseUrl);
       } catch (error) {
         if (role === undefined) return undefined;
-        throw unreachable(name, 'the metadata service does not answer', error);
+        throw unreachable(name, 'the metadata service does not respond', error);
       }
-      if (token === undefined && hardenedOnly) throw unusable(name, 'the metadata service gives no session token');
+      if (token === undefined && hardenedOnly) throw unusable(name, 'the metadata service returned no session token');
       const headers: Record<string, string> = token === undefined ? {} : { 'X-aliyun-ecs-metadata-token': token };
       const text = async (url: string): Promise<string | undefined> => {
         const answer = await ask(url, { headers });
@@ -60,7 +60,7 @@ export function ecsRoleSource({
       };
       const found = role ?? (await text(roles));
       if (found === undefined || found === '') return undefined;
-      if (!ROLE_NAME.test(found)) throw unusable(name, 'the answer is not the name of a role');
+      if (!ROLE_NAME.test(found)) throw unusable(name, 'the response is not a role name');
       const body = await text(`${roles}${found}`);
       if (body === undefined) throw unusable(name, 'the metadata service has no credentials for it');
       return temporary(parse(body, metadataSchema, name));
@@ -127,9 +127,10 @@ export function oidcRoleSource({
         });
         text = await answer.text();
       } catch (error) {
-        throw unreachable(name, `${url.host} does not answer`, error);
+        throw unreachable(name, `${url.host} does not respond`, error);
       }
-      if (!answer.ok) throw unusable(name, `${url.host} refuses with ${refusalCode(text)} (${answer.status})`);
+      if (!answer.ok)
+        throw unusable(name, `${url.host} rejected the request with ${refusalCode(text)} (${answer.status})`);
       return temporary(parse(text, assumedSchema, name).Credentials);
     },
   };
@@ -157,13 +158,13 @@ function parse<T>(text: string, schema: z.ZodType<T>, name: string): T {
   try {
     return schema.parse(JSON.parse(text));
   } catch {
-    // The original error would quote parts of the answer.
-    throw unusable(name, 'the answer holds no key');
+    // The original error is dropped, because it would quote secrets from the response.
+    throw unusable(name, 'the response contains no access key');
   }
 }
 
 function refusalCode(text: string): string {
-  return refusalSchema.safeParse(tryParseJson(text)).data?.Code ?? 'an answer that is not understood';
+  return refusalSchema.safeParse(tryParseJson(text)).data?.Code ?? 'an unrecognised response';
 }
 
 function unusable(name: string, reason: string, cause?: unknown): EtcdOpsError {
@@ -181,7 +182,7 @@ function unreachable(name: string, reason: string, cause: unknown): EtcdOpsError
   return new EtcdOpsError('STORE_UNREACHABLE', {
     message: `No credentials for OSS could be obtained from ${name}: ${reason}`,
     remedy: {
-      en: 'Check the network connection to the service that issues credentials; the request is retried by itself.',
+      en: 'Check the network connection to the service that issues credentials; the request is retried automatically.',
       zh: '请检查到签发凭证的服务的网络连接；请求会自动重试。',
     },
     cause,

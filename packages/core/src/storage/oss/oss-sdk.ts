@@ -6,8 +6,8 @@ import type { OssEndpoint } from './oss-endpoint.ts';
 import type { OssTransport } from './oss-transport.ts';
 
 /**
- * The parts of the vendor's SDK used here: it signs requests, and writes and reads their XML. Its own type definitions omit half of this.
- * The SDK is not trusted with retries, timeouts, HTTP, key renewal and error parsing: these are disabled or bypassed.
+ * The parts of Alibaba's SDK that etcd-ops uses to sign requests, and to write and parse their XML. The SDK's own type definitions omit
+ * half of them. Its retries, timeouts, HTTP client, key renewal and error parsing are disabled or bypassed.
  */
 
 type Headers = Readonly<Record<string, string | string[] | undefined>>;
@@ -60,12 +60,12 @@ export interface OssSdk {
     uploadId: string,
     query: Record<string, string>,
   ): Promise<{
-    /** A single element comes without its list. */
+    /** The SDK does not wrap a single element in a list. */
     parts: { LastModified: string }[] | { LastModified: string };
     isTruncated: string;
     nextPartNumberMarker?: string;
   }>;
-  /** Any request, for operations whose own method is missing or loses the order of its answer. */
+  /** Sends any request. It is used for operations that the SDK has no method for, or whose method loses the order of the response. */
   request(request: {
     method: 'GET' | 'PUT';
     bucket: string;
@@ -122,7 +122,7 @@ export function ossSdk(
         zh: `OSS bucket ${bucket} 的名称或 endpoint 无效`,
       },
       remedy: {
-        en: 'A bucket has 3 to 63 lower-case letters, digits and dashes; an endpoint is a host or a URL.',
+        en: 'A bucket name has 3 to 63 lower-case letters, digits and dashes; an endpoint is a host or a URL.',
         zh: 'bucket 名称由 3 到 63 个小写字母、数字和短横线组成；endpoint 是主机名或 URL。',
       },
     });

@@ -3,24 +3,24 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import { readDocument, StoreHttp, type StoreHttpOptions } from '../common/store-http.ts';
 
-/** One request of the SDK, with what the SDK cannot pass on: an abort signal, and the parts of the answer that it drops. */
+/** One SDK request, with what the SDK cannot pass on: an abort signal, and the parts of the response that it drops. */
 export interface OssExchange {
   signal?: AbortSignal | undefined;
-  /** The caller reads the answer's body; the SDK receives an empty one. */
+  /** Set if the caller reads the response body. The SDK then receives an empty body. */
   readsBody?: boolean;
-  /** Set when the server answered. */
+  /** Set if the server responded. */
   answer?: { status: number; headers: IncomingHttpHeaders; body?: Buffer };
-  /** Set when no answer arrived. */
+  /** Set if no response arrived. */
   failure?: unknown;
 }
 
-/** The parts used here of the request that the SDK passes to its HTTP client. */
+/** The fields that are used from the request that the SDK passes to its HTTP client. */
 interface SdkRequest {
   method: string;
   headers: Record<string, string | number | undefined>;
   content?: string | Uint8Array;
   stream?: Readable | null;
-  /** The SDK expects the answer's body as a stream. */
+  /** Set if the SDK expects the response body as a stream. */
   customResponse?: boolean;
 }
 

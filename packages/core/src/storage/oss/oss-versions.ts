@@ -91,7 +91,10 @@ interface DocumentRequest {
   subres: Record<string, string>;
 }
 
-/** The reference names no error codes for a missing setting, and a region without the feature refuses the request. Both mean none. */
+/**
+ * Reads a retention setting, or returns undefined if there is none. The API reference has no error code for a missing setting, and a region
+ * without the feature rejects the request, so both cases count as no setting.
+ */
 async function readDocument(
   calls: OssCalls,
   { operation, ...request }: DocumentRequest,

@@ -26,7 +26,7 @@ export interface BehaviourResult {
 }
 
 export interface ProbeOptions {
-  /** All objects are written below it. It ends in `/`, and has no objects yet. */
+  /** The folder for all test objects. It ends in `/`, and must be empty. */
   prefix: string;
   /** The size of the store's parts, if it is not the default. */
   partBytes?: number | undefined;
@@ -35,8 +35,8 @@ export interface ProbeOptions {
 }
 
 /**
- * Tries every behaviour that etcd-ops relies on, and deletes what it has written, also when it is cancelled.
- * @returns `isClean`: no object is left.
+ * Tests every behaviour that etcd-ops relies on, and deletes the test objects afterwards, even if it is cancelled.
+ * @returns the results, and `isClean` if no test object is left.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function probeStore(
@@ -64,7 +64,7 @@ export async function probeStore(
   }
   if (await remove()) return { results, isClean: true };
   if (!hasPassed('deletion') || !hasPassed('locks')) return { results, isClean: false };
-  // The only object that can have stayed is the one that the last case has locked for some seconds.
+  // The only object that can be left is the one that the last test locked for a few seconds.
   await (options.clock ?? systemClock).sleep(TRIAL_LOCK_MS + 1000, options.signal);
   return {
     results,

@@ -10,17 +10,17 @@ import type { ObjectStore } from '../common/object-store.ts';
 const PAGING_OBJECTS = 1_100;
 const REQUESTS_PARALLEL = 16;
 const RACING_WRITERS = 8;
-/** A lock that is set for a trial lasts this long. */
+/** The duration of the lock that the probe sets on a test object. */
 export const TRIAL_LOCK_MS = 10_000;
 
 /** Context of one test case. Each case works in its own folder of the store. */
 export interface Trial {
   store: ObjectStore;
-  /** It is empty at first, and ends in `/`. */
+  /** The folder of this test. It starts empty, and ends in `/`. */
   folder: string;
-  /** Returns the key for a name in the folder, and notes it for the removal at the end. */
+  /** Returns the key for a name in the folder, and records it for the cleanup at the end. */
   keyOf: (name: string) => string;
-  /** The store uploads a larger object in several requests. */
+  /** Objects above this size are uploaded in several requests. */
   partBytes: number;
   signal: AbortSignal;
 }
@@ -46,9 +46,9 @@ export type BehaviourName =
 export interface Behaviour {
   /** Prerequisites, which come earlier in the list. The case is skipped unless they all passed. */
   needs?: readonly BehaviourName[];
-  /** Backups work without it, so a missing permission says nothing about the store. */
+  /** Set if backups work without this behaviour. A missing permission then does not count against the store. */
   isOptional?: boolean;
-  /** Returns undefined if the store has the behaviour. An error of the store counts, too (see `tryBehaviour`). */
+  /** Returns undefined if the store has the behaviour. A thrown store error also counts as a result (see `tryBehaviour`). */
   run(trial: Trial): Promise<Doubt | undefined>;
 }
 
@@ -60,7 +60,7 @@ export const STORE_BEHAVIOURS: Readonly<Record<BehaviourName, Behaviour>> = {
   listing: { run: listsAtOnce },
   deletion: { run: deletesObjects },
   order: { needs: ['listing'], run: listsInOrder },
-  // Without deletion, its many objects would stay.
+  // This test needs deletion, because its many objects would otherwise be left behind.
   paging: { needs: ['listing', 'order', 'deletion'], run: listsAllPages },
   large: { needs: ['read'], run: storesLargeObjects },
   versions: { needs: ['read', 'replace'], isOptional: true, run: keepsVersions },
@@ -73,11 +73,11 @@ async function readsRanges({ store, keyOf }: Trial): Promise<Doubt | undefined> 
   const [key, body] = [keyOf('object'), randomBytes(4096)];
   await store.put(key, body);
   if (!(await store.get(key)).equals(body)) {
-    return no({ en: 'other bytes were read than were written', zh: '读出的字节与写入的不同' });
+    return no({ en: 'the data read back differs from the data written', zh: '读出的字节与写入的不同' });
   }
   const [middle, end] = [await store.get(key, { offset: 100, length: 20 }), await store.get(key, { offset: -224 })];
   if (!middle.equals(body.subarray(100, 120)) || !end.equals(body.subarray(-224))) {
-    return no({ en: 'a range had other bytes than that part of the object', zh: '按范围读出的字节与对象的该部分不同' });
+    return no({ en: 'a range request returned the wrong bytes', zh: '按范围读出的字节与对象的该部分不同' });
   }
   return (
     (await store.stat(`${key}-missing`)) &&
@@ -96,12 +96,12 @@ async function replacesObjects({ store, keyOf }: Trial): Promise<Doubt | undefin
 }
 
 async function honoursConditions({ store, keyOf }: Trial): Promise<Doubt | undefined> {
-  // The first conditional put lets the adapter find out whether the server knows the condition.
+  // The first conditional put lets the adapter find out whether the server supports the condition.
   await store.put(keyOf('first'), randomBytes(64), { ifAbsent: true });
   if (!store.capabilities.conditionalPut) {
     return no({
-      en: 'the store ignores or refuses the condition, or it is switched off here',
-      zh: '存储忽略或拒绝该条件，或此处已将其关闭',
+      en: 'the store ignores or refuses the condition, or conditional writes are disabled in the settings',
+      zh: '存储忽略或拒绝该条件，或配置中已禁用条件写入',
     });
   }
   const key = keyOf('race');
@@ -110,7 +110,7 @@ async function honoursConditions({ store, keyOf }: Trial): Promise<Doubt | undef
   const winners = bodies.filter((_, writer) => outcomes[writer] === 'created');
   if (winners.length !== 1) {
     return no({
-      en: `${winners.length} of ${RACING_WRITERS} writers at once created the object`,
+      en: `${winners.length} of ${RACING_WRITERS} concurrent writes were reported as creating the object`,
       zh: `${RACING_WRITERS} 个并发写入者中有 ${winners.length} 个创建了该对象`,
     });
   }
@@ -120,7 +120,7 @@ async function honoursConditions({ store, keyOf }: Trial): Promise<Doubt | undef
 }
 
 async function listsAtOnce({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
-  // A cache of listings would remember this empty one.
+  // If the store caches listings, it will remember this empty one.
   await collect(store.list(folder, { signal }));
   const key = keyOf('object');
   await store.put(key, randomBytes(77));
@@ -128,7 +128,7 @@ async function listsAtOnce({ store, folder, keyOf, signal }: Trial): Promise<Dou
   if (listed?.key !== key || others.length > 0) {
     return no({ en: 'the listing did not show the object that was just written', zh: '列表中没有显示刚写入的对象' });
   }
-  return listed.bytes === 77 ? undefined : no({ en: 'the listing showed another size', zh: '列表中显示的大小不对' });
+  return listed.bytes === 77 ? undefined : no({ en: 'the listing showed the wrong size', zh: '列表中显示的大小不对' });
 }
 
 async function deletesObjects({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
@@ -200,21 +200,21 @@ async function storesLargeObjects({ store, keyOf, partBytes, signal }: Trial): P
   }
   await store.putStream(key, content(), { bytesMax: bytes, signal });
   if (wasVisibleEarly) {
-    return no({ en: 'the object was visible before its upload had ended', zh: '上传尚未结束，对象就已可见' });
+    return no({ en: 'the object was visible before its upload had finished', zh: '上传尚未结束，对象就已可见' });
   }
   for await (const chunk of store.stream(key, { signal })) read.update(chunk);
   return read.digest().equals(written.digest())
     ? undefined
-    : no({ en: 'other bytes were read than were written', zh: '读出的字节与写入的不同' });
+    : no({ en: 'the data read back differs from the data written', zh: '读出的字节与写入的不同' });
 }
 
 async function keepsVersions({ store, keyOf, signal }: Trial): Promise<Doubt | undefined> {
   const { versions } = store;
-  if (versions === undefined) return no({ en: 'this kind of store has none', zh: '这类存储没有版本' });
+  if (versions === undefined) return no({ en: 'this kind of store has no versioning', zh: '这类存储不支持版本控制' });
   const [key, first] = [keyOf('object'), randomBytes(64)];
   await store.put(key, first);
   await store.put(key, randomBytes(65));
-  // Azure refuses this while the object is locked, and the replacement has made a version already.
+  // Azure refuses the deletion while the object is locked. The overwrite has already created a version.
   await store.delete([key]).catch(() => undefined);
   const kept = (await versions.ofKey(key, { signal })).filter(({ isDeleteMarker }) => !isDeleteMarker);
   if (kept.length < 2) {
@@ -223,27 +223,27 @@ async function keepsVersions({ store, keyOf, signal }: Trial): Promise<Doubt | u
   const read = Buffer.concat(await collect(versions.stream(key, kept[0]!.versionId, { signal })));
   return read.equals(first)
     ? undefined
-    : no({ en: 'the oldest version had other bytes than were written', zh: '最早的版本与写入的字节不同' });
+    : no({ en: 'the oldest version differs from the data written', zh: '最早的版本与写入的字节不同' });
 }
 
 async function extendsLocks({ store, keyOf }: Trial): Promise<Doubt | undefined> {
   if (store.extendLock === undefined || store.objectLock === undefined) {
-    return no({ en: 'this kind of store has none', zh: '这类存储没有锁定' });
+    return no({ en: 'this kind of store has no object locks', zh: '这类存储不支持对象锁定' });
   }
   const key = keyOf('object');
   await store.put(key, randomBytes(64));
   const before = await store.objectLock(key);
-  // The time of the object stands for the store's clock.
+  // The object's modification time is used as the store's current time.
   const fromMs = Math.max(before?.retainUntilMs ?? 0, (await store.stat(key))?.modifiedAtMs ?? 0);
   const retainUntilMs = Math.ceil((fromMs + TRIAL_LOCK_MS) / 1000) * 1000;
   await store.extendLock(key, { retainUntilMs, mode: before?.mode ?? 'compliance' });
   if (((await store.objectLock(key))?.retainUntilMs ?? 0) < retainUntilMs) {
-    return no({ en: 'a lock was accepted, but is not shown', zh: '锁定被接受，却没有显示出来' });
+    return no({ en: 'a lock was accepted, but the store does not report it', zh: '锁定被接受，却没有显示出来' });
   }
   await store.delete([key]).catch(() => undefined);
   const isKept =
     (await store.stat(key)) !== undefined || (await store.versions?.ofKey(key))?.some(({ bytes }) => bytes > 0);
   return isKept === true
     ? undefined
-    : no({ en: 'a locked object was deleted for good', zh: '已锁定的对象被彻底删除了' });
+    : no({ en: 'a locked object was deleted permanently', zh: '已锁定的对象被彻底删除了' });
 }

@@ -1,6 +1,8 @@
 import type { RemoteProvider } from './remote-provider.ts';
 
-/** The one list of providers. Flags, locations, the schemas of files and messages, and the labels of metrics are derived from it. */
+/**
+ * The only list of object storage providers. The flags, URL schemes, schemas of files and messages, and metric labels are derived from it.
+ */
 export const REMOTE_PROVIDERS = {
   S3: {
     schemes: ['s3', 's3a', 's3n'],
@@ -9,8 +11,8 @@ export const REMOTE_PROVIDERS = {
     metadataVariable: 'AWS_EC2_METADATA_DISABLED',
     settings: (z) => ({
       /**
-       * Uses `host/bucket/key` instead of `bucket.host/key`. Default: `bucket.host` for known clouds; for other servers, one request finds
-       * out.
+       * Uses `host/bucket/key` instead of `bucket.host/key`. The default is `bucket.host` for known clouds. For other servers, it is
+       * detected with one request.
        */
       forcePathStyle: z.boolean().exactOptional(),
       /**
@@ -45,7 +47,7 @@ export const REMOTE_PROVIDERS = {
     variables: ['AZURE_'],
     metadataVariable: 'AZURE_TOKEN_CREDENTIALS',
     settings: (z) => ({
-      /** The storage account of the container. Default: the one of the credentials, the environment or the endpoint. */
+      /** The storage account of the container. By default, it comes from the credentials, the environment or the endpoint. */
       account: z
         .string()
         .regex(/^[a-z0-9]{3,24}$/, '3 to 24 lower-case letters and digits')

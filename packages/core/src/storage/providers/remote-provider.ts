@@ -3,13 +3,16 @@ import type { z } from 'zod';
 /** How a flag of the command line sets one of a provider's own settings. */
 export interface ProviderFlag {
   setting: string;
-  /** The setting for each value of the flag; other values are refused. Absent: the value itself. `auto` never sets anything. */
+  /**
+   * Maps each allowed value of the flag to the setting's value. Without a map, the flag's value is used as it is. `auto` leaves the setting
+   * unset.
+   */
   values?: Readonly<Record<string, string | boolean>>;
 }
 
-/** All that is known of a kind of object storage before its adapter is loaded. */
+/** The description of an object storage provider that is available without loading its adapter. */
 export interface RemoteProvider {
-  /** Schemes of its locations, as in `s3://bucket/folder`. Messages show the first. */
+  /** The URL schemes of the provider, as in `s3://bucket/folder`. Messages show the first one. */
   schemes: readonly [string, ...string[]];
   /** Prefixes of the environment variables that hold the provider's credentials and endpoint, such as `AWS_`. */
   variables: readonly string[];
@@ -26,6 +29,6 @@ export interface RemoteProvider {
   flags: Readonly<Record<string, ProviderFlag>>;
   /** The path that may follow the host in an endpoint, if any. `shown` is its form in messages: `/<account>`. */
   endpointPath?: { pattern: RegExp; shown: string };
-  /** The setting that tells two buckets of the same name apart, such as Azure's `account`. Absent if names are unique. */
+  /** The setting that distinguishes two buckets of the same name, such as Azure's `account`. It is absent if bucket names are unique. */
   placeSetting?: string;
 }

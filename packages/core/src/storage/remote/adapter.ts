@@ -1,7 +1,7 @@
 import type { CredentialPlace } from '../common/credential-files.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
-/** The code of one provider. Its file loads the provider's library only in `open`. */
+/** The adapter for one provider. It loads the provider's SDK only in `open`. */
 export interface Adapter<Spec> {
   /** Opens the bucket without sending a request to it. */
   open(spec: Spec): Promise<RemoteBucket>;

@@ -1,13 +1,13 @@
 import { monotonicMs, type Clock } from '../../base/clock.ts';
 
 /**
- * Limits the average byte rate over any period longer than a single request. Callers are served in order; each waits until the time for all
- * earlier bytes has passed.
+ * Limits the average transfer rate over any period that is longer than a single request. Callers are served in order, and each waits until
+ * the bytes of all earlier callers fit within the rate.
  */
 export class Bandwidth {
   readonly #bytesPerMs: number;
   readonly #clock: Clock;
-  /** Time at which all bytes taken so far are paid for. */
+  /** The time at which all bytes sent so far fit within the rate limit. */
   #paidUntilMs = 0;
 
   constructor(bytesPerSecondMax: number, clock: Clock) {

@@ -1,19 +1,19 @@
 import type { RemoteBucket } from './remote-bucket.ts';
 
 /**
- * Number of accepted trials after which the server counts as ignoring the condition. One is not enough, because a retry in the layer below
- * may hide a refusal: the existing object then looks like the result of its earlier attempt.
+ * The number of test puts that a server must accept before it counts as ignoring the condition. One is not enough, because a retry in the
+ * layer below may hide a rejection: the existing object then looks like the result of an earlier attempt.
  */
 const TRIALS = 3;
 
 /**
- * Puts that must not replace an object. A server that does not know the condition would ignore it, and two writers would both believe that
- * they created the object. The condition is therefore tested before it is trusted: the first created object is put again with the same
- * bytes, which a server that honours the condition refuses. On other servers, existence can only be checked beforehand.
+ * Implements puts that must not overwrite an object. A server that does not support the condition may ignore it, and two callers would then
+ * both get `created`. So the condition is tested first: the first created object is put again with the same bytes, which a server that
+ * honours the condition rejects. With any other server, this class can only check whether the object exists before it writes.
  */
 export class ConditionalPuts {
   readonly #bucket: RemoteBucket;
-  /** Whether the server honours `ifAbsent`; undefined until a trial has shown it. */
+  /** Whether the server honours `ifAbsent`. It is undefined until a test has shown the answer. */
   #known: 'yes' | 'no' | undefined;
   #trial: Promise<unknown> | undefined;
 
@@ -47,7 +47,7 @@ export class ConditionalPuts {
     const first = await this.#bucket.put(key, body, { signal, ifAbsent: true });
     if (first === 'exists') this.#known = 'yes';
     if (first !== 'unsupported') {
-      // The object is stored already, so an error of the trial does not fail the put; the next put repeats the trial.
+      // The object is already stored, so an error in the test does not fail the put. The next put repeats the test.
       if (first === 'created') this.#known = await this.#isHonoured(key, body, signal).catch(() => undefined);
       return first;
     }

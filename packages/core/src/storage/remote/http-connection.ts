@@ -37,11 +37,11 @@ export interface HttpCall<Result> extends RequestOptions {
   action: string;
   /** The statuses that `read` understands. */
   statuses: readonly number[];
-  /** The body of a successful answer is the content of an object, and `read` takes it over. */
+  /** Set if the body of a successful response is an object's content, which `read` then consumes as a stream. */
   isDownload?: boolean;
   /** Maps expected error codes to the result that is returned instead of throwing: `{ BlobAlreadyExists: 'exists' }`. */
   refusals?: Readonly<Record<string, NoInfer<Result>>>;
-  /** @throws WrongAnswer if it is not what the service defines. */
+  /** @throws WrongAnswer if the response is not one that the service's API defines. */
   read: (answer: HttpAnswer) => Result;
 }
 
@@ -59,9 +59,9 @@ export async function httpOptionsOf(spec: RemoteStoreSpec, environment: Environm
   };
 }
 
-/** Sends the requests of an adapter that reads the answers itself, and turns all that goes wrong into the errors of a store. */
+/** Sends the requests of an adapter that parses the responses itself, and converts every failure to a STORE_... error. */
 export class HttpConnection {
-  /** Difference between the store's clock and ours at its last answer. */
+  /** The difference between the store's clock and ours in its last response. */
   clockAheadMs: number | undefined;
   readonly #http: StoreHttp;
   readonly #dialect: Dialect;
@@ -107,7 +107,7 @@ export class HttpConnection {
     const refusal =
       (status >= 400 ? this.#dialect.refusalOf(answer) : undefined) ??
       (isRefusalByStatus(answer) ? { reason: `HTTP ${status}`, detail: describeAnswer(answer) } : undefined);
-    // A 404 page of another server must not pass for a missing object.
+    // A 404 page from another server must not be mistaken for a missing object.
     if (refusal === undefined) throw new WrongAnswer(`${describeAnswer(answer)} with the status ${status}`);
     if (Object.hasOwn(refusals, refusal.reason)) return refusals[refusal.reason] as Result;
     const retryAfterMs = parseRetryAfter(headers['retry-after'], Date.now());
@@ -118,6 +118,6 @@ export class HttpConnection {
 /** @throws WrongAnswer when the header is missing. */
 export function headerOf({ headers }: Pick<HttpAnswer, 'headers'>, name: string): string {
   const value = headers[name];
-  if (value === undefined || value === '') throw new WrongAnswer(`an answer without the header ${name}`);
+  if (value === undefined || value === '') throw new WrongAnswer(`a response without the header ${name}`);
   return String(value);
 }

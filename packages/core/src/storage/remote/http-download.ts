@@ -55,7 +55,10 @@ export function notFound(key: string, store: string): EtcdOpsError {
 
 async function* nothing(): AsyncGenerator<Uint8Array> {}
 
-/** The last chunk is held back until the checksum is known, so that no reader takes a changed object for complete. */
+/**
+ * Verifies the checksum of a download. The last chunk is not passed on until the checksum matches, so that no reader mistakes a corrupted
+ * object for a complete one.
+ */
 async function* checked(
   body: AsyncIterable<Buffer>,
   { key, bytes }: RemoteObject,

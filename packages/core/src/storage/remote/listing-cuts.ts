@@ -1,4 +1,4 @@
-/** The sample is half a page. A range is planned a little short, because one key too many costs a whole page more. */
+/** The planned length of a page, in samples of half a page. It is a little below 2, because one key too many costs another request. */
 const RUNS_OF_A_PAGE = 1.875;
 
 /**

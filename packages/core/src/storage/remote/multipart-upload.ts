@@ -84,7 +84,7 @@ async function complete(
   try {
     await bucket.completeUpload!({ key, uploadId: done.uploadId, parts: done.parts }, { signal });
   } catch (error) {
-    // Not found may mean that an earlier attempt completed the upload and only its answer was lost.
+    // "Not found" may mean that an earlier attempt completed the upload, and only its response was lost.
     if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
     answerLost = error;
   }
@@ -99,7 +99,7 @@ async function complete(
 function tooManyParts({ key, partBytes, bucket }: MultipartUpload): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: `${key} is larger than ${bucket.limits.partsMax} parts of ${partBytes} bytes`,
-    remedy: { en: 'Raise --min-chunk-size.', zh: '请调大 --min-chunk-size。' },
+    remedy: { en: 'Increase --min-chunk-size.', zh: '请调大 --min-chunk-size。' },
   });
 }
 

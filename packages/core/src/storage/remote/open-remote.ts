@@ -17,22 +17,23 @@ import { renewingCredentials } from './renewing-credentials.ts';
 import { retryingBucket } from './retrying-bucket.ts';
 import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } from '../common/store-spec.ts';
 
-// All object storage services share this folder. A call passes these layers, from the caller to the service:
+// This folder has the code that all object storage providers share. A call passes through these layers, from the caller to the service:
 //
-// 1. remote-store.ts is the ObjectStore. It applies the prefix, and splits a call into requests: pages (remote-list.ts), resumed reads
-//    (remote-read.ts), parallel ones (read-pieces.ts), and parts (multipart-upload.ts) or, for a store that takes bytes only in order,
-//    pieces (resumable-upload.ts).
-// 2. retrying-bucket.ts repeats a request until its deadline, which is later for the reads of a restore (outage-wait.ts). naming-store.ts
-//    then adds the store to the failure.
-// 3. This file limits the requests in flight, and the rate of uploads.
-// 4. renewing-credentials.ts resolves refused credentials anew, and sends the request again with the new ones. If the refusal stands,
-//    naming-credentials.ts adds their source to it.
-// 5. An adapter in s3/, oss/, azure/ or gcs/ sends the request, with the checksum that its service checks. remote-bucket.ts is its contract.
+// 1. remote-store.ts implements ObjectStore. It applies the key prefix, and splits a call into requests: pages of a listing
+//    (remote-list.ts), resumed reads (remote-read.ts), parallel reads (read-pieces.ts), and the parts of an upload (multipart-upload.ts, or
+//    resumable-upload.ts for a store that accepts bytes only in order).
+// 2. retrying-bucket.ts retries a request until its deadline, which is longer for the reads of a restore (outage-wait.ts). If the request
+//    still fails, naming-store.ts adds the store's location to the error.
+// 3. This file limits the number of concurrent requests, and the upload rate.
+// 4. renewing-credentials.ts reloads credentials that the store has rejected, and repeats the request with the new ones. If it is still
+//    rejected, naming-credentials.ts adds the source of the credentials to the error.
+// 5. An adapter in s3/, oss/, azure/ or gcs/ sends the request, with the checksum that its service verifies. remote-bucket.ts defines the
+//    interface of an adapter.
 //
-// What always holds:
-// - Requests are retried in one layer only. The retries of the SDKs are off.
-// - An object becomes visible only when all its bytes have arrived.
-// - A server that ignores "only if absent" is detected (conditional-puts.ts), and so is one that lists out of byte order
+// These layers guarantee the following:
+// - Requests are retried in one layer only. The retries of the SDKs are disabled.
+// - An object becomes visible only after all its bytes have arrived.
+// - A server that ignores conditional puts is detected (conditional-puts.ts), and so is a server that does not list in byte order
 //   (sorted-listings.ts).
 
 interface BucketLoadLimits extends Pick<OpenStoreOptions, 'onRequest'> {
@@ -79,13 +80,16 @@ export function remoteStoreOf(
   });
 }
 
-/** Below the retries, this ends them. Above, it spares the caller their last pause. Closing the store then ends the connections. */
+/**
+ * Cancels requests when the signal is aborted. It is applied twice: below the retry layer to stop the retries, and above it so that the
+ * caller need not wait for the last back-off delay. Closing the store then ends the connections.
+ */
 function untilAborted(inner: RemoteBucket, signal: AbortSignal | undefined): RemoteBucket {
   if (signal === undefined) return inner;
   setMaxListeners(0, signal);
-  // With this fact, a task is handed back to its queue instead of failing.
+  // The fact `stopping` makes a worker return its task to the queue instead of failing it.
   const stopping = () =>
-    new EtcdOpsError('CANCELLED', { message: 'The process stops', facts: { stopping: 'process' } });
+    new EtcdOpsError('CANCELLED', { message: 'The process is stopping', facts: { stopping: 'process' } });
   return aroundEachRequest(inner, async (_, send) => {
     if (signal.aborted) throw stopping();
     return await unlessAborted(send(), signal, stopping);

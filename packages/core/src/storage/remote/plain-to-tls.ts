@@ -8,10 +8,13 @@ import { aroundEachRequest } from './each-request.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
 const HANDSHAKE_MS_MAX = 2_000;
-/** A server with TLS answers a plain request with a page of its own, with an empty 400, or by closing the connection. */
+/**
+ * The errors that a plain HTTP request to a TLS server causes. The server sends its own error page or an empty 400, or closes the
+ * connection.
+ */
 const SYMPTOMS = ['STORE_FAILED', 'STORE_REFUSED', 'STORE_UNREACHABLE'] as const;
 
-/** Names the cause when an endpoint with `http://` leads to a server with TLS. It tries one handshake, after the first request has failed. */
+/** Reports a clear error if an `http://` endpoint leads to a TLS server. It tries one TLS handshake after the first failed request. */
 export function detectingTls(inner: RemoteBucket, endpoint: string | undefined): RemoteBucket {
   if (endpoint?.startsWith('http://') !== true || !URL.canParse(endpoint)) return inner;
   if (Object.keys(proxyEnvironment(endpoint, setVariables())).length > 0) return inner;
@@ -27,11 +30,11 @@ export function detectingTls(inner: RemoteBucket, endpoint: string | undefined):
       const secure = endpoint.replace('http://', 'https://');
       throw new EtcdOpsError('STORE_TLS', {
         message: {
-          en: `${inner.description} speaks TLS, not plain HTTP`,
+          en: `${inner.description} uses TLS, not plain HTTP`,
           zh: `${inner.description} 使用 TLS，而不是明文 HTTP`,
         },
         remedy: (say) => ({
-          en: `Give ${say.option('store-endpoint', secure)}.`,
+          en: `Use ${say.option('store-endpoint', secure)}.`,
           zh: `请使用 --store-endpoint ${secure}。`,
         }),
       });

@@ -5,9 +5,13 @@ import { freeBuffer } from '../../base/free-buffer.ts';
 import type { ReadOptions } from '../common/object-store.ts';
 
 export const PIECE_BYTES = 4 * 1024 * 1024;
-/** All downloads of a process share this many buffers, which are 64 MiB. Each gets two in any case, so that none waits for another. */
+/**
+ * All downloads of a process share 16 buffers, which total 64 MiB. Each download can always have two, so that it never waits for another.
+ */
 const BUFFERS = { shared: 16, own: 2 };
-/** The buffers are used again, so most readers get copies. Small ones keep the memory low. */
+/**
+ * The size of the chunks that readers get. Most chunks are copies, because the buffers are reused, so a small size keeps memory use low.
+ */
 const CHUNK_BYTES = 256 * 1024;
 
 let buffersInUse = 0;
@@ -53,8 +57,8 @@ export async function* readPieces(
 }
 
 /**
- * Frees the buffers of the sockets while they are young. V8 would count them as growth of the heap, and
- * search all of it 80 times for a gigabyte, which is a third of the CPU time of a restore.
+ * Frees the sockets' buffers while they are still in V8's young generation. V8 would otherwise count them as heap growth, and scan the
+ * whole heap 80 times per gigabyte, which is a third of the CPU time of a restore.
  */
 function collectReceived(bytes: number): void {
   uncollectedBytes += bytes;

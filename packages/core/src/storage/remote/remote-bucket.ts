@@ -60,7 +60,7 @@ export interface UploadTotal {
 export interface UploadPiece extends Upload {
   offset: number;
   bytes: number;
-  /** An iterable can be sent only once, so its request is not retried. */
+  /** The bytes to send. An iterable can be sent only once, so its request is not retried. */
   body: Uint8Array | AsyncIterable<Uint8Array>;
   /** Set as soon as it is known, and always with the last piece, which may be empty. */
   total: UploadTotal | undefined;
@@ -86,7 +86,7 @@ export interface DeleteFailure {
   key: string;
   /** The server's reason. */
   reason: string;
-  /** A retry will not help. */
+  /** Set if the store denied the deletion, so that a retry will not help. */
   denied: boolean;
 }
 
@@ -105,7 +105,7 @@ export interface PageOptions extends RequestOptions {
 export interface CachedCredentials {
   /** The failures after which other credentials may succeed. */
   readonly refusals: readonly SpecificCode[];
-  /** Makes the next request use what the source has now. Returns false if that is known to be the same. */
+  /** Makes the next request use the current credentials from their source. Returns false if they are known to be unchanged. */
   renew(): Promise<boolean>;
 }
 
@@ -126,7 +126,7 @@ export interface RemoteBucket {
   readonly limits: BucketLimits;
   /** The server is supposed to make `put` with `ifAbsent` atomic. This is tested before it is relied on. */
   readonly conditionalPut: boolean;
-  /** Present on an adapter, and absent on its decorators. */
+  /** The adapter's cached credentials. The wrappers around an adapter do not have this field. */
   readonly credentials?: CachedCredentials;
 
   /** With `ifAbsent`: `exists` when the object exists, `unsupported` when the server does not accept the condition. */
@@ -156,9 +156,9 @@ export interface RemoteBucket {
 
   startUpload(key: string, options: RequestOptions): Promise<string>;
   /**
-   * For a store that takes the bytes of an object in order. The object is complete with the piece that reaches its total.
-   * @returns the number of bytes that the store keeps so far, which may be fewer or more than this piece reaches.
-   * @throws EtcdOpsError STORE_NOT_FOUND when the upload does not exist (any more).
+   * Appends a piece, for a store that accepts the bytes of an object only in order. The piece that reaches `total` completes the object.
+   * @returns the number of bytes that the store has so far, which may be before or after the end of this piece.
+   * @throws EtcdOpsError STORE_NOT_FOUND if the upload does not exist.
    */
   appendUpload?(piece: UploadPiece, options: RequestOptions): Promise<number | 'complete'>;
   uploadPart?(part: UploadPart, options: RequestOptions): Promise<PartReceipt>;
@@ -167,11 +167,11 @@ export interface RemoteBucket {
    * @throws EtcdOpsError STORE_NOT_FOUND when the upload does not exist (any more).
    */
   completeUpload?(upload: UploadedParts, options: RequestOptions): Promise<void>;
-  /** A missing upload is no failure. */
+  /** Aborts an upload. It is not an error if the upload does not exist. */
   abortUpload(upload: Upload, options: RequestOptions): Promise<void>;
   /**
-   * Lists one page of uploads that were neither completed nor aborted. `next` requests the following page. Absent, together with
-   * `listPartTimes`, where the service ends them by itself.
+   * Lists one page of uploads that were neither completed nor aborted. `next` requests the following page. This method and `listPartTimes`
+   * are absent if the service removes such uploads by itself.
    */
   listUploads?(prefix: string, options: PageOptions): Promise<UploadsPage>;
 
@@ -189,15 +189,15 @@ export interface RemoteBucket {
    */
   extendLock?(key: string, lock: LockExtension, options: RequestOptions & VersionChoice): Promise<void>;
   /**
-   * Present if the service can keep versions. Lists one page of the versions and delete markers, current ones included, of all keys that
-   * begin with `prefix`, which here may be any text. The pages follow the order of the keys; within a page any order will do, except that of
-   * two versions of a key with the same `createdAtMs` the newer MUST come first, or have the higher `ordinal`.
+   * Lists one page of the versions and delete markers, including current ones, of all keys that begin with `prefix`, which here may be any
+   * text. It is present if the service can keep versions. The pages follow the order of the keys. Within a page any order is allowed, with
+   * one exception: if two versions of a key have the same `createdAtMs`, the newer one MUST come first or have the higher `ordinal`.
    *
-   * `next` requests the following page. `after` is a key with that prefix at which the first page begins. The page may still have that key,
-   * and earlier ones if the server ignores it.
+   * `next` requests the following page. `after` is a key with that prefix at which the first page begins. The page may still include that
+   * key, and also earlier keys if the server ignores `after`.
    */
   listVersionsPage?(prefix: string, options: RequestOptions & VersionPlace): Promise<VersionPage>;
-  /** Present if the service says, in its answer for a missing object, that a delete marker hides it. */
+  /** Returns whether a delete marker hides an object. It is present if the service reports this in its response for a missing object. */
   hasDeleteMarker?(key: string, options: RequestOptions): Promise<boolean>;
   bucketFacts?(options: RequestOptions): Promise<BucketFacts>;
   close(): void;

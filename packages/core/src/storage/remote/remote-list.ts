@@ -8,7 +8,10 @@ const STRETCHES_MAX = 8;
 /** Maximum numbers of pages waiting for the reader, of the current stretch and of all stretches: they limit memory. */
 const PAGES_AHEAD_MAX = 4;
 const PAGES_UNREAD_MAX = 64;
-/** A list that ends with its second page is not cut, because a guess would cost as many requests as it saves. */
+/**
+ * A listing is split into ranges only after this many pages. For a shorter listing, guessing the ranges would cost as many requests as it
+ * saves.
+ */
 const PAGES_BEFORE_CUTS = 2;
 
 type Page = Awaited<ReturnType<RemoteBucket['listPage']>>;
@@ -37,8 +40,8 @@ interface Stretch extends KeyRange {
 
 /**
  * Lists all objects below a prefix in order. Each page takes one round trip, and a large repository has hundreds of pages. The keys after
- * the first pages are therefore cut into stretches that are listed in parallel. Names that are no valid keys belong to foreign objects and
- * are skipped.
+ * the first pages are therefore split into ranges (stretches) that are listed in parallel. Names that are not valid keys were not written
+ * by etcd-ops, and are skipped.
  * @throws OutOfOrder
  */
 export async function* listKeys(
@@ -119,7 +122,7 @@ class Listing {
     while (!stretch.done) {
       while (this.#isFull(stretch) && !this.#stopped.signal.aborted) await this.#changed.promise;
       if (this.#stopped.signal.aborted) return;
-      // Stretches finished in the meantime may have made room for new ones.
+      // Other stretches may have finished in the meantime, so that new ones can start.
       if (this.#split(stretch, page)) return;
       const { prefix, after } = stretch;
       page = await this.#bucket.listPage(prefix, { signal: this.#signal, next, after, pageKeysMax: this.#pageKeysMax });
@@ -155,8 +158,8 @@ class Listing {
   }
 
   /**
-   * The rest of the page's last folder is listed with that folder as the prefix, so that a guess beyond its end returns nothing, instead of
-   * the first page of the next folder once more.
+   * Splits the keys after a page into ranges. The rest of the page's last folder is listed with that folder as the prefix, so that a range
+   * that was guessed beyond the folder's end returns nothing, instead of repeating the first page of the next folder.
    */
   #rangesAfter({ prefix, until }: Stretch, objects: readonly ObjectInfo[]): KeyRange[] | undefined {
     const [middle, last] = [objects[objects.length >>> 1]?.key, objects.at(-1)?.key];

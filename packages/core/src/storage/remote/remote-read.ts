@@ -8,7 +8,10 @@ import { storeFailure } from '../common/store-failures.ts';
 
 /** Maximum number of consecutive connections that end without any data. */
 const FRUITLESS_MAX = 5;
-/** A connection is slow once its reader has idled this much longer than at 200 MB/s. Above that rate, more connections only cost CPU. */
+/**
+ * A connection counts as slow once its reader has waited `behindMs` longer than it would at 200 MB/s. Above that rate, more connections
+ * only cost CPU.
+ */
 const SLOW = { behindMs: 100, bytesPerMs: 200_000 };
 
 interface RangeOptions extends ReadOptions, VersionChoice {
@@ -39,7 +42,7 @@ async function* readResuming(bucket: RemoteBucket, key: string, options: RangeOp
   const { end } = read;
   let position = read.start;
   refuseLarge(key, read, options.bytesMax);
-  // A weak ETag does not promise equal bytes (RFC 9110, section 8.8.1).
+  // A weak ETag does not guarantee equal bytes (RFC 9110, section 8.8.1).
   const maySplit = connectionsMax > 1 && etag !== '' && !etag.startsWith('W/');
   let behindMs = 0;
   const shouldSplit = (): boolean => maySplit && behindMs > SLOW.behindMs && end - position > 2 * PIECE_BYTES;
@@ -78,7 +81,7 @@ async function* readResuming(bucket: RemoteBucket, key: string, options: RangeOp
   }
 }
 
-/** The ETag of the answer is compared here, because some servers ignore If-Match, and others refuse their own ETag. */
+/** Opens a range, and compares the ETag of the response itself. Some servers ignore If-Match, and others reject their own ETag in it. */
 async function openRange(
   bucket: RemoteBucket,
   key: string,
@@ -91,8 +94,8 @@ async function openRange(
     throw new EtcdOpsError('STORE_REFUSED', {
       message: `The object ${key} at ${bucket.description} was replaced while it was read`,
       remedy: {
-        en: 'Read it again; only etcd-ops should write to a repository.',
-        zh: '请重新读取；仓库只应由 etcd-ops 写入。',
+        en: 'Try again. Only etcd-ops should write to a repository.',
+        zh: '请重试；仓库只应由 etcd-ops 写入。',
       },
     });
   }
@@ -100,7 +103,7 @@ async function openRange(
   return read;
 }
 
-/** A clock that stands while this thread computes, because the time in which it decrypts says nothing about a connection. */
+/** A clock that advances only while this thread is idle, so that the time spent decrypting does not make a connection look slow. */
 function idleMs(): number {
   const { user, system } = process.threadCpuUsage();
   return performance.now() - (user + system) / 1_000;
@@ -129,10 +132,10 @@ function assertRange(bucket: RemoteBucket, key: string, wanted: RemoteRange, rea
   if (read.start === read.end && to <= from) return;
   read.discard();
   throw new EtcdOpsError('STORE_REFUSED', {
-    message: `Reading ${key} failed at ${bucket.description}: bytes ${read.start} to ${read.end} came instead of ${from} to ${to}`,
+    message: `Reading ${key} failed at ${bucket.description}: received bytes ${read.start} to ${read.end} instead of ${from} to ${to}`,
     remedy: {
-      en: 'The store, or a proxy before it, must answer requests for ranges.',
-      zh: '存储及其之前的代理必须支持按范围读取（Range）的请求。',
+      en: 'The store, and any proxy in front of it, must support HTTP range requests.',
+      zh: '存储及其前置代理必须支持按范围读取（Range）的请求。',
     },
   });
 }
@@ -142,7 +145,7 @@ function refuseLarge(key: string, read: RemoteRead, bytesMax: number | undefined
   if (bytesMax === undefined || bytes <= bytesMax) return;
   read.discard();
   throw new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `${key}: ${bytes} bytes are more than the ${bytesMax} that may be read at once`,
+    message: `${key}: ${bytes} bytes exceed the limit of ${bytesMax} bytes for one read`,
   });
 }
 
@@ -152,11 +155,11 @@ function brokenOff(
   { position, end, failure }: { position: number; end: number; failure: unknown },
 ): EtcdOpsError {
   if (isEtcdOpsError(failure)) return failure;
-  const detail = failure instanceof Error ? failure.message : 'the answer ended early';
+  const detail = failure instanceof Error ? failure.message : 'the response ended early';
   return storeFailure({
     action: `Reading ${key}`,
     store: bucket.description,
-    reason: 'incomplete answer',
-    detail: `${detail}; byte ${position} of ${end} and the following did not come`,
+    reason: 'incomplete response',
+    detail: `${detail}; the download stopped at byte ${position} of ${end}`,
   });
 }

@@ -40,7 +40,7 @@ export interface RemoteStoreOptions {
   partsInFlightMax: number;
   /** Limit of the connections of one download. */
   connectionsMax?: number;
-  /** The upload rate is limited request by request, so none may be larger than a part. */
+  /** Set if the upload rate is limited. The limit applies to whole requests, so no request may be larger than a part. */
   isPaced?: boolean;
 }
 
@@ -145,7 +145,7 @@ export class RemoteStore implements ObjectStore {
     const whole = keys.map((key) => this.#checkedFullKey('Deleting', key));
     const { deleteKeysMax } = this.#bucket.limits;
     const failures: DeleteFailure[] = [];
-    // One batch after the other, because callers rely on the order of deletions.
+    // Batches are deleted sequentially, because callers rely on the order of deletions.
     for (let start = 0; start < whole.length; start += deleteKeysMax) {
       failures.push(...(await this.#bucket.deleteBatch(whole.slice(start, start + deleteKeysMax), {})));
     }
@@ -163,14 +163,14 @@ export class RemoteStore implements ObjectStore {
 
   async extendLock(key: string, lock: LockExtension, version: VersionChoice = {}): Promise<void> {
     if (this.#bucket.extendLock === undefined) {
-      throw new EtcdOpsError('STORE_REFUSED', { message: `${this.description} cannot lock single objects` });
+      throw new EtcdOpsError('STORE_REFUSED', { message: `${this.description} cannot lock individual objects` });
     }
     await this.#bucket.extendLock(this.#checkedFullKey('Locking', key), lock, version);
   }
 
   async bucketFacts({ signal }: { signal?: AbortSignal } = {}): Promise<BucketFacts> {
     const facts = await this.#bucket.bucketFacts?.({ signal });
-    return facts ?? { unreadable: [`${this.description} does not tell how it is set up`] };
+    return facts ?? { unreadable: [`${this.description} does not report its settings`] };
   }
 
   close(): Promise<void> {
@@ -180,7 +180,7 @@ export class RemoteStore implements ObjectStore {
 
   async #foldersOfKeys(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
     const names = new Set(this.#listings.trustsOrder ? await skipThroughFolders(this, prefix, options) : []);
-    // The skipping itself may have shown that the server lists `prod/` before `prod-eu/`.
+    // While skipping through the folders, it may have turned out that the server lists `prod/` before `prod-eu/`.
     if (this.#listings.trustsOrder) return [...names];
     for await (const { key } of this.list(prefix, options)) {
       const end = key.indexOf('/', prefix.length);
@@ -248,7 +248,7 @@ async function openSource(path: string): Promise<{ file: FileHandle; bytes: numb
       cause: storeError('Reading', path, error),
     });
   }
-  throw new EtcdOpsError('STORE_FAILED', { message: `${path} is not an ordinary file` });
+  throw new EtcdOpsError('STORE_FAILED', { message: `${path} is not a regular file` });
 }
 
 function notDeleted(failures: readonly DeleteFailure[], store: string): EtcdOpsError {

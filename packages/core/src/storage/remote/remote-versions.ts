@@ -12,7 +12,7 @@ export function remoteVersions(bucket: RemoteBucket, storePrefix: string, connec
     async *list(prefix, { signal } = {}) {
       assertPrefix(prefix);
       for await (const { key, versions } of listHistories(bucket, storePrefix + prefix, signal)) {
-        // Like `list` of objects, this skips what the store could not read by its key.
+        // Like the listing of objects, this skips names that are not valid keys.
         if (isKey(key.slice(storePrefix.length))) yield { key: key.slice(storePrefix.length), versions };
       }
     },
@@ -94,8 +94,8 @@ function badListingError(bucket: RemoteBucket, prefix: string, what: string): Et
   return new EtcdOpsError('STORE_REFUSED', {
     message: `Listing the versions below ${prefix} failed at ${bucket.description}: the list ${what}`,
     remedy: {
-      en: 'The store, or a proxy before it, must list versions page by page, in the order of their keys.',
-      zh: '存储及其之前的代理必须按 key 的顺序分页列出版本。',
+      en: 'The store, and any proxy in front of it, must list versions page by page, in the order of their keys.',
+      zh: '存储及其前置代理必须按 key 的顺序分页列出版本。',
     },
   });
 }

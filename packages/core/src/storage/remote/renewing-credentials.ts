@@ -7,15 +7,18 @@ import { NoCredentialsError } from '../common/store-failures.ts';
 import { aroundEachRequest } from './each-request.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
-/** The pause between two renewals doubles while the refusals last, because each may ask a token service. */
+/**
+ * The initial delay between two renewals. It doubles while the store keeps rejecting the credentials, because each renewal may call a token
+ * service.
+ */
 const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 60_000;
-/** A source that hangs, such as a `credential_process`, must not hold all refused requests for ever. */
+/** The timeout of a renewal, so that a hanging source, such as a `credential_process`, does not block the rejected requests forever. */
 const RENEWAL_MS_MAX = 30_000;
 
 /**
- * Resolves the credentials anew when the store refuses them, and repeats the request once if that gave other ones. Requests that are
- * refused together share one renewal.
+ * Reloads the credentials when the store rejects them, and repeats the request once if they have changed. Requests that are rejected at the
+ * same time share one renewal.
  */
 export function renewingCredentials(inner: RemoteBucket, clock: Clock): RemoteBucket {
   const { credentials } = inner;
@@ -29,7 +32,7 @@ export function renewingCredentials(inner: RemoteBucket, clock: Clock): RemoteBu
     const isNewTrouble = monotonicMs(clock) - dueMs > PAUSE_MS_MAX;
     pauseMs = isNewTrouble ? PAUSE_MS_MIN : nextBackoffMs(pauseMs, PAUSE_MS_MAX);
     dueMs = Infinity;
-    // If the source fails, the caller gets the store's refusal.
+    // If the renewal fails, the caller gets the store's original error.
     if (await answerWithin(credentials.renew(), RENEWAL_MS_MAX).catch(() => false)) generation++;
     dueMs = monotonicMs(clock) + pauseMs;
   };

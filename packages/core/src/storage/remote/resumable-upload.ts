@@ -27,9 +27,10 @@ export interface ResumableUpload extends WriteOptions {
 }
 
 /**
- * Uploads an object to a store that takes its bytes in order. Each request waits for the one before, so a file is first sent in a single
- * request. If that breaks, and for streams, pieces are sent from memory, each with retries. The answer to the first piece tells how much of
- * the broken request has arrived, and those bytes are skipped. The object becomes visible with its last byte, if its checksum fits.
+ * Uploads an object to a store that accepts its bytes only in order. Such requests cannot run in parallel, so a file is first sent in a
+ * single request. If that request fails, or if the source is a stream, pieces are sent from memory, each with retries. The response to the
+ * first piece shows how much of the failed request has arrived, and those bytes are skipped. The object becomes visible with its last byte,
+ * if its checksum matches.
  */
 export async function uploadResumably(upload: ResumableUpload): Promise<void> {
   const { bucket, key, signal } = upload;
@@ -44,12 +45,12 @@ export async function uploadResumably(upload: ResumableUpload): Promise<void> {
       await abandonUpload(bucket, { key, uploadId });
       throw error;
     }
-    // An earlier attempt may have completed the upload, and only its answer was lost.
+    // An earlier attempt may have completed the upload, and only its response was lost.
     const found = await bucket.stat(key, { signal });
     if (found === undefined || found.bytes !== session.total?.bytes || found.etag === before?.etag) {
       throw new EtcdOpsError('STORE_FAILED', {
         message: `Writing ${key} failed at ${bucket.description}: the store has lost the unfinished upload`,
-        remedy: { en: 'Write it again.', zh: '请重新写入。' },
+        remedy: { en: 'Retry the upload.', zh: '请重新上传。' },
         cause: error,
       });
     }
@@ -108,7 +109,7 @@ class Session {
     }
   }
 
-  /** The store may keep only the beginning of what it was sent. */
+  /** Sends a piece until the store has all of it, because the store may keep only the first part of a request. */
   async #deliver(piece: Buffer, offset: number, isLast: boolean): Promise<void> {
     const { bucket, key } = this.#upload;
     const isDelivered = (): boolean => this.#isComplete || (!isLast && this.#storedBytes >= offset + piece.length);
@@ -116,7 +117,7 @@ class Session {
       const from = this.#storedBytes;
       if (from < offset || from > offset + piece.length || fruitless >= FRUITLESS_MAX) {
         throw new EtcdOpsError('STORE_FAILED', {
-          message: `Writing ${key} failed at ${bucket.description}: it keeps ${from} of the ${offset + piece.length} bytes that were sent`,
+          message: `Writing ${key} failed at ${bucket.description}: the store has kept only ${from} of the ${offset + piece.length} bytes that were sent`,
         });
       }
       const body = piece.subarray(from - offset);

@@ -11,19 +11,21 @@ import { readRange } from './remote-read.ts';
 import { NoCredentialsError, StoreBusyError, storeFailure, WrongAnswerError } from '../common/store-failures.ts';
 
 /**
- * Maximum attempts after failures that are rarely temporary (a gateway being restarted, a metadata service that is slow once). Permanent
- * causes, such as a wrong port or a missing key, are therefore reported soon.
+ * The maximum number of attempts after errors that are only rarely temporary, for example because a gateway is restarting or a metadata
+ * service is slow once. The limit is low, so that permanent causes such as a wrong port or missing credentials are reported quickly.
  */
 const DOUBTFUL_ATTEMPTS_MAX = 3;
 /** A shorter failure is not reported as an outage. */
 const OUTAGE_MS_MIN = 2_000;
-/** A restore writes only its hold. It can do without that, so neither its start nor its end waits for a write. */
+/**
+ * The requests that keep retrying during an outage. A restore writes only its hold, and can do without it, so it never waits for a write.
+ */
 const READS = new Set<RequestName>(['read', 'stat', 'list', 'listVersions']);
 
 export interface RetryPolicy {
   /** No attempt starts later than this after the first failure. */
   deadlineMs: number;
-  /** A shorter deadline for an unreachable store that has never answered, where a typing error is more likely than an outage. */
+  /** A shorter deadline for an unreachable store that has never responded, in which case a typo is more likely than an outage. */
   firstAnswerMs?: number;
   /** Whether `outlastOutages` may extend the deadline. */
   mayOutlastOutages?: boolean;
@@ -41,7 +43,7 @@ export interface RetryPolicy {
 export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): RemoteBucket {
   const { clock, firstAnswerMs = Infinity } = policy;
   let hasAnswered = false;
-  // Only a success shows that the address and the key are right.
+  // Only a successful request shows that the endpoint and the credentials are correct.
   let hasSucceeded = false;
   let failedMs: number | undefined;
   const isGivenUp = (error: unknown): boolean => {
@@ -74,7 +76,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
       hasAnswered = hasSucceeded = true;
       return result;
     } catch (error) {
-      // The reads that explain the failure must not wait for as long again.
+      // Later reads, which only diagnose the failure, must not wait through the outage again.
       if (wait !== undefined && isRetriable(error)) wait.isOver = true;
       throw explainDeadline(error, inner, options.signal);
     }
@@ -87,7 +89,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
   bucket.put = async (key, body, options) =>
     await withRetries({ name: 'put', signal: options.signal }, async (attemptNumber) => {
       const outcome = await inner.put(key, body, options);
-      // An earlier attempt may have succeeded although its answer was lost: then the existing object is our own.
+      // An earlier attempt may have succeeded although its response was lost. The existing object is then our own.
       if (outcome !== 'exists' || attemptNumber === 1) return outcome;
       return (await hasContent(inner, key, { body, signal: options.signal })) ? 'created' : 'exists';
     });

@@ -6,9 +6,9 @@ import type { RemoteBucket } from './remote-bucket.ts';
 import { listKeys, OutOfOrder, type ListKeysOptions } from './remote-list.ts';
 
 /**
- * Lists in byte order, whatever the order of the server. SeaweedFS 4.18 with versioning lists `a.json` before `a`, and
- * rclone 1.73 lists by time. On such a server, a listing that begins at a key, skips or ends early may miss objects.
- * So after the first sign of another order, every listing reads all pages of its folder, and sorts them.
+ * Lists objects in byte order, even if the server does not. SeaweedFS 4.18 with versioning lists `a.json` before `a`, and rclone 1.73 lists
+ * by time. On such a server, a listing that begins at a key, skips ahead or ends early may miss objects. So once a wrong order has been
+ * seen, every listing reads all pages of its folder and sorts them.
  */
 export class SortedListings {
   readonly #bucket: RemoteBucket;
@@ -22,7 +22,9 @@ export class SortedListings {
     return this.#trustsOrder;
   }
 
-  /** @throws EtcdOpsError STORE_FAILED when a later page has a key that the reader has passed. The next call succeeds. */
+  /**
+   * @throws EtcdOpsError STORE_FAILED if a later page has a key that sorts before one that was already returned. The next call succeeds.
+   */
   async *list(prefix: string, options: ListKeysOptions): AsyncGenerator<ObjectInfo> {
     const given = { last: '', count: 0 };
     const isNeeded = ({ key }: ObjectInfo): boolean => options.isIgnored?.(key) !== true;

@@ -13,7 +13,7 @@ import { readS3Failure } from './s3-errors.ts';
 type Work<Result> = (client: S3Client, bucket: string, options: { abortSignal?: AbortSignal }) => Promise<Result>;
 type Ask = <Result>(what: string, work: Work<Result>) => Promise<Result>;
 
-/** Answers that mean that the setting is absent. Servers that do not support the request do not have the setting either. */
+/** The error codes that mean that a setting is absent. A server that does not support the request does not have the setting either. */
 const NOT_SET = [
   'NoSuchLifecycleConfiguration',
   'ObjectLockConfigurationNotFoundError',
@@ -42,7 +42,7 @@ export async function readBucketFacts(ask: Ask): Promise<BucketFacts> {
     part('lifecycle rules', readLifecycle),
   ]);
   return {
-    // The answers come in any order.
+    // The list is sorted, because the responses arrive in any order.
     unreadable: unreadable.toSorted().toReversed(),
     ...(versioning === undefined ? {} : { versioning }),
     ...(objectLock === undefined ? {} : { objectLock }),

@@ -47,12 +47,12 @@ import { awsEnvironment } from './s3-env.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
 
 const MEBIBYTE = 1024 ** 2;
-/** Answers of servers that do not support the header at all. */
+/** The error codes of servers that do not support conditional puts at all. */
 const UNKNOWN_CONDITION = ['NotImplemented', 'UnsupportedOperation'];
 
 /** MinIO lists unfinished uploads for a whole key only (ListMultipartUploads in cmd/erasure-multipart.go). */
 const UPLOADS_OF_MINIO =
-  'unfinished uploads: MinIO does not list them by folder, so etcd-ops removes none; MinIO itself does after a day (its setting api stale_uploads_expiry)';
+  'unfinished uploads: MinIO does not list them by folder, so etcd-ops cannot remove them; MinIO itself removes them after a day (its setting api stale_uploads_expiry)';
 
 function isMinio(product: string | undefined): boolean {
   return /^minio/i.test(product ?? '');
@@ -119,7 +119,7 @@ export class S3Bucket implements RemoteBucket {
         throw error;
       }
     });
-    // rclone 1.73 refuses to give more last bytes than the object has, where RFC 9110 asks for the whole object.
+    // rclone 1.73 rejects a suffix range that is longer than the object, although RFC 9110 requires it to return the whole object.
     if (answer === undefined && 'last' in range) return await this.read(key, { from: 0 }, options);
     if (answer === undefined) return await this.#readNothing(key, options);
     const body = answer.Body as unknown as Readable;
@@ -160,7 +160,7 @@ export class S3Bucket implements RemoteBucket {
     const command = new CreateMultipartUploadCommand({ ...this.#at(key), ...encryptionOf(this.#spec) });
     const { UploadId } = await this.#connection.request(`Writing ${key}`, options, command);
     if (UploadId !== undefined) return UploadId;
-    throw new EtcdOpsError('STORE_REFUSED', { message: `Writing ${key}: ${this.description} gave the upload no id` });
+    throw new EtcdOpsError('STORE_REFUSED', { message: `Writing ${key}: ${this.description} returned no upload id` });
   }
 
   async uploadPart(part: UploadPart, options: RequestOptions): Promise<PartReceipt> {
@@ -193,7 +193,7 @@ export class S3Bucket implements RemoteBucket {
 
   async abortUpload({ key, uploadId }: Upload, options: RequestOptions): Promise<void> {
     const command = new AbortMultipartUploadCommand({ ...this.#at(key), UploadId: uploadId });
-    await this.#connection.run(`Dropping the upload of ${key}`, options, async (send) => {
+    await this.#connection.run(`Aborting the upload of ${key}`, options, async (send) => {
       try {
         await send((client, request) => client.send(command, request));
       } catch (error) {
@@ -278,7 +278,7 @@ export class S3Bucket implements RemoteBucket {
     });
   }
 
-  /** The range contains no bytes, but the object must exist. */
+  /** Handles a range that contains no bytes, by checking only that the object exists. */
   async #readNothing(key: string, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     const object = await this.stat(key, options);
     if (object === undefined) {

@@ -11,8 +11,8 @@ import type { S3StoreSpec } from '../common/store-spec.ts';
 import { TrustingAgent } from '../common/trusting-agent.ts';
 
 /**
- * S3 refuses these requests without the key with which the object is written. The last two need it only for an upload with checksums
- * (S3 API reference, CompleteMultipartUpload and ListParts).
+ * The commands that S3 rejects without the object's SSE-C key. The last two need the key only for an upload with checksums (S3 API
+ * reference, CompleteMultipartUpload and ListParts).
  */
 const COMMANDS = [
   'PutObjectCommand',
@@ -39,7 +39,7 @@ function encryptWith(client: S3Client, { algorithm, key }: S3CustomerKey): void 
 
 const CONNECT_TIMEOUT_MS = 10_000;
 const REQUEST_TIMEOUT_MS_DEFAULT = 60_000;
-/** Higher than the number of concurrent requests, because answers that are still being read keep their connection. */
+/** The socket limit is higher than the number of concurrent requests, because responses that are still being read keep their connection. */
 const SOCKETS_MAX = 512;
 /** The SDK treats credentials that expire within five minutes as expired, and requests new ones. */
 const SHORT_LIVED_MS = 5 * 60_000;
@@ -53,7 +53,7 @@ export interface S3ClientOptions {
   identity: () => Promise<S3Identity>;
   /** The credentials of an earlier client with the same settings, which need not be resolved again. */
   resolved?: S3Client['config']['credentials'] | undefined;
-  /** Called with the `Date` and `Server` headers of each answer. */
+  /** Called with the `Date` and `Server` headers of each response. */
   onServer: (facts: { timeMs: number | undefined; product: string | undefined }) => void;
 }
 
@@ -113,8 +113,8 @@ function uploadChecksums(spec: S3StoreSpec, { endpoint }: S3Place): UploadChecks
 }
 
 /**
- * The SDK would reach STS in the same way as the bucket, although NO_PROXY often names only a private endpoint of S3. Where the proxy has
- * failed for the bucket, STS is asked without it, too.
+ * Returns the proxy settings for requests to STS. The SDK would use the same settings as for the bucket, although NO_PROXY often lists only
+ * a private S3 endpoint. If the proxy has failed for the bucket, it is not used for STS either.
  */
 function tokenProxyOf({ region = 'us-east-1' }: S3Settings, place: S3Place, env: Environment): S3Place['proxyEnv'] {
   const isProxied = (proxyEnv: object): boolean => Object.keys(proxyEnv).length > 0;
@@ -170,7 +170,7 @@ function observeServer(client: S3Client, onServer: S3ClientOptions['onServer']):
       onServer({ timeMs: Number.isFinite(timeMs) ? timeMs : undefined, product: headers?.['server'] });
       return result;
     },
-    // Placed closest to the network, so that error answers also provide the server's time.
+    // This step is closest to the network, so that error responses also provide the server's time.
     { step: 'deserialize', name: 'observeServer', priority: 'low' },
   );
 }

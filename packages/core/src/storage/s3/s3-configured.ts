@@ -36,7 +36,10 @@ export async function configuredPlace(
   return { endpoint, region };
 }
 
-/** Returns the id, the secret and the session token of the keys that the SDK would take. As there, a named profile wins over the variables. */
+/**
+ * Returns the access key id, secret and session token that the SDK would use. As in the SDK, a named profile takes precedence over the
+ * environment variables.
+ */
 export async function configuredKeys(
   environment: Environment,
   profile: string | undefined,
@@ -52,8 +55,8 @@ export async function configuredKeys(
 }
 
 /**
- * Returns the file of AWS_CA_BUNDLE, which Amazon's command line reads, but not its SDK for JavaScript. A file that is missing or closed
- * to this user is ignored, because a container or a service often inherits the variable without it.
+ * Returns the file in AWS_CA_BUNDLE, which the AWS CLI reads but the SDK for JavaScript does not. A missing or unreadable file is ignored,
+ * because a container or a service often inherits the environment variable without the file.
  */
 export async function configuredCaFile(environment: Environment): Promise<string | undefined> {
   const path = nonEmpty(environment['AWS_CA_BUNDLE']);

@@ -20,12 +20,12 @@ import { S3SettingsSource, type S3Settings } from './s3-settings.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
 
 export type S3Request<Result> = (client: S3Client, options: { abortSignal?: AbortSignal }) => Promise<Result>;
-/** Sends one command. Throws the SDK's errors, because the caller knows what a refusal means for its command. */
+/** Sends one command. It throws the SDK's errors, because only the caller knows what an error response means for its command. */
 export type S3Send = <Result>(request: S3Request<Result>) => Promise<Result>;
 
 /** Provides a client for the current credentials and settings, and converts its errors. */
 export class S3Connection {
-  /** A refused HEAD has only its status, so an unknown key looks like a missing right. */
+  /** An error response to HEAD has only a status, so an unknown access key looks like a missing permission. Both trigger a renewal. */
   readonly credentials: CachedCredentials = {
     refusals: ['STORE_CREDENTIALS', 'STORE_DENIED'],
     renew: async () => await this.#renewCredentials(),
@@ -35,15 +35,15 @@ export class S3Connection {
   readonly #environment: Environment;
   #current: Opened | undefined;
   #opening: { settings: S3Settings; opened: Promise<Opened> } | undefined;
-  /** The SDK's credentials outlive a client, because each request makes a new one until the bucket has been reached. */
+  /** The SDK's credentials are kept across clients, because each request creates a new client until the bucket has been reached. */
   #resolved: { key: string; provider: S3ClientResolvedConfig['credentials'] } | undefined;
-  /** The region that the store has named, which overrides that of the settings. */
+  /** The region that the store has reported, which overrides the region in the settings. */
   #region: string | undefined;
   /** Secrets of the last identity used, to be removed from messages. */
   #secrets: string[] = [];
-  /** Difference between the store's clock and ours at its last answer. */
+  /** The difference between the store's clock and ours in its last response. */
   clockAheadMs: number | undefined;
-  /** Product name in the server's last answer. */
+  /** The product name in the server's last response. */
   product: string | undefined;
 
   constructor(spec: S3StoreSpec, environment: Environment) {
@@ -91,7 +91,7 @@ export class S3Connection {
     }
   }
 
-  /** Like `run`, for a single command whose refusals need no special handling. */
+  /** Like `run`, for a single command whose error responses need no special handling. */
   async request<Input extends ServiceInputTypes, Output extends ServiceOutputTypes>(
     action: string,
     options: RequestOptions,
@@ -105,7 +105,10 @@ export class S3Connection {
     this.#current = undefined;
   }
 
-  /** The SDK keeps keys without a date of expiry for ever. If their source fails now, it keeps the old ones. */
+  /**
+   * Makes the SDK reload its credentials, because it caches keys without an expiry date forever. If their source fails, the old keys are
+   * kept.
+   */
   async #renewCredentials(): Promise<boolean> {
     const provider = this.#resolved?.provider;
     if (provider === undefined) return false;
@@ -115,7 +118,7 @@ export class S3Connection {
     );
   }
 
-  /** The refusal of a HEAD has no body that could name the region or an expired token, so a listing fetches one. */
+  /** Sends a listing to get an error with a body. The error response to HEAD has no body that could name the region or an expired token. */
   async #fetchErrorWithBody(
     error: unknown,
     client: S3Client,
@@ -130,7 +133,7 @@ export class S3Connection {
     );
   }
 
-  /** Returns whether a refusal names another region than the one that was tried. All later requests then go there. */
+  /** Returns whether an error response names a different region than the one that was tried. All later requests then use that region. */
   #adoptRegion(error: unknown, tried: S3Settings): boolean {
     const region = regionToFollow(error, this.#environment);
     if (region === undefined || region === tried.region) {
@@ -143,17 +146,20 @@ export class S3Connection {
   #failure(action: string, failure: S3Failure): EtcdOpsError {
     if (failure.reason === 'Region is missing' || failure.detail.includes('Region is missing')) {
       return new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `The region of ${this.description} is not known`, zh: `不知道 ${this.description} 的 region` },
+        message: { en: `The region of ${this.description} is not known`, zh: `无法确定 ${this.description} 的 region` },
         remedy: (say) => ({
-          en: `Give ${say.option('store-region')}, AWS_REGION or a file named region beside the credentials.`,
-          zh: '请给出 --store-region 或 AWS_REGION，或在凭证旁放一个名为 region 的文件。',
+          en: `Specify it with ${say.option('store-region')}, AWS_REGION or a file named region next to the credentials.`,
+          zh: '请指定 --store-region 或 AWS_REGION，或在凭证旁放一个名为 region 的文件。',
         }),
       });
     }
     return storeFailure({ ...failure, action, store: this.description, secrets: this.#secrets });
   }
 
-  /** Returns a client for the current contents of the files. It is replaced only when more than the keys changed. */
+  /**
+   * Returns a client for the current contents of the credential files. The client is replaced only if something other than the keys has
+   * changed.
+   */
   async #connect(action: string, signal: AbortSignal | undefined, mayFollow = true): Promise<Opened> {
     const settings = inRegion(await this.#source.read(), this.#region);
     this.#rememberSecrets(settings);
@@ -218,7 +224,7 @@ export class S3Connection {
         await list();
       });
     }).catch((error: unknown) => {
-      // A daemon tries again with each poll, and would keep a connection of each attempt.
+      // The failed client is destroyed, because a daemon retries at each poll and would otherwise leak a connection each time.
       client?.destroy();
       throw error;
     });

@@ -26,19 +26,19 @@ const SPELLINGS: Readonly<Record<string, readonly string[]>> = {
 const KNOWN = new Set(Object.entries(SPELLINGS).flat(2).map(normalName));
 const LABELS_SHOWN_MAX = 10;
 const FORMS = {
-  en: 'Give the CSV or JSON of a new access key, a file like ~/.aws/credentials, lines like AWS_ACCESS_KEY_ID=..., or {"accessKeyID": "...", "secretAccessKey": "..."}.',
-  zh: '请给出新建密钥时得到的 CSV 或 JSON、形如 ~/.aws/credentials 的文件、形如 AWS_ACCESS_KEY_ID=... 的行，或 {"accessKeyID": "...", "secretAccessKey": "..."}。',
+  en: 'Provide the CSV or JSON file downloaded with a new access key, a file like ~/.aws/credentials, lines like AWS_ACCESS_KEY_ID=..., or {"accessKeyID": "...", "secretAccessKey": "..."}.',
+  zh: '请提供新建密钥时得到的 CSV 或 JSON、形如 ~/.aws/credentials 的文件、形如 AWS_ACCESS_KEY_ID=... 的行，或 {"accessKeyID": "...", "secretAccessKey": "..."}。',
 };
 const CHOOSE = {
-  en: 'Keep only one key in the file, or name its profile in AWS_PROFILE.',
+  en: 'Keep only one key in the file, or select a profile with AWS_PROFILE.',
   zh: '请只在文件中保留一个密钥，或用 AWS_PROFILE 指定其 profile。',
 };
 const USE_PROFILE = {
-  en: 'Give --store-profile in place of the file. AWS_SHARED_CREDENTIALS_FILE names a file outside of ~/.aws.',
+  en: 'Use --store-profile instead of the file. If the file is outside ~/.aws, set AWS_SHARED_CREDENTIALS_FILE to its path.',
   zh: '请改用 --store-profile。~/.aws 之外的文件可用 AWS_SHARED_CREDENTIALS_FILE 指定。',
 };
 
-/** Returns the reader of a folder, or of a file in any of the forms in which S3's keys are handed out. */
+/** Returns a reader for a credentials folder, or for a file in any of the formats in which S3 access keys are distributed. */
 export function s3CredentialFiles(place: CredentialPlace, environment: Environment): CredentialFiles {
   return new CredentialFiles(place, {
     parse: (path, text) => parseFile(path, text, environment['AWS_PROFILE'] || 'default'),
@@ -80,11 +80,11 @@ function chooseRecord(path: string, records: readonly KeyRecord[], profile: stri
       .slice(0, LABELS_SHOWN_MAX)
       .map(({ label }) => label)
       .join(', ');
-    throw unusable(path, { en: `holds several keys: ${labels}`, zh: `含有多个密钥：${labels}` }, CHOOSE);
+    throw unusable(path, { en: `contains several access keys: ${labels}`, zh: `含有多个密钥：${labels}` }, CHOOSE);
   }
   const chosen = named ?? complete[0] ?? candidates[0];
   if (chosen === undefined) {
-    throw unusable(path, { en: 'holds no access key', zh: '中没有 access key' }, FORMS);
+    throw unusable(path, { en: 'contains no access key', zh: '中没有 access key' }, FORMS);
   }
   return chosen.values;
 }

@@ -8,14 +8,14 @@ import {
   type DefinedAnswer,
 } from '../common/wrong-answer.ts';
 
-/** Maximum size of an answer, far above a page of a thousand names of maximum length. */
+/** The maximum size of a response, which is far above a page of a thousand names of maximum length. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
 
 const EMPTY = new Uint8Array(0);
 
 const document = (element: string): DefinedAnswer => ({ status: [200], body: { element } });
 
-/** Successful answers by command, as defined by the Response Syntax sections of the Amazon S3 API Reference. */
+/** The successful responses by command, as the Response Syntax sections of the Amazon S3 API Reference define them. */
 const DEFINED: Readonly<Record<string, DefinedAnswer>> = {
   PutObjectCommand: { status: [200], headers: ['etag'], body: 'none' },
   GetObjectCommand: { status: [200, 206], headers: ['etag'], body: 'object' },
@@ -25,7 +25,7 @@ const DEFINED: Readonly<Record<string, DefinedAnswer>> = {
   PutObjectRetentionCommand: { status: [200, 204], body: 'none' },
   DeleteObjectCommand: { status: [204], body: 'none' },
   DeleteObjectsCommand: document('DeleteResult'),
-  // `rclone serve s3` 1.73 answers with the shorter name.
+  // `rclone serve s3` 1.73 uses the shorter element name.
   CreateMultipartUploadCommand: {
     status: [200],
     body: { element: 'InitiateMultipartUploadResult', alias: 'InitiateMultipartUpload' },
@@ -48,8 +48,8 @@ export interface WireResponse {
 }
 
 /**
- * Rejects answers that S3 does not define for the command. The SDK would read a sign-in page or the list of all buckets as an empty list of
- * objects, and would treat any answer to a PUT as success.
+ * Rejects responses that S3 does not define for the command. The SDK would read a sign-in page or the list of all buckets as an empty list
+ * of objects, and would treat any response to a PUT as success.
  */
 export function refuseWrongAnswers(client: S3Client): void {
   client.middlewareStack.add(
@@ -64,24 +64,24 @@ export function refuseWrongAnswers(client: S3Client): void {
 
 async function check(command: string, response: WireResponse): Promise<void> {
   const defined = DEFINED[command];
-  if (defined === undefined) throw new Error(`No answer is defined for ${command}`);
+  if (defined === undefined) throw new Error(`No response is defined for ${command}`);
   const { statusCode: status, headers } = response;
   if (status >= 300) {
-    // An answer to HEAD has no body: only the status is known.
+    // A response to HEAD has no body, so only the status is known.
     if (isRefusalByStatus({ status, headers }) || command === 'HeadObjectCommand') return;
     assertRefusal({ status, headers, body: await readWhole(response) });
     return;
   }
   if (defined.body === 'object') {
     assertDefined({ status, headers, body: EMPTY }, defined);
-    // Without a length, the end of the object would be unknown, and a truncated object would pass for a whole one.
+    // Without a length, a truncated object could not be distinguished from a complete one.
     if ((headers['content-length'] ?? headers['content-range']) === undefined) {
       throw new WrongAnswer('an object without its length');
     }
     return;
   }
   const body = await readWhole(response);
-  // S3 may begin an answer with 200 and fail later; the SDK handles that.
+  // S3 may send the status 200 and then an error in the body. The SDK handles that case.
   if (rootElement(body) !== 'Error') assertDefined({ status, headers, body }, defined);
 }
 
@@ -96,7 +96,7 @@ export async function readWhole(response: WireResponse): Promise<Buffer> {
   let bytes = 0;
   for await (const chunk of body) {
     bytes += chunk.length;
-    if (bytes > ANSWER_BYTES_MAX) throw new WrongAnswer(`an answer of more than ${ANSWER_BYTES_MAX} bytes`);
+    if (bytes > ANSWER_BYTES_MAX) throw new WrongAnswer(`a response of more than ${ANSWER_BYTES_MAX} bytes`);
     chunks.push(chunk);
   }
   const whole = Buffer.concat(chunks, bytes);

@@ -12,7 +12,7 @@ export async function deleteMany(
 ): Promise<DeleteFailure[]> {
   const command = new DeleteObjectsCommand({
     Bucket,
-    // In quiet mode a server may return an empty answer, which could not be distinguished from that of some other server.
+    // Quiet mode is off, because it allows an empty response, which could not be distinguished from the response of some other server.
     Delete: { Objects: keys.map((Key) => ({ Key })), Quiet: false },
   });
   const answer = await connection.request(
@@ -23,7 +23,7 @@ export async function deleteMany(
   return deleteFailuresOf(answer);
 }
 
-/** Deletes a single key, for servers that lack the checksum that a batch deletion requires. */
+/** Deletes a single key, for servers that do not support the checksum that a batch deletion requires. */
 export async function deleteOne(
   connection: S3Connection,
   { Bucket, Key }: { Bucket: string; Key: string },

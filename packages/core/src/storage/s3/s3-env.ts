@@ -1,6 +1,6 @@
 import type { Environment } from '../common/proxy-environment.ts';
 
-/** Variables that determine the location of a store and the way to reach it. The SDK itself reads those for keys. */
+/** The environment variables that determine where a store is and how to reach it. The SDK itself reads the variables with credentials. */
 const VARIABLES = [
   'AWS_APPLICATION_CREDENTIALS',
   'AWS_APPLICATION_CREDENTIALS_JSON',

@@ -11,7 +11,7 @@ export interface S3Failure {
   clockCorrected: boolean;
 }
 
-/** Reasons without information beyond the status, from answers without a body. */
+/** Error names that say no more than the status, which the SDK uses for responses without a body. */
 const EMPTY_REASONS = ['Unknown', 'UnknownError', 'Error', 'S3ServiceException', 'BadRequest', ''];
 
 export function readS3Failure(error: unknown): S3Failure {

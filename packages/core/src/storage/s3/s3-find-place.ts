@@ -54,12 +54,12 @@ export async function findPlace(places: readonly S3Place[], read: (place: S3Plac
 function verdictOf(error: unknown, { place, isNameInHost }: { place: S3Place; isNameInHost: boolean }): Verdict {
   const { status, reason } = readS3Failure(error);
   if (error instanceof WrongAnswer || OTHER_STYLE.includes(reason)) return 'another style';
-  // The server took the bucket for an object's name, or for an unknown path.
+  // The server has interpreted the bucket name as an object name or an unknown path.
   if ((status === 404 && (reason !== 'NoSuchBucket' || isNameInHost)) || status === 405) return 'another style';
-  // The key is valid but may not list objects: the bucket is here.
+  // The credentials are valid but have no permission to list objects, so the bucket is at this endpoint.
   if (status === 403 && reason === 'AccessDenied') return 'here';
   const isProxied = Object.keys(place.proxyEnv).length > 0;
-  // A refusal with an S3 error code came from the store, any other from the proxy.
+  // An error response with an S3 error code came from the store. Any other came from the proxy.
   return isProxied && (status === undefined || /^HTTP \d/.test(reason)) ? 'another way' : 'unknown';
 }
 

@@ -11,7 +11,7 @@ export interface KeyRecord {
 
 const JSON_DEPTH_MAX = 3;
 const SECTION = /^[ \t]*\[[^[\]\n]+\][ \t]*(?:[#;].*)?$/m;
-/** It matches a line of an environment file, of sh, cmd or PowerShell, of flat YAML, and of what `mc` prints. */
+/** Matches an assignment in an environment file, in sh, cmd or PowerShell, in flat YAML, or in the output of `mc`. */
 const ASSIGNMENT = /^(?:export |declare -x |set |\$env:)?([a-z][\w .-]{0,63})[=:](.*)$/i;
 
 /**
@@ -43,7 +43,10 @@ function jsonRecords(node: unknown, label: string, depth: number): KeyRecord[] {
   return [{ label, fields }, ...entries.flatMap(([name, value]) => jsonRecords(value, name, depth + 1))];
 }
 
-/** The SDK's reader takes only paths, and reads them as UTF-8. So it gets the decoded text under a path that does not exist. */
+/**
+ * Parses INI profiles with the SDK's reader. That reader accepts only paths and assumes UTF-8, so the decoded text is passed to it under a
+ * path that does not exist.
+ */
 async function profileRecords(text: string): Promise<KeyRecord[]> {
   const path = randomUUID();
   externalDataInterceptor.interceptFile(path, text);

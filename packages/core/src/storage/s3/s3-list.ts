@@ -7,8 +7,8 @@ import { readWhole, type WireResponse } from './s3-defined-answers.ts';
 const EMPTY = Buffer.from('<?xml version="1.0" encoding="UTF-8"?><ListBucketResult></ListBucketResult>');
 
 /**
- * Parses the answer to a command with our own parser, in a fifth of the SDK's time. `page` is set when the command is done; if the answer
- * was not such a page, `page` is absent and the SDK has parsed the answer itself.
+ * Parses the response to a command with our own parser, which takes a fifth of the SDK's time. `page` is set when the command has finished.
+ * If the response was not a listing, `page` is absent, and the SDK has parsed the response itself.
  */
 export function readListHere(command: ListObjectsV2Command): { page?: ListPage | undefined } {
   const read: { page?: ListPage | undefined } = {};
@@ -51,7 +51,7 @@ export function sdkListPage(
   }));
   if (page.IsTruncated !== true) return { objects };
   if (page.NextContinuationToken !== undefined) return { objects, next: page.NextContinuationToken };
-  // A truncated list that passes for a complete one would corrupt plans and garbage collection.
+  // A truncated listing that is mistaken for a complete one would lead to wrong restore plans and wrong garbage collection.
   throw new EtcdOpsError('STORE_REFUSED', {
     message: `Listing ${prefix}: ${store} says that the list is truncated, but gives no continuation token`,
     remedy: { en: 'The store must support ListObjectsV2.', zh: '存储必须支持 ListObjectsV2。' },

@@ -2,15 +2,15 @@ import type { Environment } from '../common/proxy-environment.ts';
 import { readS3Failure } from './s3-errors.ts';
 import type { S3Endpoint } from './s3-places.ts';
 
-/** A region becomes a part of a host name, so an answer may not name anything else. */
+/** The pattern of a valid region. A region becomes part of a host name, so any other value in a response is ignored. */
 const REGION = /^[a-z\d][a-z\d-]{0,62}$/i;
 const WRONG_REGION = ['AuthorizationHeaderMalformed', 'InvalidRegion'];
 const PUBLIC_ENDPOINT =
   /^(https?:\/\/s3)(\.dualstack)?(?:[.-][a-z]{2}(?:-[a-z]+)+-\d)?(?=\.amazonaws\.com(?:\.cn)?\/?$)/;
 
 /**
- * Returns the region in which a refused request should be repeated. Amazon names it in a header, which the SDK's regionRedirectMiddleware
- * reads, too. Other servers name it in the error, or not at all: then the variables are tried.
+ * Returns the region in which a rejected request should be repeated. Amazon reports it in a header, which the SDK's
+ * regionRedirectMiddleware reads too. Other servers report it in the error. If they do not, the environment variables are tried.
  */
 export function regionToFollow(error: unknown, environment: Environment): string | undefined {
   const { status = 0, reason, detail } = readS3Failure(error);
@@ -26,7 +26,10 @@ export function regionToFollow(error: unknown, environment: Environment): string
     .find((region) => REGION.test(region));
 }
 
-/** Moves settings to a region. Only a public endpoint of Amazon moves along: no request goes to a host that an answer names. */
+/**
+ * Changes the settings to another region. The endpoint changes only if it is a public Amazon endpoint, so that no request is ever sent to a
+ * host name taken from a response.
+ */
 export function inRegion<Settings extends S3Endpoint>(settings: Settings, region: string | undefined): Settings {
   return region === undefined
     ? settings

@@ -57,7 +57,10 @@ export class S3SettingsSource {
     };
   }
 
-  /** The SDK's configuration applies unless the spec names another server than Amazon's, which may refuse the region of that configuration. */
+  /**
+   * Determines the endpoint and region. The SDK's configuration applies unless the spec names a non-Amazon server, which may reject the
+   * region in that configuration.
+   */
   async #placeOf(values: CredentialValues): Promise<Pick<S3Settings, 'endpoint' | 'region'>> {
     const spec = this.#spec;
     const named = withScheme(spec.endpoint ?? values['endpoint']);

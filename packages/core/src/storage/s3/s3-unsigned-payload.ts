@@ -17,9 +17,9 @@ interface Fields {
 type Send<Result> = (input: object, options?: { unsigned: boolean }) => Promise<Result>;
 
 /**
- * Excludes the parts of multipart uploads from the signature. On CPUs without SHA instructions, their SHA-256 takes most of an upload's time. TLS protects
- * the data in transit, and the server's own CRC-32 proves that it arrived unchanged ("Checking object integrity" in the Amazon S3 User
- * Guide). `announced`: the client announces checksums to S3 anyway (`--store-checksums crc32`).
+ * Excludes the parts of multipart uploads from the request signature. On CPUs without SHA instructions, their SHA-256 takes most of an
+ * upload's time. TLS protects the data in transit, and the server's own CRC-32 confirms that it arrived unchanged ("Checking object
+ * integrity" in the Amazon S3 User Guide). `announced` means that the client announces checksums to S3 anyway (`--store-checksums crc32`).
  */
 export function leaveLargeBodiesUnsigned(client: S3Client, { announced }: { announced: boolean }): void {
   const uploads = new ProvenUploads(announced);
@@ -100,7 +100,7 @@ class ProvenUploads {
       }
     }
     const result = await send({ ...input, ChecksumCRC32 });
-    // Parts are uploaded in parallel: keep what another one has found out in the meantime.
+    // Parts are uploaded in parallel, so a result that another part has recorded in the meantime is kept.
     if (isTrusted) this.#proven = false;
     else this.#proven ??= isSame(result);
     return result;

@@ -23,7 +23,7 @@ export async function listS3Versions(
       const response = result.response as WireResponse;
       if (response.statusCode !== 200) return result;
       body = await readWhole(response);
-      // Anything else stays, to be refused as a wrong answer.
+      // Any other body is left unchanged, so that it is rejected as an invalid response.
       if (body.includes('<ListVersionsResult')) response.body = EMPTY;
       return result;
     },
