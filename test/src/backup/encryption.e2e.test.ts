@@ -135,7 +135,7 @@ describe('backups under two keys, in several codecs', skipFor(missingServers()),
 
     const down = ['--identity-command', 'false'];
     const failed = await runCli(['restore', ...where(), '--data-dir', scratch.file('never'), ...down]);
-    expectFailure(failed, { code: 'IDENTITY_COMMAND_FAILED', exitCode: 13, says: /exit code 1/ });
+    expectFailure(failed, { code: 'IDENTITY_COMMAND_FAILED', exitCode: 13, says: /exited with code 1/ });
     await using etcd = await startEtcd();
     const { stderr } = await ok([
       'snapshot',

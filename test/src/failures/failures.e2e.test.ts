@@ -104,14 +104,14 @@ const ROWS: readonly Row[] = [
     args: ['--revision', '999999'],
     code: 'REVISION_NOT_RESTORABLE',
     exitCode: 5,
-    says: /before it \d+/,
+    says: /\d+ before it/,
   },
   {
     what: 'a revision before the first backup',
     args: ['--revision', '2'],
     code: 'REVISION_NOT_RESTORABLE',
     exitCode: 5,
-    says: /after it \d+/,
+    says: /\d+ after it/,
   },
   {
     what: 'a time before the first backup',
@@ -133,7 +133,7 @@ const ROWS: readonly Row[] = [
     damage: ({ deltas }) => rmSync(deltas[1]!),
     code: 'NEWEST_NOT_RESTORABLE',
     exitCode: 5,
-    says: /Revision \d+ of timeline 1 .* revisions? [\d to]+ (is|are) missing, though deltas behind (it|them) reach \d+/,
+    says: /Revision \d+ of timeline 1 .* revisions? [\d to]+ (is|are) missing, though later deltas reach revision \d+/,
     remedy: /--revision \d+ --timeline 1.*--allow-older/,
   },
   {
@@ -141,7 +141,7 @@ const ROWS: readonly Row[] = [
     damage: ({ deltas }) => truncateSync(deltas.at(-1)!, 0),
     code: 'NEWEST_NOT_RESTORABLE',
     exitCode: 5,
-    says: /objects that reach revision \d+ cannot be used: .*\.delta \(0 bytes are too few/,
+    says: /backups up to revision \d+ exist, but cannot be used: .*\.delta \(0 bytes are too few/,
     remedy: /--allow-older/,
   },
   {
@@ -150,7 +150,7 @@ const ROWS: readonly Row[] = [
     args: ['--time', '2100-01-01T00:00:00Z'],
     code: 'TIME_NOT_RESTORABLE',
     exitCode: 5,
-    says: /Ask for revision \d+ of timeline 1/,
+    says: /The last restorable state before that time is revision \d+ of timeline 1/,
   },
   {
     what: 'a flipped byte in a delta',

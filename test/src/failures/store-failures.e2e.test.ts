@@ -30,7 +30,7 @@ const ROWS: readonly Row[] = [
     args: ['--bucket', 'no-such-bucket'],
     code: 'STORE_NO_BUCKET',
     exitCode: 9,
-    says: /no-such-bucket.*no such bucket/,
+    says: /no-such-bucket.*the bucket does not exist/,
     remedy: /--bucket/,
   },
   {
@@ -55,7 +55,7 @@ const ROWS: readonly Row[] = [
     code: 'STORE_CREDENTIALS',
     exitCode: 9,
     says: /SignatureDoesNotMatch/,
-    remedy: /secret does not match/,
+    remedy: /secret key does not match/,
   },
   {
     what: 'a key without the right',
@@ -80,7 +80,7 @@ const ROWS: readonly Row[] = [
     args: ['--store-endpoint', 'ADDRESS'],
     code: 'STORE_TLS',
     exitCode: 9,
-    says: /speaks plain HTTP/,
+    says: /uses plain HTTP/,
     remedy: /http:\/\/host:port/,
   },
   {
@@ -168,8 +168,8 @@ describe.each(['OSS', 'S3'] as const)('%s', (provider) => {
       expectFailure(await restore(credentials, [], ensure), {
         code: 'STORE_FAILED',
         exitCode: 9,
-        says: /what answers there is not the store/,
-        remedy: /--store-endpoint with its port/,
+        says: /the response did not come from an object store/,
+        remedy: /--store-endpoint including its port/,
       });
     }
     expect(await restore(credentials, [], ensure)).toMatchObject({ exitCode: 0 });

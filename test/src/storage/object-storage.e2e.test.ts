@@ -187,7 +187,7 @@ describe.each(SERVICES)('the commands of the older README, with $provider', skip
     allow();
     expect(exitCode).toBe(9);
     expect(stderr).toMatch(
-      /SignatureDoesNotMatch.*\n {2}why: .*\n {2}do: .*secret does not match.*\n {2}\(STORE_CREDENTIALS, exit code 9\)/,
+      /SignatureDoesNotMatch.*\n {2}why: .*\n {2}do: .*secret key does not match.*\n {2}\(STORE_CREDENTIALS, exit code 9\)/,
     );
   });
 

@@ -145,7 +145,7 @@ describe('S3 over TLS', () => {
     const store = await open({ ...account, endpoint: server.endpoint.replace('https', 'http') });
     await expect(store.stat('a')).rejects.toMatchObject({
       code: 'STORE_TLS',
-      remedy: `Give --store-endpoint ${server.endpoint}.`,
+      remedy: `Use --store-endpoint ${server.endpoint}.`,
     });
   });
 

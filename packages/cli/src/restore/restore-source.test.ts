@@ -34,7 +34,9 @@ test('a file without a hash is checked row by row before the restore', async () 
   writeFileSync(damaged, bytes.subarray(0, -32));
   await expect(planFile(damaged, '--skip-hash-check')).rejects.toMatchObject({
     code: 'MVCC_DAMAGED',
-    message: expect.stringMatching(/damaged\.db: Bucket key, page \d+, entry 1: the row of revision \d+ has no mvccpb/),
+    message: expect.stringMatching(
+      /damaged\.db: Bucket key, page \d+, entry 1: the row of revision \d+ has a value that is not an mvccpb/,
+    ),
   });
   expect(await planFile(path, '--skip-hash-check')).toBe(await planFile(path));
 });

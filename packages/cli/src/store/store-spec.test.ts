@@ -36,5 +36,5 @@ it('a provider gets no setting of another, and a wrong one of its own is named b
   expect(storeSpec({ ...given, storageProvider: 'GCS' })).toEqual({ provider: 'GCS', bucket: 'bak-bucket' });
   expect(() => storeSpec({ ...given, storageProvider: 'ABS' }, 'to-')).toThrow('--to-store-account cannot be used');
   const endpoint = { ...defaults, storageProvider: 'ABS', storeEndpoint: 'https://host/acme?sig=1' } as const;
-  expect(() => storeSpec(endpoint)).toThrow('the only path is /<account>');
+  expect(() => storeSpec(endpoint)).toThrow('the only allowed path is /<account>');
 });

@@ -147,7 +147,9 @@ test('verifies unreadable objects as far as possible, and each finding names its
   });
   expect(verdict).toBe('partial');
   const [recipient] = (await sampleRecipients(0)).fingerprints;
-  const why = expect.stringMatching(`it is encrypted to ${recipient}, and no identity was given$`) as string;
+  const why = expect.stringMatching(
+    `it is encrypted to ${recipient}, but no private key \\(identity\\) was given$`,
+  ) as string;
   expect(findings).toMatchObject([
     { kind: 'partial', what: name, why },
     { kind: 'partial', what: full, why },

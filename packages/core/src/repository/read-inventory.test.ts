@@ -130,7 +130,7 @@ test('names a damaged object, which does not hide the others', async () => {
     ].sort(),
   );
   expect(inventory.damaged.find(({ key }) => key === short!.key)?.reason).toBe(
-    'it has 7 bytes and its manifest records 10',
+    'it has 7 bytes, but its manifest records 10',
   );
   expect(() => planRestore(inventory, { kind: 'snapshot', key: short!.key })).toThrow(/cannot be used: it has 7 bytes/);
 });

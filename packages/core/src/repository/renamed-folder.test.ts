@@ -28,7 +28,7 @@ async function beginTimeline(store: LocalStore, cluster: string, startedAtMs: nu
   await store.put(timelineRecordKey(cluster, 1), encodeTimelineRecord({ ...record, cause: 'first', startedAt }));
 }
 
-/** Stores a full of `prod` whose manifest names another cluster, as a daemon does that continues in the renamed folder. */
+/** Stores a full snapshot of `prod` whose manifest names another cluster, as a daemon does that continues in the renamed folder. */
 async function putNamed(store: LocalStore, folder: string, named: string, revision: number): Promise<void> {
   const manifest = sampleManifest({ revision, manifest: { cluster: named } });
   const key = fullKey({ cluster: folder, timeline: 1, revision, createdAtMs: minute(revision), codec: 'none' });
@@ -89,7 +89,7 @@ test.each([
   expect(damaged).toEqual([
     {
       key: expect.stringContaining(clusterPrefix('prod')) as string,
-      reason: 'it is a backup of staging, among those of prod',
+      reason: 'it is a backup of staging, but is in the repository of prod',
     },
   ]);
 });

@@ -20,7 +20,7 @@ const LARGE = randomBytes(11 * MEBIBYTE + 777);
 
 type World = ImitatedCloud<AzureServer | GcsServer>;
 
-/** The names of the operations at each imitation, and the words of its refusals. */
+/** The operation names of each mock server, and the texts of its errors. */
 const CLOUDS = [
   {
     name: 'ABS',
@@ -243,7 +243,9 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
         () => store.extendLock!('a', { retainUntilMs: Date.UTC(2200, 0), mode: 'compliance' }),
       ];
       for (const call of calls) {
-        await expect(call()).rejects.toMatchObject({ message: expect.stringContaining('is not the store') });
+        await expect(call()).rejects.toMatchObject({
+          message: expect.stringContaining('did not come from an object store'),
+        });
       }
     });
   });

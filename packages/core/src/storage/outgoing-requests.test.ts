@@ -69,7 +69,7 @@ test('a request can be aborted while the proxy does not answer', async () => {
 
 test("Alibaba's STS is asked through the proxy", async () => {
   const source = oidcRoleSource({ roleArn: 'r', providerArn: 'p', tokenFile, stsUrl: 'https://sts.invalid' });
-  await expect(source.read()).rejects.toThrow('sts.invalid does not answer');
+  await expect(source.read()).rejects.toThrow('sts.invalid does not respond');
   expect(asked).toEqual(['CONNECT sts.invalid:443']);
 });
 

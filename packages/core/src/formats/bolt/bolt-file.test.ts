@@ -185,7 +185,7 @@ describe('a stored free list', () => {
     expect(await checkBoltFile(sound)).toMatchObject({ freePages: 3, reachablePages: 10 });
     const damaged: [readonly number[], string, number?][] = [
       [free.slice(1), 'neither referenced nor free'],
-      [[...free, free[0]!], 'free twice'],
+      [[...free, free[0]!], 'in the free list twice'],
       [[...free, 11], 'in the free list'],
       [[...free, 999], 'outside the file'],
       [free, 'do not fit', 600],

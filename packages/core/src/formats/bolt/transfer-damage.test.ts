@@ -26,8 +26,8 @@ test('reports no transfer damage for a snapshot, a copied database, one with fre
 
 test.each([
   ['empty', Buffer.alloc(0), /^file is empty/],
-  ['cut in the middle', whole.subarray(0, 10_000), new RegExp(`cut off: it has 10000 bytes.*had ${whole.length}`)],
-  ['without its last byte', whole.subarray(0, -1), /cut off/],
+  ['cut in the middle', whole.subarray(0, 10_000), new RegExp(`truncated: it has 10000 bytes.*had ${whole.length}`)],
+  ['without its last byte', whole.subarray(0, -1), /truncated/],
   ['copied by FTP as text', asText(whole), /copied as text/],
   ['redirected by PowerShell', Buffer.from(`\uFEFF${whole.toString('latin1')}`, 'utf16le'), /written as text/],
 ])('%s: the reason is told', (_, bytes, reason) => {

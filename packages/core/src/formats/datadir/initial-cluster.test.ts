@@ -25,8 +25,8 @@ describe('parseInitialCluster', () => {
   });
 
   test.each([
-    ['', /names no member/],
-    [',,', /names no member/],
+    ['', /lists no members/],
+    [',,', /lists no members/],
     ['m1', /has no peer URL/],
     ['=http://a:1', /empty name/],
     ['m=', /must begin with http/],

@@ -126,10 +126,10 @@ test('an invalid length in the first frame is reported, because it explains why 
   await expect(scan({ [FIRST_WAL_NAME]: bytes })).rejects.toMatchObject({
     code: 'WAL_DAMAGED',
     message: expect.stringMatching(
-      /\.wal: no record names the member; it breaks off at byte 0: a record of \d+ bytes extends past the end of the file$/,
+      /\.wal: no record contains the member id; the log is truncated at byte 0: a record of \d+ bytes extends past the end of the file$/,
     ),
   });
-  await expect(scan({ [FIRST_WAL_NAME]: Buffer.alloc(4096) })).rejects.toThrow(/no record names the member$/);
+  await expect(scan({ [FIRST_WAL_NAME]: Buffer.alloc(4096) })).rejects.toThrow(/no record contains the member id$/);
 });
 
 test('a record with a sector of zeros counts as torn', async () => {

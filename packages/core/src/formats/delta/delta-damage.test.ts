@@ -303,7 +303,7 @@ test('a delta with a key id or another version is refused with a message that sa
   const bytes = sampleDelta();
   const encrypted = Buffer.from(bytes);
   encrypted[50] = 7;
-  await expect(decodeDelta(resign(encrypted))).rejects.toThrow(/names the key 00000700/);
+  await expect(decodeDelta(resign(encrypted))).rejects.toThrow(/contains the key id 00000700/);
   for (const offset of [8, bytes.length - DELTA_TAIL_BYTES + 8]) {
     const other = Buffer.from(bytes);
     other[offset] = 2;

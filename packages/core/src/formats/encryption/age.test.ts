@@ -151,7 +151,7 @@ describe('files that cannot be opened', () => {
     const encrypter = new Encrypter();
     encrypter.addRecipient(SAMPLE_KEYS[0].recipient);
     const theirs = Buffer.from(await encrypter.encrypt('x'));
-    await expect(decryptBuffer('x', theirs, await sampleIdentities(1))).rejects.toThrow(/does not name/);
+    await expect(decryptBuffer('x', theirs, await sampleIdentities(1))).rejects.toThrow(/unknown recipients/);
     expect(await readSourceFacts(sourceOf(theirs))).toBeUndefined();
   });
 });

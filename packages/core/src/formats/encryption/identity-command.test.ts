@@ -80,13 +80,13 @@ test.each<[string, () => string, RegExp]>([
   [
     'fails after printing the key everywhere',
     () => script(`echo ${key}; echo denied ${key} ${base64(key)} >&2; exit 3`),
-    /exit code 3: denied/,
+    /exited with code 3: denied/,
   ],
   ['prints a damaged key', () => script(`echo ${key.slice(0, -1)}`), /line 1 is not an age identity/],
-  ['prints something else', () => script(`echo ${key.slice(15)}`), /holds no age identity/],
+  ['prints something else', () => script(`echo ${key.slice(15)}`), /contains no age identity/],
   ['prints nothing', () => 'true', /is empty/],
   ['prints without end', () => `yes ${key}`, /printed more than/],
-  ['is killed', () => script('kill -9 $$'), /ended by SIGKILL/],
+  ['is killed', () => script('kill -9 $$'), /killed by SIGKILL/],
   ['does not exist', () => `/no/such/program --token ${key}`, /was not found/],
   ['is not executable', () => `'${fileOf('')}'`, /cannot be started \(EACCES\)/],
   ['is the key itself', () => key, /a key, not a program/],
@@ -98,5 +98,5 @@ test.each<[string, () => string, RegExp]>([
 });
 
 test('a program that hangs is ended', async () => {
-  await expect(identitiesOfCommand('sleep 600', { timeoutMs: 50 })).rejects.toThrow(/did not end within/);
+  await expect(identitiesOfCommand('sleep 600', { timeoutMs: 50 })).rejects.toThrow(/did not finish within/);
 });

@@ -118,7 +118,7 @@ describe('identities', () => {
     ['a plugin', 'AGE-PLUGIN-YUBIKEY-1QYQSZQGPQYQSZ', /plugin/],
     ['a typing error', `${SAMPLE_KEYS[0].identity.slice(0, -1)}Q`, /line 1 is not an age identity/],
     ['a cut key beside a whole one', `\n${key.slice(0, 50)}\n${key}`, /line 2 .*checksum/],
-    ['nothing', '# empty\n', /no identity/],
+    ['nothing', '# empty\n', /no private key/],
   ])('%s is refused', async (_, text, rule) => {
     const failure: unknown = await identitiesOf(text).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code: 'CONFIG_INVALID', message: expect.stringMatching(rule) });

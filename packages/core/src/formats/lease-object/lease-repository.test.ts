@@ -52,7 +52,7 @@ async function addLeases(repository: TestRepository, revision: number): Promise<
   return key;
 }
 
-/** A full of revision 2, and four deltas; what was learned of the lease of each came behind it. */
+/** Creates a full snapshot of revision 2 and four deltas. The lease of each delta was recorded after that delta. */
 async function makeRepository(): Promise<{ repository: TestRepository; keys: string[] }> {
   const repository = new TestRepository(scratch.file());
   const full = scratch.file();

@@ -184,7 +184,7 @@ test('a release that cannot be noted for a replica is no success', async () => {
   await using stores = await TwoStores.make(FULLS);
   const id = await pin(stores.source, 10);
   await send(stores);
-  await expect(removePin(failingAfter(stores.source, 0), { cluster, id })).rejects.toThrow('but stays in far');
+  await expect(removePin(failingAfter(stores.source, 0), { cluster, id })).rejects.toThrow('but remains in far');
 });
 
 test('a release is noted for the replicas in the settings, but not by a replica itself', async () => {

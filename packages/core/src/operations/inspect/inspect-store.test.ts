@@ -32,9 +32,9 @@ test.each([
   [
     'a value that is no message',
     (value: Buffer) => void value.fill(0xff),
-    /no mvccpb.KeyValue .*a number does not end$/,
+    /not an mvccpb.KeyValue: .*a number does not end$/,
   ],
-  ['a value without a key', (value: Buffer) => void value.fill(0), /no mvccpb.KeyValue|names no key/],
+  ['a value without a key', (value: Buffer) => void value.fill(0), /not an mvccpb.KeyValue|has an empty key/],
 ])('%s: names file, page, entry and rule, even without a check of the hash', async (_, change, rule) => {
   const { path, place } = withRow(change);
   const error: unknown = await inspectStore(path, { checkHash: false }).catch((thrown: unknown) => thrown);

@@ -7,7 +7,7 @@ import { inventoryOf, minute, type SampleFull } from '../testing/repository-samp
 
 const FIRST = [{ first: 11, last: 35 }];
 
-/** The first full after a jump to a revision. Without origins, it is that of an earlier version. */
+/** Returns the first full snapshot after a jump to a revision. Without origins, it looks like one from an earlier version. */
 function after(startsAt: number, origins?: Origin[], timeline = 1): SampleFull {
   return {
     timeline,

@@ -177,15 +177,15 @@ test('never crosses a gap between deltas', () => {
     expect(() => planRestore(inventory, { kind: 'revision', revision })).toThrow(
       expect.objectContaining({
         code: 'REVISION_NOT_RESTORABLE',
-        message: `Revision ${revision} cannot be restored. It lies in a gap: revisions 21 to 49 of timeline 1 are covered by no chain, though deltas hold some up to 30. The nearest restorable: before it 20, after it 50`,
+        message: `Revision ${revision} cannot be restored. It lies in a gap: revisions 21 to 49 of timeline 1 are not in any backup chain, though deltas contain some changes up to revision 30. Nearest restorable revisions: 20 before it, 50 after it`,
         remedy: expect.stringMatching(/^Restorable: revisions 4 to 20 \(timeline 1, 2026.*, revisions 50 to 60/),
       }),
     );
   }
   expect(() => planRestore(inventory, { kind: 'revision', revision: 3 })).toThrow(
-    /Revision 3 cannot be restored. The nearest restorable: after it 4$/,
+    /Revision 3 cannot be restored. Nearest restorable revisions: 4 after it$/,
   );
-  expect(() => planRestore(inventory, { kind: 'revision', revision: 61 })).toThrow(/before it 60$/);
+  expect(() => planRestore(inventory, { kind: 'revision', revision: 61 })).toThrow(/60 before it$/);
 });
 
 test('refuses the newest state when more was captured, unless an older one is acceptable', () => {
@@ -201,14 +201,14 @@ test('refuses the newest state when more was captured, unless an older one is ac
       code: 'NEWEST_NOT_RESTORABLE',
       exitCode: 5,
       message:
-        'Revision 20 of timeline 1 is the newest that can be restored, but more was captured: revision 21 is missing, though deltas behind it reach 30',
+        'Revision 20 of timeline 1 is the newest that can be restored, but later changes were captured: revision 21 is missing, though later deltas reach revision 30',
       remedy: expect.stringMatching(/--revision 20 --timeline 1.*--allow-older/),
     }),
   );
   expect(planRestore(inventory, { kind: 'latest' }, { allowOlder: true })).toMatchObject({
     revision: 20,
     latestObservedMs: minute(20),
-    warnings: [{ text: 'More was captured than this: revision 21 is missing, though deltas behind it reach 30.' }],
+    warnings: [{ text: 'More was captured than this: revision 21 is missing, though later deltas reach revision 30.' }],
   });
   expect(planRestore(inventory, { kind: 'revision', revision: 20 }).warnings.map(String)).toEqual([]);
 });
@@ -225,14 +225,14 @@ test.each([
   (_, key) => {
     const damaged = [{ key, reason: '0 bytes are too few' }];
     const inventory = { ...inventoryOf([{ revision: 10 }], [{ first: 11, last: 20 }]), damaged };
-    const said = new RegExp(`objects that reach revision 30 cannot be used: ${key} .0 bytes are too few`);
+    const said = new RegExp(`backups up to revision 30 exist, but cannot be used: ${key} .0 bytes are too few`);
     expect(() => planRestore(inventory, { kind: 'latest' })).toThrow(
       expect.objectContaining({ code: 'NEWEST_NOT_RESTORABLE', message: expect.stringMatching(said) }),
     );
     expect(() => planRestore(inventory, { kind: 'time', timeMs: minute(40) })).toThrow(
       expect.objectContaining({
         code: 'TIME_NOT_RESTORABLE',
-        message: expect.stringMatching(/Ask for revision 20 of timeline 1, the last before$/),
+        message: expect.stringMatching(/The last restorable state before that time is revision 20 of timeline 1$/),
       }),
     );
     const later = {
@@ -248,7 +248,7 @@ test('a manifest without its full is a loss; a full without its manifest is an u
   const entry = { bytes: 1, modifiedAtMs: 1 };
   const inventory = inventoryOf([{ revision: 10 }], [{ first: 11, last: 20 }]);
   const lost = { ...inventory, incomplete: [{ key: manifestKey(key), missing: 'data' as const, ...entry }] };
-  expect(() => planRestore(lost, { kind: 'latest' })).toThrow(/cannot be used: .*its full is gone/);
+  expect(() => planRestore(lost, { kind: 'latest' })).toThrow(/cannot be used: .*its full snapshot is missing/);
   const begun = { ...inventory, incomplete: [{ key, missing: 'manifest' as const, ...entry }] };
   expect(planRestore(begun, { kind: 'latest' })).toMatchObject({ revision: 20, warnings: [] });
 });
@@ -270,7 +270,7 @@ test('after a fork uses the newest timeline, and names the others', () => {
     ],
   });
   expect(() => planRestore(inventory, { kind: 'revision', revision: 18, timeline: 2 })).toThrow(
-    expect.objectContaining({ remedy: expect.stringContaining('Timeline 1 has a revision 18: --timeline 1.') }),
+    expect.objectContaining({ remedy: expect.stringContaining('Timeline 1 contains revision 18: use --timeline 1.') }),
   );
   expect(planRestore(inventory, { kind: 'revision', revision: 12, timeline: 1 })).toMatchObject({
     timeline: 1,
@@ -279,7 +279,7 @@ test('after a fork uses the newest timeline, and names the others', () => {
   });
   expect(planRestore(inventory, { kind: 'revision', revision: 18 })).toMatchObject({ timeline: 1, warnings: [] });
   expect(() => planRestore(inventory, { kind: 'latest' })).toThrow(
-    /^Revision 15 of timeline 2 is the newest .* timeline 3 has rows up to revision 18, but no full that can be used$/,
+    /^Revision 15 of timeline 2 is the newest .* timeline 3 has changes up to revision 18, but no usable full snapshot$/,
   );
   expect(planRestore(inventory, { kind: 'latest', timeline: 2 })).toMatchObject({ revision: 15, warnings: [] });
   inventory.timelines[2]!.deltas = [];
@@ -306,7 +306,7 @@ test('a snapshot can be requested by its key or file name, and is used unchanged
     });
   }
   expect(() => planRestore(inventory, { kind: 'snapshot', key: deltaEntry({ first: 11, last: 20 }).key })).toThrow(
-    /it names a delta/,
+    /that is the key of a delta/,
   );
   expect(() => planRestore(inventory, { kind: 'snapshot', key: 'b' })).toThrow(
     expect.objectContaining({ code: 'STORE_NOT_FOUND' }),
@@ -348,7 +348,7 @@ test('a time between known ones gives the state before it; a time in a gap is re
       expect.objectContaining({
         code: 'TIME_NOT_RESTORABLE',
         message: expect.stringMatching(
-          /was not captured: revisions 21 to 49 of timeline 1 .* Ask for revision 20, reached at 2026-11-20T06:20:00.000Z, or for revision 50, the first after it$/,
+          /was not captured: revisions 21 to 49 of timeline 1 .* You can restore revision 20, reached at 2026-11-20T06:20:00.000Z, or revision 50, the first after the gap$/,
         ),
       }),
     );

@@ -122,7 +122,7 @@ describe('what confirms a chain', () => {
     const proofs = await readProofs(store, SAMPLE_CLUSTER);
     expect(proofs.proven?.provenTo).toBe(provenTo);
     expect(proofs.chains[0]?.record.verdict).toBe(provenTo === undefined ? 'open' : 'ok');
-    // Without its manifest, the origin of the full is unknown.
+    // Without its manifest, the origin of the full snapshot is unknown.
     await store.delete([manifestKey(other.key)]);
     expect((await readProofs(store, SAMPLE_CLUSTER)).provenChains).toEqual([]);
   });
@@ -187,7 +187,7 @@ test('a failed edge stays in doubt after any number of good ones', async () => {
   const stub = { get: (key: string) => Promise.resolve(records.get(key)!) } as unknown as ObjectStore;
   const read = async () => await readDoubts(stub, [...records.keys()], { damaged: [], deltas: [] });
   expect((await read()).map(({ key }) => key)).toContain(failedEdge().full);
-  // The full after it confirms the deltas, so its edge is read, too.
+  // The next full snapshot confirms the deltas, so its consistency check is read too.
   note(sampleEdge({ revision: 201, from: 101 }), 201);
   expect((await read()).map(({ key }) => key)).toEqual([failedEdge().full]);
 });
@@ -208,21 +208,21 @@ test('a plan avoids objects in doubt where possible, and otherwise warns', () =>
       { ...inventory, doubts: keys.map((key) => ({ key, reason: 'it differs' })) },
       { kind: 'revision', revision },
     );
-  // The deltas are in doubt: the full, truncated, gives the same revision.
+  // The deltas are suspect, so the full snapshot is cut back to the same revision.
   const cut = at(180, [delta]);
   expect([cut.full.key, cut.cutFull]).toEqual([full, true]);
   expect(cut.warnings.map(String)).toContainEqual(expect.stringContaining(`${delta} was not used`));
-  // The full is in doubt: the deltas give the revision without it.
+  // The full snapshot is suspect, so the deltas restore the revision without it.
   const past = at(230, [full]);
   expect(past.full.revision).toBe(100);
   expect(past.deltas).toHaveLength(3);
   expect(past.warnings.map(String)).toEqual([expect.stringContaining(`${full} was not used`)]);
-  // Both are in doubt: the plan uses them, with a warning for each.
+  // Both are suspect, so the plan uses them, with a warning for each.
   const doubted = at(230, [full, delta]);
   expect(doubted.full.key).toBe(full);
   expect(doubted.warnings.map(String)).toEqual([expect.stringContaining('IN DOUBT')]);
   expect(at(140, [full, delta]).warnings.map(String)).toEqual([]);
-  // This full was requested by name.
+  // This full snapshot was requested by name.
   const named = planRestore(
     { ...inventory, doubts: [{ key: full, reason: 'it differs' }] },
     { kind: 'snapshot', key: full },

@@ -102,7 +102,7 @@ function unique<T extends { key: string }>(entries: readonly T[]): T[] {
   return [...new Map(entries.map((entry) => [entry.key, entry])).values()];
 }
 
-/** Stores a full (of a few meaningless bytes) with its manifest. */
+/** Stores a full snapshot (of a few meaningless bytes) with its manifest. */
 export async function putFull(store: ObjectStore, full: SampleFull): Promise<FullEntry> {
   const entry = fullEntry(full);
   await store.put(entry.key, Buffer.from('a database'));

@@ -70,7 +70,7 @@ test("Gardener's variables and those of Azure's command line give the key", asyn
 test('a workload identity comes from the pod or from a folder, and before a key', async () => {
   const identity = { kind: 'workload', tenantId: 't', clientId: 'c', tokenFile: '/run/token' };
   expect(await sourceOf({}, { ...POD, AZURE_STORAGE_KEY: KEY }).read()).toMatchObject({ identity });
-  await expect(ofFolder({ storageAccount: 'acme' }, POD)).rejects.toThrow('there is no storageKey');
+  await expect(ofFolder({ storageAccount: 'acme' }, POD)).rejects.toThrow('No storageKey');
   const AZURE_APPLICATION_CREDENTIALS = folder({ storageAccount: 'acme', storageKey: KEY });
   expect(await sourceOf({}, { ...POD, AZURE_APPLICATION_CREDENTIALS }).read()).toMatchObject({
     identity,
@@ -122,12 +122,12 @@ test.for<[Record<string, string>, RegExp]>([
   [{ storageKey: KEY }, /storage account .* is not known/],
   [{ accessKeyID: 'a', secretAccessKey: 'secret' }, /storageAccount is missing/],
   [{ storageAccount: 'acme', storageKey: '\n' }, /storageKey must not be empty/],
-  [{ storageAccount: 'acme', storageKey: 'secret key' }, /not in base64/],
+  [{ storageAccount: 'acme', storageKey: 'secret key' }, /not valid base64/],
   [{ storageAccount: 'Acme-secret', storageKey: KEY }, /3 to 24 lower-case/],
-  [{ storageAccount: 'acme', sasToken: 'secret' }, /no query with a signature/],
+  [{ storageAccount: 'acme', sasToken: 'secret' }, /not a signed query string/],
   [{ storageAccount: 'acme', token: 'secret' }, /needs clientID and tenantID/],
   [{ connectionString: 'UseDevelopmentStorage=true' }, /neither AccountKey nor/],
-  [{ storageKey: KEY, endpoint: 'https://acme.blob.core.windows.net?sig=secret' }, /no plain address/],
+  [{ storageKey: KEY, endpoint: 'https://acme.blob.core.windows.net?sig=secret' }, /not a plain URL/],
   [
     { storageAccount: 'acme', endpoint: 'http://127.0.0.1:1', token: 't', clientID: 'c', tenantID: 't' },
     /never sent .* without TLS/,

@@ -60,6 +60,6 @@ test('a code page is refused without quoting the secret', async () => {
 test('a full-width letter in the id is named, because it would fail like a broken network', () => {
   const files = new CredentialFiles({ file: 'keys.json' });
   expect(() => files.require({ accessKeyID: 'ｔest' }, ['accessKeyID'])).toThrow(
-    /accessKeyID holds the character U\+FF54/,
+    /accessKeyID contains the character U\+FF54/,
   );
 });

@@ -14,7 +14,7 @@ const passed = responseTimeout(1);
 await once(passed, 'abort');
 const silence = (where: string) => ({
   code: 'STORE_UNREACHABLE',
-  message: expect.stringContaining(`${where} did not answer in time`),
+  message: expect.stringContaining(`${where} did not respond in time`),
 });
 
 describe.for([

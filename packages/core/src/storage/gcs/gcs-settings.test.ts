@@ -64,11 +64,11 @@ test('no token is sent without TLS', async () => {
 test.for<[Record<string, string>, RegExp]>([
   [{ accessKeyID: 'secret' }, /neither credentialsConfig nor serviceaccount.json/],
   [{ 'a.json': KEY_TEXT, 'b.json': KEY_TEXT }, /2 other JSON files/],
-  [{ 'a.json': '{"private_key": "secret' }, /no JSON object/],
-  [{ 'a.json': '{"type": "secret"}' }, /is none of external_account/],
-  [{ 'a.json': '{"type": "service_account", "client_email": "secret"}' }, /lacks private_key/],
-  [{ 'a.json': JSON.stringify({ ...KEY, private_key: 'secret' }) }, /no key in PEM/],
-  [{ 'a.json': KEY_TEXT, storageAPIEndpoint: 'https://host/secret' }, /no address of Cloud Storage/],
+  [{ 'a.json': '{"private_key": "secret' }, /not a JSON object/],
+  [{ 'a.json': '{"type": "secret"}' }, /is not one of external_account/],
+  [{ 'a.json': '{"type": "service_account", "client_email": "secret"}' }, /is missing private_key/],
+  [{ 'a.json': JSON.stringify({ ...KEY, private_key: 'secret' }) }, /not a PEM-encoded key/],
+  [{ 'a.json': KEY_TEXT, storageAPIEndpoint: 'https://host/secret' }, /not a valid Cloud Storage URL/],
 ])('folder %# is refused with its cause, and without its values', async ([files, cause]) => {
   const reading = sourceOf({ credentials: { directory: folder(files) } }).read();
   const { message } = (await reading.catch((error: unknown) => error)) as Error;

@@ -162,7 +162,7 @@ test('errors of the file system are reported with a remedy', async () => {
     message: 'Writing a/b failed (ENOSPC)',
     remedy: expect.stringContaining('full'),
   });
-  expect(failure('EACCES')).toMatchObject({ code: 'STORE_FAILED', remedy: expect.stringContaining('rights') });
+  expect(failure('EACCES')).toMatchObject({ code: 'STORE_FAILED', remedy: expect.stringContaining('permissions') });
   expect(failure('EROFS')).toMatchObject({ code: 'STORE_FAILED', remedy: expect.stringContaining('read-only') });
   expect(failure('ENOENT')).toMatchObject({ code: 'STORE_NOT_FOUND' });
   expect(failure('ENAMETOOLONG')).toMatchObject({ code: 'STORE_KEY_INVALID' });

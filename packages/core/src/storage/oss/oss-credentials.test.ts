@@ -244,7 +244,7 @@ describe('roles', () => {
     const named = ecsRoleSource({ baseUrl: metadata.url, role: 'backup', timeoutMs: 500 });
     await expect(named.read()).rejects.toMatchObject({
       code: 'STORE_UNREACHABLE',
-      message: expect.stringContaining('does not answer'),
+      message: expect.stringContaining('does not respond'),
     });
   });
 

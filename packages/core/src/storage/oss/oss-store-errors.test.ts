@@ -62,7 +62,11 @@ async function expectAll(store: ObjectStore, code: string, message: RegExp): Pro
 }
 
 it('no such bucket', async () => {
-  await expectAll(await open({ bucket: 'no-such-bucket' }), 'STORE_NO_BUCKET', /no-such-bucket.*no such bucket/);
+  await expectAll(
+    await open({ bucket: 'no-such-bucket' }),
+    'STORE_NO_BUCKET',
+    /no-such-bucket.*the bucket does not exist/,
+  );
 });
 
 it('access denied', async () => {
@@ -76,12 +80,12 @@ it('wrong key', async () => {
 
 it.for([{}, { region: 'cn-hangzhou' }])('wrong secret, %j', async (spec) => {
   const store = await open(spec, { accessKeySecret: 'not-the-secret' });
-  await expectAll(store, 'STORE_CREDENTIALS', /SignatureDoesNotMatch.*secret does not match the access key/);
+  await expectAll(store, 'STORE_CREDENTIALS', /SignatureDoesNotMatch.*secret key does not match the access key/);
 });
 
 it('an expired token', async () => {
   server.accounts = [{ ...account, securityToken, expiresAtMs: Date.now() - 1000 }];
-  await expectAll(await open({}, { securityToken }), 'STORE_CREDENTIALS', /SecurityTokenExpired.*has run out/);
+  await expectAll(await open({}, { securityToken }), 'STORE_CREDENTIALS', /SecurityTokenExpired.*has expired/);
 });
 
 it('a token of another account, which the refusal quotes', async () => {
@@ -124,7 +128,7 @@ it('a server without TLS behind an https endpoint', async () => {
   await expectAll(
     await open({ endpoint: server.endpoint.replace('http:', '').slice(2) }),
     'STORE_TLS',
-    /it speaks plain HTTP, not TLS/,
+    /the server uses plain HTTP, not TLS/,
   );
 });
 

@@ -65,7 +65,9 @@ describe.each(Object.keys(REQUESTS))('%s', (operation) => {
     server.faults.add({ operation, times: Infinity, effect });
     await expect(REQUESTS[operation]!()).rejects.toMatchObject({
       code: 'STORE_FAILED',
-      message: expect.stringMatching(/ failed at OSS bak-bucket at http:.*: what answers there is not the store: /),
+      message: expect.stringMatching(
+        / failed at OSS bak-bucket at http:.*: the response did not come from an object store: /,
+      ),
     });
     server.faults.clear();
     expect((await collect(store.list(''))).map(({ key }) => key)).toEqual(['there']);

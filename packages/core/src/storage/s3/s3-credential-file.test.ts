@@ -56,8 +56,8 @@ test('AWS_PROFILE selects a profile', async () => {
 });
 
 test.each([
-  ['several keys: a, b', profile('a') + profile('b', 'x')],
-  ['several keys: #2, #3', `Access key ID,Secret access key\n${ID},${SECRET}\nx,y`],
+  ['several access keys: a, b', profile('a') + profile('b', 'x')],
+  ['several access keys: #2, #3', `Access key ID,Secret access key\n${ID},${SECRET}\nx,y`],
   ['two values for secretAccessKey', `AWS_SECRET_ACCESS_KEY=${SECRET}\nAWS_SECRET_ACCESS_KEY=x`],
   ['a role to assume', `${profile('source')}[default]\nrole_arn = arn\nsource_profile = source`],
   ['not JSON', `{"secretKey": "${SECRET}`],

@@ -70,7 +70,7 @@ describe('errors are explained without a secret', () => {
     fixture.server.accounts = [{ ...ACCOUNT, sessionToken: TOKEN, expiresAtMs: Date.now() - 1 }];
     expect(await failureOf({})).toMatchObject({
       code: 'STORE_CREDENTIALS',
-      remedy: expect.stringMatching(/session token has run out/),
+      remedy: expect.stringMatching(/session token has expired/),
     });
   });
 
@@ -95,7 +95,7 @@ describe('errors are explained without a secret', () => {
     const { port } = fixture.server;
     expect(await failureOf({ endpoint: `127.0.0.1:${port}` })).toMatchObject({
       code: 'STORE_TLS',
-      message: expect.stringContaining('it speaks plain HTTP, not TLS'),
+      message: expect.stringContaining('the server uses plain HTTP, not TLS'),
     });
   });
 

@@ -54,7 +54,7 @@ describe.each(Object.keys(REQUESTS))('%s', (operation) => {
     await expect(REQUESTS[operation]!()).rejects.toMatchObject({
       code: 'STORE_FAILED',
       message: expect.stringMatching(
-        /failed at S3 backups at http:\/\/127\.0\.0\.1:\d+: what answers there is not the store: /,
+        /failed at S3 backups at http:\/\/127\.0\.0\.1:\d+: the response did not come from an object store: /,
       ),
     });
     // A wrong address is reported soon, after a few attempts in case a gateway is being restarted.
@@ -108,6 +108,6 @@ test('a 404 web page does not mean a missing object, nor a redirection a bucket 
   service.server.faults.add({ times: 3, effect: { kind: 'foreign-answer', answer: signIn } });
   await expect(store.get('there')).rejects.toMatchObject({
     code: 'STORE_FAILED',
-    message: expect.stringMatching(/a redirection to https:\/\/sso\.example\.com$/),
+    message: expect.stringMatching(/a redirect to https:\/\/sso\.example\.com$/),
   });
 });

@@ -8,7 +8,7 @@ import { openStore } from '../open-store.ts';
 
 export const AZURE_KEY = Buffer.from('the key of the account in these tests').toString('base64');
 
-/** An imitation of Azure or Google, with the settings that lead to it. */
+/** A mock server for Azure or Google, with the settings to connect to it. */
 export interface ImitatedCloud<Server extends AzureServer | GcsServer> extends AsyncDisposable {
   server: Server;
   directory: TempDir;
