@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runbookAddress } from './runbook-pages.ts';
+import { FIXTURES } from './released/recorded-interfaces.ts';
+import { anchorOf, runbookAddress } from './runbook-pages.ts';
 
 /** The sections of docs/OPERATIONS.md that the alert rules of 0.1 name. Users have deployed those rules. */
 const OF_FIRST_RELEASE = [
@@ -41,6 +42,32 @@ const OF_LATER_RELEASES = [
 
 /** The sections of other pages that the alert rules and problems of 0.8 name in retention.md. */
 const ONCE_IN_RETENTION = ['a-proof-failed', 'room-on-the-disk', 'test-the-backups-by-hand', 'what-proof-means'];
+
+/**
+ * The anchors of the users' pages in release 0.9, from a file with a line `page: anchor anchor ...` for each page.
+ * A heading with an `<a id>` is recorded by that id, and also by its text if a page of the release linked to the text.
+ */
+const ANCHORS_BY_PAGE = readFileSync(join(FIXTURES, 'anchors-0.9.txt'), 'utf8')
+  .trimEnd()
+  .split('\n')
+  .map((line) => {
+    const [page = '', anchors = ''] = line.split(': ');
+    return [page, anchors.split(' ')] as const;
+  });
+
+/** Returns the anchors that a page has today: its `<a id>` tags, and the anchors that GitHub creates for its headings. */
+function readAnchors(page: string): string[] {
+  const text = readFileSync(join(import.meta.dirname, '../../..', page), 'utf8').replaceAll(/^```.*?^```/gms, '');
+  const ids = [...text.matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id);
+  const headings = [...text.matchAll(/^#+ (.+)$/gm)].map(([, title = '']) => title.replaceAll(/<\/?a\b[^>]*>/g, ''));
+  return [...ids, ...headings.map((heading) => anchorOf(heading))];
+}
+
+test.for(ANCHORS_BY_PAGE)('%s has every anchor that it had in release 0.9', ([page, released]) => {
+  const anchors = readAnchors(page);
+  const lost = released.filter((anchor) => !anchors.includes(anchor));
+  expect(lost, 'begin the renamed heading with <a id="old-anchor"></a>').toEqual([]);
+});
 
 test.for(OF_FIRST_RELEASE)('OPERATIONS.md#%s stands at a link to a runbook', (anchor) => {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/OPERATIONS.md'), 'utf8');

@@ -39,7 +39,7 @@ function sectionsIn(page: string): [string, Section][] {
 }
 
 /** Returns the anchor that GitHub creates for a heading. */
-function anchorOf(title: string): string {
+export function anchorOf(title: string): string {
   return title
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
