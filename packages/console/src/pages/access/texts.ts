@@ -1,7 +1,7 @@
 import type { Right } from '@etcd-ops/http-api';
 import { textsHook } from '../base/preferences.ts';
 
-/** The lowest role with each right. */
+/** The lowest role that has each permission. */
 const ROLES: Readonly<Record<Right, string>> = {
   see: 'viewer',
   read: 'reader',
@@ -13,25 +13,25 @@ const ROLES: Readonly<Record<Right, string>> = {
 
 const EN = {
   signIn: 'Sign in',
-  signInWhy: 'To see the clusters of this console.',
+  signInWhy: 'Sign in to see the clusters of this console.',
   user: 'User',
   password: 'Password',
   signInWith: (provider: string) => `Sign in with ${provider}`,
   signedOut: 'You are signed out',
-  signedOutWhy: 'No value that you saw is kept in this browser.',
-  sessionOver: 'Your session is over',
-  sessionOverWhy: 'Sign in to go on. The page behind stays as it is, with all that you typed.',
-  newTabWhy: 'It opens a new tab. Come back here afterwards.',
-  linkOver: 'This browser has no access any more',
+  signedOutWhy: 'This browser keeps none of the values that you viewed.',
+  sessionOver: 'Your session has ended',
+  sessionOverWhy: 'Sign in to continue. The page keeps everything that you typed.',
+  newTabWhy: 'The sign-in opens in a new tab. Return to this tab afterwards.',
+  linkOver: 'This browser no longer has access',
   linkOverWhy:
-    'The console was started again, or the browser lost its cookie. Open a new link of the console, then come back here.',
+    'The console was restarted, or the browser lost its cookie. Open a new console link, then return to this tab.',
   noRole: 'You have no role yet',
-  noRoleWhy: (user: string) => `You are signed in as ${user}, but no cluster is open to you.`,
+  noRoleWhy: (user: string) => `You are signed in as ${user}, but you have no access to any cluster.`,
   noRoleRemedy: 'Ask an admin of this console for a role.',
   notInRole: (right: Right) =>
-    `This needs the role ${ROLES[right]}${right === 'read-secrets' ? ', or another one with the right to Secrets' : ''}. Ask an admin of this console.`,
+    `This action requires the ${ROLES[right]} role${right === 'read-secrets' ? ', or another role with permission to read Secrets' : ''}. Ask an admin of this console.`,
   account: (user: string) => `Account: ${user}`,
-  until: (time: string) => `You stay signed in until ${time} at most.`,
+  until: (time: string) => `Your session ends at ${time} at the latest.`,
   signOut: 'Sign out',
   signOutEverywhere: 'Sign out on all devices',
 };

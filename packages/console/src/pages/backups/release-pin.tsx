@@ -11,10 +11,10 @@ import { Failure } from '../parts/failure.tsx';
 
 const EN = {
   acknowledge: {
-    open: 'It was intended…',
+    open: 'Acknowledge…',
     title: 'Acknowledge this deletion?',
     effect: (revision: string) =>
-      `This ends the alarm, and releases the pin of revision ${revision}, the state before the deletion. The keys can then be undeleted only until retention removes that state.`,
+      `This clears the alarm and releases the pin of revision ${revision}, the state before the deletion. After that, you can undelete the keys only until retention deletes the backups of that revision.`,
     confirm: 'Acknowledge and release',
     done: 'Acknowledged',
   },
@@ -22,12 +22,12 @@ const EN = {
     open: 'Release…',
     title: 'Release this pin?',
     effect: (revision: string) =>
-      `Revision ${revision} can then be restored only until retention removes it. An alarm that made the pin ends.`,
+      `Revision ${revision} stays restorable only until retention deletes its backups. If an alarm created this pin, the alarm is cleared.`,
     confirm: 'Release',
     done: 'Released',
   },
-  sameCommand: 'The same as a command:',
-  onlyCommand: 'You cannot release it in this console. This command does:',
+  sameCommand: 'Equivalent command:',
+  onlyCommand: 'You cannot release the pin in this console. Run this command instead:',
   cancel: 'Cancel',
 };
 const ZH: typeof EN = {

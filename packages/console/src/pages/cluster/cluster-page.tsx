@@ -53,7 +53,7 @@ export function ClusterPage(props: {
   const leads = problems[0]?.severity === 'critical';
   const isAsking = !isOld && (!isAnswered || seen.isAsking);
   const unknown = INVARIANT_IDS.filter((id) => report?.invariants?.[id] === 'unknown').map(
-    (id) => texts.invariants[id].subject,
+    (id) => texts.invariants[id].question,
   );
   const lacksKey = data?.lacksKey === true;
   const isStoreDown = stored.error instanceof ApiProblem && stored.error.problem.code.startsWith('STORE_');

@@ -24,7 +24,7 @@ const EN = {
   details: 'Details and command',
   runbook: 'Runbook',
   affects: (count: string, store: string | undefined) =>
-    `${store === undefined ? 'One cause' : `The store ${store}`} affects ${count} clusters.`,
+    `${store === undefined ? 'The same problem' : `The store ${store}`} affects ${count} clusters.`,
   more: (count: string) => `and ${count} more`,
   example: (cluster: string) => `For example, in ${cluster}: `,
 };

@@ -10,8 +10,8 @@ const TYPING_MS = 700;
 const TEXTS = {
   en: {
     namespace: 'Restore into another namespace',
-    prefix: 'Restore below another prefix',
-    hint: 'empty: where they were',
+    prefix: 'Restore under another prefix',
+    hint: 'empty: original location',
     through: 'Write through',
     etcd: 'etcd of this cluster',
     apiServer: (name: string) => `API server ${name}`,

@@ -4,51 +4,51 @@ const keys = (value: number): string => `${value.toLocaleString('en')} ${value =
 
 const EN = {
   withCluster: (then: string, kubeTarget?: string) =>
-    `As it was at ${then}, compared with ${kubeTarget === undefined ? 'the running cluster' : `the API server ${kubeTarget}`}.`,
-  emptyClaims: (names: readonly string[]) => `These claims do not get their data back: ${names.join(', ')}.`,
+    `The state at ${then}, compared with ${kubeTarget === undefined ? 'the running cluster' : `the API server ${kubeTarget}`}.`,
+  emptyClaims: (names: readonly string[]) => `The data of these PersistentVolumeClaims will not be restored: ${names.join(', ')}.`,
   refused: (value: number) =>
     `The API server refused ${value === 1 ? '1 object' : `${value.toLocaleString('en')} objects`}:`,
   title: 'Undelete',
   button: (value: number) => `Undelete ${keys(value)}`,
   typeName: (cluster: string, overwritten: number) => `Type ${cluster} to overwrite ${keys(overwritten)}`,
-  how: 'Each key is written only if it is still as in this plan.',
-  undo: 'The backups keep what is there now, so it can be restored in the same way.',
+  how: 'A key is written only if it has not changed since this plan was made.',
+  undo: 'The current values stay in the backups, so you can restore them in the same way.',
   writing: (written: number, all: number) => `${written.toLocaleString('en')} of ${keys(all)} written`,
-  goesOn: 'It continues if you close this page.',
+  goesOn: 'Writing continues if you close this page.',
   done: (value: number) => (value === 1 ? '1 key is back' : `${keys(value)} are back`),
   meanwhile: (value: number) =>
-    `Another writer changed ${keys(value)} meanwhile. ${value === 1 ? 'It was left as it is' : 'They were left as they are'}:`,
+    `Another client changed ${keys(value)} in the meantime. ${value === 1 ? 'It was' : 'They were'} skipped:`,
   guessedTtl: (value: number, seconds: number) =>
-    `No backup has the TTL of the lease of ${keys(value)}. ${seconds} s is a guess; etcd-ops undelete --lease-unknown-ttl names the right one.`,
+    `The backups do not have the lease TTL of ${keys(value)}, so ${seconds} s is assumed. To set the correct TTL, run etcd-ops undelete with --lease-unknown-ttl.`,
   otherCluster: (backups: string, live: string) =>
-    `These backups are of another cluster (${backups}) than the live one (${live}). Write them into it all the same.`,
+    `These backups belong to cluster ${backups}, but the running cluster is ${live}. Write the keys anyway.`,
   vanished: (value: number) =>
-    `${keys(value)} ${value === 1 ? 'was' : 'were'} written, and ${value === 1 ? 'is' : 'are'} gone again:`,
+    `${keys(value)} ${value === 1 ? 'was' : 'were'} written, but then deleted again:`,
   vanishedWith: {
-    container: 'with its namespace or definition',
-    owner: 'probably for its owner',
-    lease: 'its lease has ended',
+    container: 'together with its namespace or CRD',
+    owner: 'probably because its owner is gone',
+    lease: 'its lease expired or was revoked',
     deleted: 'deleted by another client',
   } as Record<string, string>,
-  missing: (value: number) => `${keys(value)} ${value === 1 ? 'is' : 'are'} not as before. Compare again to see why.`,
+  missing: (value: number) => `${keys(value)} ${value === 1 ? 'was' : 'were'} not restored. Compare again to see why.`,
   see: 'See them now',
   compareAgain: 'Compare again',
   terminating: (names: readonly string[]) =>
     names.length === 1
-      ? `The namespace ${names[0]} is still being deleted. Wait until it is gone: it would delete these keys.`
-      : `The namespaces ${names.join(', ')} are still being deleted. Wait until they are gone: they would delete these keys.`,
+      ? `The namespace ${names[0]} is still being deleted. Wait until it is gone, or Kubernetes will delete these keys again.`
+      : `The namespaces ${names.join(', ')} are still being deleted. Wait until they are gone, or Kubernetes will delete these keys again.`,
   skipped: (names: readonly string[]) =>
-    `Still being deleted, and therefore left out: the namespace ${names.join(', ')}. Compare again when it is gone.`,
-  holder: (name: string, finalizers: string) => `${name} holds it with the finalizer ${finalizers}.`,
+    `These namespaces are skipped because they are still being deleted: ${names.join(', ')}. Compare again when they are gone.`,
+  holder: (name: string, finalizers: string) => `${name} blocks the deletion with the finalizer ${finalizers}.`,
   missingReferences: (names: readonly string[]) =>
-    `What needs these objects will not work until they are undeleted or created: ${names.join(', ')}.`,
-  changedSince: 'What changed since, and stays',
-  lostByOverwriting: 'What is overwritten',
-  andMore: (value: number) => `And ${keys(value)} more. The page of keys shows all differences.`,
+    `The restored objects refer to these missing objects, and will not work until you undelete or create them: ${names.join(', ')}.`,
+  changedSince: 'Changed since, and not overwritten',
+  lostByOverwriting: 'What will be overwritten',
+  andMore: (value: number) => `And ${keys(value)} more. The Keys page shows all differences.`,
   fewerKinds: 'Choose fewer kinds',
-  sameCommand: 'The same as a command',
+  sameCommand: 'Equivalent command',
   commandOverNats:
-    'Run it as the NATS user operator-ops: the restorers write. It compares again with the running cluster, shows its plan, and asks for confirmation.',
+    'Run the command as the NATS user operator-ops. It compares the backup with the running cluster again, shows its plan, and asks for confirmation. The restorers then write the keys.',
   lost: 'The connection was lost. Compare again to see what was written.',
 };
 export type UndeleteTexts = typeof EN;

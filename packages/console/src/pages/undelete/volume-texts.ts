@@ -7,11 +7,11 @@ const EN = {
   pick: ({ en }: LocalizedText) => en,
   endangered: (names: string) => `Kubernetes is about to delete these volumes with their data: ${names}.`,
   keep: (count: number): string => (count === 1 ? 'Keep the volume now' : 'Keep the volumes now'),
-  how: 'The reclaim policy Retain keeps a volume until its claim is back. This command sets it by hand:',
+  how: 'The reclaim policy Retain keeps a volume until its claim is restored. To set the policy yourself, run:',
   kept: (names: string) =>
-    `These volumes are kept with the policy Retain. Writing this plan binds them to their claims: ${names}.`,
+    `These volumes are kept with the policy Retain, and applying this plan binds them to their claims: ${names}.`,
   pending: (names: string) =>
-    `The deletion of ${names} is only pending. The command of this plan cancels it if you add \`--cancel-deletion\`.`,
+    `The deletion of ${names} is still pending. To cancel it, run the command of this plan with \`--cancel-deletion\`.`,
 };
 
 const ZH: typeof EN = {
