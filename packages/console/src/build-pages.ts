@@ -4,12 +4,12 @@ import { build, type Rolldown } from 'vite';
 
 const PAGES = join(import.meta.dirname, 'pages');
 
-/** Builds the pages. Returns the document, styles, code and icon by path; nothing is loaded from elsewhere. */
+/** Builds the console. Returns the HTML, styles, scripts and icon by path. The pages load nothing from other servers. */
 export async function buildPages(): Promise<Map<string, string>> {
   const built = await build({
     configFile: false,
     root: PAGES,
-    // A proxy may serve the pages below any path.
+    // Relative URLs let a proxy serve the pages under any path.
     base: './',
     logLevel: 'error',
     // The content security policy allows no inline styles, scripts or images.
@@ -21,7 +21,7 @@ export async function buildPages(): Promise<Map<string, string>> {
   );
 }
 
-/** `node build-pages.ts [folder]` writes the pages; default: the folder from which a checkout serves them. */
+/** Writes the built pages for `node build-pages.ts [folder]`. The default folder is the one from which a checkout serves them. */
 async function writePages(directory: string): Promise<void> {
   await rm(directory, { recursive: true, force: true });
   for (const [path, content] of await buildPages()) {

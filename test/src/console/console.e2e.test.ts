@@ -70,11 +70,11 @@ describe('the console in a browser', skipFor(reason), () => {
     await page.getByRole('button', { name: /replicas, / }).waitFor();
     await checkPage(page, 'keys');
 
-    await pressByKeyboard(page, page.getByRole('button', { name: 'Pick', exact: true }));
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Select', exact: true }));
     await openInTree(page, /web-2/);
     await page.getByRole('heading', { name: 'Deployment web-2' }).waitFor();
-    await pressByKeyboard(page, page.getByRole('button', { name: 'Pick', exact: true }));
-    await pressByKeyboard(page, page.getByRole('link', { name: 'Undelete 2 picked keys…' }));
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Select', exact: true }));
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Undelete 2 selected keys…' }));
     await page.locator('.command', { hasText: /web-1 .*web-2/ }).waitFor();
     await page.goBack();
 
@@ -120,7 +120,7 @@ describe('the console in a browser', skipFor(reason), () => {
       permissions: ['clipboard-read', 'clipboard-write'],
     });
     await page.getByRole('button', { name: '25 keys deleted' }).waitFor();
-    await tabTo(page, page.getByRole('slider', { name: 'Chosen moment' }));
+    await tabTo(page, page.getByRole('slider', { name: 'Point in time' }));
     await page.keyboard.press('[');
     await page.getByText('Just before 25 keys were deleted').waitFor();
     await page.keyboard.press('Enter');
@@ -200,7 +200,7 @@ describe('the console in a browser', skipFor(reason), () => {
     await page.locator('.row:focus', { hasText: 'web-2' }).waitFor();
     await page.keyboard.press('Space');
     await page.getByRole('treeitem', { name: /web-2/, checked: true }).waitFor();
-    await page.getByRole('link', { name: 'Undelete 1 picked key…' }).waitFor();
+    await page.getByRole('link', { name: 'Undelete 1 selected key…' }).waitFor();
     expect(await page.getByRole('heading', { name: 'Deployment web-1' }).count()).toBe(1);
     await checkPage(page, 'picked');
 
@@ -267,7 +267,7 @@ describe('the console in a browser', skipFor(reason), () => {
       isMobile: true,
       viewport: { width: 390, height: 800 },
     });
-    await page.getByLabel('选定时刻').getByRole('textbox').fill('before delete /registry/configmaps/shop/');
+    await page.getByLabel('选定时间点').getByRole('textbox').fill('before delete /registry/configmaps/shop/');
     await page.keyboard.press('Enter');
     await page.getByText('25 个 key 被删除之前').waitFor();
     await checkPage(page, 'phone-timeline');
@@ -315,7 +315,7 @@ describe('the console in a browser', skipFor(reason), () => {
     await page.getByRole('button', { name: '25 keys deleted' }).waitFor();
     await page.context().setOffline(true);
     await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));
-    await page.getByRole('alert').getByText('The server does not answer').first().waitFor();
+    await page.getByRole('alert').getByText('The server does not respond').first().waitFor();
     await checkPage(page, 'no-answer');
     await page.context().setOffline(false);
     await pressByKeyboard(page, page.getByRole('button', { name: 'Try again' }));
@@ -324,14 +324,14 @@ describe('the console in a browser', skipFor(reason), () => {
 
   test('tells why a moment cannot be shown, and leads to others', async () => {
     const { page } = await open();
-    await typeByKeyboard(page, page.getByLabel('Chosen moment').getByRole('textbox'), '999999');
+    await typeByKeyboard(page, page.getByLabel('Point in time').getByRole('textbox'), '999999');
     await page.keyboard.press('Enter');
     const refusal = page.getByText(/^Revision 999999 cannot be restored/);
     // Its times are those of the reader's zone.
     expect(await refusal.innerText()).not.toMatch(/\dT\d\d:/);
     await page.goto(`${address}/#/keys?cluster=${shop.cluster}&at=999999@1`);
-    await pressByKeyboard(page, page.getByRole('link', { name: 'Choose another moment' }));
-    await page.getByRole('slider', { name: 'Chosen moment' }).waitFor();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Choose another point in time' }));
+    await page.getByRole('slider', { name: 'Point in time' }).waitFor();
   });
 
   test('has a heading and a way on where the timeline of a cluster cannot be read', async () => {
@@ -339,7 +339,7 @@ describe('the console in a browser', skipFor(reason), () => {
     await page.route(/\/timeline\?/, async (route) => await route.abort());
     await page.reload();
     await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));
-    await page.getByRole('alert').getByText('The server does not answer').waitFor();
+    await page.getByRole('alert').getByText('The server does not respond').waitFor();
     await checkPage(page, 'no-timeline');
     await page.unroute(/\/timeline\?/);
     await pressByKeyboard(page, page.getByRole('button', { name: 'Try again' }));
@@ -358,10 +358,15 @@ describe('the console in a browser', skipFor(reason), () => {
     await using ui = await startUi('--bucket', bucket, '--cluster-name', cluster);
     const page = await ui.open(browser, '#/backups');
     await page.getByRole('link', { name: 'See the keys', exact: true }).first().waitFor();
+    // No deletion has the id of this pin, so its label has the time instead.
+    await page
+      .getByRole('listitem')
+      .getByText(/Before the deletion at \d\d:\d\d/)
+      .waitFor();
     expect(await page.getByRole('button', { name: 'Back up now' }).count()).toBe(0);
     await page.getByRole('link', { name: 'Overview' }).click();
     await page.getByRole('heading', { level: 1, name: 'It is not known whether this cluster is safe' }).waitFor();
-    await page.getByRole('button', { name: 'It was intended…' }).click();
+    await page.getByRole('button', { name: 'Acknowledge…' }).click();
     const command = await page.getByRole('dialog').locator('code').textContent();
     expect(await page.getByRole('button', { name: 'Acknowledge and release' }).count()).toBe(0);
     expect(await runCopied(command!, scratch)).toContain(`${record.id} was removed`);

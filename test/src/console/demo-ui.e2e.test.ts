@@ -25,10 +25,10 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
   test('shows the accident at its bar, and what was there; a Secret only when asked', async () => {
     const page = await ui.open(browser, '#/timeline?cluster=demo', SCREEN);
     page.setDefaultTimeout(PAGE_MS);
-    const deletion = page.getByRole('button', { name: 'Choose the moment before' });
+    const deletion = page.getByRole('button', { name: 'Go to just before' });
     await deletion.click();
     await page.getByText('Just before 33 keys were deleted').waitFor();
-    await page.getByRole('cell', { name: 'Answers' }).waitFor();
+    await page.getByRole('cell', { name: 'Responding' }).waitFor();
     await page.mouse.move(0, 0);
     await checkPage(page, 'demo-timeline');
     // The problem stands above the timeline.
@@ -36,7 +36,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await imageForManual(page, 'timeline');
     await page.setViewportSize(SCREEN.viewport);
 
-    const panel = page.getByRole('region', { name: 'Chosen moment' });
+    const panel = page.getByRole('region', { name: 'Point in time' });
     const atCommand = await panel.locator('code', { hasText: 'etcd-ops' }).innerText();
     expect(atCommand).toMatch(/^etcd-ops at \d+@\d+ --cluster-name demo$/);
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
@@ -96,7 +96,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     const page = await ui.open(browser, '', SCREEN);
     page.setDefaultTimeout(PAGE_MS);
     await page.getByRole('heading', { level: 1, name: /^A deletion may be an accident: .*shop/ }).waitFor();
-    await page.getByRole('button', { name: 'Choose the moment before' }).waitFor();
+    await page.getByRole('button', { name: 'Go to just before' }).waitFor();
     expect(await page.locator('.button.main').allTextContents()).toEqual(['Undelete…']);
     await page.getByRole('link', { name: /^Undelete/ }).click();
     const undelete = page.getByRole('button', { name: 'Undelete 33 keys', disabled: false });
@@ -113,7 +113,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await checkPage(page, 'demo-audit');
     await imageForManual(page, 'audit', 420);
     await page.getByRole('link', { name: 'Tasks' }).click();
-    await page.locator('.task-list li', { hasText: 'Full backup' }).first().waitFor();
+    await page.locator('.task-list li', { hasText: 'Full snapshot' }).first().waitFor();
     await checkPage(page, 'demo-tasks');
   }, 300_000);
 });

@@ -101,7 +101,7 @@ describe('signing in at a real Dex, through a proxy that removes a path', skipFo
     await page.getByRole('button', { name: `Account: ${USER}` }).waitFor();
     await page.getByRole('treeitem', { name: 'limit' }).click();
     await page.locator('.plain', { hasText: '100' }).waitFor();
-    await page.getByText('This needs the role operator').first().waitFor();
+    await page.getByText('This action requires the operator role').first().waitFor();
     expect(page.url()).toContain(`${url}/`);
 
     const other = await goToDex('Password');

@@ -120,7 +120,7 @@ describe('the HTTP API over a fleet', skipFor(reason), () => {
   test('reads backups through a restorer exactly as from the repository', async () => {
     const { asOf: _, retention, ...timeline } = await ask<Timeline>(remote, 'clusters/prod/timeline');
     // Only the fleet knows it, because this repository has no recorded settings.
-    expect(retention?.en).toContain('240 fulls');
+    expect(retention?.en).toContain('240 full snapshots');
     expect(await ask<Timeline>(local, 'clusters/prod/timeline')).toMatchObject(timeline);
     const at = `clusters/prod/moments/${shop.before}@1`;
     await eventually(async () => expect(await ask<Opening>(remote, at)).toMatchObject({ state: 'open' }));

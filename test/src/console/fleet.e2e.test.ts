@@ -65,27 +65,27 @@ describe('the console beside a daemon', skipFor(reason), () => {
 
   test('leads by keyboard from the worst cluster to a backup, a pin and a restore', async () => {
     const page = await open({ viewport: { width: 1440, height: 900 } });
-    await page.getByRole('heading', { name: '1 of 2 clusters needs you' }).waitFor(WAIT_PAGE);
+    await page.getByRole('heading', { name: '1 of 2 clusters needs attention' }).waitFor(WAIT_PAGE);
     expect(await page.getByRole('row').nth(2).textContent()).toContain('gone');
     await checkPage(page, 'fleet');
     await page.keyboard.press('/');
     await page.keyboard.type('env=prod');
     await pressByKeyboard(page, page.getByRole('link', { name: 'shop', exact: true }));
 
-    await page.getByRole('cell', { name: 'Answers' }).waitFor(WAIT_PAGE);
+    await page.getByRole('cell', { name: 'Responding' }).waitFor(WAIT_PAGE);
     await page.goBack();
     await page.getByRole('link', { name: 'shop', exact: true }).waitFor();
     expect(await page.getByRole('searchbox').inputValue()).toBe('env=prod');
     await page.goForward();
-    await page.getByRole('cell', { name: 'Answers' }).waitFor(WAIT_PAGE);
+    await page.getByRole('cell', { name: 'Responding' }).waitFor(WAIT_PAGE);
     await checkPage(page, 'cluster');
-    await tabTo(page, page.getByLabel('Chosen moment').getByRole('textbox'));
+    await tabTo(page, page.getByLabel('Point in time').getByRole('textbox'));
     await page.keyboard.type('3');
     await page.keyboard.press('Enter');
     await pressByKeyboard(page, page.getByRole('link', { name: 'Pin…' }));
     await pressByKeyboard(page, page.getByRole('button', { name: 'Back up now', disabled: false }));
     await page.getByText('Started').waitFor();
-    await tabTo(page, page.getByLabel('Why keep it?'));
+    await tabTo(page, page.getByLabel('Reason for the pin'));
     await page.keyboard.type('before <b>the upgrade</b>');
     await page.keyboard.press('Enter');
     await page.getByText('before <b>the upgrade</b>').first().waitFor(WAIT_PAGE);
@@ -93,11 +93,11 @@ describe('the console beside a daemon', skipFor(reason), () => {
 
     await pressByKeyboard(page, page.getByRole('link', { name: 'Restore', exact: true }));
     await page.getByText('revision 3').first().waitFor(WAIT_PAGE);
-    await page.getByText(/^The cluster still runs/).waitFor(WAIT_PAGE);
+    await page.getByText(/^The cluster is still running/).waitFor(WAIT_PAGE);
     await checkPage(page, 'restore');
     expect(await page.locator('.command').textContent()).toContain('--revision 3');
     // New hosts may have other names and addresses than the lost ones.
-    await tabTo(page, page.getByLabel('Members, as for --initial-cluster of etcd'));
+    await tabTo(page, page.getByLabel('Members (etcd --initial-cluster)'));
     await page.keyboard.press('ControlOrMeta+A');
     await page.keyboard.type('m1');
     await page.getByText('Write each member as name=').waitFor();
@@ -142,16 +142,16 @@ describe('the console beside a daemon', skipFor(reason), () => {
     const page = await open({ viewport: { width: 1440, height: 900 } });
     await page.getByRole('link', { name: 'shop', exact: true }).click(WAIT_PAGE);
     await tab(page, 'Backups').click();
-    await page.getByText(/^Retention keeps .*fulls/).waitFor(WAIT_PAGE);
+    await page.getByText(/^Retention keeps .*full snapshots/).waitFor(WAIT_PAGE);
     const backUp = async (name: string, answer: string): Promise<void> => {
       await page.getByLabel('Name of the backup').fill(name);
       await page.getByRole('button', { name: 'Back up now' }).click();
       await page.getByText(answer).waitFor(WAIT_PAGE);
     };
     await backUp('two words', 'A name begins with a letter');
-    await backUp('pre-upgrade', 'Stored and pinned as pre-upgrade');
+    await backUp('pre-upgrade', 'Backed up and pinned as pre-upgrade');
     await page.getByRole('region', { name: 'Pins and retention' }).getByText('pre-upgrade').waitFor(WAIT_PAGE);
-    await backUp('pre-upgrade', 'A pin has this name already.');
+    await backUp('pre-upgrade', 'A pin with this name already exists.');
 
     const row = page.getByRole('row', { name: /pre-upgrade/ }).first();
     await row.getByRole('link', { name: 'See the keys' }).click();
@@ -167,7 +167,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.getByRole('radio', { name: /^pre-upgrade/ }).click(WAIT_PAGE);
     await page.getByRole('radio', { name: /^pre-upgrade/, checked: true }).waitFor(WAIT_PAGE);
     // The directory of m1 may hold an earlier restore.
-    await page.getByLabel('Members, as for --initial-cluster of etcd').fill('named=http://10.0.0.3:2380');
+    await page.getByLabel('Members (etcd --initial-cluster)').fill('named=http://10.0.0.3:2380');
     await page.locator('.command', { hasText: '--revision 4' }).waitFor(WAIT_PAGE);
     expect(page.url()).toContain('at=4%401');
     await page.close();
@@ -249,19 +249,20 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.getByRole('heading', { name: 'Undelete 24 keys below /config/' }).waitFor(WAIT_PAGE);
 
     await tab(page, 'Overview').click();
-    const intended = page.getByRole('button', { name: 'It was intended…' });
+    const intended = page.getByRole('button', { name: 'Acknowledge…' });
     const dialog = page.getByRole('dialog', { name: 'Acknowledge this deletion?' });
     const confirm = dialog.getByRole('button', { name: 'Acknowledge and release' });
     const pins = async (): Promise<Timeline['pins']> => (await ui.ask<Timeline>('clusters/shop/timeline')).pins;
     const pin = await eventually(async () => (await pins()).find(({ alarm }) => alarm !== undefined) ?? false, WAIT);
     const others = (await pins()).map(({ id }) => id).filter((id) => id !== pin.id);
+    await page.getByRole('button', { name: 'Before the deletion of 24 keys below /config/' }).waitFor(WAIT_PAGE);
 
     // A viewer gets only the command.
     const session = await ui.ask<object>('session');
     await page.route(/\/session\?/, (route) => route.fulfill({ json: { ...session, rights: ['see'] } }));
     await page.reload();
     await intended.click();
-    await dialog.getByText(/^You cannot release it/).waitFor();
+    await dialog.getByText(/^You cannot release the pin/).waitFor();
     expect(await confirm.count()).toBe(0);
     expect(await dialog.locator('code').textContent()).toContain(`etcd-ops unpin ${pin.id} --cluster-name shop --`);
     await page.unrouteAll();
@@ -309,7 +310,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
 
   test('an old answer is shown neither as now nor as safe', async () => {
     const page = await ui.open(browser, '#/members?cluster=shop');
-    const answers = page.getByRole('cell', { name: 'Answers' });
+    const answers = page.getByRole('cell', { name: 'Responding' });
     const now = page.getByRole('button', { name: 'Now', exact: true });
     await answers.waitFor();
     await now.waitFor();
@@ -317,13 +318,13 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.route(/\/api\//, () => undefined);
     await page.evaluate('{ const { now } = Date, from = now(); Date.now = () => from + (now() - from) * 1000; }');
     await page.getByRole('button', { name: /^As of/ }).waitFor();
-    await page.getByRole('heading', { level: 1, name: /^No answer; last seen/ }).waitFor();
+    await page.getByRole('heading', { level: 1, name: /^No response; last seen/ }).waitFor();
     expect([await now.count(), await answers.count()]).toEqual([0, 0]);
 
     await tab(page, 'Overview').click();
     await page.getByRole('heading', { level: 1, name: /^Checking this cluster|^It is not known/ }).waitFor();
     await tab(page, 'Members').click();
-    await page.getByText('Waiting for the answer').waitFor();
+    await page.getByText('Waiting for the server').waitFor();
     expect(await answers.count()).toBe(0);
   });
 
@@ -346,7 +347,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
     const page = await open();
     await page.getByRole('row', { name: /shop/ }).waitFor(WAIT_PAGE);
     await page.context().setOffline(true);
-    await page.getByText(/^No answer since/).waitFor(WAIT_PAGE);
+    await page.getByText(/^No response since/).waitFor(WAIT_PAGE);
     expect(await page.getByRole('row', { name: /shop/ }).count()).toBe(1);
     await checkPage(page, 'fleet-stale');
   });

@@ -50,7 +50,7 @@ test('by keyboard alone: the restorer on each host restores its member, a failed
   await onHosts.waitFor(WAIT_PAGE);
   await tabTo(page, page.getByRole('radio', { name: /^The whole cluster, 3/ }));
   await arrowTo(page, onHosts);
-  await typeByKeyboard(page, page.getByLabel('Directory on the restorer for all of them'), root);
+  await typeByKeyboard(page, page.getByLabel('Parent directory on the restorer'), root);
   const directories = page.locator('.host-restores code', { hasText: `${root}/restore-` });
   await directories.first().waitFor(WAIT_PAGE);
   const paths = await directories.allTextContents();

@@ -74,7 +74,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
 
   await using browser = await openBrowser();
   const page = await ui.open(browser, `#/timeline?cluster=${CLUSTER}&at=${at}`, { viewport: WIDE });
-  await page.getByRole('button', { name: 'Choose the moment before' }).first().waitFor();
+  await page.getByRole('button', { name: 'Go to just before' }).first().waitFor();
   await page.getByText(/about to delete .* disk \(shop\/orders\)/).waitFor();
   await pressByKeyboard(page, page.getByRole('link', { name: /^See the keys at/ }));
   await openInTree(page, /^shop/);
@@ -99,7 +99,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
     metadata: { uid: before.metadata.uid },
   });
   // The volume had been released, so it stays kept until its administrator has checked the disk.
-  await page.getByText(/^1 key is not as before/).waitFor();
+  await page.getByText(/^1 key was not restored/).waitFor();
   const disk = await call('GET', DISK);
   expect(disk).toMatchObject({ spec: { persistentVolumeReclaimPolicy: 'Retain' }, status: { phase: 'Bound' } });
   await call('PUT', DISK, { ...disk, spec: { ...(disk['spec'] as object), persistentVolumeReclaimPolicy: 'Delete' } });
@@ -225,7 +225,7 @@ async function checkLostPage(
   await page.context().setOffline(true);
   await goTo(page, path, words);
   await page
-    .getByText(/does not answer|No answer|connection/i)
+    .getByText(/does not (?:answer|respond)|No response|connection/i)
     .first()
     .waitFor();
   // All pages have the same notice, so the other theme is checked once.

@@ -100,7 +100,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await eventually(() => question.includes('not saved'));
     await page.getByRole('heading', { name: 'Edit limits' }).waitFor();
     await new Keys(etcd).put('config/limits', '{"requests":120}');
-    await page.getByText(/^Another writer changed this key at revision/).waitFor();
+    await page.getByText(/^Another client changed this key at revision/).waitFor();
     await checkPage(page, 'live-foreign');
     expect(await page.getByRole('button', { name: 'Save' }).isDisabled()).toBe(true);
     await pressByKeyboard(page, page.getByRole('button', { name: 'Compare with my text' }));
@@ -131,7 +131,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await press('New key');
     // The name has the focus.
     await page.keyboard.type('jobs/four');
-    await tabTo(page, page.getByLabel('Lifetime in seconds'));
+    await tabTo(page, page.getByLabel('TTL in seconds'));
     await page.keyboard.type('3600');
     await tabTo(page, page.getByRole('textbox', { name: 'Value' }));
     await page.keyboard.type('new');
@@ -164,7 +164,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await page.getByText('Deleted 4 keys under jobs/').waitFor();
     expect(await valueOf('jobs/one')).toBe('');
     await press('Undo');
-    await page.getByText('Undone: 4 keys as before').waitFor();
+    await page.getByText('Undone: 4 keys restored').waitFor();
     expect(await valueOf('jobs/one')).toBe('waits');
     expect(complaints).toEqual([]);
   });
@@ -185,7 +185,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
 
     await pressByKeyboard(page, then);
     await chosen.waitFor();
-    await page.getByRole('region', { name: 'Chosen moment' }).waitFor();
+    await page.getByRole('region', { name: 'Point in time' }).waitFor();
     await page.getByRole('heading', { name: 'motd' }).waitFor();
     await typeByKeyboard(page, search, 'one');
     await page.getByRole('button', { name: 'jobs/one' }).waitFor();
@@ -203,7 +203,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     // In a field, the letter would be text.
     await tabTo(page, chosen);
     await page.keyboard.press('n');
-    await page.getByRole('region', { name: 'Chosen moment' }).waitFor();
+    await page.getByRole('region', { name: 'Point in time' }).waitFor();
     await chosen.waitFor();
     expect(complaints).toEqual([]);
   });
@@ -281,7 +281,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
   test('by keyboard alone: shows changes as they happen, and what came during a pause', async () => {
     const { page, complaints } = await open({ viewport: { width: 1024, height: 800 } });
     await pressByKeyboard(page, page.getByRole('link', { name: 'Watch' }));
-    await typeByKeyboard(page, page.getByLabel('Keys that begin with'), 'live/');
+    await typeByKeyboard(page, page.getByLabel('Key prefix'), 'live/');
     // Until then, the page shows the watch of all keys.
     await Promise.all([page.waitForRequest(/watch\?prefix=live/), page.keyboard.press('Enter')]);
     await page.getByText(/^Nothing has changed since revision/).waitFor();
@@ -318,7 +318,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     expect(await valueOf('session/1')).toBe('');
 
     await pressByKeyboard(page, page.getByRole('link', { name: 'Members' }));
-    await page.getByRole('heading', { name: 'The member answers' }).waitFor();
+    await page.getByRole('heading', { name: 'The member responds' }).waitFor();
     await page.getByRole('rowheader', { name: /leader/ }).waitFor();
     await checkPage(page, 'live-members');
 
@@ -333,14 +333,14 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await page.getByRole('rowheader', { name: 'reader' }).waitFor();
     await enter(roles.first().getByLabel('Key').last(), 'config/');
     await page.keyboard.press('Enter');
-    await page.getByText('Read: all that begin with config/').waitFor();
+    await page.getByText('Read: prefix config/').waitFor();
     await enter(users.first().getByLabel('Name'), 'ann');
     await enter(users.first().getByLabel('Password'), 'secret');
     await page.keyboard.press('Enter');
     // The arrow only chooses the role.
-    await pressByKeyboard(page, page.getByLabel('Give a role: ann'), 'ArrowDown');
+    await pressByKeyboard(page, page.getByLabel('Grant a role: ann'), 'ArrowDown');
     await press('Add');
-    await page.getByRole('button', { name: 'Take reader from ann' }).waitFor();
+    await page.getByRole('button', { name: 'Revoke reader from ann' }).waitFor();
     await checkPage(page, 'live-users');
     expect(await etcd.etcdctl('user', 'get', 'ann')).toContain('reader');
     expect(await etcd.etcdctl('role', 'get', 'reader')).toContain('config/');

@@ -105,7 +105,7 @@ describe('signing in to the console', skipFor(reason), () => {
     await gateway.app.inject({ method: 'DELETE', url: '/api/v1/session?everywhere=true', headers: { cookie } });
     await typeByKeyboard(page, page.getByRole('searchbox'), 'limits');
     typed.resolve();
-    const over = page.getByRole('dialog', { name: 'Your session is over' });
+    const over = page.getByRole('dialog', { name: 'Your session has ended' });
     await over.waitFor();
     // The reader has not looked up yet.
     await page.keyboard.type(' of the shop ');

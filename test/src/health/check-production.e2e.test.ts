@@ -111,8 +111,8 @@ describe('`check` and the console, where the daemons have no private key', skipF
     const page = await ui.open(browser, '', WIDE);
     await page.getByRole('heading', { level: 1, name: /^All is well/ }).waitFor();
     await page.getByText(/^Restorable to/).waitFor();
-    await page.getByText(/^The backups are encrypted, and their content/).waitFor();
-    await page.getByText(/^Nothing proven .*: no private key/).waitFor();
+    await page.getByText(/^The backups are encrypted\. To show their contents/).waitFor();
+    await page.getByText(/^Not tested .*: no private key/).waitFor();
     expect(await page.getByRole('alert').count()).toBe(0);
 
     await Promise.all(others.map((host) => host.cutPower()));

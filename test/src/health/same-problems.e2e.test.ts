@@ -125,10 +125,10 @@ describe('status, check, the console and the operator name the same problems', s
       await checkPage(page, 'problems-cluster', { inOneTheme: true });
 
       await page.getByRole('link', { name: 'Restore', exact: true }).click();
-      await page.getByText(/^Only m1 still answers/).waitFor();
-      await page.getByRole('heading', { name: 'The same as a command' }).waitFor();
+      await page.getByText(/^Only m1 still responds/).waitFor();
+      await page.getByRole('heading', { name: 'Equivalent command' }).waitFor();
       await page.getByText('etcd-ops recover quorum --cluster-name prod').first().waitFor();
-      expect(await page.getByText('still runs').count()).toBe(0);
+      expect(await page.getByText('is still running').count()).toBe(0);
       await checkPage(page, 'problems-restore', { inOneTheme: true });
 
       await page.getByRole('link', { name: 'Keys', exact: true }).click();

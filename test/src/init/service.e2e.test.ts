@@ -117,7 +117,7 @@ describe('the service that init sets up behind a proxy', skipFor(missing), () =>
     await using ui = await enterUi(site.host.start(['ui']));
     await using browser = await openBrowser();
     const page = await ui.open(browser, '');
-    await page.getByText('All is well: etcd runs and is backed up').waitFor();
+    await page.getByText('All is well: etcd is running and backed up').waitFor();
     expect(await page.getByRole('button', { name: 'Test a restore now' }).count()).toBe(1);
   });
 

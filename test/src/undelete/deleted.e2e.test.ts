@@ -174,7 +174,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     await page
       .locator('.bursts li')
       .filter({ has: page.locator('strong.back') })
-      .getByText('Back again')
+      .getByText('Keys are back')
       .waitFor();
     await checkPage(page, 'deletion-back', { inOneTheme: true });
     await page.getByRole('link', { name: 'Deleted', exact: true }).click();

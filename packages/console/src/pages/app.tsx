@@ -25,7 +25,7 @@ import { FindLoss } from './timeline/find-loss.tsx';
 import { UndeletePage } from './undelete/undelete-page.tsx';
 import { StoredTimelinePage } from './timeline/stored-timeline-page.tsx';
 
-/** These pages show the running cluster. So does the keys page, unless a moment is chosen. */
+/** The pages that always show the running cluster. The keys page also shows it, unless a point in time is chosen. */
 const LIVE_PAGES: ReadonlySet<Page> = new Set(['watch', 'leases', 'users', 'members']);
 const LivePages = lazily(async () => (await import('./live/live-pages.tsx')).LivePages);
 
@@ -38,16 +38,18 @@ const TasksPage = lazily<object>(async () => (await import('./records/tasks-page
 const AuditPage = lazily<object>(async () => (await import('./records/audit-page.tsx')).AuditPage);
 
 /**
- * The console's router: shows a page of the fleet or of one cluster, as the URL says. A "place" is the parsed URL. Its `at` names a moment,
- * which is a past revision in the backups. Without `at`, pages show the present.
+ * The console's router. It shows a page of the fleet or of one cluster, depending on the URL.
+ *
+ * In the code, a `Place` is the parsed URL, and a `Moment` is a point in time, which is one revision in the backups. The `at` field of a
+ * place names the point in time to show. Without `at`, pages show the current state.
  */
 export function App(): ReactNode {
   const wanted = usePlace();
   const { data: session } = useSession();
   const only = useOnlyCluster(session?.hasFleet === true);
-  // The start page of a single cluster is its overview, which has the address `timeline`.
+  // The start page of a single cluster is its overview, whose route is `timeline`.
   const place = wanted.page === 'timeline' ? { ...wanted, cluster: wanted.cluster ?? only } : wanted;
-  // The list of a fleet does not need the names of its clusters first.
+  // The fleet-wide pages can be shown without waiting for the names of the clusters.
   const isList = ['fleet', 'tasks', 'audit'].includes(place.page) || place.cluster === undefined;
   return session?.hasFleet === true && isList ? <FleetPages page={place.page} /> : <PagesOfClusters place={place} />;
 }
@@ -75,7 +77,7 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
   const dialog = useRef<HTMLDialogElement>(null);
   const showShortcuts = (): void => dialog.current?.showModal();
   useShortcuts({ '?': showShortcuts });
-  // A cluster that the server does not reach has no such pages.
+  // Fall back to the keys page if the server has no access to the running cluster.
   const place = live?.state === 'none' && LIVE_PAGES.has(wanted.page) ? { ...wanted, page: 'keys' as const } : wanted;
   const isLive = live === undefined ? error instanceof ApiProblem : live.state !== 'none';
   const isFleet = clusters.some(({ source }) => source === 'fleet');
@@ -89,7 +91,9 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
   );
 }
 
-/** Returns the wanted page, or a default one if the cluster lacks it. The source `etcd` is a running cluster without backups. */
+/**
+ * Returns the requested page, or a default page if the cluster does not have it. The source `etcd` is a running cluster without backups.
+ */
 function pageOf(wanted: Page, source: Cluster['source'] | undefined): Page {
   if (source === 'etcd') {
     return ['timeline', 'backups', 'fleet', 'restore', 'deleted', 'undelete', 'rollback', 'tasks'].includes(wanted)
@@ -140,7 +144,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
   const browsing = useBrowsing(place);
   const hasMoment = page === 'keys' || page === 'usage';
   const isPresent = hasMoment ? (at ?? place.since ?? place.lost) === undefined : LIVE_PAGES.has(page);
-  // Without an answer of the server, the page of the backups tells what to do.
+  // If the server does not respond, show the backup pages, because they explain what to do.
   const isLive = isPresent && (live === undefined ? liveError instanceof ApiProblem : live.state === 'live');
   const isUnknown = isPresent && live === undefined && liveError === null;
   useShortcuts({
@@ -153,7 +157,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
     n: () =>
       go(at === undefined || LIVE_PAGES.has(page) ? placeAtMoment(place, lastAt.current) : placeAtPresent(place)),
   });
-  // Without a quorum, etcd lets these pages wait and then time out, which hides the cause.
+  // Without a quorum, the requests of these pages would hang and then time out, which hides the cause.
   const needsQuorum = isPresent && page !== 'members';
   const isInDoubt = needsQuorum && (live === undefined || liveError !== null);
   const { outages } = usePresentMembers(cluster, isInDoubt);
@@ -178,12 +182,12 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
       {timeline === undefined && page !== 'timeline' && !(isFleet && page === 'restore') && !isLive && !isUnknown ? (
         <PendingPage title={cluster} error={error} onRetry={() => void refetch()} />
       ) : (
-        // The first page of a fleet's cluster shows it below its verdict.
+        // The overview of a fleet's cluster shows this error itself, below its headline.
         error !== null &&
         !isLive &&
         !(isFleet && page === 'timeline') && <Failure error={error} onRetry={() => void refetch()} />
       )}
-      {/* Pages that open a moment show its failure themselves. If the timeline fails too, it does. */}
+      {/* Pages that open a point in time show this error themselves. If the timeline request fails too, only its error is shown. */}
       {moment.error !== null &&
         !hasMoment &&
         (page !== 'timeline' || (moment.error instanceof ApiProblem && error === null)) && (
@@ -201,19 +205,19 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
   );
 }
 
-/** The same page at a moment; the keys instead of a page that shows only the running cluster. */
+/** Returns the route of the same page at a point in time. Pages that show only the running cluster are replaced by the keys page. */
 function placeAtMoment(place: ClusterPlace, at: string | undefined): ClusterPlace {
   return at === undefined ? place : { ...place, page: LIVE_PAGES.has(place.page) ? 'keys' : place.page, at };
 }
 
-/** The pages about backups. */
+/** Shows the pages that read the backups. */
 function StoredPages(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;
   moment: Moment | undefined;
   browsing: Browsing;
   isFleet: boolean;
-  /** The running cluster is shown instead, or may be. */
+  /** Whether the running cluster is shown instead of the backups, or may be once its state has loaded. */
   isNow: boolean;
 }): ReactNode {
   const { place, timeline, moment, browsing, isFleet, isNow } = props;

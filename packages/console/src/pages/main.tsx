@@ -10,7 +10,7 @@ import { keepFocus } from './parts/keep-focus.ts';
 
 const SESSION_CODES = ['SIGN_IN_NEEDED', 'LINK_NEEDED'];
 
-/** Any request may find that the session has ended. Refetching the session then brings up the sign-in. */
+/** Refetches the session when a request shows that it has ended, which brings up the sign-in form. */
 function onError(error: Error): void {
   if (error instanceof ApiProblem && SESSION_CODES.includes(error.problem.code)) {
     void queries.invalidateQueries(SESSION_QUERIES);
@@ -21,7 +21,7 @@ const queries = new QueryClient({
   queryCache: new QueryCache({ onError }),
   mutationCache: new MutationCache({ onError }),
   defaultOptions: {
-    // The server is on this machine, so it answers without a network.
+    // Send requests even if the browser is offline, because the server may be on this machine.
     mutations: { networkMode: 'always' },
     queries: {
       networkMode: 'always',

@@ -9,7 +9,7 @@ const KEY = 'session';
 const PLACE = 'etcd-ops-place';
 export const SIGNED_OUT = '#/signed-out';
 
-/** Fetches the signed-in user, with the rights for one cluster, or without `cluster` for any. */
+/** Fetches the signed-in user and the user's permissions for `cluster`. Without `cluster`, it lists the permissions for any cluster. */
 export function useSession(cluster?: string): UseQueryResult<SessionFacts> {
   return useQuery({
     queryKey: [KEY, cluster],
@@ -25,7 +25,7 @@ export function useKnownSession(): SessionFacts | undefined {
   return useQueryClient().getQueryData<SessionFacts>([KEY, undefined]);
 }
 
-/** Returns a text whose commands can be pasted in the deployment of this console. */
+/** Rewrites the commands in a text with this deployment's command prefix, so that they can be pasted into a shell. */
 export function usePrefixedCommands(text: string): string {
   return withCommandPrefix(text, useKnownSession()?.commandPrefix ?? '');
 }

@@ -12,7 +12,7 @@ interface SignInFormProps {
   session: SessionFacts;
   /** Whether the form covers an open page, whose state must survive the sign-in. */
   isOverPage?: boolean;
-  /** Known name of the user. */
+  /** The user name, if it is already known. */
   user?: string | undefined;
   onDone: (session: SessionFacts) => void;
 }

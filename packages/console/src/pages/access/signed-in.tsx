@@ -9,10 +9,10 @@ import { returnToPlace, SESSION_QUERIES, SIGNED_OUT, signOut, useSession } from 
 import { SignInForm } from './sign-in-form.tsx';
 import { useAccessTexts } from './texts.ts';
 
-/** Longest delay of a timer in browsers; a longer one would fire at once. */
+/** The longest delay that browser timers support. A timer with a longer delay fires immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** Shows the pages to users who signed in. When the session ends later, the pages stay as they are behind a dialog. */
+/** Shows the pages to signed-in users. If the session ends later, a sign-in dialog covers the pages, which keep their state. */
 export function SignedIn({ children }: { children: ReactNode }): ReactNode {
   const { data: session, error, refetch } = useSession();
   const queries = useQueryClient();
@@ -61,10 +61,10 @@ interface SignInProps {
 
 function SignInPage({ session, onDone }: SignInProps): ReactNode {
   const texts = useAccessTexts();
-  // Renders again when the address changes.
+  // Subscribe to the URL, so that this component renders again when the URL changes.
   usePlace();
   const isSignedOut = location.hash === SIGNED_OUT;
-  // A link is printed in a terminal; there is nothing to fill in.
+  // A one-time link is printed in a terminal, so there is no sign-in form to show.
   const isLink = session.ways.includes('link');
   return (
     <main className="page entrance">
@@ -83,16 +83,16 @@ function SessionOver({ session, user, onDone }: SignInProps & { user: string }):
   const title = useRef<HTMLHeadingElement>(null);
   const queries = useQueryClient();
   const isLink = session.ways.includes('link');
-  /** Browsers close a dialog when Escape is pressed twice, whatever the page does about it. */
+  /** Opens the dialog. It may have to be reopened, because browsers always close a dialog when Escape is pressed twice. */
   const open = (): void => {
     dialog.current?.showModal();
-    // It opens by itself, perhaps in the middle of a word: no field may take letters that were meant for the page behind.
+    // Focus the title instead of a field. The dialog may open while the user is typing, and must not receive text meant for the page.
     title.current?.focus();
   };
   useEffect(() => {
     const { current } = dialog;
     open();
-    // People sign in again in another tab, too.
+    // Refetch the session, because the user may have signed in again in another tab.
     const refresh = (): void => void queries.invalidateQueries(SESSION_QUERIES);
     addEventListener('focus', refresh);
     return () => {

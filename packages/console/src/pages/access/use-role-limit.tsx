@@ -5,14 +5,14 @@ import { useSession } from './session.ts';
 import { useAccessTexts } from './texts.ts';
 
 interface RoleLimit {
-  /** The role of the user does not include the right for this cluster. */
+  /** Whether the user's role is missing the permission for this cluster. */
   isLimited: boolean;
-  /** The reason, to be shown beside the disabled buttons; they refer to it with `aria-describedby`. */
+  /** The explanation to show beside the disabled buttons, which refer to it with `aria-describedby`. */
   note: ReactNode;
   noteId: string | undefined;
 }
 
-/** Returns whether the user's role lacks a right, and a note that explains the disabled buttons. */
+/** Returns whether the user's role is missing a permission, and a note that explains the disabled buttons. */
 export function useRoleLimit(right: Right, cluster: string): RoleLimit {
   const texts = useAccessTexts();
   const id = useId();

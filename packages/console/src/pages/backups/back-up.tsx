@@ -10,7 +10,7 @@ import { Failure } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 
-/** Takes a full backup. With a name, it is pinned, as by `etcd-ops backup --name`. */
+/** The form that takes a full snapshot. A snapshot with a name is also pinned, as with `etcd-ops backup --name`. */
 export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pins'] }): ReactNode {
   const texts = useBackupTexts();
   const { language } = usePreferences();
@@ -30,12 +30,12 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
   });
   const submit = (): void => {
     const name = typed.trim();
-    // The services would refuse the name only after the backup.
+    // Validate the name here, because the services would reject it only after taking the snapshot.
     const found = pins.some((pin) => pin.name === name) ? texts.nameTaken : findMistake(name)?.[language];
     setMistake(found);
     if (found === undefined) backup.mutate(name);
   };
-  // A proxy may end the request while the server goes on, so the pin itself shows the success, too.
+  // A proxy may time out the request while the server continues, so the appearance of the pin also counts as success.
   const isCutOff = backup.isError && !(backup.error instanceof ApiProblem) && backup.variables !== '';
   const isDone = backup.isSuccess || (isCutOff && pins.some(({ name }) => name === backup.variables));
   const done = backup.variables ? texts.backedUp(backup.variables) : texts.started;

@@ -2,14 +2,14 @@ import type { Timeline } from '@etcd-ops/http-api';
 import { formatBytes, PROOF_WORDS } from '@etcd-ops/texts';
 import { useState, type ReactNode } from 'react';
 import { hrefOf } from '../base/place.ts';
-import { usePreferences, useTexts } from '../base/preferences.ts';
+import { usePreferences } from '../base/preferences.ts';
 import { typedTime } from '../base/times.ts';
+import { usePinLabel, type PinLabel } from '../deleted/use-alarm-pins.ts';
 import { Icon } from '../parts/icon.tsx';
 import { TableHead } from '../parts/table-head.tsx';
-import { pinWords } from '../timeline/overview.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 
-/** Older rows are drawn on request, because there may be thousands. */
+/** The number of rows shown at first. Older rows are rendered on request, because there may be thousands. */
 const FIRST_ROWS = 12;
 
 interface ListProps {
@@ -17,9 +17,10 @@ interface ListProps {
   timeline: Timeline;
 }
 
-/** Lists the full snapshots with their pins and proofs, newest first. Each leads to its restore and to its keys. */
+/** Lists the full snapshots with their pins and verification results, newest first. Each row links to a restore and to its keys. */
 export function BackupList({ cluster, timeline }: ListProps): ReactNode {
   const texts = useBackupTexts();
+  const pinLabel = usePinLabel(cluster, timeline);
   const [showsAll, setShowsAll] = useState(false);
   const { fulls } = timeline;
   if (fulls.length === 0) return undefined;
@@ -31,7 +32,13 @@ export function BackupList({ cluster, timeline }: ListProps): ReactNode {
         <TableHead columns={texts.columns} hasActions />
         <tbody>
           {shown.map((full) => (
-            <Row key={full.key ?? `${full.revision} ${full.time}`} cluster={cluster} timeline={timeline} full={full} />
+            <Row
+              key={full.key ?? `${full.revision} ${full.time}`}
+              cluster={cluster}
+              timeline={timeline}
+              full={full}
+              pinLabel={pinLabel}
+            />
           ))}
         </tbody>
       </table>
@@ -52,9 +59,14 @@ export function BackupList({ cluster, timeline }: ListProps): ReactNode {
   );
 }
 
-function Row({ cluster, timeline: { pins, forks }, full }: ListProps & { full: Timeline['fulls'][number] }): ReactNode {
+function Row({
+  cluster,
+  timeline: { pins, forks },
+  full,
+  pinLabel,
+}: ListProps & { full: Timeline['fulls'][number]; pinLabel: PinLabel }): ReactNode {
   const { key, time, revision, timeline, bytes, isEncrypted, isLeaving, proofs } = full;
-  const [texts, common] = [useBackupTexts(), useTexts()];
+  const texts = useBackupTexts();
   const { language } = usePreferences();
   const at = `${revision}@${timeline}`;
   return (
@@ -69,7 +81,7 @@ function Row({ cluster, timeline: { pins, forks }, full }: ListProps & { full: T
           .filter((pin) => pin.revision === revision && pin.timeline === timeline)
           .map((pin) => (
             <div key={pin.id}>
-              <Icon sign="flag" /> {pinWords(pin, common)}
+              <Icon sign="flag" /> {pinLabel(pin)}
             </div>
           ))}
       </td>

@@ -3,7 +3,8 @@ import { count } from '../base/texts-en.ts';
 
 const EN = {
   title: (fulls: number) => count(fulls, 'full snapshot'),
-  about: (time: string) => `As of ${time}. To choose a point in time between two snapshots, use the timeline on the Overview page.`,
+  about: (time: string) =>
+    `As of ${time}. To choose a point in time between two snapshots, use the timeline on the Overview page.`,
   columns: ['Taken', 'Contents', 'Size', 'Verification'],
   state: (revision: string, timeline: number | undefined) =>
     `Revision ${revision}${timeline === undefined ? '' : ` of timeline ${timeline}`}`,
@@ -29,7 +30,8 @@ const EN = {
   pinName: 'Name (optional)',
   pinReason: 'Reason for the pin',
   pin: (moment: string) => `Pin ${moment}`,
-  chooseToPin: 'A pin keeps a point in time restorable, regardless of retention. Choose the point in time on the Overview page.',
+  chooseToPin:
+    'A pin keeps a point in time restorable, regardless of retention. Choose the point in time on the Overview page.',
   noPins: 'Nothing is pinned.',
   leaving: (fulls: number, oldest: string) =>
     fulls === 1

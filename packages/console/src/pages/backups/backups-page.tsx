@@ -8,12 +8,12 @@ import { BackupList } from './backup-list.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 import { Pins } from './pins.tsx';
 
-/** The full backups of a cluster, with its pins and its retention. */
+/** The page that lists a cluster's full snapshots, pins and retention policy. */
 export function BackupsPage(props: {
   place: ClusterPlace;
   timeline: Timeline;
   moment: Moment | undefined;
-  /** A daemon or a fleet takes orders for backups and pins. */
+  /** Whether a daemon or a fleet is available to take backups and create pins. */
   hasServices: boolean;
 }): ReactNode {
   const { place, timeline, moment, hasServices } = props;

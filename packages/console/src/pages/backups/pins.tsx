@@ -3,17 +3,17 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, clusterPath } from '../base/api.ts';
-import { usePreferences, useTexts } from '../base/preferences.ts';
+import { usePreferences } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
+import { usePinLabel } from '../deleted/use-alarm-pins.ts';
 import { Failure } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
-import { pinWords } from '../timeline/overview.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 import { ReleasePin } from './release-pin.tsx';
 
-/** Lists, adds and releases pins. A pin keeps one revision (a moment) restorable, regardless of retention. */
+/** Lists, adds and releases pins. A pin keeps one revision restorable, regardless of retention. */
 export function Pins(props: {
   cluster: string;
   timeline: Timeline;
@@ -22,7 +22,7 @@ export function Pins(props: {
 }): ReactNode {
   const { cluster, timeline, moment, hasServices } = props;
   const texts = useBackupTexts();
-  const common = useTexts();
+  const pinLabel = usePinLabel(cluster, timeline);
   const { language } = usePreferences();
   const nameOf = useMomentName();
   const queries = useQueryClient();
@@ -52,12 +52,12 @@ export function Pins(props: {
         {timeline.pins.map((one) => (
           <li key={one.id}>
             <span>
-              <Icon sign="flag" /> {nameOf(one)}: {pinWords(one, common)}
+              <Icon sign="flag" /> {nameOf(one)}: {pinLabel(one)}
             </span>
             <ReleasePin
               cluster={cluster}
               pin={one}
-              subject={pinWords(one, common)}
+              subject={pinLabel(one)}
               command={one.unpinCommand}
               purpose="release"
             />
@@ -94,12 +94,12 @@ export function Pins(props: {
   );
 }
 
-/** The form is below the list of backups, and a reader who has chosen a moment comes for it. */
+/** Scrolls the pin form into view. It is below the list of backups, and a user who has chosen a point in time came to use it. */
 function reveal(field: HTMLElement | null): void {
   field?.scrollIntoView({ block: 'nearest' });
 }
 
-/** Says how many full snapshots retention removes next. */
+/** Shows how many full snapshots retention will delete next. */
 function RetentionNotice({ timeline }: { timeline: Timeline }): ReactNode {
   const texts = useBackupTexts();
   const { language } = usePreferences();

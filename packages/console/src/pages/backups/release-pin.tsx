@@ -57,12 +57,12 @@ interface ReleaseProps {
   pin: { id: string; revision: number };
   /** Names the pin or the deletion in the dialog. */
   subject: string;
-  /** By default, the command finds the backups by the name of the cluster. */
+  /** The `unpin` command to show. The default command finds the backups by the cluster name. */
   command: readonly string[] | undefined;
   purpose: 'acknowledge' | 'release';
 }
 
-/** A button that releases a pin after a confirmation, as `etcd-ops unpin` does. For the pin of an alarm, that acknowledges the deletion. */
+/** A button that releases a pin after a confirmation, like `etcd-ops unpin`. Releasing the pin of an alarm acknowledges the deletion. */
 export function ReleasePin(props: ReleaseProps): ReactNode {
   const { cluster, pin, purpose } = props;
   const texts = useReleaseTexts()[purpose];

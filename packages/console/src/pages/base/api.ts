@@ -3,7 +3,7 @@ import { withShownTimes } from '@etcd-ops/texts';
 import { LOCAL_ZONE } from '@etcd-ops/texts/parse';
 import { BROWSER_LANGUAGE, preferences, TEXTS } from './preferences.ts';
 
-/** A failure described by the server. */
+/** An error response of the HTTP API. */
 export class ApiProblem extends Error {
   readonly problem: Problem;
 
@@ -13,22 +13,22 @@ export class ApiProblem extends Error {
   }
 }
 
-/** The code is in `assets/` below the root of the console, which a proxy may serve at any path. */
+/** The root path of the console. It is derived from this script's URL in `assets/`, because a proxy may serve the console at any path. */
 export const ROOT_PATH = new URL(import.meta.url).pathname.replace(/assets\/[^/]*$/, '');
 
 type Query = Readonly<Record<string, string | number | undefined>>;
 
 /**
  * Sends a request to the HTTP API.
- * @throws ApiProblem; TypeError when the server does not answer.
+ * @throws ApiProblem for an error response, or TypeError if the server does not respond.
  */
 export async function ask<Answer>(path: string, query: Query = {}, body?: object, method = 'POST'): Promise<Answer> {
   return (await (await send(path, query, body, method)).json()) as Answer;
 }
 
 /**
- * Sends a request whose answer has a line of JSON for each step of the work, and yields them as they come.
- * @throws as `ask`.
+ * Sends a request whose response has one line of JSON for each step of the work, and yields the lines as they arrive.
+ * @throws The same errors as `ask`.
  */
 export async function* askLines<Line>(path: string, body: object): AsyncGenerator<Line, void, undefined> {
   const reader = (await send(path, {}, body, 'POST')).body!.pipeThrough(new TextDecoderStream()).getReader();
@@ -45,7 +45,7 @@ export async function* askLines<Line>(path: string, body: object): AsyncGenerato
 async function send(path: string, query: Query, body: object | undefined, method: string): Promise<Response> {
   const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
   const { language } = preferences();
-  // A custom header would keep the browser from using the responses that it preloaded with the page.
+  // Send the header only if needed, because a custom header stops the browser from using the responses that it preloaded.
   const headers: HeadersInit = language === BROWSER_LANGUAGE ? {} : { 'accept-language': language };
   const answer = await fetch(`${ROOT_PATH}api/v1/${path}?${new URLSearchParams(given).toString()}`, {
     ...(body === undefined
@@ -60,7 +60,7 @@ async function send(path: string, query: Query, body: object | undefined, method
 export async function failureOf(answer: Response): Promise<Error> {
   const problem = (await answer.json().catch(() => undefined)) as Partial<Problem> | null | undefined;
   if (typeof problem?.code === 'string' && typeof problem.remedy === 'string') {
-    // Times are typed in the zone of the browser, which the server does not know.
+    // Show the times in the browser's time zone, in which the user also types them. The server does not know that zone.
     for (const part of ['title', 'detail', 'remedy'] as const) {
       problem[part] &&= withShownTimes(problem[part], LOCAL_ZONE);
     }

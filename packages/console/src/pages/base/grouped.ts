@@ -1,6 +1,6 @@
 /**
- * Writes a whole number with groups of three digits, as both languages do: `48,210,377`. The first `toLocaleString` takes a browser up to a
- * tenth of a second, which the first page does without.
+ * Formats an integer with thousands separators, such as `48,210,377`, which suits both languages. It avoids `toLocaleString`, whose first
+ * call would delay the first page by up to 0.1 s.
  */
 export function grouped(value: number): string {
   return String(value).replaceAll(/\B(?=(?:\d{3})+$)/g, ',');

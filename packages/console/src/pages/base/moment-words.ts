@@ -1,7 +1,7 @@
 import { localize, type Language } from '@etcd-ops/texts';
 import { parseMomentWord, TimeError, withNewestRevision } from '@etcd-ops/texts/parse';
 
-/** The point in a cluster's history that the user typed. `beforeDelete` means just before the newest deletion below the prefix. */
+/** The point in time that the user typed. `beforeDelete` means just before the newest deletion under the prefix. */
 export type MomentWords =
   | { kind: 'time'; timeMs: number }
   | { kind: 'revision'; revision: number; timeline?: number }
@@ -10,18 +10,21 @@ export type MomentWords =
 
 export interface TypedMoment {
   words?: MomentWords;
-  /** Why a text that resembles a time names none. */
+  /** The reason why a text that looks like a time is not a valid time. */
   cause?: string;
 }
 
 interface Context {
   nowMs: number;
   language: Language;
-  /** A revision of the cluster, to tell Unix times from revisions. */
+  /** A known revision of the cluster, which helps to distinguish Unix times from revisions. */
   revision?: number | undefined;
 }
 
-/** Parses a time, a revision or a pin as the commands do, or `before delete` (`删除前`) and a prefix. Times without a zone are in the reader's zone. */
+/**
+ * Parses a time, a revision or a pin name as the commands do, or `before delete` (`删除前`) followed by a prefix. Times without a time zone
+ * are in the user's zone.
+ */
 export function parseMoment(typed: string, { nowMs, language, revision = 0 }: Context): TypedMoment {
   const prefix = /^(?:before[ -]delete\s+|删除前\s*)(\S.*)$/i.exec(typed.trim())?.[1];
   if (prefix !== undefined) return { words: { kind: 'beforeDelete', prefix } };

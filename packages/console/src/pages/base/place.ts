@@ -24,24 +24,24 @@ export type Page = (typeof PAGES)[number];
 export interface Place {
   page: Page;
   cluster?: string | undefined;
-  /** The chosen moment as `revision@timeline`, such as `48210377@2`. Without it, the page shows the current state. */
+  /** The chosen point in time as `revision@timeline`, such as `48210377@2`. Without it, the page shows the current state. */
   at?: string | undefined;
   key?: string | undefined;
   /** The selected keys as JSON, such as `{"namespace":"shop"}` or `{"prefix":"/config/"}`. */
   select?: string | undefined;
-  /** On the page of a rollback: only this Helm release. */
+  /** On the rollback page: the Helm release to which the rollback is limited. */
   release?: string | undefined;
   /** On the watch page: the prefix of the watched keys. */
   prefix?: string | undefined;
-  /** Another moment, to compare with. */
+  /** A second point in time to compare with. */
   since?: string | undefined;
-  /** On the page of usage: how it is divided, and the part that is open. */
+  /** On the usage page: how the keys are grouped, and which group is open. */
   by?: string | undefined;
   node?: string | undefined;
-  /** On the list of clusters: the words and the state that they must have. On the page of keys: what to search for. */
+  /** On the cluster list: the text and state to filter by. On the keys page: the search text. */
   find?: string | undefined;
   state?: string | undefined;
-  /** On the page of keys: a time at which most keys were found missing. The page looks for their deletion. */
+  /** On the keys page: a time at which most keys were found to be missing. The page then looks for the deletion that removed them. */
   lost?: string | undefined;
 }
 
@@ -62,7 +62,7 @@ const QUERY_PARAMETERS = [
 
 export type ClusterPlace = Place & { cluster: string };
 
-/** These pages plan a write of keys that were chosen on the page of keys. */
+/** Returns whether a page plans an undelete or rollback of keys that were chosen on the keys page. */
 export function isPlanPage(page: Page): boolean {
   return page === 'undelete' || page === 'rollback';
 }
@@ -71,7 +71,7 @@ export function parsePlace(hash: string): Place {
   const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?');
   const words = new URLSearchParams(query);
   const word = (name: string): string | undefined => words.get(name) ?? undefined;
-  // Links from 0.2 call that page `return`.
+  // Links created by version 0.2 call the undelete page `return`.
   const page = path === 'return' ? 'undelete' : (PAGES.find((one) => one === path) ?? 'timeline');
   return { page, ...Object.fromEntries(QUERY_PARAMETERS.map((name) => [name, word(name)])) };
 }
@@ -85,7 +85,7 @@ export function go(place: Place): void {
   location.hash = hrefOf(place);
 }
 
-/** Changes the address without a new history entry, for frequent small changes. */
+/** Changes the URL without adding a history entry, for frequent small changes. */
 export function adjust(place: Place): void {
   history.replaceState(history.state, '', hrefOf(place));
   dispatchEvent(new HashChangeEvent('hashchange'));
@@ -94,7 +94,7 @@ export function adjust(place: Place): void {
 function subscribe(listener: () => void): () => void {
   const onChange = (): void => {
     const hash = unsavedHash();
-    // The browser has changed the address already, also for its back button: a refusal restores it.
+    // The browser has already changed the URL, so put the old one back if the user decides to stay.
     if (hash !== undefined && hash !== location.hash && !mayLeave()) history.replaceState(null, '', hash);
     listener();
   };

@@ -4,15 +4,15 @@ import { TEXTS_ZH } from './texts-zh.ts';
 
 export type Language = 'en' | 'zh';
 
-/** Settings that the browser stores. They contain no data of a cluster. */
+/** The settings that the browser stores. They contain no cluster data. */
 interface Preferences {
   language: Language;
-  /** Undefined: the system's theme. */
+  /** The color theme. If it is undefined, the system's theme applies. */
   theme: 'light' | 'dark' | undefined;
   shortcuts: boolean;
 }
 
-/** The values of the attribute `lang`. */
+/** The value of the HTML `lang` attribute for each language. */
 export const LANGUAGE_TAGS: Readonly<Record<Language, string>> = { en: 'en', zh: 'zh-CN' };
 export const TEXTS: Readonly<Record<Language, Texts>> = { en: TEXTS_EN, zh: TEXTS_ZH };
 
@@ -65,7 +65,7 @@ export function usePreferences(): Preferences {
   return useSyncExternalStore(subscribe, preferences);
 }
 
-/** Returns the hook that gives a page its texts in the reader's language. */
+/** Creates a hook that returns a page's texts in the user's language. */
 export function textsHook<Table>(tables: Readonly<Record<Language, Table>>): () => Table {
   return () => tables[usePreferences().language];
 }

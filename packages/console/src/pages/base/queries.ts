@@ -21,13 +21,13 @@ export function useTimeline(cluster: string): Repeated<Timeline> {
     queryFn: async () => await ask<Timeline>(clusterPath(cluster, 'timeline')),
     refetchInterval: TIMELINE_POLL_MS,
     refetchOnWindowFocus: true,
-    // Its newest backup stands for the present, so a later visit must not begin with this answer.
+    // Do not cache the response: its newest backup represents "now", and would be outdated at a later visit.
     gcTime: 0,
   });
   return useRepeated(query);
 }
 
-/** Fetches the details of a moment, which is one revision in the backups. `at` is its id, `revision@timeline`. */
+/** Fetches the details of a point in time. `at` is its id, `revision@timeline`. */
 export function useMoment(cluster: string, at: string | undefined): UseQueryResult<Moment> {
   const [revision, timeline] = (at ?? '').split('@');
   return useQuery({
@@ -38,7 +38,7 @@ export function useMoment(cluster: string, at: string | undefined): UseQueryResu
   });
 }
 
-/** Has the server restore a moment so that its keys can be read, and polls the progress. */
+/** Asks the server to restore a point in time so that its keys can be read, and polls the progress. */
 export function useOpening(cluster: string, at: string | undefined): UseQueryResult<Opening> {
   return useQuery({
     queryKey: ['opening', cluster, at],
@@ -51,7 +51,7 @@ export function useOpening(cluster: string, at: string | undefined): UseQueryRes
   });
 }
 
-/** Returns the id of the moment that was newest when the page opened. It stays fixed, so that new backups do not change the page. */
+/** Returns the id of the point in time that was newest when the page opened. It stays fixed, so that new backups do not change the page. */
 export function useNow(timeline: Timeline | undefined): string | undefined {
   const [now, setNow] = useState<string>();
   const newest = timeline?.newest;

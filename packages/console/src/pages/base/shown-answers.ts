@@ -12,7 +12,7 @@ function notify(): void {
   for (const listener of listeners) listener();
 }
 
-/** Registers the time of an answer that the page shows as the present, so that the bar above the page can date it. */
+/** Registers when the data on the page was received, so that the bar above the page can show its age. */
 export function useShownAnswer(answeredMs: number | undefined): void {
   useLayoutEffect(() => {
     if (answeredMs === undefined) return undefined;
@@ -26,7 +26,7 @@ export function useShownAnswer(answeredMs: number | undefined): void {
   }, [answeredMs]);
 }
 
-/** Returns the time of the oldest registered answer, or Infinity without any. */
+/** Returns the time of the oldest registered response, or Infinity if there is none. */
 export function useOldestAnswer(): number {
   return useSyncExternalStore(subscribe, () => Math.min(...[...shown].map(({ answeredMs }) => answeredMs)));
 }

@@ -61,7 +61,9 @@ export const TEXTS_EN = {
   nothingRestorable: 'Nothing can be restored yet',
   nothingRestorableWhy: 'The store has no complete full snapshot.',
   anySince: (time: string, gaps: number) =>
-    gaps === 0 ? `Every change since ${time} is backed up.` : `Every change since ${time} is backed up, except for ${count(gaps, 'gap')}.`,
+    gaps === 0
+      ? `Every change since ${time} is backed up.`
+      : `Every change since ${time} is backed up, except for ${count(gaps, 'gap')}.`,
   fileHolds: (from: string, to: string) => `Revisions ${from} to ${to}`,
   fileHoldsWhy: 'A snapshot file has no timestamps, so choose a revision.',
   range: 'Range',
@@ -197,7 +199,9 @@ export const TEXTS_EN = {
   before: (time: string) => `before ${time}`,
 
   allVersions: (value: number) =>
-    value === 0 ? 'The backups have no version of this key.' : `${count(value, 'version')}, as far back as the backups go.`,
+    value === 0
+      ? 'The backups have no version of this key.'
+      : `${count(value, 'version')}, as far back as the backups go.`,
 
   undeleteTitle: (what: string) => `Undelete ${what}`,
   everything: 'every key',
@@ -256,7 +260,10 @@ export const TEXTS_EN = {
     'Run the command on a machine that can reach the cluster. Add --endpoints if etcd is not at 127.0.0.1:2379. The command compares the backup with the running cluster again, shows its plan, and asks for confirmation.',
   commandHereWhy:
     'Run the command on the machine that runs this console. It compares the backup with the running cluster again, shows its plan, and asks for confirmation.',
-  promises: ['Keys that change in the meantime are reported, not overwritten.', 'The current state stays in the backups.'],
+  promises: [
+    'Keys that change in the meantime are reported, not overwritten.',
+    'The current state stays in the backups.',
+  ],
 
   shortcutsOn: 'Enable letter shortcuts',
   fleetShortcut: ['g f', 'All clusters'] as readonly [string, string],

@@ -7,7 +7,7 @@ const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 
 const LOCALES = { en: 'en-GB', zh: 'zh-CN' } as const;
-/** Written out here, because the first use of `Intl` takes a browser up to a tenth of a second, which the first page does without. */
+/** The names of the weekdays. They are listed here because the first use of `Intl` would delay the first page by up to 0.1 s. */
 const WEEKDAYS = {
   en: ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'],
   zh: ['周日', '周一', '周二', '周三', '周四', '周五', '周六'],
@@ -16,7 +16,7 @@ const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sept', 
 
 const two = (value: number): string => String(value).padStart(2, '0');
 
-/** Today `02:58:40`, within a week `Sat 21:14:08`, this year `14 Dec 09:15`, else `2025-12-14 09:15`. */
+/** Formats a time as `02:58:40` for today, `Sat 21:14:08` within a week, `14 Dec 09:15` this year, and otherwise `2025-12-14 09:15`. */
 export function shortTime(timeMs: number, language: Language, nowMs = Date.now()): string {
   const [time, now] = [new Date(timeMs), new Date(nowMs)];
   const clock = `${clockTime(timeMs)}:${two(time.getSeconds())}`;
@@ -27,7 +27,7 @@ export function shortTime(timeMs: number, language: Language, nowMs = Date.now()
   return `${typedTime(timeMs).slice(0, 10)} ${clockTime(timeMs)}`;
 }
 
-/** A short time with the zone of the reader: `02:58:40 GMT+1`. */
+/** Formats a short time with the user's time zone, such as `02:58:40 GMT+1`. */
 export function zonedTime(timeMs: number, language: Language): string {
   return `${shortTime(timeMs, language)} ${zoneName(timeMs)}`;
 }

@@ -1,21 +1,21 @@
 import { useEffect } from 'react';
 
 interface Unsaved {
-  /** Asked before the text is lost. */
+  /** The question to ask before the text is discarded. */
   question: string;
-  /** Address of the page on which the text was typed. */
+  /** The URL hash of the page on which the text was typed. */
   hash: string;
 }
 
-/** The page shows one editor at a time. */
+/** The unsaved text, if any. One variable is enough, because the page shows one editor at a time. */
 let unsaved: Unsaved | undefined;
 
-/** Asks before the reader leaves a page with text that is not saved. */
+/** Asks for confirmation before the user leaves a page with unsaved text. */
 export function useUnsaved(isUnsaved: boolean, question: string): void {
   useEffect(() => {
     if (!isUnsaved) return undefined;
     unsaved = { question, hash: location.hash };
-    // For a closed or reloaded page, browsers ask in their own words.
+    // When a page is closed or reloaded, browsers show their own question instead of ours.
     const onUnload = (event: BeforeUnloadEvent): void => {
       if (unsaved !== undefined) event.preventDefault();
     };
@@ -27,12 +27,12 @@ export function useUnsaved(isUnsaved: boolean, question: string): void {
   }, [isUnsaved, question]);
 }
 
-/** Returns the address of the page with unsaved text; undefined: there is none. */
+/** Returns the URL hash of the page with unsaved text, or undefined if there is none. */
 export function unsavedHash(): string | undefined {
   return unsaved?.hash;
 }
 
-/** Returns true when there is no unsaved text, or when the reader agrees to lose it. */
+/** Returns true if there is no unsaved text, or if the user agrees to discard it. */
 export function mayLeave(): boolean {
   if (unsaved !== undefined && !confirm(unsaved.question)) return false;
   forgetUnsaved();

@@ -1,7 +1,7 @@
 import { useSyncExternalStore } from 'react';
 
 const SECOND_MS = 1_000;
-/** An older answer does not count as the present. This leaves room for the pause of a poll, and for a member that times out. */
+/** The age after which a response no longer counts as current. It allows for the polling interval and for a member that times out. */
 const PRESENT_MS = 20_000;
 
 let nowMs = Date.now();
@@ -13,11 +13,11 @@ function tick(): void {
   for (const one of listeners) one();
 }
 
-/** All ages on the page share one timer, so the page renders once a second. */
+/** Subscribes to the timer that all displayed ages share, so that the page renders only once a second. */
 function subscribe(listener: () => void): () => void {
   listeners.add(listener);
   timer ??= setInterval(tick, SECOND_MS);
-  // Browsers slow down the timers of a hidden tab.
+  // Update as soon as the tab becomes visible, because browsers slow down the timers of hidden tabs.
   document.addEventListener('visibilitychange', tick);
   return () => {
     listeners.delete(listener);
@@ -39,7 +39,7 @@ export function useClock(): number {
   return useSyncExternalStore(subscribe, read);
 }
 
-/** Returns whether an answer of that time is too old to stand for the present. The caller renders again only when that changes. */
+/** Returns whether a response is too old to count as current. The caller renders again only when the result changes. */
 export function useIsOld(answeredMs: number | undefined): boolean {
   return useSyncExternalStore(subscribe, () => answeredMs !== undefined && read() - answeredMs > PRESENT_MS);
 }

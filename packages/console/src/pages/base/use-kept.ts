@@ -2,10 +2,10 @@ import { useEffect, useState, type Dispatch, type SetStateAction } from 'react';
 import { parsePlace } from './place.ts';
 
 /**
- * Like `useState`, but stored in the browser's history entry: it survives a reload and the back button, and a link starts without it. The
- * browser writes it to disk, so it must hold no etcd value.
- * @param revive Repairs what JSON does not keep.
- * @param cluster Needed by pages that are also shown at an address without a cluster.
+ * Works like `useState`, but stores the value in the browser's history entry. The value survives a reload and the back button, and is reset
+ * when a link is followed. The browser writes it to disk, so it must not contain an etcd value.
+ * @param revive Rebuilds the parts of the value that JSON does not preserve.
+ * @param cluster Needed by pages whose URL may not name the cluster.
  */
 export function useKept<Value>(
   name: string,
@@ -13,7 +13,7 @@ export function useKept<Value>(
   revive: (kept: Value) => Value = (kept) => kept,
   cluster?: string,
 ): [Value, Dispatch<SetStateAction<Value>>] {
-  // A page may be drawn once more when the address already names another cluster, which must not get its state.
+  // Fix the key at mount time. A page may render once more after the URL names another cluster, which must not inherit this state.
   const [own] = useState(() => `${cluster ?? parsePlace(location.hash).cluster}/${name}`);
   const [value, setValue] = useState(() => {
     const kept = keptState()[own];

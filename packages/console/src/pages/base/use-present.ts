@@ -4,20 +4,20 @@ import { useShownAnswer } from './shown-answers.ts';
 import { useIsOld } from './use-clock.ts';
 import { useRepeated, type Repeated } from './use-repeated.ts';
 
-/** A page may open with a cached answer up to this age, which is the longest pause between two polls. */
+/** The maximum age of a cached response with which a page may open. It equals the longest polling interval. */
 const CACHED_MS_MAX = 5_000;
 
 export interface Present<Data> extends Repeated<Data> {
-  /** The data may no longer hold: the last request failed, the next one hangs, or the tab was asleep. */
+  /** Whether the data may be stale, because the last request failed, the next one hangs, or the tab was suspended. */
   isOld: boolean;
 }
 
-/** Queries a present state. The cached answer of an earlier visit is returned only together with the failure to refresh it. */
+/** Queries the current state. A cached response from an earlier visit is returned only if refreshing it fails, together with the error. */
 export function usePresent<Data>(options: UseQueryOptions<Data> & { enabled?: boolean }): Present<Data> {
   const { enabled = true, refetchInterval } = options;
   const openedMs = useMemo(() => (enabled ? Date.now() : Infinity), [enabled]);
   const query = useRepeated(useQuery({ refetchOnWindowFocus: refetchInterval !== undefined, ...options }));
-  // Placeholder data has no time, and is as old as the answer before it.
+  // Placeholder data has no timestamp, so it inherits that of the previous response.
   const lastMs = useRef(0);
   lastMs.current = query.dataUpdatedAt || lastMs.current;
   const dataUpdatedAt = lastMs.current;

@@ -4,7 +4,6 @@ import type { ReactNode } from 'react';
 import { ReleasePin } from '../backups/release-pin.tsx';
 import { ApiProblem } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
-import { useTexts } from '../base/preferences.ts';
 import { useTimeline } from '../base/queries.ts';
 import { placesOfDeletion } from '../fleet/deletion-places.ts';
 import { Stale } from '../fleet/fleet-page.tsx';
@@ -26,10 +25,10 @@ import { Tasks } from './tasks.tsx';
 import { useClusterState } from './use-cluster-state.ts';
 import { useSeenMembers, type SeenMembers } from './use-seen-members.ts';
 
-/** The problems with which the services report that backups do not reach the store. */
+/** The ids of the problems that mean that backups do not reach the store. */
 const UPLOAD_PROBLEMS = new Set(['store-unreadable', 'not-stored', 'backup-fails']);
 
-/** The first page of a cluster in a fleet: whether it is safe, its problems, its timeline and its state. */
+/** The overview page of a cluster in a fleet. It shows whether the cluster is safe, and then its problems, timeline and state. */
 export function ClusterPage(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;
@@ -37,7 +36,7 @@ export function ClusterPage(props: {
 }): ReactNode {
   const { place, timeline, moment } = props;
   const { cluster } = place;
-  const [texts, common] = [useSafetyTexts(), useTexts()];
+  const texts = useSafetyTexts();
   const state = useClusterState(cluster);
   const { data, error, isOld, dataUpdatedAt } = state;
   const refetch = (): void => void state.refetch();
@@ -58,7 +57,7 @@ export function ClusterPage(props: {
   const lacksKey = data?.lacksKey === true;
   const isStoreDown = stored.error instanceof ApiProblem && stored.error.problem.code.startsWith('STORE_');
   const uploadProblems = problems.filter(({ id }) => UPLOAD_PROBLEMS.has(id));
-  // A problem that names the store as its cause has the same error, and also a command.
+  // A problem that names the store as its cause already shows the same error, and adds a command.
   const isReported = uploadProblems.some(({ group }) => group?.store !== undefined);
   const buttonsOf = (problem: ClusterProblem, isMain: boolean): ReactNode =>
     problem.deletion && <DeletionButtons cluster={cluster} problem={problem} isMain={isMain} lacksKey={lacksKey} />;
@@ -69,7 +68,7 @@ export function ClusterPage(props: {
         <Verdict
           safety={judgeSafety({ invariants: report?.invariants, problems: problems.length, isAsking })}
           warnings={problems.length}
-          note={unknown.length === 0 ? undefined : texts.notChecked(unknown.join(common.comma))}
+          note={unknown.length === 0 ? undefined : texts.notChecked(unknown)}
         />
       )}
       {data === undefined && error !== null && <Failure error={error} onRetry={refetch} />}
@@ -78,7 +77,7 @@ export function ClusterPage(props: {
       {isAnswered && stored.error !== null && !(isReported && isStoreDown) && (
         <Failure error={stored.error} onRetry={() => void stored.refetch()} />
       )}
-      {/* A listing from before the first backup says nothing of a store that can no longer be read. */}
+      {/* If the store is unreadable, an old, empty listing must not suggest that there are no backups. */}
       {isAnswered && timeline !== undefined && !(isUnread && timeline.newest === undefined) && (
         <Evidence cluster={cluster} timeline={timeline} report={report} seen={seen} />
       )}
@@ -107,7 +106,7 @@ export function ClusterPage(props: {
   );
 }
 
-/** Makes those true invariants unknown that the console's own requests have put in doubt. */
+/** Changes passed health checks to unknown where the console's own requests contradict them. */
 function withDoubts(report: FleetCluster, doubts: Record<string, boolean>): FleetCluster {
   const invariants = { ...report.invariants };
   for (const id of INVARIANT_IDS) if (doubts[id] === true && invariants[id] === 'yes') invariants[id] = 'unknown';
@@ -126,7 +125,7 @@ function problemsOf(
       : [];
   return (
     oncePerCause([...cluster.problems, ...unreported, ...problems])
-      // A daemon with a new state directory knows nothing of the backups that it continues.
+      // Hide "first backup" if backups exist. A daemon with a new state directory reports it even when it continues existing backups.
       .filter(({ id }) => id !== 'first-backup' || timeline?.newest === undefined)
       .toSorted(criticalFirst)
   );

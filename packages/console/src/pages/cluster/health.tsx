@@ -44,7 +44,7 @@ export function Asked({ atMs }: { atMs: number }): ReactNode {
 
 /**
  * Shows a row for each etcd member.
- * @param silentSinceMs No member has answered since this time, so all are shown with an unknown state.
+ * @param silentSinceMs If set, no member has responded since this time, so the state of each member is shown as unknown.
  */
 export function MemberTable(props: Pick<ClusterDetails, 'members'> & { silentSinceMs: number | undefined }): ReactNode {
   const { silentSinceMs } = props;
@@ -130,17 +130,17 @@ function MemberState({ answers, answeredAt, state = '', differs }: MemberStatePr
 }
 
 interface SizesProps extends Pick<ClusterDetails, 'members' | 'alarms'> {
-  /** The last known size, for when no member names one. */
+  /** The last known database size, which is shown if no member reports a size. */
   databaseBytes?: number | undefined;
   quotaBytes: number | undefined;
-  /** The members have not answered since. */
+  /** Whether the data is stale, because the members have stopped responding. */
   isOld: boolean;
 }
 
 export function Sizes(props: SizesProps): ReactNode {
   const { members, alarms, quotaBytes, isOld } = props;
   const texts = useClusterTexts();
-  // Nothing is known of a cluster that never answered.
+  // Show nothing for a cluster that has never responded.
   if (members.length === 0 && props.databaseBytes === undefined && alarms.length === 0) return null;
   // Both figures are those of the largest database, which reaches the quota first.
   const [largest] = members.toSorted((left, right) => (right.databaseBytes ?? -1) - (left.databaseBytes ?? -1));

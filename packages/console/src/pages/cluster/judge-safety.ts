@@ -3,12 +3,12 @@ import type { FleetCluster, Timeline, Urgency } from '@etcd-ops/http-api';
 export type Level = Urgency | 'unknown';
 export type Safety = 'well' | 'warned' | 'at-risk' | 'unknown' | 'asking';
 
-/** What is known of a cluster now. */
+/** The inputs from which the headline of a cluster is chosen. */
 export interface SafetyFacts {
-  /** Absent while there is no current answer. */
+  /** The results of the health checks. They are undefined while there is no current response. */
   invariants: FleetCluster['invariants'];
   problems: number;
-  /** A first answer is outstanding. */
+  /** Whether the first response is still pending. */
   isAsking: boolean;
 }
 
@@ -19,7 +19,7 @@ export function backupLevel(invariants: FleetCluster['invariants'] = {}): Level 
   return chain === 'yes' && history === 'yes' ? 'fine' : 'unknown';
 }
 
-/** Returns the headline of a cluster. `well` needs the evidence that `isWell` asks for in `status`: a lack of problems is not enough. */
+/** Returns the headline of a cluster. Like `isWell` in `status`, `well` requires passed checks, and not only the absence of problems. */
 export function judgeSafety({ invariants = {}, problems, isAsking }: SafetyFacts): Safety {
   if (Object.values(invariants).includes('no')) return 'at-risk';
   if (isAsking) return 'asking';
@@ -29,7 +29,7 @@ export function judgeSafety({ invariants = {}, problems, isAsking }: SafetyFacts
 
 export type TestResult = { outcome: 'passed' | 'failed'; at: string } | { outcome: 'open' | 'unreadable' | 'none' };
 
-/** Returns the result of the last test restore, from the services' report and from the proofs in the repository. */
+/** Returns the result of the last test restore, from the services' report and from the verification records in the repository. */
 export function lastTest(
   reported: FleetCluster['proof'],
   { provedAt, fulls, isProofUnknown }: Pick<Timeline, 'provedAt' | 'fulls' | 'isProofUnknown'>,

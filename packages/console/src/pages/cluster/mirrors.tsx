@@ -7,7 +7,7 @@ import { Icon } from '../parts/icon.tsx';
 import { TableHead } from '../parts/table-head.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
-/** The etcds that follow this cluster, and how far behind they are. */
+/** Lists the mirrors of this cluster, and how far each one lags behind. */
 export function Mirrors({ mirrors }: { mirrors: readonly ClusterMirror[] }): ReactNode {
   const texts = useClusterTexts();
   if (mirrors.length === 0) return null;

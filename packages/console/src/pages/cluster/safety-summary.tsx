@@ -44,7 +44,7 @@ export function Verdict({
   );
 }
 
-/** Says whether the changes that cannot be uploaded are kept. */
+/** Shows whether the changes that cannot be uploaded are safely kept on the backup host. */
 export function BacklogNote({ isCapturing }: { isCapturing: boolean | undefined }): ReactNode {
   const state = isCapturing === undefined ? 'unknown' : isCapturing ? 'safe' : 'unsafe';
   const { title, note } = useSafetyTexts().backlog[state];
@@ -57,11 +57,11 @@ export function BacklogNote({ isCapturing }: { isCapturing: boolean | undefined 
   );
 }
 
-/** The evidence below the headline: how far the backups reach, their last test, and the members of etcd. */
+/** Shows the facts below the headline: how recent the backups are, the last test restore, and the etcd members. */
 export function Evidence(props: {
   cluster: string;
   timeline: Timeline;
-  /** Absent without a current report of the services. */
+  /** The report of the services. It is undefined if there is no current report. */
   report?: FleetCluster | undefined;
   seen?: SeenMembers;
 }): ReactNode {

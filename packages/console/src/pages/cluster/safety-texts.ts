@@ -9,7 +9,7 @@ const EN = {
     unknown: 'It is not known whether this cluster is safe',
     asking: 'Checking this cluster…',
   }),
-  notChecked: (questions: string) => `Not yet checked: ${questions}.`,
+  notChecked: (questions: readonly string[]) => `etcd-ops could not yet check ${questions.join(', or ')}.`,
   onlyBackups: 'No daemon reports to this console, so it is not known whether backups are still running.',
   backlog: {
     safe: {
@@ -42,12 +42,42 @@ const EN = {
   lastAnswer: (ago: string) => `Last seen ${ago}.`,
   checks: 'Checks',
   invariants: {
-    chain: { subject: 'Backup files', question: 'whether the backup files are complete', yes: 'Complete up to the newest change', no: 'Missing or damaged' },
-    history: { subject: 'Recent changes', question: 'whether recent changes are backed up', yes: 'Backed up', no: 'Not backed up' },
-    keys: { subject: 'Encryption', question: 'whether the backups can be decrypted', yes: 'The configured keys match the backups', no: 'The configured keys do not match the backups' },
-    records: { subject: 'Restore on a new machine', question: 'whether a new machine can find the backups', yes: 'The store has the backups and their settings', no: 'The store is missing records that a new machine needs' },
-    etcd: { subject: 'etcd', question: 'whether etcd is healthy', yes: 'Has a quorum and free space', no: 'No quorum, no free space, or damaged data' },
-    alerts: { subject: 'Alerts', question: 'whether alerts are delivered', yes: 'No delivery has failed', no: 'Not delivered' },
+    chain: {
+      subject: 'Backup files',
+      question: 'whether the backup files are complete',
+      yes: 'Complete up to the newest change',
+      no: 'Missing or damaged',
+    },
+    history: {
+      subject: 'Recent changes',
+      question: 'whether recent changes are backed up',
+      yes: 'Backed up',
+      no: 'Not backed up',
+    },
+    keys: {
+      subject: 'Encryption',
+      question: 'whether the backups can be decrypted',
+      yes: 'The configured keys match the backups',
+      no: 'The configured keys do not match the backups',
+    },
+    records: {
+      subject: 'Restore on a new machine',
+      question: 'whether a new machine can find the backups',
+      yes: 'The store has the backups and their settings',
+      no: 'The store is missing records that a new machine needs',
+    },
+    etcd: {
+      subject: 'etcd',
+      question: 'whether etcd is healthy',
+      yes: 'Has a quorum and free space',
+      no: 'No quorum, no free space, or damaged data',
+    },
+    alerts: {
+      subject: 'Alerts',
+      question: 'whether alerts are delivered',
+      yes: 'No delivery has failed',
+      no: 'Not delivered',
+    },
   },
 };
 
@@ -59,7 +89,7 @@ const ZH: typeof EN = {
     unknown: '无法确定此集群是否安全',
     asking: '正在检查此集群…',
   }),
-  notChecked: (questions) => `尚未检查：${questions}。`,
+  notChecked: (questions) => `尚未能检查：${questions.join('、')}。`,
   onlyBackups: '没有守护进程向此控制台报告，因此无法确定备份是否仍在进行。',
   backlog: {
     safe: {
@@ -92,8 +122,18 @@ const ZH: typeof EN = {
     chain: { subject: '备份文件', question: '备份文件是否完整', yes: '直到最新变更都完整', no: '缺失或损坏' },
     history: { subject: '最近的变更', question: '最近的变更是否已备份', yes: '已备份', no: '未备份' },
     keys: { subject: '加密', question: '备份能否解密', yes: '已配置的密钥与备份匹配', no: '已配置的密钥与备份不匹配' },
-    records: { subject: '异机恢复', question: '新机器能否找到备份', yes: '存储中有备份及其设置', no: '存储中缺少新机器所需的记录' },
-    etcd: { subject: 'etcd', question: 'etcd 是否健康', yes: '达到法定人数，空间充足', no: '不足法定人数、空间不足或数据损坏' },
+    records: {
+      subject: '异机恢复',
+      question: '新机器能否找到备份',
+      yes: '存储中有备份及其设置',
+      no: '存储中缺少新机器所需的记录',
+    },
+    etcd: {
+      subject: 'etcd',
+      question: 'etcd 是否健康',
+      yes: '达到法定人数，空间充足',
+      no: '不足法定人数、空间不足或数据损坏',
+    },
     alerts: { subject: '告警通知', question: '告警能否送达', yes: '没有发送失败', no: '未能送达' },
   },
 };

@@ -4,7 +4,7 @@ import type { Level } from './judge-safety.ts';
 
 const SIGNS = { fine: 'check', look: 'warn', bad: 'bad', unknown: 'ring' } as const;
 
-/** Shows a state with its sign, so that its color is not the only cue. */
+/** Shows a state with an icon, so that its color is not the only cue. */
 export function StateWord({ level, children }: { level: Level; children: ReactNode }): ReactNode {
   return (
     <span className={`state-word ${level}`}>

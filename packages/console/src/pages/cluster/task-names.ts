@@ -11,7 +11,7 @@ export const TASK_NAMES: Readonly<Record<Language, Record<string, string>>> = {
     witness: 'Comparing member hashes',
     defrag: 'Defragmentation',
     restore: 'Restore',
-    copy: 'Copy to',
+    copy: 'Off-site copy',
   },
   zh: {
     full: '全量备份',
@@ -22,6 +22,6 @@ export const TASK_NAMES: Readonly<Record<Language, Record<string, string>>> = {
     witness: '比对成员哈希',
     defrag: '碎片整理',
     restore: '恢复',
-    copy: '复制到',
+    copy: '异地副本',
   },
 };

@@ -12,7 +12,10 @@ import { tasksByCause, type ListedTask } from '../problems/causes.ts';
 import { useTimeLeft } from './use-time-left.ts';
 import { useClusterTexts } from './cluster-texts.ts';
 
-/** Lists a cluster's tasks, with a button that starts a verification. */
+/** The name that `init` gives its off-site copy. The user did not choose it, so it is not shown. */
+const OFFSITE = 'offsite-copy';
+
+/** Lists a cluster's tasks, with a button that starts a test restore. */
 export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; onStart: () => void }): ReactNode {
   const { cluster, tasks, onStart } = props;
   const texts = useClusterTexts();
@@ -57,7 +60,8 @@ export function Task({ task, children }: { task: ListedTask; children?: ReactNod
   const common = useTexts();
   const nowMs = useClock();
   const [name = '', destination] = kind.split('.');
-  const shown = [texts.kinds[name] ?? name, destination].filter((word) => word !== undefined).join(' ');
+  const label = texts.kinds[name] ?? name;
+  const shown = destination === undefined || destination === OFFSITE ? label : `${label} (${destination})`;
   const when = common.ago(age(nowMs - Date.parse(at), common));
   const leftMs = useTimeLeft(bytesDone ?? 0, bytesTotal ?? 0, nowMs);
   const hasShare = state === 'running' && bytesDone !== undefined && bytesTotal !== undefined && bytesTotal > 0;

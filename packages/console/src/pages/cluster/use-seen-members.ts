@@ -8,17 +8,20 @@ import { useLive } from '../live/use-live.ts';
 import { useMembers } from '../live/use-members.ts';
 
 export interface SeenMembers extends Pick<ClusterDetails, 'members' | 'alarms'> {
-  /** When they were asked; 0 if never. */
+  /** When the members were last polled, or 0 if they never were. */
   seenMs: number;
-  /** They have not answered since. */
+  /** Whether the members have stopped responding since `seenMs`. */
   isUnknown: boolean;
-  /** The first answer to the console's own poll is outstanding. */
+  /** Whether the console's own first poll is still pending. */
   isAsking: boolean;
-  /** What that poll has found since the watcher's last one. */
+  /** The problems that the console's own poll has found since the watcher's last poll. */
   problems: readonly HealthProblem[];
 }
 
-/** Returns the newer of two observations: that of the watcher, which may be two minutes old, and the console's own. */
+/**
+ * Returns the state of the members from the watcher or from the console's own poll, whichever is newer. The watcher's may be two minutes
+ * old.
+ */
 export function useSeenMembers(cluster: string, { data: details, isOld }: Present<ClusterDetails>): SeenMembers {
   const { language } = usePreferences();
   const reach = useLive(cluster);
@@ -28,10 +31,10 @@ export function useSeenMembers(cluster: string, { data: details, isOld }: Presen
   const own = live.data?.members.length !== 0 && live.dataUpdatedAt > watchedMs ? live.data : undefined;
   const { members = [], alarms = [] } = own ?? details ?? {};
   const awaited = isReached ? live : reach;
-  // A status below 500 is a refusal, which says nothing of the members.
+  // A status below 500 means that the request was rejected, not that the members are down.
   const hasFailed = live.error instanceof ApiProblem && live.error.problem.status >= 500;
   const problems = (live.isOld ? undefined : live.data?.problems?.[language]) ?? [];
-  // A fault counts until the watcher has looked, too. If the watcher does not find it, it lies between the console and etcd.
+  // A fault counts only until the watcher has polled too. If the watcher does not see it, the fault is between the console and etcd.
   const faults = hasFailed ? 'request' : problems.map(({ id }) => id).join();
   const noticedMs = useMemo(() => (faults === '' ? 0 : Date.now()), [faults]);
   const isNews = noticedMs > watchedMs;

@@ -1,10 +1,10 @@
 import { useRef } from 'react';
 
-/** Returns how long work will go on at the rate seen so far, in milliseconds; undefined before there is a rate. */
+/** Estimates the remaining time of a task in milliseconds, from its rate so far. Returns undefined until the rate is known. */
 export function useTimeLeft(done: number, total: number, nowMs: number): number | undefined {
   const first = useRef({ done, atMs: nowMs });
   const { done: before, atMs } = first.current;
-  // Progress has gone back, so the task was restarted and the rate is measured anew.
+  // If the progress has gone backwards, the task was restarted, so measure the rate again.
   if (done < before) first.current = { done, atMs: nowMs };
   return timeLeft({ done: done - before, left: total - done, ms: nowMs - atMs });
 }

@@ -10,11 +10,15 @@ import { useClock } from '../base/use-clock.ts';
 import { useLive } from '../live/use-live.ts';
 import { namesOfVolumes, useVolumeTexts } from '../undelete/volume-texts.ts';
 import { useDeletedTexts } from './deleted-texts.ts';
-import { undoHref, useDeleted, accidentOrDeletion, wordsOf, type Deletion } from './use-deleted.ts';
+import { useAlarmDeletions } from './use-alarm-pins.ts';
+import { undoHref, accidentOrDeletion, wordsOf, type Deletion } from './use-deleted.ts';
 
 const SHOWN_MAX = 3;
 const MINUTE_MS = 60_000;
-/** Endangered volumes are looked up only this long after a deletion. Each lookup costs a plan, and later the provisioner has acted. */
+/**
+ * How long after a deletion the banner looks for volumes at risk. Each lookup computes a plan, and later the provisioner has already
+ * deleted them.
+ */
 const VOLUMES_MS = 60 * MINUTE_MS;
 
 /**
@@ -30,9 +34,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
       ? []
       : [{ ...alarm, pin, isEarlier: of !== timeline.newest?.timeline }],
   );
-  const sinceMs = Math.min(...alarms.map(({ time }) => Date.parse(time))) - MINUTE_MS;
-  const query = alarms.length === 0 ? undefined : { since: new Date(sinceMs).toISOString(), limit: 1_000 };
-  const { data, error } = useDeleted(cluster, timeline, query);
+  const { data, error } = useAlarmDeletions(cluster, timeline);
   if (alarms.length === 0 || (data === undefined && error === null)) return null;
   const found = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
   const accidents = new Map(
@@ -81,13 +83,14 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
       <div>
         {open.length === 0 && <strong>{texts.alarmUnread}</strong>}
         <a href={hrefOf({ page: 'deleted', cluster })}>{texts.seeAll}</a>
-        {open.length === 0 && acknowledge(unread, common.alarmPin(alarms[unread]!.deletion))}
+        {open.length === 0 &&
+          acknowledge(unread, common.alarmPinAt(shortTime(Date.parse(alarms[unread]!.time), language)))}
       </div>
     </aside>
   );
 }
 
-/** Names the volumes that a recent deletion of Kubernetes objects endangers now. */
+/** Lists the volumes that are at risk because of a recent deletion of Kubernetes objects. */
 function AlarmVolumes({
   cluster,
   deletion,

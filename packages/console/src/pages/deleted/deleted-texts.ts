@@ -23,7 +23,8 @@ const EN = {
   none: 'No deletions were found in this time range.',
   upTo: (until: string) => `The list includes deletions up to the newest backup (${until}).`,
   more: (count: string) => `Show older deletions (${count})`,
-  tooMany: (count: string) => `${count} older deletions are not shown. To list them all, run \`etcd-ops deleted --limit 0\`.`,
+  tooMany: (count: string) =>
+    `${count} older deletions are not shown. To list them all, run \`etcd-ops deleted --limit 0\`.`,
   gap: (first: string, last: string) =>
     `Deletions in revisions ${first} to ${last} are unknown, because no readable delta covers these revisions.`,
   deleted: (what: string, when: string) => `Deleted at ${when}: ${what}`,

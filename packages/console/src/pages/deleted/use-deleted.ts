@@ -13,7 +13,9 @@ export type Deletion = Deleted['deletions'][number] & {
   part?: NamedDeletion;
 };
 
-/** Fetches the deletions, and again after each new backup. A query with `routine` is not repeated, because it reads every delta. */
+/**
+ * Fetches the deletions, and refetches them after each new backup. A query with `routine` is not repeated, because it reads every delta.
+ */
 export function useDeleted(
   cluster: string,
   { newest }: Timeline,
@@ -37,7 +39,10 @@ export function wordsOf(deletion: Deletion, language: Language): string {
   );
 }
 
-/** Returns the accident of a deletion in the form of a deletion, or the deletion itself if it stands alone. */
+/**
+ * Returns the accident (group of related deletions) that a deletion belongs to, as a single `Deletion`. Other deletions are returned as
+ * they are.
+ */
 export function accidentOrDeletion(deletion: Deletion): Deletion {
   const { before: _, accident, ...rest } = deletion;
   return accident === undefined
@@ -50,10 +55,10 @@ export function undoHref(cluster: string, present: number, { id, revision, timel
   return hrefOf({ page: 'undelete', cluster, at: `${revision}@${timeline}`, select: JSON.stringify({ deletion: id }) });
 }
 
-/** A deletion that is dated by its first change may have begun a little before its bar. */
+/** How far to look back before a burst. A deletion is dated by its first change, which may be shortly before its bar in the chart. */
 const EARLIER_MS = 60_000;
 
-/** Returns a test of whether the keys of a burst (a spike of deletions on the chart) exist again. */
+/** Returns a function that checks whether the keys of a burst (a spike of deletions on the chart) exist again. */
 export function useIsBack(cluster: string, timeline: Timeline, bursts: readonly Burst[]): (burst: Burst) => boolean {
   const sinceMs = Math.min(...bursts.map(({ time }) => Date.parse(time))) - EARLIER_MS;
   const query = bursts.length === 0 ? undefined : { since: new Date(sinceMs).toISOString(), limit: 1_000 };

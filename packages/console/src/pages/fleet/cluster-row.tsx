@@ -16,7 +16,7 @@ import { barsPath } from '../timeline/view.ts';
 
 const HEIGHT = 20;
 
-/** A small bar chart of writes by hour. Hours that were not seen stay empty. */
+/** A small bar chart of writes per hour. Hours without data stay empty. */
 function Spark({ counts }: { counts: readonly (number | null)[] }): ReactNode {
   const known = counts.map((count) => count ?? 0);
   return (

@@ -141,7 +141,7 @@ function NoCluster(): ReactNode {
   );
 }
 
-/** Shown above data that is no longer current. Without an error, the answer is overdue. */
+/** The notice above data that is no longer current. If there is no error, the response is overdue. */
 export function Stale({
   error,
   sinceMs,

@@ -7,7 +7,9 @@ const many = (value: number, one: string, others = `${one}s`): string =>
 const EN = {
   clusters: 'Clusters',
   needYou: (bad: number, all: number) =>
-    all === 1 ? 'Your cluster needs attention' : `${bad} of ${many(all, 'cluster')} ${bad === 1 ? 'needs' : 'need'} attention`,
+    all === 1
+      ? 'Your cluster needs attention'
+      : `${bad} of ${many(all, 'cluster')} ${bad === 1 ? 'needs' : 'need'} attention`,
   worthALook: (look: number, all: number) =>
     all === 1
       ? 'Your cluster has a warning'

@@ -20,7 +20,7 @@ type Row = { kind: 'group'; urgency: Urgency; count: number } | { kind: 'cluster
 /** Clusters are grouped by urgency: critical, warning and healthy. */
 const GROUPS: readonly Urgency[] = ['bad', 'look', 'fine'];
 const HEIGHTS = { group: 40, bad: 57, look: 57, fine: 33 };
-/** The names of the columns stay on top, and must not cover the row with the focus. */
+/** The height of the sticky table header, which must not cover the focused row. */
 const HEAD_PX = 36;
 
 /** The virtualized table of a fleet, with one row for each cluster. The arrow keys move between rows. */
@@ -32,7 +32,7 @@ export function Scoreboard(props: { clusters: readonly FleetCluster[]; shared: r
   const [isInteracting, setIsInteracting] = useState(false);
   const ordered = useSteadyOrder(clusters, isInteracting);
   const rows = useMemo(() => rowsOf(ordered), [ordered]);
-  // The shared problems stand above the list, and move it.
+  // Measure the offset again when the shared problems change, because they are above the list and move it.
   useLayoutEffect(() => setTop(board.current?.offsetTop ?? 0), [shared]);
   const virtual = useVisibleRows(rows, top);
   const { current, setCurrent, onKeyDown } = useArrowKeys(rows, {
@@ -92,7 +92,7 @@ export function Scoreboard(props: { clusters: readonly FleetCluster[]; shared: r
   );
 }
 
-/** @param top Distance of the list from the top of the page. */
+/** Returns the virtualizer that renders only the visible rows. `top` is the distance of the list from the top of the page. */
 function useVisibleRows(rows: readonly Row[], top: number): ReturnType<typeof useWindowVirtualizer<HTMLDivElement>> {
   return useWindowVirtualizer<HTMLDivElement>({
     count: rows.length,
@@ -114,7 +114,7 @@ const STEPS: Readonly<Record<string, number>> = {
   End: Infinity,
 };
 
-/** One row at a time is reached with Tab; the arrow keys go to the others, also to those that are not in the document yet. */
+/** Handles keyboard navigation. Tab reaches one row, and the arrow keys move to the others, including rows that are not rendered yet. */
 function useArrowKeys(
   rows: readonly Row[],
   { board, scrollTo }: { board: RefObject<HTMLElement | null>; scrollTo: (index: number) => void },
@@ -130,7 +130,7 @@ function useArrowKeys(
     setCurrent(next);
     scrollTo(rows.findIndex((row) => row.kind === 'cluster' && row.cluster.name === next));
     const focus = (): void => board.current?.querySelector<HTMLElement>('a[tabindex="0"]')?.focus();
-    // The row comes into the document with the frame after the scrolling.
+    // Wait for the frame after the scroll, because the row is rendered only then.
     requestAnimationFrame(() => requestAnimationFrame(focus));
   };
   return { current, setCurrent, onKeyDown };
@@ -155,13 +155,15 @@ function keyOf(row: Row): string {
   return row.kind === 'group' ? `\n${row.urgency}` : row.cluster.name;
 }
 
-/** Keeps the order of the rows while they are used, so that none moves away from under the pointer or the focus. New rows come last. */
+/**
+ * Freezes the order of the rows while the user interacts with them, so that no row moves under the pointer or focus. New rows come last.
+ */
 function useSteadyOrder<Named extends { name: string }>(
   rows: readonly Named[],
   isInteracting: boolean,
 ): readonly Named[] {
   const order = useRef<readonly string[]>([]);
-  // The list renders again with each step of scrolling.
+  // Memoize the order, because the list renders again at every scroll step.
   return useMemo(() => {
     if (!isInteracting || order.current.length === 0) {
       order.current = rows.map(({ name }) => name);

@@ -3,7 +3,7 @@ import type { Language } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import type { FleetTexts } from './fleet-texts.ts';
 
-/** These states take precedence over a deletion alarm, because keys cannot be undeleted, or most of them are gone. */
+/** The states that take precedence over a deletion alarm, because keys cannot be undeleted in them, or most keys are gone. */
 const BEFORE_DELETION: ReadonlySet<ClusterState> = new Set([
   'no-quorum',
   'corrupt',
@@ -23,12 +23,12 @@ export function wordOf(
   texts: FleetTexts,
 ): string {
   if (isUnconfirmed === true) return texts.unconfirmed;
-  // A problem of the repository has no state of its own.
+  // A problem of the repository has no cluster state of its own, so it gets a general label.
   if (state === 'fine' && deletion === undefined && (urgency ?? 'fine') !== 'fine') return texts.backupProblem;
   return deletion === undefined || BEFORE_DELETION.has(state) ? texts.states[state] : texts.deleted;
 }
 
-/** Returns the time of the last proof (a test restore with a hash comparison), or why there is none: never run, failed or inconclusive. */
+/** Returns the time of the last successful test restore, or the reason why there is none: never run, failed or inconclusive. */
 export function provenWords(proof: FleetCluster['proof'], texts: FleetTexts, language: Language): string {
   if (proof === undefined) return texts.never;
   if (proof.verdict === 'failed') return texts.proofFailed;
@@ -37,7 +37,7 @@ export function provenWords(proof: FleetCluster['proof'], texts: FleetTexts, lan
     : texts.proofOpen;
 }
 
-/** Whether the cluster serves no clients, and its backups could replace it. */
+/** Returns whether the cluster cannot serve clients, and could be restored from its backups. */
 export function isDown({
   state,
   failure,

@@ -15,7 +15,7 @@ export function useFleet(): Present<Fleet> {
   return usePresent({ ...useFleetRequest(), refetchInterval: REFRESH_MS });
 }
 
-/** Returns the name of the cluster if the fleet has exactly one. It uses the answer that the browser has loaded with the page. */
+/** Returns the name of the cluster if the fleet has exactly one. It uses the response that the browser preloaded with the page. */
 export function useOnlyCluster(hasFleet: boolean): string | undefined {
   return useQuery({
     ...useFleetRequest(),

@@ -5,7 +5,7 @@ import { useSearch, type Search } from './use-search.ts';
 
 export type TreeBy = 'object' | 'key';
 
-/** The view state of the key browser. It is kept when the user switches between the live cluster and moments of the backups. */
+/** The view state of the key browser. It is kept when the user switches between the running cluster and the backups. */
 export interface Browsing extends Search {
   /** How the tree groups keys. The default is by Kubernetes object, if there are any. */
   by: TreeBy | undefined;
@@ -15,7 +15,7 @@ export interface Browsing extends Search {
   setSeparator: (separator: string) => void;
   onlyDifferences: boolean;
   setOnlyDifferences: (only: boolean) => void;
-  /** Keys that are to be undeleted together. */
+  /** The keys that the user has selected to undelete together. */
   picked: readonly string[];
   setPicked: (keys: readonly string[]) => void;
   togglePicked: (key: string) => void;
@@ -25,7 +25,7 @@ export interface Browsing extends Search {
   folder: RefObject<string | undefined>;
   /** The key or folder from the URL, at which the tree opens. */
   target: TreeTarget | undefined;
-  /** The key that was last chosen in the tree, which is open there already. */
+  /** The key that was last clicked in the tree, so the tree does not have to expand to it. */
   chosen: RefObject<string | undefined>;
 }
 

@@ -8,7 +8,8 @@ import { useFoundMoment } from '../parts/use-found-moment.ts';
 import { useMomentName } from '../parts/when-strip.tsx';
 
 /**
- * Lets the user compare two moments (revisions in the backups). The earlier one becomes `at`, whose keys are shown, and the later `since`.
+ * Lets the user compare two points in time (revisions in the backups). The earlier one becomes `at`, whose keys are shown, and the later
+ * `since`.
  */
 export function CompareTools(props: { place: ClusterPlace; at: string; since: Moment | undefined }): ReactNode {
   const { place, at, since } = props;
@@ -30,7 +31,10 @@ export function CompareTools(props: { place: ClusterPlace; at: string; since: Mo
   );
 }
 
-/** Names the backup that stands for "now" in a comparison, and offers a newer one. A backup lacks later writes, such as an undelete. */
+/**
+ * Shows which backup represents "now" in a comparison, and offers a newer one. The backup does not contain later writes, such as an
+ * undelete.
+ */
 export function WhichNow(props: { cluster: string; now: string; onNewest: (() => void) | undefined }): ReactNode {
   const { cluster, now, onNewest } = props;
   const texts = useTexts();

@@ -2,7 +2,7 @@ import { diffArrays, diffWordsWithSpace } from 'diff';
 import { managedFieldsIn } from './syntax.ts';
 import type { Form } from './value-forms.ts';
 
-/** A part of a line; `isDifferent` parts are marked. */
+/** A part of a line. Parts with `isDifferent` are highlighted. */
 export interface Part {
   text: string;
   isDifferent: boolean;
@@ -13,7 +13,7 @@ export interface Line {
   parts: Part[];
 }
 
-/** Two lines side by side; equal lines are not marked. */
+/** Two lines side by side. Equal lines are not highlighted. */
 export interface DiffRow {
   left: Line | undefined;
   right: Line | undefined;
@@ -22,7 +22,7 @@ export interface DiffRow {
 
 /** Longer lines are not compared word by word, which would take too long. */
 const WORDS_MAX = 2_000;
-/** Beyond this many differences all lines count as different. */
+/** The maximum number of edits to compute. Beyond it, all lines count as different. */
 const EDITS_MAX = 5_000;
 
 /** Arranges two texts side by side, line by line. */
@@ -78,13 +78,13 @@ function markWords(before: string | undefined, after: string | undefined): [Part
   return [side('added', 'removed'), side('removed', 'added')];
 }
 
-/** Consecutive rows; a run of equal ones is folded. */
+/** A group of consecutive rows. Groups of equal rows are folded. */
 export type Fold = { rows: DiffRow[]; isFolded: boolean; isManagedFields?: true };
 
 const CONTEXT = 3;
 const FOLDED_MIN = 4;
 
-/** Keeps some equal lines around each difference. */
+/** Folds runs of equal lines, but keeps a few lines of context around each difference. */
 export function foldEqual(rows: readonly DiffRow[]): Fold[] {
   const isNear = rows.map(() => false);
   for (const [index, row] of rows.entries()) {
@@ -99,7 +99,7 @@ export function foldEqual(rows: readonly DiffRow[]): Fold[] {
   return folds.map((fold) => (fold.rows.length < FOLDED_MIN ? { ...fold, isFolded: false } : fold));
 }
 
-/** Folds equal lines, and `managedFields` whether it is equal or not: it changes with every write. */
+/** Folds equal lines. It always folds `managedFields` too, because that field changes with every write. */
 export function foldedDiff(before: string, after: string, form: Form | undefined): Fold[] {
   const rows = diffRows(before, after);
   const [left, right] = [before, after].map((text) => managedFieldsIn(linesOf(text), form));

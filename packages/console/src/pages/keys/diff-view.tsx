@@ -18,11 +18,11 @@ export function DiffView({
   form?: Form;
   before: string;
   after: string;
-  /** Names of the two sides. */
+  /** The headings of the two sides. */
   heads: readonly [ReactNode, ReactNode];
-  /** Neither side is a moment of the past. */
+  /** Whether both sides show the running cluster instead of a past point in time. */
   isCurrent?: boolean;
-  /** Tells several of them on one page apart. */
+  /** The accessible name, which distinguishes several diffs on one page. */
   label?: string;
 }): ReactNode {
   const texts = useTexts();
@@ -76,14 +76,14 @@ export function DiffView({
   );
 }
 
-/** Moves the focus to the next or the previous difference on the page; after the last one comes the first. */
+/** Moves the focus to the next or previous difference on the page, and wraps around at the end. */
 export function focusDifference(step: 1 | -1): void {
   const starts = [...document.querySelectorAll<HTMLElement>('.diff tr[tabindex]')];
   const now = starts.findIndex((start) => start === document.activeElement);
   starts.at(now === -1 ? Math.min(step, 0) : (now + step) % starts.length)?.focus();
 }
 
-/** The name of a past state above its side. */
+/** The heading of the side that shows a past state. */
 export function ThenHead({ name }: { name: string }): ReactNode {
   return (
     <>
@@ -105,7 +105,7 @@ export function NowHead(): ReactNode {
   );
 }
 
-/** `isFirst`: a difference begins here. */
+/** Shows one row of the diff. `isFirst` marks the first row of a difference. */
 function Row({
   row: { left, right, isEqual },
   isFirst,
@@ -129,7 +129,7 @@ function Side({ line, side, form }: { line: Line | undefined; side: string; form
     <>
       <td className={`number ${side}`}>{line.number}</td>
       <td className={`text ${side}`}>
-        {/* The parts of a line have no other identity than their place. */}
+        {/* The index is the key, because the parts of a line have no other identity. */}
         {side === '' ? (
           <Coloured line={line.parts[0]!.text} form={form} />
         ) : (

@@ -71,12 +71,12 @@ function changedHref(place: ClusterPlace, version: Version, before: Version | un
   return hrefOf({ ...place, at: idOf(before), since: idOf(version) });
 }
 
-/** One version of a key: when, and what changed. */
+/** Shows one version of a key, with its time and what changed. */
 export function VersionRow(props: {
   version: Version;
   isCurrent: boolean;
   onChoose: () => void;
-  /** Address of the differences to the version before. */
+  /** The URL of the diff between this version and the previous one. */
   changed?: string | undefined;
 }): ReactNode {
   const { version, isCurrent, onChoose, changed } = props;

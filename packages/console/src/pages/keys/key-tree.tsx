@@ -15,7 +15,10 @@ import { folderTowards } from './tree-target.ts';
 const ROW_PX = 26;
 const ROW_PX_TOUCH = 44;
 
-/** A target is the key or folder from the URL, at which the tree opens. Once the user clicks a row, a reload no longer expands to it. */
+/**
+ * The targets that the user has navigated away from, so that a reload of the tree does not expand to them. A target is the key or folder in
+ * the URL.
+ */
 const DISMISSED_TARGETS = new WeakSet<object>();
 
 type Picking = Pick<Browsing, 'picked' | 'togglePicked'>;
@@ -25,16 +28,16 @@ interface KeyTreeProps {
   selected: string | undefined;
   onKey: (key: string) => void;
   onFolder: (row: TreeRow) => void;
-  /** Where keys can be undeleted: the space bar picks one. */
+  /** The selection of keys to undelete, which the space bar toggles. It is undefined where keys cannot be undeleted. */
   picking?: Picking | undefined;
-  /** Keeps the open and the chosen folder when the tree is read again, also at another moment. */
+  /** The state that preserves the open and chosen folders when the tree is reloaded, even at another point in time. */
   browsing: Pick<Browsing, 'opened' | 'folder' | 'target' | 'chosen'>;
 }
 
-/** The tree of folders and keys. After a failure, the reader can load it again. */
+/** The tree of folders and keys. After a failure, the user can reload it. */
 export function KeyTree(props: KeyTreeProps): ReactNode {
   const [attempt, setAttempt] = useState(0);
-  // Some rows get their names when they are loaded.
+  // Reload the tree when the language changes, because some row names are translated at load time.
   const { language } = usePreferences();
   return (
     <Tree
@@ -64,7 +67,7 @@ function Tree(props: KeyTreeProps & { onRetry: () => void }): ReactNode {
   const shownAt = selected === undefined ? -1 : items.findIndex((item) => item.getItemData().key === selected);
   const isShown = shownAt !== -1;
   useEffect(() => {
-    // Shows the selected key once it is loaded, as after a change to another moment. Tab then leads to it.
+    // Scroll to the selected key once it is loaded, such as after a switch to another point in time. Tab then moves the focus to it.
     if (!isShown) return;
     scrollTo.current(shownAt);
     items[shownAt]!.setFocused();
@@ -111,7 +114,7 @@ function useRows(
   };
   const addCounts = async (folder: TreePart): Promise<void> => {
     const { rows } = await loadRows(source, { ...folder, counts: 'always' }, texts);
-    // The reader has left for another tree, which has the chosen folder now.
+    // Stop if the user has switched to another tree, which now owns the chosen folder.
     if (!isShown.current) return;
     updateRows(tree, folder.parent, rows);
     chooseAgain(rows);
@@ -169,7 +172,7 @@ function useRows(
   return { tree, error, isLoaded };
 }
 
-/** Replaces the data of rows, and adds the folders that only counting has found. */
+/** Replaces the data of rows, and adds the folders that were found only while counting keys. */
 function updateRows(tree: TreeInstance<TreeRow>, parentId: string, rows: readonly NamedRow[]): void {
   const folders = rows.filter(({ data }) => data.node !== undefined);
   for (const { id, data } of folders) tree.getItemInstance(id).updateCachedData(data, true);
@@ -193,7 +196,7 @@ function Row({ item, top, height, isSelected, picking }: RowProps): ReactNode {
   const isPicked = key !== undefined && picking?.picked.includes(key) === true;
   const onSpace = (event: KeyboardEvent): void => {
     if (event.key !== ' ' || key === undefined || picking === undefined) return;
-    // Some browsers press a button when the key goes down, others when it comes up.
+    // Prevent the click that the space bar causes. Some browsers send it on keydown, and others on keyup.
     event.preventDefault();
     if (event.type === 'keyup') picking.togglePicked(key);
   };
@@ -201,7 +204,7 @@ function Row({ item, top, height, isSelected, picking }: RowProps): ReactNode {
     <button
       type="button"
       {...item.getProps()}
-      // Without a label, screen readers read the content, which has more than the name.
+      // Remove the label, so that screen readers read the whole row and not only its name.
       aria-label={undefined}
       aria-selected={isSelected && key !== undefined}
       aria-checked={isPicked || undefined}
@@ -221,7 +224,7 @@ function Row({ item, top, height, isSelected, picking }: RowProps): ReactNode {
   );
 }
 
-/** Changes since the chosen moment: counts on folders, words on keys. */
+/** Shows what has changed since the chosen point in time, as counts for folders and as words for keys. */
 function Marks({ row, isFolder }: { row: TreeRow; isFolder: boolean }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();

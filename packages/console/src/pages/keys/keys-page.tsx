@@ -21,9 +21,9 @@ import { TreeTools } from './tree-tools.tsx';
 import { ValuePane } from './value-pane.tsx';
 
 /**
- * The key browser for backups: the tree of keys at one moment, and the value and history of the selected key. A moment is a revision in the
- * backups, written `revision@timeline`. The page shows `at`, and compares it with the later moment `since`. Both default to `now`, the
- * newest backup.
+ * The key browser for backups. It shows the tree of keys at one point in time, and the value and history of the selected key. A point in
+ * time is a revision in the backups, written `revision@timeline`. The page shows `at`, and compares it with the later point `since`. Both
+ * default to `now`, the newest backup.
  */
 export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; browsing: Browsing }): ReactNode {
   const { place, timeline, browsing } = props;
@@ -38,7 +38,7 @@ export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; brows
   return (
     <Opened cluster={place.cluster} moments={[now, place.since ?? now, at]}>
       {({ hasObjects }) => (
-        // The tree keeps what it has loaded, and that includes the changes since the later moment.
+        // The tree caches what it has loaded, including the comparison with `since`, so the React key remounts it for another comparison.
         <OpenKeys
           key={`${at}/${place.since ?? now}`}
           place={place}
@@ -57,7 +57,7 @@ interface OpenProps {
   place: ClusterPlace;
   at: string;
   now: string;
-  /** Compares with a backup that came after the page was opened; undefined: none did. */
+  /** Switches the comparison to a backup that was taken after the page opened. It is undefined if there is no newer backup. */
   onNewest: (() => void) | undefined;
   browsing: Browsing;
   hasObjects: boolean;
@@ -78,7 +78,7 @@ function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps)
   const since = at === later ? undefined : later;
   const other = useMoment(cluster, place.since).data;
   const nameOf = useMomentName();
-  // Its time is read separately; until then, its revision names it.
+  // Show the revision of the later point until its time has been fetched.
   const laterName = place.since === undefined ? undefined : nameOf(other ?? { revision: parseInt(place.since) });
   const onlyDifferences = browsing.onlyDifferences && since !== undefined;
   const onKey = (chosen: string): void => go({ ...place, key: chosen, select: undefined });
@@ -152,7 +152,7 @@ function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps)
   );
 }
 
-/** The footer for the picked keys, with a link that undeletes them together. */
+/** The footer for the selected keys, with a link that undeletes them together. */
 function PickedFoot({ place, browsing }: { place: ClusterPlace; browsing: Browsing }): ReactNode {
   const texts = useTexts();
   const { picked, setPicked } = browsing;
@@ -169,7 +169,7 @@ function PickedFoot({ place, browsing }: { place: ClusterPlace; browsing: Browsi
   );
 }
 
-/** Changes in the chosen folder, and a link to restore it. */
+/** The footer for the chosen folder, with its changes and a link that undeletes it. */
 function FolderFoot({ place, folder }: { place: ClusterPlace; folder: TreeRow }): ReactNode {
   const texts = useTexts();
   const isNow = useContext(ComparedWith) === undefined;

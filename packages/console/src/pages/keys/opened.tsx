@@ -6,13 +6,13 @@ import { useOpening } from '../base/queries.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 
 /**
- * Shows progress while the server opens moments (revisions in the backups) for reading, and then renders its children. They are opened in
- * order. The newest comes first, because its restored database usually contains the others.
+ * Shows progress while the server opens points in time for reading, and then renders its children. They are opened in order. The newest
+ * comes first, because its restored database usually contains the older ones.
  */
 export function Opened(props: {
   cluster: string;
   moments: readonly [string, string, string?];
-  /** Receives the server's description of the last moment in the list. */
+  /** Receives the server's description of the last point in time in the list. */
   children: (opening: Extract<Opening, { state: 'open' }>) => ReactNode;
 }): ReactNode {
   const { cluster, moments } = props;

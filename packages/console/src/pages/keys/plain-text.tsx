@@ -5,7 +5,7 @@ import type { Form } from './value-forms.ts';
 
 const LINES_FIRST = 2_000;
 
-/** A text with line numbers, and with colours if it is JSON or YAML. A very long one is truncated at first. */
+/** Shows a text with line numbers, and with syntax highlighting for JSON and YAML. A very long text is truncated at first. */
 export function PlainText({ text, form }: { text: string; form?: Form }): ReactNode {
   const texts = useTexts();
   const [isWhole, setWhole] = useState(false);
@@ -16,7 +16,7 @@ export function PlainText({ text, form }: { text: string; form?: Form }): ReactN
   return (
     <>
       <pre className="plain" tabIndex={0}>
-        {/* Lines have no other identity than their place. */}
+        {/* The index is the key, because lines have no other identity. */}
         {shown.map((line, index) => {
           if (index < from || index >= to) {
             return <span key={index}>{line === '' ? ' ' : <Coloured line={line} form={form} />}</span>;

@@ -1,17 +1,22 @@
-/** Invisible characters: marks of text direction or without width, and control characters other than tabs and line breaks. */
+/** Matches invisible characters: direction marks, zero-width characters, and control characters other than tabs and line feeds. */
 const HIDDEN = /(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** Makes invisible characters visible, so that a name or value cannot imitate another one. */
+/** Makes invisible characters visible, so that a name or value cannot be disguised as another one. */
 export function readable(text: string): string {
   return text.replaceAll(HIDDEN, (mark) => `⟨U+${mark.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}⟩`);
 }
 
 const ALL_BYTES = /^(?:\\x[0-9a-f]{2})+$/i;
-/** One character of UTF-8 in hexadecimal digits, or else one byte. Source: RFC 3629, section 4; the decoder refuses the rest. */
+/**
+ * Matches the hexadecimal digits of one UTF-8 character (RFC 3629, section 4), or else of one byte. The decoder rejects invalid matches.
+ */
 const CHARACTER = /[cd].[89ab].|e.(?:[89ab].){2}|f[0-4](?:[89ab].){3}|../gi;
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Formats a key for display. If one byte is not text, the API escapes all of them, as in `\x2f`. Only the invalid ones stay escaped. */
+/**
+ * Formats a key for display. If any byte is not valid text, the API escapes every byte, as in `\x2f`. This function unescapes the valid
+ * ones.
+ */
 export function readableKey(key: string): string {
   const text = ALL_BYTES.test(key) ? key.replaceAll(/\\x/gi, '').replaceAll(CHARACTER, characterOf) : key;
   return readable(text)
@@ -29,7 +34,7 @@ function characterOf(digits: string): string {
   }
 }
 
-/** Returns the last part of a key's name that is not empty. */
+/** Returns the last non-empty path segment of a key. */
 export function lastNameOf(key: string): string {
   const name = readableKey(key);
   return name.split('/').findLast((part) => part !== '') ?? name;

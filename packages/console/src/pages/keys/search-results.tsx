@@ -7,12 +7,12 @@ import { useSettled } from '../base/use-settled.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { readable, readableKey } from './readable.ts';
 
-/** The search goes on by itself until it has found this many keys. */
+/** The search continues automatically until it has found this many keys. */
 const FIRST_FOUND = 50;
-/** A search in values may read the whole database, so it waits until the reader pauses. */
+/** The debounce delay of a value search, which may read the whole database. */
 const PAUSE_MS = 500;
 
-/** Keys that contain a text. Results appear while the search continues. */
+/** Lists the keys that contain a text. Results appear while the search continues. */
 export function SearchResults(props: {
   /** The API path that serves the keys, as in `TreeSource`. */
   path: string;
@@ -40,7 +40,7 @@ export function SearchResults(props: {
   const keys = search.data?.pages.flatMap((page) => page.keys);
   const excerpts = new Map(search.data?.pages.flatMap((page) => page.excerpts ?? []).map((one) => [one.key, one]));
   const { hasNextPage, isFetching, fetchNextPage, error } = search;
-  // A page of a large cluster ends after some time, often without a result.
+  // In a large cluster, the server ends each page of results after a time limit, often without a match. So fetch the next page.
   const goesOn = hasNextPage && !isFetching && error === null && (keys?.length ?? 0) < FIRST_FOUND;
   useEffect(() => {
     if (goesOn) void fetchNextPage();

@@ -5,12 +5,12 @@ export interface Token {
   kind?: 'name' | 'string' | 'literal';
 }
 
-/** Longer lines stay plain: they are data, not structure. */
+/** The maximum length of a highlighted line. Longer lines are mostly data, and have no structure worth highlighting. */
 const LINE_MAX = 2_000;
 const QUOTED = String.raw`"(?:[^"\\]|\\.)*"`;
 const LITERAL = /^(?:-?\d[\d.eE+-]*|true|false|null)$/;
 const STRUCTURE = /^(?:[[\]{}]+|[|>][-+]?)$/;
-/** The server writes one field or item on each line: indentation, a name, a value, and in JSON a comma. */
+/** The patterns of a line. The server writes one field or item per line, with indentation, a name, a value and, in JSON, a comma. */
 const LINES = {
   json: new RegExp(String.raw`^(\s*)(?:(${QUOTED})(: ))?(.*?)(,?)$`),
   yaml: new RegExp(String.raw`^(\s*(?:- )*)(?:(${QUOTED}|[^\s"'][^\s]*)(:(?: |$)))?(.*)()$`),
@@ -31,7 +31,7 @@ export function tokensOf(line: string, form: Form | undefined): Token[] {
   return tokens.filter(({ text }) => text !== '');
 }
 
-/** Returns the indexes of the lines of `metadata.managedFields`, which only the API server reads; `to` is excluded. */
+/** Returns the range of lines of `metadata.managedFields`, a field that only the API server needs. `to` is exclusive. */
 export function managedFieldsIn(
   lines: readonly string[],
   form: Form | undefined,

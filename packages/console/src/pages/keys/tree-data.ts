@@ -11,11 +11,11 @@ export interface TreeRow extends Omit<TreeItem, 'keys'> {
 }
 
 export interface TreeSource {
-  /** This API path serves the keys of a moment, or those of the running cluster. */
+  /** The API path that serves the keys of a point in time, or of the running cluster. */
   path: string;
-  /** Only the running cluster takes a revision. */
+  /** The revision to read at. It applies only to the running cluster. */
   revision?: number | undefined;
-  /** The keys are compared with this moment, if it is set. */
+  /** The point in time with which the keys are compared, if any. */
   since: string | undefined;
   by: 'object' | 'key';
   separator: string;

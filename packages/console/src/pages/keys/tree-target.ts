@@ -35,7 +35,7 @@ export function treeFor(target: TreeTarget): 'object' | 'key' | undefined {
   return 'key' in target && USUAL_REGISTRY.test(target.key) ? undefined : 'key';
 }
 
-/** Returns the folder among rows that is the target, or holds it. */
+/** Returns the row of the folder that is the target or contains it. */
 export function folderTowards<Row extends { data: Pick<TreeRow, 'node' | 'select'> }>(
   target: TreeTarget,
   rows: readonly Row[],

@@ -5,7 +5,7 @@ import { ask, clusterPath } from '../base/api.ts';
 const PAGE_VERSIONS = 50;
 
 export interface StoredVersions {
-  /** Newest first; undefined before the first page. */
+  /** The versions, newest first. They are undefined until the first page has loaded. */
   versions: History['versions'] | undefined;
   /** Number of older versions that are not loaded yet. */
   older: number;

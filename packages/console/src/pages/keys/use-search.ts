@@ -7,12 +7,12 @@ export interface Search {
   /** Text to search for. */
   text: string;
   setText: (text: string) => void;
-  /** Searches the values, not the names. */
+  /** Whether to search the values instead of the key names. */
   inValues: boolean;
   setInValues: (inValues: boolean) => void;
 }
 
-/** Safari refuses more than 100 changes of the history in ten seconds. */
+/** The debounce delay for saving the search text. Safari rejects more than 100 history updates in ten seconds. */
 const PAUSE_MS = 150;
 const TEXT_MAX = 1_000;
 
@@ -28,7 +28,7 @@ export function useSearch(cluster: string | undefined): Search {
   const [isRead, setRead] = useState(kept.id === undefined);
   useEffect(() => {
     if (isRead) return;
-    // Another replica, or a restart, has lost it: the field then stays empty.
+    // If another replica responds or the server has restarted, the text is lost and the field stays empty.
     void ask<{ text: string }>(`searches/${id}`)
       .then(
         (found) => setText((typed) => typed || found.text),

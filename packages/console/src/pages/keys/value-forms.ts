@@ -14,7 +14,7 @@ export function formsOf(value: ShownValue | undefined): Form[] {
   return value?.stored === 'json' && value.kind === undefined ? ['json', 'yaml', 'text', 'hex'] : first;
 }
 
-/** Returns the text exactly as it is, to be copied. */
+/** Returns the exact text of a value, for copying. */
 export function plainTextIn(value: ShownValue, form: Form): string {
   return value[form] ?? value.text ?? value.hex;
 }

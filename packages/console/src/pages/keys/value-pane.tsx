@@ -25,11 +25,11 @@ interface ValueProps {
   place: ClusterPlace;
   /** The revision of the backups at which the value is shown, as `revision@timeline`. */
   at: string;
-  /** The later moment with which the value is compared, if any. */
+  /** The later point in time with which the value is compared, if any. */
   since: string | undefined;
   browsing: Pick<Browsing, 'picked' | 'togglePicked'>;
   name: string;
-  /** The reader has asked for the value of this Secret. */
+  /** Whether the user has asked to see the value of this Secret. */
   reveals: boolean;
   onReveal: () => void;
 }
@@ -76,7 +76,7 @@ export function ValuePane({ place, at, since, browsing, name, reveals, onReveal 
   );
 }
 
-/** Undeletes the key, alone or with others. */
+/** The buttons that undelete the key, or select it to be undeleted with others. */
 function UndeleteActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> & { lastName: string }): ReactNode {
   const { place, browsing, name, lastName } = props;
   const texts = useTexts();
@@ -98,7 +98,7 @@ function UndeleteActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> 
   );
 }
 
-/** Shows the text or the diff. `data.value` is the value at the chosen moment, and `data.since` the value at the later one. */
+/** Shows the text or the diff. `data.value` is the value at the chosen point in time, and `data.since` the value at the later one. */
 function Content({
   data,
   isPast,
@@ -185,7 +185,7 @@ function Changes({ changes }: { changes: readonly FieldChange[] }): ReactNode {
   );
 }
 
-/** Says where one side of the comparison is missing, or that both are equal. */
+/** Returns the note for a comparison in which one side is missing, or both sides are equal. */
 function noteOf(
   { value, since }: Value,
   isEqual: boolean,

@@ -41,7 +41,9 @@ const EN = {
   revoke: 'Revoke',
   revokeTitle: (id: string) => `Revoke lease ${id}`,
   revokeWhy: (value: number) =>
-    value === 0 ? 'No keys are attached to this lease.' : `This deletes ${count(value, 'key')}, and cannot be undone here.`,
+    value === 0
+      ? 'No keys are attached to this lease.'
+      : `This deletes ${count(value, 'key')}, and cannot be undone here.`,
   typeCount: (value: number) => `Type ${value} to confirm`,
   grant: 'Grant a lease',
   grantSeconds: 'Seconds',

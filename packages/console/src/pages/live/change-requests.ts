@@ -1,11 +1,11 @@
 import type { LiveChange } from '@etcd-ops/http-api';
 
-/** Changes in one request; the server takes no more. */
+/** The maximum number of changes that the server accepts in one request. */
 const CHANGES_MAX = 100;
-/** The console of a fleet writes through NATS, whose messages take 1 MB by default; etcd takes 1.5 MiB in one request. */
+/** The maximum size of a request. A fleet's console writes through NATS, whose default limit is 1 MB, and etcd's limit is 1.5 MiB. */
 const LENGTH_MAX = 950_000;
 
-/** Divides changes into requests that the server and etcd accept. A larger change has a request of its own. */
+/** Splits changes into requests that the server and etcd accept. An oversized change gets a request of its own. */
 export function requestsOf(changes: readonly LiveChange[]): LiveChange[][] {
   const requests: LiveChange[][] = [];
   let length = 0;

@@ -6,7 +6,7 @@ export interface Content {
   isHex: boolean;
 }
 
-/** Returns undefined if the page does not have the whole value. */
+/** Returns the editable content of a value, or undefined if the page does not have the whole value. */
 export function contentOf(value: ShownValue): Content | undefined {
   if (value.isCut) return undefined;
   if (value.text !== undefined) return { text: value.text, isHex: false };
@@ -14,7 +14,7 @@ export function contentOf(value: ShownValue): Content | undefined {
   return { text: value.hex.replaceAll(/(..)/g, '$1 ').trim(), isHex: true };
 }
 
-/** Returns the new value for a change; undefined if the digits are not whole bytes. */
+/** Converts edited content into the value to write. Returns undefined if the hexadecimal digits do not form whole bytes. */
 export function putOf({ text, isHex }: Content): LiveChange['put'] {
   if (!isHex) return { text };
   const digits = text.replaceAll(/\s/g, '');

@@ -18,7 +18,7 @@ interface EditProps {
   name: string;
   /** The live value, which is polled during the edit. */
   latest: LiveValue;
-  /** The text to begin with; default: the current value. */
+  /** The initial text of the editor. It defaults to the current value. */
   begin: ShownValue | undefined;
   writes: Writes;
   onEnd: () => void;
@@ -84,7 +84,7 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
   );
 }
 
-/** Tells that the value changed while the reader edited it. */
+/** Warns that another client changed the value while the user was editing it. */
 function OtherWriter(props: {
   value: ShownValue | undefined;
   onCompare: () => void;

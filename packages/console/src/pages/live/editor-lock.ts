@@ -2,12 +2,12 @@ import { Compartment, EditorState, type Extension, type StateEffect } from '@cod
 
 const lock = new Compartment();
 
-/** Extension for an editor that can be locked: while a save runs, typed text would be lost. */
+/** Returns the extension that makes an editor lockable. It is locked during a save, because text typed then would be lost. */
 export function lockable(isLocked: boolean): Extension {
   return lock.of(EditorState.readOnly.of(isLocked));
 }
 
-/** Effect that locks or unlocks an editor. The focus and the selection stay. */
+/** Returns the effect that locks or unlocks an editor, without changing its focus or selection. */
 export function setLocked(isLocked: boolean): StateEffect<unknown> {
   return lock.reconfigure(EditorState.readOnly.of(isLocked));
 }

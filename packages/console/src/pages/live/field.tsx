@@ -7,7 +7,7 @@ export function Field(props: {
   hint?: string;
   isWrong?: boolean;
   type?: 'text' | 'password';
-  /** Takes the focus when it appears. */
+  /** Whether the field takes the focus when it appears. */
   focuses?: boolean;
   onChange: (typed: string) => void;
 }): ReactNode {

@@ -1,12 +1,12 @@
 import type { ClusterMember } from '@etcd-ops/http-api';
 
-/** What was known of the members at a time. */
+/** An earlier observation of the members, and its time. */
 interface Seen {
   members: readonly ClusterMember[];
   seenAt?: string | undefined;
 }
 
-/** Gives each member that does not answer the latest time at which it is known to have answered. */
+/** Adds to each unresponsive member the last time at which it is known to have responded. */
 export function withLastAnswers(members: readonly ClusterMember[], earlier: Seen | undefined): ClusterMember[] {
   return members.map((member) => {
     const known = earlier?.members.find(({ name }) => name === member.name);

@@ -11,7 +11,7 @@ import { livePath } from './use-live.ts';
 const LEASE = /^[0-9a-f]{0,16}$/;
 const SECONDS = /^(?:[1-9]\d{0,8})?$/;
 
-/** The lease of a new key: one that exists, or a new one with a lifetime. */
+/** The lease of a new key, which is either an existing lease or a new one with a TTL. */
 interface NewLease {
   id: string;
   setId: (id: string) => void;
@@ -20,7 +20,7 @@ interface NewLease {
   isRight: boolean;
   isBusy: boolean;
   error: Error | undefined;
-  /** Grants the new lease. Returns its id, an empty one for no lease, and undefined after a failure. */
+  /** Grants the new lease if needed. Returns the lease ID, an empty string for no lease, or undefined after a failure. */
   settle: () => Promise<string | undefined>;
 }
 

@@ -19,7 +19,7 @@ import { LIVE_MS, livePath } from './use-live.ts';
 
 type Lease = LiveLeases['leases'][number];
 
-/** The leases of the running cluster, and the keys that end with them. */
+/** The page that lists the leases of the running cluster, and the keys attached to them. */
 export function LeasesPage({ place, canWrite }: { place: ClusterPlace; canWrite: boolean }): ReactNode {
   const texts = useAdminTexts();
   const { leases: title } = useTexts();

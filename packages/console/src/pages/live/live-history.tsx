@@ -11,18 +11,18 @@ import { LastChangeLink } from '../rollback/rollback-link.tsx';
 import { useLiveTexts } from './live-texts.ts';
 import { livePath } from './use-live.ts';
 
-/** Only a restore changes the timeline. */
+/** How often the cluster's timeline is fetched. This can be rare, because only a restore changes the timeline. */
 const TIMELINE_MS = 30_000;
 
 interface LiveHistoryProps {
   place: ClusterPlace;
   name: string;
-  /** The revision of the current value: a new one means a new version. */
+  /** The revision of the current value. When it changes, the key has a new version. */
   current: number | undefined;
   /** The version that is compared with the current one. */
   compared: number | undefined;
   hasBackups: boolean;
-  /** The reader has asked for the value of this Secret. */
+  /** Whether the user has asked to see the value of this Secret. */
   reveals: boolean;
   onCompare: (revision: number | undefined) => void;
 }
@@ -88,11 +88,11 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
 }
 
 interface StoredHistory extends StoredVersions {
-  /** The backups are those of another timeline: the same revisions mean other states there. */
+  /** Whether the backups belong to another timeline, in which the same revision numbers mean different states. */
   isOther: boolean;
 }
 
-/** Reads the versions in the backups, if the running cluster continues them. */
+/** Reads the versions of a key in the backups, if the running cluster is on the same timeline. */
 function useStoredHistory(
   cluster: string,
   { name, hasBackups, reveals }: Pick<LiveHistoryProps, 'name' | 'hasBackups' | 'reveals'>,
@@ -113,7 +113,7 @@ function useStoredHistory(
   };
 }
 
-/** The backups know the times, so their entry is shown where both have a version. Newest first. */
+/** Merges the versions from etcd and the backups, newest first. If both have a version, the backup's entry wins, because it has a time. */
 function mergeVersions(live: readonly Version[], stored: readonly Version[]): Version[] {
   const known = new Set(stored.map(({ revision }) => revision));
   const all = [...live.filter(({ revision }) => !known.has(revision)), ...stored];

@@ -26,7 +26,7 @@ interface LiveKeysProps {
   last: Moment | undefined;
 }
 
-/** The keys of the running cluster. The tree stays at one revision until the reader refreshes it; the open value follows the cluster. */
+/** The key browser for the running cluster. The tree stays at one revision until the user refreshes it, while the open value is polled. */
 export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeysProps): ReactNode {
   const texts = useTexts();
   const { cluster, key } = place;
@@ -36,11 +36,11 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
   const [read, setRead] = useState(() => ({ revision: live.revision, atMs }));
   const [newKey, setNewKey] = useState<NewKey>();
   const [prefixToDelete, setPrefixToDelete] = useState<string>();
-  // What was written here appears in the tree at once.
+  // Refresh the tree after a write from this page, so that the write appears immediately.
   if (writes.revision > read.revision) setRead({ revision: writes.revision, atMs: Date.now() });
   const refresh = (): void => setRead({ revision: Math.max(live.revision, writes.revision), atMs });
   const onKey = (chosen: string): void => {
-    // Only a change of the URL warns of unsaved text by itself, and a new key is not in the URL.
+    // Ask about unsaved text here. The automatic check runs only when the URL changes, and a new key is not in the URL.
     if (newKey !== undefined && !mayLeave()) return;
     setNewKey(undefined);
     go({ ...place, key: chosen });
@@ -66,7 +66,7 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
           onDelete={setPrefixToDelete}
         />
         {newKey !== undefined ? (
-          // The back button leads to another key: what the reader agreed to lose is gone then, too.
+          // The React key resets the form when the back button leads to another key, so that text the user agreed to discard is gone.
           <CreatePane
             key={key}
             begin={newKey}
@@ -106,7 +106,7 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
   );
 }
 
-/** Tells what was written last, with a button that undoes it. */
+/** Shows the last write, with a button that undoes it. */
 function NoticeBar({ writes }: { writes: Writes }): ReactNode {
   const texts = useLiveTexts();
   const { notice, error, isBusy } = writes;

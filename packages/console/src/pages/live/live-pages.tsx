@@ -29,7 +29,7 @@ export function LivePages(props: {
   const { isLimited } = useRoleLimit('write', place.cluster);
   const { data, error, refetch } = useLive(place.cluster);
   const strip = <NowStrip place={place} timeline={timeline} last={last} />;
-  // The members can be asked also while the cluster has no quorum, which is when they matter most.
+  // The members page also works without a quorum, which is when it matters most.
   if (place.page === 'members') {
     return (
       <>

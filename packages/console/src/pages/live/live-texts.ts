@@ -75,7 +75,8 @@ const EN = {
   ownedPrefix: 'The Kubernetes API server manages some of these keys. Delete the objects with kubectl.',
   typeCount: (value: number) => `Type ${value} to confirm`,
   deleteCount: (value: number) => `Delete ${count(value, 'key')}`,
-  changedMeanwhile: 'One of these keys was written in the meantime. Nothing was deleted, and the keys were counted again.',
+  changedMeanwhile:
+    'One of these keys was written in the meantime. Nothing was deleted, and the keys were counted again.',
 
   versionAt: (revision: string) => `Revision ${revision}`,
   editVersion: 'Edit with this value',
@@ -88,7 +89,8 @@ const EN = {
       'The console could not check whether etcd has older versions. That check needs permission to watch all keys, and works only if the history is short.',
   },
   noHistory: 'etcd has no versions of this key.',
-  otherTimeline: 'Versions from the backups are not listed, because the backups belong to another timeline. This happens after a restore.',
+  otherTimeline:
+    'Versions from the backups are not listed, because the backups belong to another timeline. This happens after a restore.',
 };
 
 export type LiveTexts = typeof EN;
@@ -155,7 +157,8 @@ const ZH: LiveTexts = {
   undo: '撤销',
   dismiss: '关闭',
   changedSince: (key) => `${key} 已被其他客户端修改，未写入任何内容。`,
-  undonePartly: (done, all) => `${number(all)} 个 key 中的 ${number(done)} 个已恢复原状。其余 key 中有些已被其他客户端修改，撤销因此停止。`,
+  undonePartly: (done, all) =>
+    `${number(all)} 个 key 中的 ${number(done)} 个已恢复原状。其余 key 中有些已被其他客户端修改，撤销因此停止。`,
 
   deletePrefixTitle: (value) => `删除 ${number(value)} 个 key`,
   beginWith: '所有以此开头的 key：',

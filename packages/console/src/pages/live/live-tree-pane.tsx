@@ -17,15 +17,15 @@ interface LiveTreeProps {
   /** The revision at which the keys are read. */
   revision: number;
   selected: string | undefined;
-  /** Whether the form for a new key is open beside the tree. A phone has no room for both. */
+  /** Whether the form for a new key is open beside the tree. A phone screen is too narrow for both. */
   isBeside: boolean;
   onKey: (key: string) => void;
-  /** `begin`: what the new key begins with. */
+  /** Opens the form for a new key, with `begin` as the prefix of its name. */
   onCreate: (begin: string) => void;
   onDelete: (prefix: string) => void;
 }
 
-/** The tree of keys in the running cluster, with search and what can be done with a folder. */
+/** The tree of keys in the running cluster, with a search field and the actions for a folder. */
 export function LiveTreePane(props: LiveTreeProps): ReactNode {
   const { cluster, live, browsing, revision, selected, onKey, onCreate } = props;
   const texts = useTexts();

@@ -31,11 +31,11 @@ interface ValueProps {
   canWrite: boolean;
   hasBackups: boolean;
   writes: Writes;
-  /** Begins a new key with the same text. */
+  /** Opens the form for a new key, filled in with the same value. */
   onCopy: (copy: NewKey) => void;
 }
 
-/** The current value of a key, which follows the cluster, with its history. */
+/** Shows the current value of a key and its history. The value is polled from the running cluster. */
 export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCopy }: ValueProps): ReactNode {
   const texts = useTexts();
   const live = useLiveTexts();
@@ -129,7 +129,7 @@ interface HeadProps {
   onCopy: ValueProps['onCopy'];
 }
 
-/** The name of the key, and what can be done with it. */
+/** Shows the name of the key and its action buttons. */
 function ValueHead({ cluster, name, data, canWrite, writes, isEditing, onEdit, onCopy }: HeadProps): ReactNode {
   const texts = useLiveTexts();
   const lastName = lastNameOf(name);
@@ -212,7 +212,7 @@ function Shown({ cluster, data, compared, older, isOlderHidden, onReveal, onBack
   const [chosen, setForm] = useState(forms[0]);
   if (shown === undefined) return <Absent />;
   if (isHidden || isOlderHidden) return <HiddenSecret cluster={cluster} value={shown} onReveal={onReveal} />;
-  // The value may change while it is shown, and with it the formats that it has.
+  // The available formats may change while the value is shown, because the value is polled.
   const form = chosen !== undefined && forms.includes(chosen) ? chosen : (forms[0] ?? 'hex');
   return (
     <>
@@ -266,7 +266,7 @@ function Absent(): ReactNode {
   );
 }
 
-/** How to change an object of Kubernetes, whose key is not written here. */
+/** Explains how to change a Kubernetes object, because the console does not write its key. */
 function OwnerNote(props: { owner: NonNullable<LiveValue['owner']>; exists: boolean }): ReactNode {
   const texts = useLiveTexts();
   const { owner, exists } = props;

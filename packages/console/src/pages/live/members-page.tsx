@@ -31,14 +31,14 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
   const { cluster } = place;
   const clusterTexts = useClusterTexts();
   const { data, error, refetch, dataUpdatedAt, isOld } = useMembers(cluster);
-  // The watcher of a fleet knows since when a member is silent, also if this page was not open then.
+  // A fleet's watcher knows when a member stopped responding, even if this page was not open then.
   const isFleet = useClusters().data?.some(({ source }) => source === 'fleet') === true;
   const { data: watched } = useClusterState(cluster, isFleet);
   if (data === undefined) return <PendingPage title={texts.members} error={error} onRetry={() => void refetch()} />;
   const members = withLastAnswers(data.members, watched);
   const { unasked, alarms, quotaBytes, advice = [] } = data;
   const problems = data.problems?.[language] ?? [];
-  // An older restorer sends only advice.
+  // An older restorer sends advice but no problems, so all of its advice is shown.
   const notes = advice.filter(({ problem }) => data.problems === undefined || BESIDE_PROBLEMS.has(problem));
   const silent = members.filter(({ answers }) => !answers).length;
   return (

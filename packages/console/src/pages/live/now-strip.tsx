@@ -18,7 +18,7 @@ import { refreshLive, useLive } from './use-live.ts';
 export function NowStrip(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;
-  /** The moment that the user viewed before switching to the running cluster. */
+  /** The point in time that the user viewed before switching to the running cluster. */
   last: Moment | undefined;
   /** The revision and time of the page's data, once it is loaded. */
   shown?: { revision: number; atMs: number } | undefined;
@@ -33,14 +33,14 @@ export function NowStrip(props: {
   const nameOf = useMomentName();
   const clusterTexts = useClusterTexts();
   const { error, dataUpdatedAt } = useLive(place.cluster);
-  // A status below 500 is a refusal, and not an outage.
+  // A status below 500 means that the request was rejected, not that the cluster is down.
   const isSilent = error !== null && !(error instanceof ApiProblem && error.problem.status < 500);
   const backup = timeline?.newest;
   const then = last?.id ?? (backup === undefined ? undefined : `${backup.revision}@${backup.timeline}`);
   const newer = shown === undefined ? 0 : newest - shown.revision;
   const queries = useQueryClient();
   const answersMs = useOldestAnswer();
-  // Members answer without a quorum, when the poll of the revision fails. Keys are current while no newer revision exists.
+  // The members page ignores the revision poll, which fails without a quorum. Keys stay current as long as no newer revision exists.
   const polledMs = place.page === 'members' || dataUpdatedAt === 0 ? Infinity : dataUpdatedAt;
   const oldestMs = Math.min(answersMs, polledMs, shown !== undefined && newer > 0 ? shown.atMs : Infinity);
   const isOld = useIsOld(oldestMs) || (isSilent && polledMs < Infinity);

@@ -21,19 +21,19 @@ function lineEndOf(text: string): string {
 
 export interface TextEditorProps {
   label: string;
-  /** The text to begin with. */
+  /** The initial text. */
   text: string;
   onChange: (text: string) => void;
   onSave: () => void;
-  /** Takes the focus when it appears; default: true. */
+  /** Whether the editor takes the focus when it appears. The default is true. */
   focuses?: boolean;
-  /** Takes no text, because a save runs. */
+  /** Whether input is blocked, because a save is running. */
   isLocked: boolean;
 }
 
 /**
- * An editor for values. It stands in a shadow tree: only there can it have styles of its own under a content security policy without inline
- * styles (style-mod uses constructed style sheets for shadow roots, and a `<style>` element for documents).
+ * An editor for values. It is rendered in a shadow tree, because the content security policy forbids inline styles. The style-mod library
+ * uses constructed style sheets in a shadow root, but a `<style>` element in a document.
  */
 export function TextEditor({ label, text, onChange, onSave, focuses = true, isLocked }: TextEditorProps): ReactNode {
   const host = useRef<HTMLDivElement>(null);
@@ -59,7 +59,7 @@ export function TextEditor({ label, text, onChange, onSave, focuses = true, isLo
           highlightSpecialChars(),
           EditorView.lineWrapping,
           lockable(latest.current.isLocked),
-          // Tab moves the focus on, as everywhere on the page.
+          // Tab is not bound, so that it moves the focus as everywhere else on the page.
           keymap.of([{ key: 'Mod-s', run: save }, ...defaultKeymap, ...historyKeymap]),
           EditorView.contentAttributes.of({ 'aria-label': label }),
           EditorView.updateListener.of(({ docChanged, state }) => {

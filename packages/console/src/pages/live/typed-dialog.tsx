@@ -4,7 +4,7 @@ import { Field } from './field.tsx';
 import { useAdminTexts } from './admin-texts.ts';
 import { useModal } from './use-modal.ts';
 
-/** Asks for a word to be typed before something is deleted for good. */
+/** A dialog in which the user types a word to confirm a permanent deletion. */
 export function TypedDialog(props: {
   title: string;
   children: ReactNode;

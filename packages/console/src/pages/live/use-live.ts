@@ -20,7 +20,7 @@ export function useLive(cluster: string): Repeated<LiveState> {
     queryFn: async () => await ask<LiveState>(livePath(cluster)),
     refetchInterval: ({ state }) => (state.data?.state === 'none' ? askAgainMs(state.data) : LIVE_MS),
     refetchOnWindowFocus: true,
-    // The keys are read at its revision, so a later visit must not begin with this answer.
+    // Do not cache the response: keys are read at its revision, which would be outdated at a later visit.
     gcTime: 0,
   });
   return useRepeated(query);

@@ -1,16 +1,17 @@
 import { useEffect, useRef, type DialogHTMLAttributes, type RefObject } from 'react';
 
 interface Modal {
-  /** For the `dialog` element. */
+  /** The props to spread onto the `dialog` element. */
   dialog: DialogHTMLAttributes<HTMLDialogElement> & { ref: RefObject<HTMLDialogElement | null> };
   /** Returns the focus to where it was, and calls `onEnd`. */
   close: () => void;
 }
 
 /**
- * A modal dialog that is open as long as it is rendered; `onEnd` has to stop rendering it.
- * Browsers only queue the event `close` (HTML, "close the dialog") and may handle the next key first. A dialog that
- * waited for it would swallow the key that opens it again.
+ * Opens a modal dialog for as long as it is rendered. `onEnd` must stop rendering it.
+ *
+ * It does not wait for the `close` event. Browsers only queue that event (HTML standard, "close the dialog") and may handle the next key
+ * press first, so the dialog would swallow the key that opens it again.
  */
 export function useModal(onEnd: () => void): Modal {
   const ref = useRef<HTMLDialogElement>(null);
@@ -19,6 +20,6 @@ export function useModal(onEnd: () => void): Modal {
     ref.current?.close();
     onEnd();
   };
-  // Escape can close a dialog without the event `cancel`, if the reader has not touched the page since the last one.
+  // Escape can close a dialog without a `cancel` event, if the user has not interacted with the page since the last such event.
   return { dialog: { ref, onCancel: close, onClose: onEnd }, close };
 }

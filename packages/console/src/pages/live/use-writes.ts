@@ -21,14 +21,14 @@ export interface Writes {
   isBusy: boolean;
   /** Newest revision that this page wrote. */
   revision: number;
-  /** Writes if the keys are still as expected. Returns undefined after a failure, which `error` then tells. */
+  /** Writes the changes if the keys are still as expected. After a failure, it returns undefined and sets `error`. */
   write: (changes: readonly LiveChange[], text: string) => Promise<LiveWriteAnswer | undefined>;
-  /** Tells about a write that was made elsewhere on the page. */
+  /** Records a write that another component of the page has made. */
   wrote: (revision: number, notice: Notice) => void;
   undo: () => Promise<void>;
 }
 
-/** Writes to the running cluster, and keeps what the last write replaced. */
+/** Writes to the running cluster, and remembers the values that the last write replaced, so that it can be undone. */
 export function useWrites(cluster: string): Writes {
   const texts = useLiveTexts();
   const queries = useQueryClient();
@@ -83,7 +83,7 @@ export function useWrites(cluster: string): Writes {
   return { notice, setNotice, error, isBusy, revision, write, wrote, undo };
 }
 
-/** Replaces the values of an undo by the revision at which etcd has them, because the browser must not store values. */
+/** Replaces the values in an undo with the revision at which etcd has them, because the browser must not store values. */
 function withoutValues(undo: readonly LiveChange[], writtenAt: number): LiveChange[] {
   return undo.map((change) => (change.put === undefined ? change : { ...change, put: { revision: writtenAt - 1 } }));
 }

@@ -136,7 +136,7 @@ function UserRow(props: ActProps & { user: LiveUsers['users'][number]; roles: re
   );
 }
 
-/** Keyboards change a choice step by step, so the role is given only with the button. */
+/** Grants a role to a user. It needs a button press, because a keyboard user passes through the other options of the list. */
 function GiveRole({ user, roles, isDisabled, act }: ActProps & { user: string; roles: readonly string[] }): ReactNode {
   const texts = useAdminTexts();
   const [chosen, setChosen] = useState('');
@@ -168,7 +168,7 @@ function GiveRole({ user, roles, isDisabled, act }: ActProps & { user: string; r
   );
 }
 
-/** Adds a user, or sets the password of one that exists. */
+/** Adds a user, or sets the password of an existing user. */
 function NewUser({ isDisabled, act }: ActProps): ReactNode {
   const texts = useAdminTexts();
   const [user, setUser] = useState('');

@@ -4,7 +4,7 @@ type Change = LiveChanges['changes'][number];
 export interface LoggedChange extends Change {
   /** Distinguishes several changes of one key in one revision. */
   id: number;
-  /** When the page got it: etcd records no times. */
+  /** When the page received the change. etcd itself records no times. */
   seenMs: number;
 }
 
@@ -23,7 +23,7 @@ export interface WatchLog {
   nextId: number;
 }
 
-/** The page keeps this many changes, shown and waiting each. */
+/** The maximum number of changes in each of the lists `shown` and `waiting`. */
 export const LOG_MAX = 1_000;
 export const EMPTY_LOG: WatchLog = {
   shown: [],
@@ -49,14 +49,14 @@ export function withChanges(
     revision,
     isGap: log.isGap || isGap,
     nextId: log.nextId + fresh.length,
-    // Changes that leave the list after they were shown are not lost.
+    // Changes that drop off the list after they were shown do not count as lost.
     lost: log.lost + lost + (waiting.length - kept.length),
     waiting: kept,
   };
   return log.isPaused ? next : withWaiting(next);
 }
 
-/** Shows what came during the pause. */
+/** Adds the changes that arrived during a pause to the visible list. */
 export function withWaiting(log: WatchLog): WatchLog {
   return { ...log, isPaused: false, waiting: [], shown: [...log.waiting.toReversed(), ...log.shown].slice(0, LOG_MAX) };
 }

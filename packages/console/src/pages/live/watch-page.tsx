@@ -14,7 +14,7 @@ import { useAdminTexts } from './admin-texts.ts';
 import { livePath } from './use-live.ts';
 import { EMPTY_LOG, withChanges, withWaiting, type LoggedChange, type WatchLog } from './watch-log.ts';
 
-/** The changes below a prefix as they happen. */
+/** The page that shows the changes under a prefix as they happen. */
 export function WatchPage({ place }: { place: ClusterPlace }): ReactNode {
   const texts = useAdminTexts();
   const { watch } = useTexts();
@@ -39,7 +39,7 @@ interface Connection {
   error: Error | undefined;
 }
 
-/** Follows the server's events. The browser connects again by itself, and names the last revision that it has. */
+/** Subscribes to the server-sent events. The browser reconnects automatically, and sends the last revision that it received. */
 function useWatch(
   cluster: string,
   prefix: string,
@@ -68,7 +68,7 @@ function useWatch(
   return [log, setLog, connection];
 }
 
-/** An EventSource does not tell why it was refused, so this asks once more. */
+/** Repeats the request to get its error, because an EventSource does not expose why it was rejected. */
 async function refusalOf(url: string): Promise<Error> {
   const answer = await fetch(url).catch(() => undefined);
   if (answer?.ok === false) return await failureOf(answer);

@@ -2,7 +2,7 @@ import { Fragment, type ReactNode } from 'react';
 import { usePrefixedCommands } from '../access/session.ts';
 import { CopyButton } from './copy-button.tsx';
 
-/** A command of one line, with its Copy button beside it at every width. It wraps between its words. */
+/** Shows a one-line command with a Copy button beside it. On a narrow screen, the command wraps between words. */
 export function CommandLine({ command, isMain = false }: { command: string; isMain?: boolean }): ReactNode {
   const shown = usePrefixedCommands(command);
   return (

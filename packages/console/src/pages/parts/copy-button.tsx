@@ -5,7 +5,7 @@ import { useShortcuts } from './shortcuts.tsx';
 
 /**
  * A button that copies text to the clipboard.
- * @param props `shortcut`: a letter that presses it. `isMain`: copying is the main action of the page.
+ * @param props `shortcut` is a letter that presses the button. `isMain` marks copying as the main action of the page.
  */
 export function CopyButton(props: { text: string; shortcut?: string; isMain?: boolean }): ReactNode {
   const { text, shortcut, isMain = false } = props;

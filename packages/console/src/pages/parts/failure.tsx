@@ -8,19 +8,23 @@ import { Icon } from './icon.tsx';
 import { Prose } from './prose.tsx';
 
 /**
- * Returns the advice for an unreachable server. A user of a one-time link started the server, and can check it. Others must ask its admins.
+ * Returns the advice for an unreachable server. A user with a one-time link started the server and can check it. Other users must ask an
+ * admin.
  */
 export function useNoAnswerRemedy(): string {
   const texts = useTexts();
   return useKnownSession()?.ways.includes('link') === false ? texts.noServiceRemedy : texts.noAnswerRemedy;
 }
 
-/** Many installations keep the private key elsewhere on purpose, so its absence is no failure. */
+/**
+ * Returns whether an error only means that the private key is missing. That is not shown as a failure, because many installations keep the
+ * key elsewhere on purpose.
+ */
 export function lacksKey(error: Error | null): boolean {
   return error instanceof ApiProblem && error.problem.code === 'IDENTITY_MISSING';
 }
 
-/** What failed, why, and what to do. */
+/** Shows an error with its cause and remedy. */
 export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void }): ReactNode {
   const texts = useTexts();
   const remedy = useNoAnswerRemedy();
@@ -63,7 +67,7 @@ export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void
   );
 }
 
-/** The page until its data has arrived, or when that failed. */
+/** The placeholder for a page whose data is still loading, or has failed to load. */
 export function PendingPage(props: { title: string; error: Error | null; onRetry?: () => void }): ReactNode {
   const { title, error, onRetry } = props;
   const texts = useTexts();
@@ -75,7 +79,7 @@ export function PendingPage(props: { title: string; error: Error | null; onRetry
   );
 }
 
-/** Appears after a short delay, because most answers arrive earlier. */
+/** A loading indicator. It appears after a short delay, because most responses arrive sooner. */
 export function Waiting({ children, share }: { children: ReactNode; share?: number | undefined }): ReactNode {
   const texts = useTexts();
   return (
@@ -91,7 +95,7 @@ export function Waiting({ children, share }: { children: ReactNode; share?: numb
   );
 }
 
-/** The page of a cluster without a complete full backup. */
+/** The page for a cluster that has no complete full snapshot. */
 export function NothingRestorable(): ReactNode {
   const texts = useTexts();
   return (

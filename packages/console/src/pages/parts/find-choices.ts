@@ -9,7 +9,7 @@ export interface Choice {
 
 const CLUSTERS_MAX = 8;
 
-/** Returns the pages and the clusters whose names have all the words, a cluster of exactly this name first. */
+/** Returns the pages and clusters whose names contain all the typed words. A cluster with exactly that name comes first. */
 export function findChoices(text: string, pages: readonly Choice[], clusters: readonly string[]): Choice[] {
   const words = text.toLowerCase().split(/\s+/);
   const matches = (name: string): boolean => words.every((word) => name.toLowerCase().includes(word));

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-/** Icons of 16 pixels. The text next to each has the same meaning. */
+/** The 16-pixel icons. They are decorative, because the text beside each one has the same meaning. */
 const SIGNS = {
   down: <path d="M4 6l4 4 4-4" />,
   right: <path d="M6 4l4 4-4 4" />,

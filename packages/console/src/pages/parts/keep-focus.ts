@@ -1,11 +1,11 @@
-/** Lists that are partly in the document. They move the focus themselves. */
+/** Selects the virtualized lists, which manage their own focus. */
 const LISTS = '[role="tree"], [role="table"]';
 const HEADINGS = 'h1, h2, h3';
 
 /**
- * Keeps the place of keyboards and screen readers when the focused element disappears or is disabled: browsers then forget the focus, and
- * the next Tab would begin at the top of the page. An element that is enabled again gets the focus back; for one that is gone, the closest
- * heading that is left gets the focus.
+ * Preserves the keyboard focus when the focused element is removed or disabled. Browsers drop the focus in that case, so the next Tab would
+ * start at the top of the page. An element that is enabled again gets the focus back. If it was removed, the nearest remaining heading gets
+ * the focus.
  */
 export function keepFocus(root: HTMLElement): void {
   let last: HTMLElement | undefined;
@@ -22,7 +22,7 @@ export function keepFocus(root: HTMLElement): void {
   addEventListener('focusout', ({ relatedTarget }) => {
     if (relatedTarget !== null || !document.hasFocus()) return;
     const left = last;
-    // Browsers also send this event for an element that is about to disappear. One that stays was left by a click beside everything.
+    // Browsers also send this event for an element that is about to be removed. If the element stays, the user clicked on the background.
     setTimeout(() => {
       const stays = left?.isConnected === true && !left.matches(':disabled') && document.activeElement !== left;
       if (stays && last === left) last = undefined;
@@ -46,7 +46,7 @@ export function keepFocus(root: HTMLElement): void {
   observer.observe(root, { childList: true, subtree: true, attributeFilter: ['disabled'] });
 }
 
-/** Returns the elements of the page's content that contain this one, the closest first. */
+/** Returns the ancestors of an element within the page's content, nearest first. */
 function partsAround(element: Element): Element[] {
   const parts: Element[] = [];
   let part = element.parentElement;

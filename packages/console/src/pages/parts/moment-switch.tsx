@@ -3,12 +3,12 @@ import { useTexts } from '../base/preferences.ts';
 import { Icon } from './icon.tsx';
 import { Segments } from './segments.tsx';
 
-/** A toggle between the current state and a moment of the backups. */
+/** A toggle between the current state and a point in time of the backups. */
 export function MomentSwitch(props: {
   value: 'now' | 'then';
-  /** Name of the moment. */
+  /** The label of the point in time. */
   then: string;
-  /** Replaces “Now” where the page shows an older state. */
+  /** The label that replaces “Now” when the page shows stale data. */
   dated?: string | undefined;
   onNow?: () => void;
   onThen?: () => void;

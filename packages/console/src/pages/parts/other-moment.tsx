@@ -9,7 +9,7 @@ import { Form } from './form.tsx';
 import { Prose } from './prose.tsx';
 import type { FoundMoment } from './use-found-moment.ts';
 
-/** The input for the second moment of a comparison. It accepts a time, a revision or `before delete` with a prefix. */
+/** The input for the second point in time of a comparison. It accepts a time, a revision or `before delete` with a prefix. */
 export function OtherMoment(props: { label: string; shown: Moment | undefined; found: FoundMoment }): ReactNode {
   const { label, shown, found } = props;
   const texts = useTexts();
@@ -55,13 +55,13 @@ export function queryOf(words: MomentWords): FindMomentQuery {
   return timeline === undefined ? { revision } : { revision, timeline };
 }
 
-/** Returns a moment as the reader would type it; empty: none is chosen. */
+/** Formats a point in time as the user would type it. Returns an empty string if none is chosen. */
 export function typedMoment(moment: Moment | undefined): string {
   if (moment === undefined) return '';
   return moment.time === undefined ? String(moment.revision) : typedTime(Date.parse(moment.time));
 }
 
-/** Says why a moment was not found. */
+/** Returns the reason why a point in time was not found. */
 export function refusalOf(error: Error, texts: Texts): string {
   return error instanceof ApiProblem ? `${error.message}. ${error.problem.remedy}` : texts.noAnswer;
 }

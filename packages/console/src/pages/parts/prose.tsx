@@ -6,7 +6,7 @@ import { shortTime } from '../base/times.ts';
 const COMMAND = /`([^`\n]+)`/;
 const UTC = /(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z)/;
 
-/** A sentence of the server, with commands in backticks as on a terminal. Its times are shown in the zone of the reader. */
+/** Renders a message from the server, which has commands in backticks. Its times are shown in the user's time zone. */
 export function Prose({ text }: { text: string }): ReactNode {
   const { language } = usePreferences();
   const withTimes = (part: string): ReactNode[] =>

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-/** A choice of a few options, side by side. */
+/** A segmented control, which shows a few options side by side. */
 export function Segments<Value extends string>(props: {
   label: string;
   value: Value | undefined;

@@ -1,19 +1,19 @@
 import { useEffect, useRef, type ReactNode } from 'react';
 import { prefer, preferences, usePreferences, useTexts } from '../base/preferences.ts';
 
-/** Runs actions for keys, or for two keys in a row (`g t`). Ignores typing into fields. */
+/** Binds actions to single keys, or to two-key sequences such as `g t`. It ignores keys that are typed into a field. */
 export function useShortcuts(actions: Readonly<Record<string, () => void>>): void {
   const latest = useRef(actions);
   latest.current = actions;
   useEffect(() => {
     let first = '';
     const onKey = (event: KeyboardEvent): void => {
-      // The editor is in a shadow tree, where the event's target is only its host.
+      // The editor is in a shadow tree, so `event.target` would only be its host element.
       const [target] = event.composedPath();
       const isTyping = target instanceof HTMLElement && target.matches('input, textarea, select, [contenteditable]');
       if (isTyping || event.isComposing || event.ctrlKey || event.metaKey || event.altKey) return;
       if (!preferences().shortcuts || event.defaultPrevented) return;
-      // A dialog is answered first.
+      // Ignore shortcuts while a dialog is open.
       if (document.querySelector('dialog[open]') !== null) return;
       const pair = `${first} ${event.key}`;
       const action = latest.current[pair] ?? latest.current[event.key];
@@ -30,7 +30,7 @@ export function useShortcuts(actions: Readonly<Record<string, () => void>>): voi
 export function ShortcutList(props: {
   dialog: React.RefObject<HTMLDialogElement | null>;
   isFleet: boolean;
-  /** There is a page for restoring. */
+  /** Whether the restore page is available. */
   canRestore: boolean;
 }): ReactNode {
   const { dialog, isFleet, canRestore } = props;

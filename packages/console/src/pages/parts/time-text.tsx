@@ -3,7 +3,7 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime, typedTime } from '../base/times.ts';
 import { CopyButton } from './copy-button.tsx';
 
-/** Shows a time, or `children` in its place. A click reveals its zone, UTC and revision, which can be copied. */
+/** Shows a time, or `children` instead. A click reveals the time zone, the UTC time and the revision, for copying. */
 export function TimeText(props: { time: string; revision?: number | undefined; children?: ReactNode }): ReactNode {
   const { time, revision, children } = props;
   const { language } = usePreferences();

@@ -14,7 +14,7 @@ import { Icon } from './icon.tsx';
 
 const OTHER_LANGUAGE = { en: 'zh', zh: 'en' } as const;
 
-/** The pages of an emergency come first, because a phone shows only the first few. */
+/** The tabs. Those needed in an emergency come first, because a phone shows only the first few. */
 const TABS = [
   'timeline',
   'backups',
@@ -28,12 +28,12 @@ const TABS = [
   'users',
 ] as const;
 
-/** The current cluster and page, and links to the others. */
+/** The top bar, which shows the current cluster and page and links to the others. */
 export function TopBar(props: {
-  /** Without a cluster: the page of all clusters. */
+  /** The current route. If it has no cluster, the page is about all clusters. */
   place: Place;
   clusters: readonly Cluster[];
-  /** The server reaches the running cluster. */
+  /** Whether the server can reach the running cluster. */
   isLive: boolean;
   onShortcuts: () => void;
 }): ReactNode {
@@ -66,7 +66,7 @@ export function TopBar(props: {
     name: names[page],
     place: { page, cluster, at: page === 'deleted' || page === 'backups' ? undefined : at },
   }));
-  // A fleet has the audit tab beside its list of clusters. A session from a link has none, because its only user reads the terminal.
+  // In a fleet, the audit tab is beside the cluster list instead. A one-time link gets no tab, because its only user can read the terminal.
   if (!isFleet && session?.user !== undefined) {
     pages.push(...audit.map((page) => ({ name: texts.audit, place: { page, cluster } })));
   }
@@ -77,7 +77,7 @@ export function TopBar(props: {
         <span className={cluster === undefined ? undefined : 'logo-name'}>etcd-ops</span>
       </a>
       {cluster === undefined ? null : clusters.length > 1 ? (
-        // After a change of cluster, the moment is now.
+        // Switching to another cluster resets the point in time to now.
         <select
           aria-label={texts.cluster}
           value={cluster}
@@ -128,7 +128,7 @@ export function TopBar(props: {
   );
 }
 
-/** On a phone the tabs scroll sideways. This moves one to the middle, and leaves the page where it is. */
+/** Scrolls a tab to the middle of the bar without scrolling the page. On a phone, the tabs scroll sideways. */
 function showTab(tab: HTMLAnchorElement | null): void {
   const tabs = tab?.parentElement;
   if (tab && tabs) tabs.scrollLeft = tab.offsetLeft - (tabs.clientWidth - tab.offsetWidth) / 2;

@@ -6,7 +6,7 @@ import { useIsMounted } from '../base/use-is-mounted.ts';
 
 export interface FoundMoment {
   find: (query: FindMomentQuery) => void;
-  /** Ignores the answers that are still to come. */
+  /** Ignores the responses to all pending requests. */
   forget: () => void;
   error: Error | null;
   /** The latest request. */
@@ -14,14 +14,14 @@ export interface FoundMoment {
 }
 
 /**
- * Lets the server resolve a time, revision or deletion to a moment, and caches the result. A search may take a minute, so `onFound` is not
- * called for a superseded answer, or after the user has left the page.
+ * Asks the server to resolve a time, revision or deletion to a point in time, and caches the result. A search may take a minute, so
+ * `onFound` is not called for a superseded request, or after the user has left the page.
  */
 export function useFoundMoment(cluster: string, onFound: (moment: Moment) => void): FoundMoment {
   const queries = useQueryClient();
   const latest = useRef(onFound);
   latest.current = onFound;
-  /** Number of the latest request, and of the latest one whose answer was used. */
+  /** The sequence numbers of the latest request, and of the latest request whose response was used. */
   const count = useRef({ asked: 0, used: 0 });
   const isHere = useIsMounted();
   const { mutate, reset, error, variables } = useMutation({

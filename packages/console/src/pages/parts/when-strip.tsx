@@ -12,7 +12,7 @@ import { Icon } from './icon.tsx';
 import { MomentSwitch } from './moment-switch.tsx';
 import { TimeText } from './time-text.tsx';
 
-/** Returns the name of a moment: its time, or its revision if no time is known. */
+/** Returns a function that labels a point in time with its time, or with its revision if the time is unknown. */
 export function useMomentName(): (moment: { revision: number; time?: string | undefined }) => string {
   const { language } = usePreferences();
   const texts = useTexts();
@@ -26,7 +26,7 @@ export function placeAtPresent(place: Place): Place {
   return { ...place, page, at: undefined, since: page === 'usage' ? place.since : undefined };
 }
 
-/** The bar that says which moment (a past revision in the backups) a page shows, with a switch back to the present. */
+/** The bar that shows which point in time a page displays, with a switch back to the current state. */
 export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timeline | undefined }): ReactNode {
   const { place, moment, timeline } = props;
   const { language } = usePreferences();
@@ -65,7 +65,7 @@ export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timel
   );
 }
 
-/** The bar above the newest backup's keys, where the running cluster cannot be reached. It links back to the chosen moment. */
+/** The bar above the keys of the newest backup, shown if the running cluster is unreachable. It links back to the chosen point in time. */
 export function StoredNowStrip(props: { place: Place; newest: Point; last: Moment | undefined }): ReactNode {
   const { place, newest, last } = props;
   const { language } = usePreferences();
@@ -94,7 +94,7 @@ const WRITES_PX = 18;
 const DELETES_PX = 10;
 const CALM_MS = 400;
 
-/** A small chart of the writes and deletes in the hour around the moment, or in a shorter span if the backups are younger. */
+/** A small chart of the writes and deletes in the hour around the point in time, or in a shorter span if the backups are younger. */
 function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number; timeline: Timeline }): ReactNode {
   // Load the chart only after the page's other requests have finished, because they read the same backups.
   const asked = useIsFetching({ predicate: ({ queryKey }) => !String(queryKey[0]).startsWith('live') });

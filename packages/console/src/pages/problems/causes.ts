@@ -15,7 +15,7 @@ export function oncePerCause(problems: readonly ClusterProblem[]): ClusterProble
 
 /**
  * Returns the causes that several clusters share, the most urgent first.
- * @param clusters Those that the reader may see.
+ * @param clusters The clusters that the user may see.
  */
 export function sharedProblems(clusters: readonly Pick<FleetCluster, 'name' | 'problems'>[]): SharedProblem[] {
   const all = clusters.flatMap(({ name, problems }) => oncePerCause(problems).map((problem) => ({ name, problem })));
@@ -29,10 +29,10 @@ export function sharedProblems(clusters: readonly Pick<FleetCluster, 'name' | 'p
   return [...shared.values()].filter((problem) => problem.clusters.length > 1).slice(0, SHARED_MAX);
 }
 
-/** `isRepeated`: the task before it has failed in the same way. */
+/** A task in a list. `isRepeated` means that the previous task in the list failed with the same error. */
 export type ListedTask = ClusterTask & { isRepeated?: boolean };
 
-/** Moves the tasks that have failed in the same way behind the first of them. */
+/** Reorders tasks so that those with the same error directly follow the first of them. */
 export function tasksByCause<Task extends ClusterTask>(tasks: readonly Task[]): (Task & ListedTask)[] {
   const groups = new Map<unknown, (Task & ListedTask)[]>();
   for (const task of tasks) {

@@ -15,7 +15,7 @@ export function manualSection(page: string, anchor: string): string | undefined 
   return rank === undefined ? undefined : section.join('\n').trim();
 }
 
-/** This is the rule by which GitHub names the anchor of a heading. */
+/** Returns the anchor of a heading, by the same rule as GitHub. */
 function anchorOf(title: string): string {
   return title
     .replaceAll(/[^\w -]/g, '')

@@ -49,13 +49,13 @@ const NAMES_MAX = 12;
 
 interface ProblemsProps {
   problems: readonly (ClusterProblem | SharedProblem)[];
-  /** Needed on a page whose address may lack the cluster. */
+  /** The cluster name, which is needed on a page whose URL may not contain it. */
   cluster?: string;
-  /** The first problem is the headline of the page, and has its main button. */
+  /** Whether the first problem is the headline of the page, and has the page's main button. */
   leads?: boolean;
-  /** Returns the buttons of a problem that the console can repair. Without any, its command is the repair. */
+  /** Returns the buttons that fix a problem in the console. A problem without buttons is fixed with its command. */
   buttonsOf?: (problem: ClusterProblem, isMain: boolean) => ReactNode;
-  /** Without the private key, no button repairs anything. */
+  /** Whether the private key is missing. In that case, no button can fix a problem. */
   lacksKey?: boolean;
 }
 
@@ -68,12 +68,12 @@ export function Problems({ problems, cluster, leads = false, buttonsOf, lacksKey
   return (
     <ul className="problems" aria-label={texts.problems}>
       {problems.map((problem, index) => {
-        // The message is no key, because it changes with ages and with the language.
+        // The message cannot be the React key, because it changes with the displayed ages and the language.
         const key = `${kinds[index]} ${kinds.slice(0, index).filter((kind) => kind === kinds[index]).length}`;
         const isLead = leads && index === 0;
         const buttons = buttonsOf?.(problem, isLead);
         const needsCommand = buttons === undefined || lacksKey;
-        // The advice on a deletion can wait while its state is pinned, and no volume is at risk.
+        // The advice for a deletion is not urgent if the earlier state is pinned and no volume is at risk.
         const isUrgent =
           index === 0 && problem.severity === 'critical' && (needsCommand || problem.unpin === undefined);
         const isOpen = toggled[key] ?? (isUrgent || problem.hasVolumes === true);
@@ -119,7 +119,7 @@ function splitHeadline(message: string): [headline: string, cause: string] {
 interface ProblemProps {
   problem: ClusterProblem | SharedProblem;
   buttons: ReactNode;
-  /** Only its command repairs it. */
+  /** Whether the problem can be fixed only with its command. */
   needsCommand: boolean;
   isOpen: boolean;
   onToggle: () => void;

@@ -3,13 +3,13 @@ import { Markdown } from 'markdown-to-jsx/react';
 import type { ReactNode } from 'react';
 import { manualSection } from './manual-section.ts';
 
-/** The runbooks are built into the pages, because a console in an emergency may have no way to the internet. */
+/** The runbooks. They are bundled with the pages, because the console may have no internet access in an emergency. */
 const PAGES = import.meta.glob<string>(
   '../../../../../docs/**/operations/{database-full,deleted,encryption,maintenance,member-lost,members-split,mirror,monitoring,quorum-lost,restore,retention}.md',
   { query: '?raw', import: 'default' },
 );
 
-/** Links lead to other files of the manual, which the console does not serve, so only their words are shown. */
+/** Renders a link as plain text, because it leads to a page of the manual that the console does not serve. */
 function Words({ children }: { children?: ReactNode }): ReactNode {
   return children;
 }

@@ -9,7 +9,7 @@ import { useMembers } from '../live/use-members.ts';
 const OUTAGES = new Set(['split', 'no-quorum', 'quorum-unknown', 'etcd-unreachable']);
 
 export interface PresentMembers {
-  /** The names of the members that answer. */
+  /** The names of the members that respond. */
   answering: string[];
   problems: HealthProblem[];
   /** The problems that keep the cluster from serving. */
@@ -21,7 +21,7 @@ export function usePresentMembers(cluster: string, enabled = true): PresentMembe
   const { language } = usePreferences();
   const isWatched = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';
   const { data: watched, isOld: isWatchedOld } = useClusterState(cluster, enabled && isWatched);
-  // Without a quorum, the request for the state of the cluster fails, but its members can still be asked.
+  // Without a quorum, the request for the cluster's state fails, but the members can still be polled.
   const reach = useLive(cluster);
   const isReached = reach.data === undefined ? reach.error instanceof ApiProblem : reach.data.state !== 'none';
   const { data: asked, isOld } = useMembers(cluster, enabled && isReached);

@@ -8,7 +8,8 @@ const EN = {
   auditTitle: 'Audit log',
   stored:
     'The audit log keeps the sign-ins, value reads and changes of all consoles in this fleet for 90 days. Values are never recorded.',
-  recent: 'The audit log lists the sign-ins, value reads and changes since this console started. Values are never recorded.',
+  recent:
+    'The audit log lists the sign-ins, value reads and changes since this console started. Values are never recorded.',
   nothing: 'Nothing is recorded yet.',
   columns: ['Time', 'User', 'Cluster', 'Action', 'Details', 'Outcome'],
   byLink: 'by link',

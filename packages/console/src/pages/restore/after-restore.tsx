@@ -7,7 +7,7 @@ import { useRestoreTexts } from './restore-texts.ts';
 import { Problems } from '../problems/problems.tsx';
 import { usePresentMembers } from '../problems/use-present-members.ts';
 
-/** Warns that the old cluster still serves. */
+/** Warns that the old cluster is still running. */
 export function StillRuns({ cluster }: { cluster: string }): ReactNode {
   const texts = useRestoreTexts();
   const { answering, outages } = usePresentMembers(cluster);
@@ -20,7 +20,7 @@ export function StillRuns({ cluster }: { cluster: string }): ReactNode {
   );
 }
 
-/** Offers the repair of a cluster that does not serve, because a restore would lose the writes that only its survivors have. */
+/** Suggests repairing an unavailable cluster, because a restore would lose the writes that only the surviving members have. */
 export function RepairFirst({ cluster }: { cluster: string }): ReactNode {
   const texts = useRestoreTexts();
   const { answering, outages } = usePresentMembers(cluster);

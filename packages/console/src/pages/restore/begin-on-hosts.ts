@@ -3,7 +3,7 @@ import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost }
 /** Sends a request about the cluster to the HTTP API. */
 export type Send = <Answer>(route: string, body: object) => Promise<Answer>;
 
-/** The restore of one member on its host: accepted with an id, refused with an error, or neither yet. */
+/** The restore request for one member. It has an id if it was accepted, an error if it was rejected, and neither while pending. */
 export interface HostStart {
   host: RestoreHost;
   id?: string;
@@ -49,7 +49,10 @@ export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: Re
   }
 }
 
-/** Returns the host of a member as it is typed now: a wrong pool or directory may be why its restore failed. */
+/**
+ * Returns a member's host with the pool and directory that are currently in the form, because the user may have corrected them after a
+ * failure.
+ */
 export function correctedHost({ hosts }: Pick<HostRestoreOrder, 'hosts'>, host: RestoreHost): RestoreHost {
   return hosts.find(({ member }) => member === host.member) ?? host;
 }

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { CopyButton } from '../parts/copy-button.tsx';
 
-/** The checksum of a file; it is copied as `sha256sum --check` reads it. */
+/** Shows the checksum of a file. The Copy button uses the format of `sha256sum --check`. */
 export function FileSum({ sha256, name }: { sha256: string; name: string }): ReactNode {
   return (
     <>

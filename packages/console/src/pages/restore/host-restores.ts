@@ -29,7 +29,7 @@ export interface HostRestores {
   begin: UseMutationResult<Begun, Error, HostRestorePlan>;
   /** The restore that was started. It is kept when the user changes the wizard's answers. */
   begun: Begun | undefined;
-  /** Restores one member again, to the same data as the others, with the pool and the directory that are typed now. */
+  /** Retries the restore of one member, to the same data as the others. It uses the pool and directory that are currently in the form. */
   again: (host: RestoreHost) => Promise<void>;
 }
 
@@ -45,7 +45,7 @@ export function useHostRestores(cluster: string, members: RestoreOrder, isReady:
     queryFn: async () => await planOn(send, order),
     enabled: isReady,
     placeholderData: keepPreviousData,
-    // Each plan has a new cluster token, which a later visit must not take from the cache.
+    // Do not cache the plan, because each restore needs a new cluster token.
     gcTime: 0,
   });
   const begin = useMutation({
@@ -64,8 +64,8 @@ export function useHostRestores(cluster: string, members: RestoreOrder, isReady:
 }
 
 /**
- * Rebuilds the errors of restores after a page reload. JSON keeps only the problem of an error. A request that had no answer before the
- * reload will not get one.
+ * Rebuilds the errors of restores after a page reload, because JSON keeps only the `problem` field of an error. A request that was pending
+ * before the reload will never get a response.
  */
 function revived(begun: Begun): Begun {
   const starts = begun.starts.map((start): HostStart => {

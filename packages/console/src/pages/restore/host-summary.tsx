@@ -17,7 +17,7 @@ export function HostSummary(props: {
   hosts: HostRestores;
   /** Another restore of this cluster is running. */
   isRunning: boolean;
-  /** False while the chosen moment is unknown or the typed members cannot be read: the plan may then be that of other answers. */
+  /** False while the chosen point in time is unknown or the member list is invalid. The plan may then belong to earlier input. */
   isReady: boolean;
   onAnother: () => void;
 }): ReactNode {

@@ -8,10 +8,10 @@ import { Prose } from '../parts/prose.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { useRestoreTexts } from './restore-texts.ts';
 
-/** Moment, size and time of a restore, before it begins. */
+/** Shows the point in time, size and expected duration of a restore before it starts. */
 export function PlanFacts(props: {
   plan: Omit<RestorePlan, 'command' | 'timeline' | 'time' | 'token'> & { time?: string | undefined };
-  /** Says what is written, given its size. */
+  /** Returns the description of what is written, given its formatted size. */
   write: (bytes: string) => string;
 }): ReactNode {
   const { plan, write } = props;

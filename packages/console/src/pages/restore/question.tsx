@@ -34,11 +34,11 @@ export function Choice(props: {
   );
 }
 
-/** Offers the newest moment, the chosen one, and those that have a name. */
+/** Offers the points in time to restore: the newest, the one chosen on the timeline, and the named pins. */
 export function WhichMoment(props: {
   place: ClusterPlace;
   moment: Moment | undefined;
-  /** Name of the newest one. */
+  /** The label of the newest point in time. */
   newest: string;
   isNewest: boolean;
   setIsNewest: (isNewest: boolean) => void;

@@ -1,18 +1,18 @@
 import type { ClusterMember, HostRestoreOrder, Moment, RestoreOrder } from '@etcd-ops/http-api';
 import { dataDirWords } from '@etcd-ops/texts';
 
-/** What the wizard restores: all members in one place, each member on its own host, a single member, or a snapshot file. */
+/** What the wizard restores: all members on one machine, each member on its own host, a single member, or a snapshot file. */
 export type Wanted = 'all' | 'hosts' | 'one' | 'file';
 
 export interface Answers {
   wanted: Wanted;
-  /** The moment to restore. The default is the newest one. */
+  /** The point in time to restore. The default is the newest one. */
   moment: Pick<Moment, 'revision' | 'timeline'> | undefined;
   /** The parent folder of the new data directories. */
   root: string;
-  /** Name of the directory for a snapshot file: it must be a new one. */
+  /** The name of the directory for a snapshot file. The directory must not exist yet. */
   fileFolder?: string;
-  /** Whether to raise the revision above any that watching clients have seen. */
+  /** Whether to bump the revision above any that watching clients have seen. */
   safeBump: boolean;
 }
 
@@ -23,7 +23,7 @@ export interface Peer {
 
 const SINGLE_MEMBER: Peer = { name: 'default', peerUrl: 'http://localhost:2380' };
 
-/** The members of the cluster as it was last seen; learners are left out, because a restored cluster begins with voters. */
+/** Returns the last known voting members of the cluster. Learners are left out, because a restored cluster starts with voters only. */
 export function votersOf(members: readonly ClusterMember[]): Peer[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
   return voters.length === 0
@@ -31,7 +31,7 @@ export function votersOf(members: readonly ClusterMember[]): Peer[] {
     : voters.map(({ name, peerUrl = SINGLE_MEMBER.peerUrl }) => ({ name, peerUrl }));
 }
 
-/** Writes members as `--initial-cluster` of etcd takes them. */
+/** Formats members as the value of etcd's `--initial-cluster`. */
 export function writePeers(peers: readonly Peer[]): string {
   return peers.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
 }
@@ -68,7 +68,7 @@ export function orderOf(
   };
 }
 
-/** @param hasHosts Restorers on the hosts of the members can restore them there. */
+/** Returns the kinds of restore to offer. `hasHosts` means that the members' hosts run restorers. */
 export function choicesOf(hasHosts: boolean): readonly Wanted[] {
   return hasHosts ? ['all', 'hosts', 'one', 'file'] : ['all', 'one', 'file'];
 }
@@ -79,7 +79,7 @@ export function isWholeCluster(wanted: Wanted): boolean {
 
 /**
  * Converts a restore request into one that runs on the members' hosts.
- * @param pools Typed names of the restorers' pools, by member; by default, a pool has the name of its member.
+ * @param pools The restorer pool that the user entered for each member. A pool defaults to the name of its member.
  */
 export function hostOrderOf(order: RestoreOrder, pools: ReadonlyMap<string, string>): HostRestoreOrder {
   const { revision, timeline, isWatched, members } = order;
@@ -92,7 +92,7 @@ export function hostOrderOf(order: RestoreOrder, pools: ReadonlyMap<string, stri
   };
 }
 
-/** Returns the command that restores into data directories. `commandStart` names the backups and the moment. */
+/** Returns the command that restores into data directories. `commandStart` names the backups and the point in time. */
 export function directoriesCommand(
   commandStart: readonly string[],
   { members, directory, token }: { members: string; directory: string; token: string },

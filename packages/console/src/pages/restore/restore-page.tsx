@@ -40,7 +40,7 @@ export function RestorePage(props: RestoreProps): ReactNode {
   const { data: settings } = useSettings(cluster);
   const { data: state } = useClusterState(cluster);
   const { data: timeline } = useTimeline(cluster);
-  // A daemon without --restore-root writes no directories: the page then offers a download, and the command for them.
+  // A daemon without --restore-root cannot write data directories. The page then offers a download, and a command for directories.
   const isDownloadOnly =
     hasDownloads && settings?.restoreRoots.length === 0 && state !== undefined && timeline !== undefined;
   return (
@@ -67,12 +67,12 @@ function Wizard({
 }: RestoreProps & { newest: Point | undefined; onAnother: () => void }): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
-  /** The moment from the URL, if the user chose the newest backup instead of it. */
+  /** The point in time from the URL, if the user chose the newest backup instead of it. */
   const [passedOver, setPassedOver] = useKept<string | undefined>('passedOver', undefined);
   const isNewest = at === undefined || passedOver === at;
   const [wanted, setWanted] = useKept<Wanted>('wanted', 'all');
   const [isDownload, setIsDownload] = useKept('isDownload', false);
-  /** Freezes the newest moment once its download has started, because a newer backup would start another file. */
+  /** Freezes the newest point in time once its download has started, because a newer backup would start another file. */
   const [begun, setBegun] = useState<Point>();
   const downloaded = isDownload ? (isNewest ? (begun ?? newest) : moment) : undefined;
   const [safeBump, setSafeBump] = useKept('safeBump', true);
@@ -86,7 +86,7 @@ function Wizard({
     moment: isNewest ? undefined : moment,
     safeBump,
     fileFolder: `snapshot-${openedAt}`,
-    // Directories of an earlier attempt have other data than those of the next one, and must not be mixed with them.
+    // Use a new folder for each attempt, because directories from an earlier attempt have different data and must not be mixed in.
     root: wanted === 'hosts' ? `${root.replace(/(?<!\/)\/+$/, '')}/restore-${openedAt}` : root,
   };
   const [typedPeers, setPeers] = useKept<string | undefined>('peers', undefined);
@@ -99,7 +99,7 @@ function Wizard({
     !isDownload && arePeersValid && state !== undefined && settings !== undefined && (isNewest || moment !== undefined);
   const restore = useRestore(cluster, order, isReady && wanted !== 'hosts');
   const hosts = useHostRestores(cluster, order, isReady && wanted === 'hosts');
-  // Begun before this page was loaded, or by another user.
+  // This also detects a restore that was started before the page loaded, or by another user.
   const isRunning = state?.tasks.some((task) => task.state === 'running' && task.kind === 'restore') ?? false;
   if (state === undefined) return <PendingPage title={texts.restore} error={error} onRetry={() => void refetch()} />;
   return (

@@ -56,7 +56,8 @@ const EN = {
   moment: 'Point in time',
   freshness: 'Freshness',
   read: 'Read',
-  objects: (deltas: number, bytes: string) => `1 full snapshot and ${deltas} ${deltas === 1 ? 'delta' : 'deltas'}, ${bytes}`,
+  objects: (deltas: number, bytes: string) =>
+    `1 full snapshot and ${deltas} ${deltas === 1 ? 'delta' : 'deltas'}, ${bytes}`,
   write: 'Write',
   quota: 'etcd quota',
   directories: (count: number, bytes: string) => `${count} ${count === 1 ? 'directory' : 'directories'} of ${bytes}`,

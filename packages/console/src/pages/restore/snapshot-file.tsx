@@ -14,12 +14,12 @@ import { useRestoreTexts } from './restore-texts.ts';
 
 const REFRESH_MS = 500;
 
-/** Writes a moment as a snapshot file on the server, and downloads it once it is complete. */
+/** Writes a point in time as a snapshot file on the server, and downloads it once it is complete. */
 export function SnapshotFile(props: {
   cluster: string;
   /** The revision to restore, as `revision@timeline`. */
   at: string;
-  /** Whether to raise the revision above any that watching clients have seen. The API calls this `watched`. */
+  /** Whether to bump the revision above any that watching clients have seen. The API calls this `watched`. */
   safeBump: boolean;
   onBegin: () => void;
 }): ReactNode {
@@ -29,7 +29,7 @@ export function SnapshotFile(props: {
   const { isLimited, note, noteId } = useRoleLimit('read-secrets', cluster);
   const watched = String(safeBump);
   const choice = `${at}/${watched}`;
-  /** The choice for which the reader pressed the button. Another one needs another press. */
+  /** The options for which the user pressed the button. After changing them, the user must press it again. */
   const [wanted, setWanted] = useState<string>();
   const isWanted = wanted === choice;
   if (wanted !== undefined && !isWanted) setWanted(undefined);
@@ -65,7 +65,7 @@ export function SnapshotFile(props: {
   if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
   if (data?.state === 'ready') {
     const href = `${ROOT_PATH}api/v1/${momentPath(cluster, at, '/snapshot/file')}?${new URLSearchParams({ watched }).toString()}`;
-    // A file that was written again is another one, which is downloaded again.
+    // If the file is written again, it counts as a new file and is downloaded again.
     return (
       <Ready key={dataUpdatedAt} file={data} readyMs={dataUpdatedAt} href={href} onWriteAgain={() => void refetch()} />
     );

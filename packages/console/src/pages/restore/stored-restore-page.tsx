@@ -24,7 +24,7 @@ interface StoredRestoreProps {
   peers?: string | undefined;
 }
 
-/** The restore page without a restorer that writes directories. It offers a snapshot file to download, or a command to run. */
+/** The restore page for when no restorer can write data directories. It offers a snapshot file to download, or a command to run. */
 export function StoredRestorePage({ place, timeline, moment, peers }: StoredRestoreProps): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
@@ -34,7 +34,7 @@ export function StoredRestorePage({ place, timeline, moment, peers }: StoredRest
   const [safeBump, setSafeBump] = useKept('safeBump', true);
   const [members, setMembers] = useKept('members', peers ?? 'default=http://localhost:2380');
   const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
-  /** Freezes the newest moment once its download has started, because a newer backup would start another file. */
+  /** Freezes the newest point in time once its download has started, because a newer backup would start another file. */
   const [begun, setBegun] = useState<Point>();
   const [token] = useState(newClusterToken);
   const newest = begun ?? timeline.newest;
@@ -88,7 +88,7 @@ function newClusterToken(): string {
   return `restored-${crypto.getRandomValues(new Uint32Array(1))[0]!.toString(16).padStart(8, '0')}`;
 }
 
-/** The plan of a snapshot file or of directories, and the download or the command. */
+/** Shows the plan, followed by the download for a snapshot file or by the command for data directories. */
 export function RestoreSummary(props: {
   cluster: string;
   shown: { revision: number; timeline: number; time?: string | undefined };
@@ -105,7 +105,7 @@ export function RestoreSummary(props: {
     queryKey: ['snapshot-plan', cluster, at, safeBump],
     queryFn: async () => {
       const query = { watched: String(safeBump) };
-      // The plan is stored with its moment, so that an old plan keeps its own command until the new one arrives.
+      // The plan is stored with its point in time, so that an old plan keeps its own command until the new one arrives.
       return { ...shown, ...(await ask<SnapshotPlan>(momentPath(cluster, at, '/snapshot-plan'), query)) };
     },
     placeholderData: keepPreviousData,

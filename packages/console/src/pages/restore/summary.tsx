@@ -25,7 +25,7 @@ interface SummaryProps {
   onAnother: () => void;
   /** Another restore of this cluster is running. */
   isRunning: boolean;
-  /** False while the chosen moment is unknown or the typed members cannot be read: the plan may then be that of other answers. */
+  /** False while the chosen point in time is unknown or the member list is invalid. The plan may then belong to earlier input. */
   isReady: boolean;
 }
 
@@ -110,7 +110,7 @@ function FileFacts({ file: { path, bytes, sha256 } }: { file: NonNullable<TaskSt
   );
 }
 
-/** How far the restore is. After a failure, the reader may change the answers and begin again. */
+/** Shows the progress of a restore. After a failure, the user can change the form and start again. */
 export function RestoreProgress(props: {
   cluster: string;
   id: string;

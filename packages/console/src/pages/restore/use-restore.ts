@@ -34,12 +34,12 @@ export function useRestore(cluster: string, order: RestoreOrder, isReady: boolea
     queryFn: async () => await ask<RestorePlan>(clusterPath(cluster, 'restore-plan'), {}, order),
     enabled: isReady,
     placeholderData: keepPreviousData,
-    // Each plan has a new cluster token, which a later visit must not take from the cache.
+    // Do not cache the plan, because each restore needs a new cluster token.
     gcTime: 0,
   });
   const begin = useMutation({
     mutationFn: async (shown: RestorePlan) => {
-      // Restore the moment that the plan showed, even if the cluster has changed since.
+      // Restore the point in time that the plan showed, even if the cluster has changed since.
       const { revision, timeline, token } = shown;
       const body = { ...order, revision, timeline, token };
       const { id } = await ask<{ id: string }>(clusterPath(cluster, 'restores'), {}, body);

@@ -4,7 +4,7 @@ import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useLive } from '../live/use-live.ts';
 import { useRollbackTexts } from './rollback-texts.ts';
 
-/** Leads to the plan of a rollback, which needs the running cluster. */
+/** The link to the plan of a rollback, which needs access to the running cluster. */
 export function RollbackLink({ place, select }: { place: ClusterPlace; select: Selection | undefined }): ReactNode {
   const texts = useRollbackTexts();
   const { data: live } = useLive(place.cluster);
@@ -19,7 +19,7 @@ export function RollbackLink({ place, select }: { place: ClusterPlace; select: S
   );
 }
 
-/** Leads to the plan that undoes the newest change of a key. */
+/** The link to the plan that undoes the newest change of a key. */
 export function LastChangeLink({ cluster, name }: { cluster: string; name: string }): ReactNode {
   const texts = useRollbackTexts();
   const { data: live } = useLive(cluster);

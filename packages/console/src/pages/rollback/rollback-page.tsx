@@ -153,7 +153,7 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
   );
 }
 
-/** Deletions come first: they are what a rollback adds to an undelete. */
+/** Lists the planned changes. Deletions come first, because they are what distinguishes a rollback from an undelete. */
 function Changes({ plan: { counts, changes, equal } }: { plan: RollbackSummary }): ReactNode {
   const texts = useRollbackTexts();
   const { language } = usePreferences();

@@ -21,8 +21,7 @@ const EN = {
   legend: 'Lines with - show the current value, and lines with + the value after the rollback.',
   release: 'Only this Helm release',
   releaseHint: 'name of a release',
-  leaveLeased: (value: number) =>
-    `Skip keys that have a lease${value === 0 ? '' : ` (${value.toLocaleString('en')})`}`,
+  leaveLeased: (value: number) => `Skip keys that have a lease${value === 0 ? '' : ` (${value.toLocaleString('en')})`}`,
   leaveLeasedWhy: 'They may be locks or sessions of running programs.',
   deed: 'Roll them back',
   guarded: {

@@ -12,8 +12,8 @@ const MARGINS_PX = 170;
 const CHART_PX_MAX = 1_720;
 
 /**
- * Labels the bursts of deletions on the timeline chart. Each label stands beside its bar, or below the chart if a larger burst needs the
- * room. A click chooses the moment before the deletion.
+ * Labels the bursts of deletions on the timeline chart. Each label is placed beside its bar, or below the chart if a larger burst needs the
+ * space. A click chooses the point in time before the deletion.
  */
 export function Bursts(props: {
   cluster: string;
@@ -21,7 +21,7 @@ export function Bursts(props: {
   bursts: readonly Burst[];
   /** Whether the deleted keys exist again. */
   isBack: (burst: Burst) => boolean;
-  /** Whether an alarm above the chart already describes this burst. Its label then only links to the moment before it. */
+  /** Whether an alarm above the chart already describes this burst. Its label then only links to the point in time before it. */
   isShownAbove: (burst: Burst) => boolean;
   onChoose: (id: string) => void;
 }): ReactNode {

@@ -25,7 +25,7 @@ import type { Choice } from './use-choice.ts';
 
 interface ChartProps {
   cluster: string;
-  /** Every change before it is in the backups. */
+  /** The time up to which every change is in the backups. */
   storedMs: number;
   onDrag: (view: View) => void;
   view: View;
@@ -34,7 +34,7 @@ interface ChartProps {
   /** The revisions just before the deletions that already have an alarm above the chart. */
   alarms: readonly Burst['before'][];
   moment: Moment | undefined;
-  /** The actions that select a moment, which is one revision in the backups. */
+  /** The actions that select a point in time. */
   choice: Choice;
   zoom: (by: number) => void;
   onTime: (timeMs: number) => void;
@@ -43,14 +43,17 @@ interface ChartProps {
 
 const WRITES_PX = 120;
 const DELETES_PX = 60;
-/** Width of a full snapshot's label, such as `412 MB, proven`, with icons and margins. */
+/** The width of a full snapshot's label, such as `412 MB, tested`, with icons and margins. */
 const FULL_LABEL_PX = 160;
 const CHART_PX_MAX = 1_720;
 const MINUTE_MS = 60_000;
-/** A shorter movement is a click. */
+/** The minimum distance of a drag. A shorter movement counts as a click. */
 const DRAG_PX_MIN = 6;
 
-/** A chart of writes (up), deletions (down), and stored backups. A click, the arrow keys and `[` `]` choose a moment; dragging zooms in. */
+/**
+ * A chart of writes (up), deletions (down), and stored backups. A click, the arrow keys and `[` `]` choose a point in time; dragging zooms
+ * in.
+ */
 export function Chart(props: ChartProps): ReactNode {
   const { view, timeline, activity, moment, storedMs, onTime, onDrag } = props;
   const texts = useTexts();
@@ -118,7 +121,7 @@ export function Chart(props: ChartProps): ReactNode {
         >
           {marksOf(view).map((timeMs) => (
             <i key={timeMs} className="mark" style={{ left: percentOf(view, timeMs) }}>
-              {/* Words at the very edge would leave the chart. */}
+              {/* A label at the very edge would overflow the chart. */}
               {shareOf(view, timeMs) < 0.98 && <span>{markName(timeMs)}</span>}
             </i>
           ))}

@@ -24,21 +24,21 @@ interface PanelProps {
   moment: Moment | undefined;
   choice: Choice;
   bursts: Activity['bursts'];
-  /** The cluster does not serve. */
+  /** Whether the cluster is unable to serve clients. */
   isDown: boolean;
-  /** False while a problem has the main button of the page. */
+  /** Whether this panel has the page's main button. It is false while a problem has that button. */
   hasMain: boolean;
 }
 
 /**
- * The panel below the chart for the chosen moment, which is one revision in the backups. The user can type another one, step by one
- * revision, browse its keys or restore it.
+ * The panel below the chart for the chosen point in time. The user can type another time, step by one revision, browse the keys or start a
+ * restore.
  */
 export function MomentPanel({ place, timeline, moment, choice, bursts, isDown, hasMain }: PanelProps): ReactNode {
   const texts = useTexts();
   const restoreTexts = useRestoreTexts();
   const nameOf = useMomentName();
-  /** A snapshot file records no times. */
+  /** Whether the backups have timestamps. A snapshot file has none. */
   const hasTimes = timeline.newest?.time !== undefined;
   const source = useClusters().data?.find(({ name }) => name === place.cluster)?.source;
   const canRestore = source === 'fleet' || source === 'repository';
@@ -81,7 +81,7 @@ export function MomentPanel({ place, timeline, moment, choice, bursts, isDown, h
   );
 }
 
-/** A gap has no moments: offers the last one before it and the first one after it. */
+/** Offers the last point in time before a gap and the first one after it, because nothing inside a gap can be restored. */
 function GapEdges({ timeline, choice }: Pick<PanelProps, 'timeline' | 'choice'>): ReactNode {
   const texts = useTexts();
   const nameOf = useMomentName();
@@ -152,7 +152,7 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
   useEffect(() => setTyped(shown), [shown]);
   /** What was typed for the latest request. */
   const [asked, setAsked] = useState<string>();
-  // `15m ago` counts from the clock, not from the newest backup, which may be hours old in an idle cluster.
+  // `15m ago` counts back from the current time, not from the newest backup, which may be hours old in an idle cluster.
   const { words, cause } = parseMoment(typed, { nowMs: Date.now(), language, revision: moment?.revision });
   const isWrong = typed.trim() !== '' && typed !== shown && words === undefined;
   const submit = (): void => {

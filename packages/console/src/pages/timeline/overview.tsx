@@ -3,13 +3,13 @@ import type { ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { dayTime, shortTime } from '../base/times.ts';
-import { readable } from '../keys/readable.ts';
+import { usePinLabel, type PinLabel } from '../deleted/use-alarm-pins.ts';
 import { Icon, type Sign } from '../parts/icon.tsx';
 import { Span } from './chart.tsx';
 import { percentOf, type View } from './view.ts';
 
 const STEPS = 200;
-/** Only this many of the newest gaps are named, because a cluster that was often unreachable has hundreds. */
+/** The number of recent gaps that get a label. A cluster that was often unreachable has hundreds. */
 const GAPS_NAMED = 2;
 
 /**
@@ -17,14 +17,16 @@ const GAPS_NAMED = 2;
  * forks (restores), gaps, and the full snapshots that retention removes next (`isLeaving`).
  */
 export function Overview(props: {
+  cluster: string;
   timeline: Timeline;
   view: View;
   onShow: (timeMs: number) => void;
-  /** Chooses a moment by its id. */
+  /** Chooses a point in time by its id. */
   onChoose: (id: string) => void;
 }): ReactNode {
-  const { timeline, view, onShow, onChoose } = props;
+  const { cluster, timeline, view, onShow, onChoose } = props;
   const texts = useTexts();
+  const signs = signsOf(timeline, texts, usePinLabel(cluster, timeline));
   const { language } = usePreferences();
   const times = [...timeline.ranges.map(({ fromTime }) => fromTime), ...timeline.fulls.map(({ time }) => time)];
   const firstMs = Math.min(...times.flatMap((time) => (time === undefined ? [] : [Date.parse(time)])));
@@ -54,7 +56,7 @@ export function Overview(props: {
         {timeline.fulls.map(({ time, revision }) => (
           <i key={`${revision}/${time}`} className="tick" style={{ left: percentOf(whole, Date.parse(time ?? '')) }} />
         ))}
-        {signsOf(timeline, texts).map(([sign, words, { time, revision, timeline: of }]) => (
+        {signs.map(([sign, words, { time, revision, timeline: of }]) => (
           <i
             key={`${sign}/${of}/${revision}/${words}`}
             className="event"
@@ -80,22 +82,21 @@ export function Overview(props: {
           onChange={({ target }) => onShow(firstMs + (Number(target.value) / STEPS) * (whole.toMs - firstMs))}
         />
       </div>
-      <Signs timeline={timeline} whole={whole} onChoose={onChoose} isLeaving={leavingMs.length > 0} />
+      <Signs signs={signs} whole={whole} onChoose={onChoose} isLeaving={leavingMs.length > 0} />
     </div>
   );
 }
 
-/** Names the pins, forks and gaps below the overview; a click chooses their moment. */
+/** Lists the pins, restores and gaps below the overview. A click on one chooses its point in time. */
 function Signs(props: {
-  timeline: Timeline;
+  signs: readonly [Sign, string, Point][];
   whole: View;
   isLeaving: boolean;
   onChoose: (id: string) => void;
 }): ReactNode {
-  const { timeline, whole, isLeaving, onChoose } = props;
+  const { signs, whole, isLeaving, onChoose } = props;
   const texts = useTexts();
   const { language } = usePreferences();
-  const signs = signsOf(timeline, texts);
   return (
     <p className="signs">
       <span>{texts.backupsSince(dayTime(whole.fromMs, language))}</span>
@@ -118,16 +119,9 @@ function Signs(props: {
   );
 }
 
-/** Returns the label of a pin. That of an alarm is translated, because its stored reason is in English. */
-export function pinWords({ reason, name = reason, alarm }: Timeline['pins'][number], texts: Texts): string {
-  return alarm === undefined
-    ? readable(name === reason ? name : `${name} (${reason})`)
-    : texts.alarmPin(alarm.deletion);
-}
-
-function signsOf({ pins, forks, gaps }: Timeline, texts: Texts): [Sign, string, Point][] {
+function signsOf({ pins, forks, gaps }: Timeline, texts: Texts, pinLabel: PinLabel): [Sign, string, Point][] {
   const signs = [
-    ...pins.map((pin): [Sign, string, Point] => ['flag', pinWords(pin, texts), pin]),
+    ...pins.map((pin): [Sign, string, Point] => ['flag', pinLabel(pin), pin]),
     ...forks.map((fork): [Sign, string, Point] => ['fork', texts.fork, fork]),
     ...gaps.slice(-GAPS_NAMED).map(({ after }): [Sign, string, Point] => ['ring', texts.gap, after]),
   ];

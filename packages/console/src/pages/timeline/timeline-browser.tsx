@@ -18,19 +18,19 @@ interface TimelineProps {
   moment: Moment | undefined;
   /** The time up to which a fleet confirms that the backups are complete. In an idle cluster, it is later than the newest backup. */
   restorableTo?: string | undefined;
-  /** The cluster does not serve. */
+  /** Whether the cluster is unable to serve clients. */
   isDown: boolean;
   /** The states before the deletions that are shown above the chart. */
   alarms: readonly { timeline: number; revision: number }[];
-  /** False while a problem has the main button of the page. */
+  /** Whether the timeline has the page's main button. It is false while a problem has that button. */
   hasMain: boolean;
-  /** The page already shows that the store fails, so the browser does not repeat it. */
+  /** Whether the page already shows the store's error, so that this component must not repeat it. */
   isFailureShown: boolean;
 }
 
 const NO_BURSTS: Activity['bursts'] = [];
 
-/** Shows what can be restored, and lets the reader choose a moment. */
+/** Shows what can be restored, and lets the user choose a point in time. */
 export function TimelineBrowser(props: TimelineProps): ReactNode {
   const { place, timeline, moment, restorableTo, isDown, alarms, hasMain, isFailureShown } = props;
   const texts = useTexts();
@@ -42,10 +42,10 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
   const stored = { fromMs: Date.parse(timeline.ranges[0]?.fromTime ?? ''), toMs: storedMs };
   const [first] = useState(() => rangeWith(stored, nowMs));
   const [chosenRange, setRange] = useState<RangeName>();
-  // Until the reader chooses a range, it grows with a young cluster, so that no backup leaves the view in the first hour.
+  // Until the user chooses a range, the range grows with a new cluster's backups, so that all of them stay visible in the first hour.
   const isYoung = first !== undefined && RANGES[first] < RANGES.hour;
   const range = chosenRange ?? (isYoung ? rangeWith(stored, nowMs) : first) ?? 'hour';
-  /** Backups that ended more than a month ago are shown where they are. */
+  /** The time to keep in view. If the backups ended more than a month ago, the view starts at their end instead of now. */
   const [shownMs, setShownMs] = useState(first === undefined && hasTimes ? newestMs : undefined);
   const [dragged, setDragged] = useState<View>();
   const choice = useChoice(place, { timeline, moment });
@@ -105,7 +105,7 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
           {activity.error !== null && !isFailureShown && (
             <Failure error={activity.error} onRetry={() => void activity.refetch()} />
           )}
-          <Overview timeline={timeline} view={view} onShow={show} onChoose={choice.byId} />
+          <Overview cluster={place.cluster} timeline={timeline} view={view} onShow={show} onChoose={choice.byId} />
         </>
       )}
       <MomentPanel

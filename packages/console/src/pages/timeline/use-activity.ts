@@ -7,7 +7,7 @@ import { isStillInPlace, STEPS, type View } from './view.ts';
 /** A spike of deletions. `before` is the last revision before it, and `under` is the common prefix of its keys. */
 export type Burst = Activity['bursts'][number];
 
-/** Reads the writes and deletes of a time span, again when the backups have gained changes of that span. */
+/** Fetches the writes and deletes of a time span, and refetches them when new changes in that span are backed up. */
 export function useActivity(
   cluster: string,
   view: View,
@@ -26,13 +26,13 @@ export function useActivity(
   });
 }
 
-/** Returns the address of the keys just before a deletion, or of the plan that undeletes them. */
+/** Returns the route of the keys just before a deletion, or of the plan that undeletes them. */
 export function placeOfBurst(
   cluster: string,
   page: 'keys' | 'undelete',
   { before, namespace, under, select }: Burst,
 ): ClusterPlace {
-  // Restorers of 0.2 name no selection.
+  // Restorers of version 0.2 send no selection.
   const keys: Selection = select ?? (namespace === undefined ? { prefix: under } : { namespace });
   return { page, cluster, at: `${before.revision}@${before.timeline}`, select: JSON.stringify(keys) };
 }

@@ -4,13 +4,13 @@ import { adjust, go, type ClusterPlace } from '../base/place.ts';
 import { queryOf } from '../parts/other-moment.tsx';
 import { useFoundMoment } from '../parts/use-found-moment.ts';
 
-/** The actions with which the timeline page selects a moment of the backups. */
+/** The actions with which the timeline page selects a point in time of the backups. */
 export interface Choice {
   byTime: (timeMs: number) => void;
   byWords: (words: MomentWords) => void;
-  /** Takes `revision@timeline`, such as `48210377@2`. */
+  /** Selects a point in time by `revision@timeline`, such as `48210377@2`. */
   byId: (id: string) => void;
-  /** Moves by this number of revisions; back if negative. */
+  /** Moves by this number of revisions. A negative number moves back. */
   step: (revisions: number) => void;
   seeKeys: () => void;
   error: Error | null;
@@ -18,7 +18,7 @@ export interface Choice {
   wantedRevision: number | undefined;
 }
 
-/** Returns the actions that select a moment. The server resolves each choice, and the result goes into the URL. */
+/** Returns the actions that select a point in time. The server resolves each choice, and the result goes into the URL. */
 export function useChoice(
   place: ClusterPlace,
   { timeline, moment }: { timeline: Timeline; moment: Moment | undefined },

@@ -4,8 +4,8 @@ import { age, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 
 /**
- * Says from when to when the backups reach.
- * @param restorableTo The time up to which a fleet confirms them.
+ * Returns the texts that describe the time range which the backups cover.
+ * @param restorableTo The time up to which a fleet confirms that the backups are complete.
  */
 export function useReach(
   { newest, ranges: [first], gaps }: Timeline,
@@ -21,7 +21,7 @@ export function useReach(
     const [from, to] = [first.from.toLocaleString(language), newest.revision.toLocaleString(language)];
     return { title: texts.fileHolds(from, to), note: texts.fileHoldsWhy };
   }
-  // Rounded up, as by `etcd-ops list`: the second before it cannot be restored.
+  // Round up, like `etcd-ops list`, because the start of that second cannot be restored.
   const since = shortTime(Math.ceil(Date.parse(first.fromTime ?? newest.time) / 1_000) * 1_000, language);
   return {
     title: texts.restorableTo(texts.ago(age(nowMs - Date.parse(restorableTo ?? newest.time), texts))),

@@ -22,12 +22,14 @@ export const RANGE_NAMES = Object.keys(RANGES) as RangeName[];
 
 /** Number of bars. */
 export const STEPS = 180;
-/** Space after the end, so that it is not at the edge. */
+/** The margin after the end of the range, as a fraction, so that the end is not at the edge of the chart. */
 const MARGIN = 0.02;
-/** Times are recorded about once a second. */
+/** The shortest view. Zooming in further is pointless, because times are recorded only about once a second. */
 const LENGTH_MS_MIN = 10_000;
 
-/** Returns a view that ends now, or earlier if a given time would be outside. It moves by whole bars, so that these keep their counts. */
+/**
+ * Returns a view that ends now, or earlier if `includedMs` would be outside it. It moves by whole bars, so that the bars keep their counts.
+ */
 export function viewOf(range: RangeName, nowMs: number, includedMs: number = nowMs): View {
   const length = RANGES[range];
   const stepMs = length / STEPS;
@@ -38,8 +40,8 @@ export function viewOf(range: RangeName, nowMs: number, includedMs: number = now
 }
 
 /**
- * Returns the shortest range that has both now and the newest backup, with some time before it; undefined if none has. A range below an hour
- * must hold the oldest backup, too.
+ * Returns the shortest range that includes now, the newest backup and some time before it, or undefined if there is none. A range shorter
+ * than an hour must also include the oldest backup.
  */
 export function rangeWith(stored: View, nowMs: number): RangeName | undefined {
   return RANGE_NAMES.find(
@@ -53,10 +55,10 @@ export function viewBetween(oneMs: number, otherMs: number): View {
   return { fromMs, toMs: Math.max(Math.ceil(Math.max(oneMs, otherMs)), fromMs + LENGTH_MS_MIN) };
 }
 
-/** Shorter pauses are the usual wait for the next delta. */
+/** The shortest pause that is shown as an outage. Shorter pauses are the normal wait for the next delta. */
 const OUTAGE_MS_MIN = 60_000;
 
-/** Returns the times of which the backups know nothing: their gaps, and the time since `storedMs`. */
+/** Returns the time spans that the backups do not cover: their gaps, and the time since `storedMs`. */
 export function outagesOf({ gaps, asOf }: Pick<Timeline, 'gaps' | 'asOf'>, storedMs: number): View[] {
   const closed = gaps.map(({ after, before }) => ({
     fromMs: Date.parse(after.time ?? ''),
@@ -107,7 +109,7 @@ export function marksOf({ fromMs, toMs }: View): number[] {
 
 export interface TimelineEvent {
   timeMs: number;
-  /** The state to look at. */
+  /** The point in time to select. */
   at: string;
 }
 
@@ -126,7 +128,7 @@ export function eventsOf({ gaps, forks, pins }: Timeline, bursts: Activity['burs
     .toSorted((left, right) => left.timeMs - right.timeMs);
 }
 
-/** One path with all bars, each as wide as its step, growing up from the lower edge or down from the upper one. */
+/** Returns one SVG path with all bars. Each is as wide as its step, and grows up from the bottom edge or down from the top edge. */
 export function barsPath(
   counts: readonly number[],
   { most, height, up }: { most: number; height: number; up: boolean },
@@ -151,7 +153,7 @@ export function barsOfBursts(view: View, deletes: readonly number[], bursts: Act
 export const LATE_SHARE = 0.8;
 
 /**
- * Returns which marks have room for a label that covers no other mark or label.
+ * Returns which marks have space for a label that covers no other mark or label.
  * @param shares The positions of the marks. Like the label's `width`, they are fractions of the chart's width.
  */
 export function labelledMarks(shares: readonly number[], width: number): boolean[] {

@@ -15,15 +15,15 @@ import { useUndeleteTexts } from './undelete-texts.ts';
 interface Sides {
   cluster: string;
   at: string;
-  /** Name of the chosen moment. */
+  /** Name of the chosen point in time. */
   thenName: string;
   /** The id of the newest backup, or undefined to compare with the running cluster. */
   now: string | undefined;
 }
 
 /**
- * Lists the keys of an undelete plan that have changed since the chosen moment. Values are fetched only when a key is opened, so that the
- * right to read values and the audit apply.
+ * Lists the keys of an undelete plan that have changed since the chosen point in time. Values are fetched only when a key is opened, so
+ * that each read is authorised and audited.
  */
 export function Differences({ plan, ...sides }: Sides & { plan: UndeleteSummary }): ReactNode {
   const texts = useUndeleteTexts();

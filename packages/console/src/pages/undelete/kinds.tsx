@@ -3,7 +3,7 @@ import { useState, type ReactNode } from 'react';
 import { readable } from '../keys/readable.ts';
 import { useUndeleteTexts } from './undelete-texts.ts';
 
-/** The Namespace object itself is restored with any choice of kinds. */
+/** The kind that is always restored, whichever kinds the user chooses: the Namespace object itself. */
 const ALWAYS = 'namespaces';
 
 interface KindChoice {
@@ -26,7 +26,7 @@ export function useKinds(whole: Selection): Kinds {
   return { select, choice, setChoice };
 }
 
-/** Lets the reader leave kinds of a namespace out of its plan. */
+/** Lets the user exclude kinds from the undelete plan of a namespace. */
 export function KindChoices({ plan, kinds }: { plan: UndeleteSummary; kinds: Kinds }): ReactNode {
   const texts = useUndeleteTexts();
   const { select, choice, setChoice } = kinds;

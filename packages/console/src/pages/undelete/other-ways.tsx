@@ -59,13 +59,13 @@ export function OtherWays({
   select: Selection;
   destination: Destination;
   isRunning: boolean;
-  /** Undefined while there is no plan. */
+  /** The names of the available API servers. They are undefined while there is no plan. */
   kubeTargets: readonly string[] | undefined;
 }): ReactNode {
   const texts = TEXTS[usePreferences().language];
   const rollback = useRollbackTexts();
   const { kubeTarget } = destination.fields;
-  // A failing target yields no plan, but the selector must stay so that the user can switch back.
+  // A failing target returns no plan, but the selector must stay so that the user can switch back.
   const targets = kubeTargets ?? (kubeTarget === undefined ? [] : [kubeTarget]);
   const through = targets.length > 0 && (
     <label className="field">

@@ -32,11 +32,11 @@ interface Writing<Order> {
   error: Error | undefined;
   isBusy: boolean;
   write: (request: Order) => Promise<void>;
-  /** Forgets how the last one ended. */
+  /** Clears the outcome of the last write. */
   forget: () => void;
 }
 
-/** Has the server apply an undelete (`/return`) or a rollback, and tracks the progress that it streams back. */
+/** Asks the server to apply an undelete (`/return`) or a rollback, and tracks the progress that it streams back. */
 export function useWriting<Order extends object>(
   { cluster, at }: ClusterPlace,
   route: '/return' | '/rollback',

@@ -62,7 +62,7 @@ export function selectionOf(words = '{"prefix":""}'): Selection | undefined {
   }
 }
 
-/** The plan for restoring deleted keys from the chosen moment, and the command that does it. */
+/** The plan for restoring deleted keys from the chosen point in time, and the command that does it. */
 function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whole: Selection }): ReactNode {
   const kinds = useKinds(whole);
   const { select } = kinds;
@@ -95,14 +95,14 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     },
     enabled: at !== undefined && now !== undefined && (live !== undefined || liveError !== null),
     placeholderData: keepPreviousData,
-    // A running cluster changes: its plan is made again whenever the page is opened. Stored moments stay as they are.
+    // A plan against the running cluster is recomputed whenever the page opens. A plan between two backups never changes, and is cached.
     ...(isRunning || kubeTarget !== undefined ? { gcTime: 0 } : { staleTime: Infinity }),
   });
   // Writing through an API server needs no access to etcd. The server then sends the confirmation token `plan.plan` only if it may write.
   const canWrite = kubeTarget !== undefined || (isRunning && live.canWrite);
   const isHere = canWrite && !isLimited && plan?.plan !== undefined;
   const what = useSelectionName(select, { place, timeline, moment });
-  // Differences are shown between two values of one key in this cluster.
+  // Show diffs only for an undelete in place, because they compare two values of the same key in this cluster.
   const isInPlace = Object.keys(destination.fields).length === 0;
   return (
     <main className="undelete">
@@ -166,13 +166,13 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
   );
 }
 
-/** Names the selection. A deletion is named by its id until the list of deletions has said what it removed. */
+/** Returns the label of the selection. A deletion is labelled with its id until its details have been fetched. */
 function useSelectionName(select: Selection, { place, timeline, moment }: UndeleteProps): string {
   const texts = useTexts();
   const deletedTexts = useDeletedTexts();
   const { language } = usePreferences();
   const time = 'deletion' in select ? moment?.time : undefined;
-  // The time of a moment may be that of the deletion after it, or a little later.
+  // The time of the chosen point may equal that of the deletion that follows it, or be slightly later.
   const query =
     time === undefined ? undefined : { since: new Date(Date.parse(time) - 60_000).toISOString(), limit: 1_000 };
   const { data } = useDeleted(place.cluster, timeline, query);
@@ -199,7 +199,7 @@ function Sums({ plan }: { plan: UndeleteSummary }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
   const { returns, overwritten, changed, equal } = plan;
-  // Those that changed since are left out, too, and have a number of their own.
+  // Changed keys are skipped too, but they are shown as a separate count.
   const leftOut = plan.leftOut.reduce((sum, { keys }) => sum + keys, 0) - changed;
   if (!hasWork(plan)) {
     return <p className="nothing-to-do">{leftOut > 0 ? texts.allLeftOut(leftOut) : texts.nothingToDo}</p>;
@@ -296,9 +296,9 @@ interface ApplySectionProps {
   plan: UndeleteSummary;
   overwrite: boolean;
   setOverwrite: (is: boolean) => void;
-  /** The button below it writes the keys. Otherwise only the command does. */
+  /** Whether the page has a button that writes the keys. Otherwise, only the command can write them. */
   isHere: boolean;
-  /** Why there is no button. */
+  /** The reason why the page has no such button. */
   hindrance: Problem | undefined;
   children: ReactNode;
 }
@@ -344,7 +344,7 @@ function ApplySection({ plan, overwrite, setOverwrite, isHere, hindrance, childr
   );
 }
 
-/** Why the page has only the command, and what gives it a button. */
+/** Explains why the page offers only the command, and how to enable the button. */
 export function Hindrance({ title, detail, remedy }: Problem): ReactNode {
   return (
     <section className="hindrance">

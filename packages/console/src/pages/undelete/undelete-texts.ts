@@ -5,7 +5,8 @@ const keys = (value: number): string => `${value.toLocaleString('en')} ${value =
 const EN = {
   withCluster: (then: string, kubeTarget?: string) =>
     `The state at ${then}, compared with ${kubeTarget === undefined ? 'the running cluster' : `the API server ${kubeTarget}`}.`,
-  emptyClaims: (names: readonly string[]) => `The data of these PersistentVolumeClaims will not be restored: ${names.join(', ')}.`,
+  emptyClaims: (names: readonly string[]) =>
+    `The data of these PersistentVolumeClaims will not be restored: ${names.join(', ')}.`,
   refused: (value: number) =>
     `The API server refused ${value === 1 ? '1 object' : `${value.toLocaleString('en')} objects`}:`,
   title: 'Undelete',
@@ -22,8 +23,7 @@ const EN = {
     `The backups do not have the lease TTL of ${keys(value)}, so ${seconds} s is assumed. To set the correct TTL, run etcd-ops undelete with --lease-unknown-ttl.`,
   otherCluster: (backups: string, live: string) =>
     `These backups belong to cluster ${backups}, but the running cluster is ${live}. Write the keys anyway.`,
-  vanished: (value: number) =>
-    `${keys(value)} ${value === 1 ? 'was' : 'were'} written, but then deleted again:`,
+  vanished: (value: number) => `${keys(value)} ${value === 1 ? 'was' : 'were'} written, but then deleted again:`,
   vanishedWith: {
     container: 'together with its namespace or CRD',
     owner: 'probably because its owner is gone',

@@ -1,7 +1,7 @@
 import { formatBytes } from '@etcd-ops/texts';
 import type { UsageAmounts } from '@etcd-ops/http-api';
 
-/** Returns the bytes that were added since the earlier moment. The number is negative if the size has shrunk. */
+/** Returns the bytes that were added since the earlier point in time. The number is negative if the size has shrunk. */
 export function growthOf({ bytes, bytesBefore = bytes }: UsageAmounts): number {
   return bytes - bytesBefore;
 }

@@ -9,7 +9,7 @@ import { useUsageTexts } from './usage-texts.ts';
 const SPANS_MS = { hour: DAY_MS / 24, day: DAY_MS, week: 7 * DAY_MS } as const;
 type Span = keyof typeof SPANS_MS;
 
-/** Chooses the earlier moment of the backups with which the usage page compares: an hour, a day or a week before, or a typed one. */
+/** Chooses the earlier point in time with which the usage page compares: an hour, a day or a week before, or a time that the user types. */
 export function SinceTools(props: {
   cluster: string;
   /** The time of the state that the page shows, if it is known. */

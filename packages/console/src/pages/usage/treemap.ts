@@ -49,7 +49,7 @@ export function treemap<Item>(items: readonly Item[], sizeOf: (item: Item) => nu
   }));
 }
 
-/** How far the least square rectangle of a row is from a square. */
+/** Returns the worst aspect ratio among the rectangles of a row. */
 function worstRatio(areas: readonly number[], side: number): number {
   const depth = areas.reduce((sum, area) => sum + area, 0) / side;
   return Math.max(...areas.map((area) => Math.max(area / depth ** 2, depth ** 2 / area)));

@@ -4,7 +4,7 @@ import { treemap } from './treemap.ts';
 
 interface MapProps {
   parts: readonly UsagePart[];
-  /** What the area of a part shows; 0: it is not on the map. */
+  /** Returns the size that determines a part's area. A part of size 0 is left off the map. */
   sizeOf: (part: UsagePart) => number;
   /** Returns whether a part has shrunk. */
   isLess: (part: UsagePart) => boolean;

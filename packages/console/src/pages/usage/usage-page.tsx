@@ -23,11 +23,11 @@ type Grouping = UsageQuery['by'];
 interface UsageProps {
   place: ClusterPlace;
   timeline: Timeline | undefined;
-  /** Set for the running cluster: whether it has objects of Kubernetes. */
+  /** Set when the running cluster is shown. `hasObjects` says whether it contains Kubernetes objects. */
   live?: { hasObjects: boolean };
 }
 
-/** Shows which keys take up the space, at the chosen moment or in the running cluster. */
+/** Shows which keys take up the space, at the chosen point in time or in the running cluster. */
 export function UsagePage({ place, timeline, live }: UsageProps): ReactNode {
   const { cluster, since } = place;
   const now = useNow(timeline);
@@ -60,11 +60,13 @@ interface LevelProps {
   timeline: Timeline | undefined;
   path: string;
   hasObjects: boolean;
-  /** The moment that is shown; undefined: the running cluster. */
+  /** The point in time that is shown, or undefined for the running cluster. */
   shown?: Moment;
 }
 
-/** Shows one level of the drill-down: the sizes below `place.node`, compared with the earlier moment `place.since` if that is set. */
+/**
+ * Shows one level of the drill-down: the sizes below `place.node`, compared with the earlier point in time `place.since` if that is set.
+ */
 function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactNode {
   const texts = useUsageTexts();
   const common = useTexts();
@@ -112,7 +114,7 @@ function useUsage(
   isLive: boolean,
 ): UseQueryResult<Usage> {
   const { since } = query;
-  // The running cluster is measured again when the page is opened again, not while it is read.
+  // The running cluster is measured again each time the page opens, but not while the user is reading it.
   const [opened] = useState(() => Date.now());
   return useQuery({
     queryKey: [isLive ? 'live-usage' : 'usage', path, since, opened, query],
@@ -129,7 +131,7 @@ function parseGrouping(word: string | undefined, hasObjects: boolean): Grouping 
   return word === 'namespace' || word === 'key' ? word : 'kind';
 }
 
-/** The answer first: how much there is, or by how much it grew. */
+/** The headline, which shows the total size or its growth. */
 function Headline({ usage, since }: { usage: Usage; since: Moment | undefined }): ReactNode {
   const texts = useUsageTexts();
   const nameOf = useMomentName();

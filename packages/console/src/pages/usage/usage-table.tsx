@@ -9,7 +9,7 @@ interface TableProps {
   usage: Usage;
   compares: boolean;
   nameOf: (part: UsagePart) => string;
-  /** Address of what is inside the part. */
+  /** Returns the URL that drills down into a part. */
   hrefOf: (part: UsagePart) => string | undefined;
 }
 

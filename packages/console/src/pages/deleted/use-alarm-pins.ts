@@ -1,0 +1,35 @@
+import type { Deleted, Timeline } from '@etcd-ops/http-api';
+import type { UseQueryResult } from '@tanstack/react-query';
+import { usePreferences, useTexts } from '../base/preferences.ts';
+import { shortTime } from '../base/times.ts';
+import { readable } from '../keys/readable.ts';
+import { useDeleted, wordsOf } from './use-deleted.ts';
+
+const MINUTE_MS = 60_000;
+
+export type PinLabel = (pin: Pick<Timeline['pins'][number], 'name' | 'reason' | 'alarm'>) => string;
+
+/** Fetches the deletions since the oldest alarm that has a pin. Without such a pin, it sends no request. */
+export function useAlarmDeletions(cluster: string, timeline: Timeline): UseQueryResult<Deleted> {
+  const times = timeline.pins.flatMap(({ alarm }) => (alarm === undefined ? [] : [Date.parse(alarm.time)]));
+  const query =
+    times.length === 0 ? undefined : { since: new Date(Math.min(...times) - MINUTE_MS).toISOString(), limit: 1_000 };
+  return useDeleted(cluster, timeline, query);
+}
+
+/**
+ * Returns a function that labels a pin. The stored reason of an alarm's pin is in English and has only the id of the deletion, so its label
+ * names what was deleted instead. If that is unknown, such as without the private key, the label has the time of the deletion.
+ */
+export function usePinLabel(cluster: string, timeline: Timeline): PinLabel {
+  const texts = useTexts();
+  const { language } = usePreferences();
+  const { data } = useAlarmDeletions(cluster, timeline);
+  return ({ reason, name = reason, alarm }) => {
+    if (alarm === undefined) return readable(name === reason ? name : `${name} (${reason})`);
+    const deletion = data?.deletions.find(({ id }) => id === alarm.deletion);
+    return deletion === undefined
+      ? texts.alarmPinAt(shortTime(Date.parse(alarm.time), language))
+      : texts.alarmPin(wordsOf(deletion, language));
+  };
+}
