@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { timeSchema } from '@etcd-ops/actions/browse/schemas';
 
 /**
- * What a request needs: `see` covers states, names of keys and sizes, `read` values, `read-secrets` values of Kubernetes Secrets, `operate`
- * tasks such as backups, `write` changes of keys, and `admin` users and settings.
+ * The permissions that a request may need. `see` covers states, key names and sizes, `read` covers values, and `read-secrets` the values of
+ * Kubernetes Secrets. `operate` starts tasks such as backups, `write` changes keys, and `admin` covers users and settings.
  */
 export const rightSchema = z.enum(['see', 'read', 'read-secrets', 'operate', 'write', 'admin']);
 export type Right = z.infer<typeof rightSchema>;
@@ -12,17 +12,25 @@ export const roleSchema = z.enum(['viewer', 'reader', 'operator', 'admin']);
 export type Role = z.infer<typeof roleSchema>;
 
 export const sessionQuerySchema = z.object({
-  cluster: z.string().min(1).max(200).exactOptional().describe('Whose rights are listed; absent: those of any cluster'),
+  cluster: z
+    .string()
+    .min(1)
+    .max(200)
+    .exactOptional()
+    .describe('The cluster whose permissions are listed. If absent, the permissions on any cluster are listed'),
 });
 
 export const sessionSchema = z.object({
   isSignedIn: z.boolean(),
-  user: z.string().exactOptional().describe('Absent for the link of `etcd-ops ui`, which belongs to no user'),
+  user: z
+    .string()
+    .exactOptional()
+    .describe('The user name. It is absent for the one-time link of `etcd-ops ui`, which has no user'),
   rights: z.array(rightSchema),
-  ways: z.array(z.enum(['link', 'password', 'oidc'])).describe('How to sign in'),
+  ways: z.array(z.enum(['link', 'password', 'oidc'])).describe('The available sign-in methods'),
   provider: z.string().exactOptional().describe('Name of the OpenID Connect provider'),
-  endsAt: timeSchema.exactOptional().describe('When the session ends in any case'),
-  commandPrefix: z.string().exactOptional().describe('The words that replace `etcd-ops` in advised commands'),
+  endsAt: timeSchema.exactOptional().describe('The latest time at which the session ends'),
+  commandPrefix: z.string().exactOptional().describe('The prefix that replaces `etcd-ops` in suggested commands'),
   hasFleet: z.literal(true).exactOptional().describe('This server shows a fleet: `/fleet` lists its clusters'),
 });
 export type SessionFacts = z.infer<typeof sessionSchema>;

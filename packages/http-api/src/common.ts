@@ -6,12 +6,12 @@ export const momentPathSchema = clusterPathSchema.extend({ moment: momentIdSchem
 
 /** Problem details as in RFC 9457. */
 export const problemSchema = z.object({
-  type: z.string().describe('urn:etcd-ops:error: and the code'),
+  type: z.string().describe('urn:etcd-ops:error: followed by the error code'),
   title: z.string().describe('What failed'),
   status: z.int(),
   detail: z.string().describe('Why'),
-  code: z.string().describe('The code that the command line has for it, too'),
+  code: z.string().describe('The error code, which is the same as on the command line'),
   remedy: z.string().describe('What to do'),
-  needs: z.string().exactOptional().describe('The right that the session lacks'),
+  needs: z.string().exactOptional().describe('The permission that the session is missing'),
 });
 export type Problem = z.infer<typeof problemSchema>;

@@ -5,7 +5,7 @@ import { clusterPathSchema } from './common.ts';
 import { revisionSchema, timeSchema, warningsShape } from '@etcd-ops/actions/browse/schemas';
 import { describedFailureSchema, fleetClusterSchema, serviceProblemsSchema } from './fleet.ts';
 
-/** A running or finished background task of a cluster, such as a snapshot or a proof (test restore). */
+/** A running or finished background task of a cluster, such as a full snapshot or a test restore. */
 export const taskSchema = z.object({
   kind: z.string(),
   state: z.enum(['running', 'done', 'failed']),
@@ -13,22 +13,24 @@ export const taskSchema = z.object({
   unproven: z
     .enum(['no-key', 'open', 'failed'])
     .exactOptional()
-    .describe('Why a proof that is done has proven nothing'),
+    .describe('Why a finished test restore did not verify the backups'),
   bytesDone: z.number().exactOptional(),
   bytesTotal: z.number().exactOptional(),
   failure: describedFailureSchema.exactOptional(),
-  group: z.string().exactOptional().describe('It is the same for tasks that have failed in the same way'),
+  group: z.string().exactOptional().describe('An id shared by the tasks that failed with the same error'),
 });
 export type ClusterTask = z.infer<typeof taskSchema>;
 
 const mirrorSchema = z.object({
   name: z.string(),
   target: z.string(),
-  state: z.enum(['copying', 'following', 'paused', 'silent']).describe('`silent`: it has stopped reporting'),
+  state: z
+    .enum(['copying', 'following', 'paused', 'silent'])
+    .describe('`silent` means that the mirror has stopped reporting'),
   at: timeSchema.describe('Last report'),
   behindRevisions: z.int().exactOptional(),
-  lagMs: z.number().exactOptional().describe('Age of its state; 0 when nothing waits'),
-  delayMs: z.number().exactOptional().describe('By which it stays behind on purpose'),
+  lagMs: z.number().exactOptional().describe('How far the mirror lags behind. It is 0 if no change is pending'),
+  delayMs: z.number().exactOptional().describe('The configured delay of the mirror'),
   differences: z.int().exactOptional().describe('Keys that differed in the last scheduled comparison'),
   comparedAt: timeSchema.exactOptional(),
 });
@@ -40,22 +42,25 @@ export const clusterDetailsSchema = z.object({
   cluster: fleetClusterSchema,
   problems: serviceProblemsSchema,
   lacksKey: z.literal(true).exactOptional().describe('The restorers cannot decrypt the backups'),
-  seenAt: timeSchema.exactOptional().describe('When the members were last asked'),
-  isSilent: z.literal(true).exactOptional().describe('No member has answered since `seenAt`: their state is unknown'),
+  seenAt: timeSchema.exactOptional().describe('When the members were last polled'),
+  isSilent: z
+    .literal(true)
+    .exactOptional()
+    .describe('No member has responded since `seenAt`, so their state is unknown'),
   members: z.array(memberSchema),
   alarms: z.array(z.object({ kind: z.string(), member: z.string().exactOptional() })),
-  tasks: z.array(taskSchema).describe('Running ones first, then the last of each kind'),
-  mirrors: z.array(mirrorSchema).describe('Second etcds that follow this cluster'),
+  tasks: z.array(taskSchema).describe('The running tasks, followed by the last task of each kind'),
+  mirrors: z.array(mirrorSchema).describe('The etcd clusters that mirror this cluster'),
 });
 export type ClusterDetails = z.infer<typeof clusterDetailsSchema>;
 
 export const clusterSettingsSchema = z.object({
   managedBy: z.enum(['file', 'operator']),
-  restoreRoots: z.array(z.string()).describe('Directories below which a restore may write'),
+  restoreRoots: z.array(z.string()).describe('The directories inside which a restore may write'),
   memberPools: z
     .array(z.string())
     .exactOptional()
-    .describe('Members that a restorer on their own host can restore there: its pool has their name'),
+    .describe('The members whose host runs a restorer, in a pool named after the member'),
   settings: z.array(z.object({ name: z.string(), value: z.string(), isDefault: z.boolean() })),
 });
 export type ClusterSettings = z.infer<typeof clusterSettingsSchema>;
@@ -70,7 +75,7 @@ export const taskStateSchema = z.object({
   waitingFor: z
     .object({ reason: z.string(), message: z.string(), since: timeSchema })
     .exactOptional()
-    .describe('Why the task does not start: worker, store, slot, memory or disk'),
+    .describe('What the task is waiting for: worker, store, slot, memory or disk'),
   phase: z.string().exactOptional(),
   bytesDone: z.number().exactOptional(),
   bytesTotal: z.number().exactOptional(),
@@ -101,7 +106,7 @@ export const restoreOrderSchema = z.strictObject({
     .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(z.string())]))
     .exactOptional()
     .describe('Changes to the restored state, named as in the request `etcdops.restore`: `keepHistory`, `leases`, ...'),
-  revision: revisionSchema.min(1).exactOptional().describe('Absent: the newest state'),
+  revision: revisionSchema.min(1).exactOptional().describe('The revision to restore. The default is the newest'),
   timeline: z.int().min(1).exactOptional(),
   members: z
     .array(
@@ -113,7 +118,7 @@ export const restoreOrderSchema = z.strictObject({
     )
     .min(1)
     .max(64),
-  token: clusterTokenSchema.exactOptional().describe('--initial-cluster-token of etcd; absent: a new one'),
+  token: clusterTokenSchema.exactOptional().describe('The --initial-cluster-token of etcd. The default is a new token'),
   asFile: z
     .literal(true)
     .exactOptional()
@@ -121,7 +126,7 @@ export const restoreOrderSchema = z.strictObject({
   isWatched: z
     .boolean()
     .describe(
-      'Clients remember revisions, as Kubernetes does: the restored ones continue above all that they have seen',
+      'Bumps the revision above any that clients have seen. Set it if clients remember revisions, as Kubernetes does',
     ),
 });
 export type RestoreOrder = z.infer<typeof restoreOrderSchema>;
@@ -131,22 +136,28 @@ export const restorePlanSchema = z.object({
   starts: z
     .array(z.object({ member: z.string(), command: z.array(z.string()) }))
     .exactOptional()
-    .describe('Starts etcd on each restored directory: the words of a command line'),
-  answering: z.array(z.string()).exactOptional().describe('Members of the old cluster that still run'),
+    .describe('The command that starts etcd on each restored directory, as a list of arguments'),
+  answering: z.array(z.string()).exactOptional().describe('The members of the old cluster that are still running'),
   revision: revisionSchema,
   timeline: z.int(),
   time: timeSchema.exactOptional(),
   freshness: backupFreshnessSchema.exactOptional(),
   deltas: z.int(),
   bytesToFetch: z.number(),
-  databaseBytes: z.number().describe('Of each member'),
-  quotaBytes: z.number().optional().describe('With which etcd will start; absent: unknown or turned off'),
-  estimatedSeconds: z.number().exactOptional().describe('As long as the last test restore took, for each member'),
+  databaseBytes: z.number().describe('The database size of each member'),
+  quotaBytes: z
+    .number()
+    .optional()
+    .describe('The quota with which etcd will start. It is absent if unknown or disabled'),
+  estimatedSeconds: z
+    .number()
+    .exactOptional()
+    .describe('The estimated duration, based on the last test restore for each member'),
   continuesAt: revisionSchema.exactOptional(),
   token: clusterTokenSchema.describe(
-    'New for each plan, so that members of the old cluster cannot join the restored one',
+    'The cluster token. It is new for each plan, so that members of the old cluster cannot join the restored one',
   ),
   ...warningsShape,
-  command: z.array(z.string()).describe('Does the same: the words of a command line'),
+  command: z.array(z.string()).describe('The equivalent command, as a list of arguments'),
 });
 export type RestorePlan = z.infer<typeof restorePlanSchema>;

@@ -4,7 +4,7 @@ import { healthProblemSchema } from '@etcd-ops/actions/live/schemas';
 
 /**
  * The states of a cluster, worst first, each with its urgency: `bad` is critical, `look` is a warning, and `fine` is healthy. Changes are
- * first captured (from etcd into NATS) and then stored (in the backup store). A proof is a test restore.
+ * first captured from etcd into NATS, and then uploaded to the store. In the ids, "stored" means uploaded, and "proof" means test restore.
  */
 export const CLUSTER_STATES = {
   'no-quorum': 'bad',
@@ -29,9 +29,9 @@ export type Urgency = (typeof CLUSTER_STATES)[ClusterState];
 
 const clusterStateSchema = z.enum(Object.keys(CLUSTER_STATES) as [ClusterState, ...ClusterState[]]);
 
-/** Why something failed, in the reader's language. */
+/** The description of a failure, in the user's language. */
 export const describedFailureSchema = z.object({
-  of: z.string().describe('`capture`, or the kind of the task'),
+  of: z.string().describe('What failed: `capture`, or a kind of task'),
   at: timeSchema,
   code: z.string(),
   title: z.string(),
@@ -42,19 +42,33 @@ export type DescribedFailure = z.infer<typeof describedFailureSchema>;
 
 /** An unresolved alarm about the deletion of a namespace, a CRD (`definition`) or many keys. */
 const openDeletionSchema = z.object({
-  id: z.string().exactOptional().describe('For the selection `deletion` of a plan; absent: several deletions added up'),
+  id: z
+    .string()
+    .exactOptional()
+    .describe(
+      'The id to select with `deletion` in a plan. It is absent if several deletions together raised the alarm',
+    ),
   at: timeSchema,
   what: z.enum(['namespace', 'definition', 'keys']),
-  name: z.string().describe('Of the namespace or CRD, or the prefix of the keys'),
-  keys: z.int().describe('Gone when the alarm was raised'),
+  name: z.string().describe('The name of the namespace or CRD, or the prefix of the keys'),
+  keys: z.int().describe('The number of keys that were deleted when the alarm was raised'),
   keysBefore: z.int().exactOptional(),
   timeline: z.int(),
-  revision: revisionSchema.describe('The last one before it'),
-  accident: z.string().exactOptional().describe('Like `id`, with the deletions just before and after it'),
-  moreDeletions: z.int().exactOptional().describe('Those among them that would have raised alarms of their own'),
+  revision: revisionSchema.describe('The last revision before the deletion'),
+  accident: z
+    .string()
+    .exactOptional()
+    .describe('Like `id`, but also selects the related deletions just before and after'),
+  moreDeletions: z
+    .int()
+    .exactOptional()
+    .describe('The number of related deletions that would have raised their own alarms'),
   release: z.object({ name: z.string(), namespace: z.string() }).exactOptional().describe('That Helm uninstalled'),
-  objects: z.array(z.string()).exactOptional().describe('Those that are worth an alarm by themselves'),
-  others: z.int().describe('Older alarms that are open, too'),
+  objects: z
+    .array(z.string())
+    .exactOptional()
+    .describe('The deleted objects that are important enough to raise an alarm on their own'),
+  others: z.int().describe('The number of older alarms that are still open'),
 });
 
 const clusterProblemSchema = healthProblemSchema.extend({
@@ -71,53 +85,69 @@ const clusterProblemSchema = healthProblemSchema.extend({
     .object({ pin: z.string(), command: z.array(z.string()) })
     .exactOptional()
     .describe('The pin whose release acknowledges the deletion, and the command that releases it'),
-  hasVolumes: z.literal(true).exactOptional().describe('The advice is about disks that the deletion may endanger'),
+  hasVolumes: z.literal(true).exactOptional().describe('The advice is about disks that the deletion may put at risk'),
 });
 export type ClusterProblem = z.infer<typeof clusterProblemSchema>;
 
 export const serviceProblemsSchema = z
   .array(healthProblemSchema)
   .exactOptional()
-  .describe('The services that do not run');
+  .describe('The services that are not running');
 
 /** One row of the web console's list of clusters. */
 export const fleetClusterSchema = z.object({
   name: z.string(),
   labels: z.record(z.string(), z.string()),
-  problems: z.array(clusterProblemSchema).describe('The most urgent first'),
+  problems: z.array(clusterProblemSchema).describe('The problems, most urgent first'),
   invariants: z
     .record(z.string(), z.enum(['yes', 'no', 'unknown']))
     .exactOptional()
-    .describe('By their names: `chain`, `history`, `keys`, `records`, `etcd` and `alerts`'),
-  unconfigured: z.array(z.string()).exactOptional().describe('The invariants about what is off: `keys` and `alerts`'),
+    .describe('The results of the health checks `chain`, `history`, `keys`, `records`, `etcd` and `alerts`'),
+  unconfigured: z
+    .array(z.string())
+    .exactOptional()
+    .describe('The checks whose feature is not configured: `keys` or `alerts`'),
   isUnconfirmed: z
     .literal(true)
     .exactOptional()
-    .describe('It has no problem, but no fresh evidence of its backups either'),
+    .describe('The cluster has no known problem, but its backups have not been checked recently'),
   state: clusterStateSchema,
   urgency: z.enum(['bad', 'look', 'fine']),
-  since: timeSchema.exactOptional().describe('Since when it is in this state, if known'),
-  counts: z.tuple([z.number(), z.number()]).exactOptional().describe('Of the state: members, keys or bytes, and all'),
+  since: timeSchema.exactOptional().describe('When the cluster entered this state, if known'),
+  counts: z
+    .tuple([z.number(), z.number()])
+    .exactOptional()
+    .describe('The members, keys or bytes that the state refers to, and their total'),
   failure: describedFailureSchema.exactOptional(),
   deletion: openDeletionSchema
     .exactOptional()
-    .describe('In the list of clusters: the newest open alarm. It makes `urgency` bad, whatever the state'),
-  restorableTo: timeSchema.exactOptional().describe('Every change before it is stored; absent: nothing is'),
-  isCapturing: z.boolean().exactOptional().describe('The changes of etcd reach NATS now; absent: not known'),
+    .describe(
+      'The newest open deletion alarm, set only in the list of clusters. It makes `urgency` bad, regardless of the state',
+    ),
+  restorableTo: timeSchema
+    .exactOptional()
+    .describe('The time up to which every change is uploaded. It is absent if nothing is uploaded'),
+  isCapturing: z
+    .boolean()
+    .exactOptional()
+    .describe('Whether changes are currently captured from etcd into NATS. It is absent if unknown'),
   proof: z
     .object({
       at: timeSchema,
       verdict: z.string(),
-      revision: revisionSchema.exactOptional().describe('Proven up to here'),
+      revision: revisionSchema.exactOptional().describe('The revision up to which the backups are verified'),
     })
     .exactOptional()
-    .describe('The last restore that was compared with the cluster'),
-  isProofUnknown: z.literal(true).exactOptional().describe('There may be a proof that was not read'),
-  behind: z.int().exactOptional().describe('Revisions that are not captured yet'),
+    .describe('The last test restore'),
+  isProofUnknown: z
+    .literal(true)
+    .exactOptional()
+    .describe('The repository may have a test restore record that was not read'),
+  behind: z.int().exactOptional().describe('The number of revisions that are not captured yet'),
   databaseBytes: z.number().exactOptional(),
   quotaBytes: z.number().exactOptional(),
   isAlmostFull: z.literal(true).exactOptional(),
-  written: z.array(z.int().nullable()).exactOptional().describe('Revisions by hour, the last 24 hours'),
+  written: z.array(z.int().nullable()).exactOptional().describe('The number of revisions in each of the last 24 hours'),
   lastFull: z.object({ at: timeSchema, ok: z.boolean() }).exactOptional(),
   nextFull: timeSchema.exactOptional(),
 });
@@ -126,6 +156,6 @@ export type FleetCluster = z.infer<typeof fleetClusterSchema>;
 export const fleetSchema = z.object({
   asOf: timeSchema,
   problems: serviceProblemsSchema,
-  clusters: z.array(fleetClusterSchema).describe('The worst first'),
+  clusters: z.array(fleetClusterSchema).describe('The clusters, worst state first'),
 });
 export type Fleet = z.infer<typeof fleetSchema>;

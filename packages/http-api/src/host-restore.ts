@@ -21,7 +21,7 @@ export const hostRestoreOrderSchema = restoreOrderSchema
 export type HostRestoreOrder = z.infer<typeof hostRestoreOrderSchema>;
 
 export const hostRestorePlanSchema = restorePlanSchema.omit({ command: true }).extend({
-  commands: z.array(z.array(z.string())).describe('Do the same: the words of a command line for each host'),
+  commands: z.array(z.array(z.string())).describe('The equivalent command for each host, as a list of arguments'),
 });
 export type HostRestorePlan = z.infer<typeof hostRestorePlanSchema>;
 
@@ -31,10 +31,14 @@ export const hostRestoreStartSchema = z
     revision: revisionSchema.min(1),
     timeline: z.int().min(1),
     continuesAt: revisionSchema.exactOptional(),
-    token: clusterTokenSchema.exactOptional().describe('Absent: two restores to the same data get the same cluster id'),
+    token: clusterTokenSchema
+      .exactOptional()
+      .describe('Without a token, two restores to the same data get the same cluster ID'),
     initialCluster: initialClusterSchema,
     host: hostSchema,
     changes: restoreOrderSchema.shape.changes,
   })
-  .describe('One member. All members need the same revision, timeline, `continuesAt` and `token`: those of one plan');
+  .describe(
+    'The restore of one member. All members must use the revision, timeline, `continuesAt` and `token` of the same plan',
+  );
 export type HostRestoreStart = z.infer<typeof hostRestoreStartSchema>;

@@ -73,7 +73,7 @@ export {
 } from './rollback.ts';
 export { undeleteOrderSchema, type UndeleteOrder, type UndeleteDone, type UndeleteLine } from './undelete.ts';
 
-// The actions define what is shown of backups and of a running cluster. The pages take those types from here.
+// These types are defined by the actions, and are re-exported so that the console's pages can import them from this package.
 export {
   type Activity,
   type Cluster,

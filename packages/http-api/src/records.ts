@@ -7,13 +7,15 @@ export const fleetTasksSchema = z.object({
   asOf: timeSchema,
   tasks: z
     .array(taskSchema.extend({ cluster: z.string() }))
-    .describe('Running ones, then failed ones, then the last of each kind and cluster; each group newest first'),
-  more: z.int().describe('How many were left out'),
+    .describe(
+      'Running tasks, then failed tasks, then the last task of each kind and cluster. Each group is sorted newest first',
+    ),
+  more: z.int().describe('The number of tasks that are not listed'),
 });
 export type FleetTasks = z.infer<typeof fleetTasksSchema>;
 
 export const auditQuerySchema = z.object({
-  before: z.coerce.number().int().min(1).exactOptional().describe('`next` of the page before'),
+  before: z.coerce.number().int().min(1).exactOptional().describe('The `next` value of the previous page'),
 });
 
 /** One page of the console's audit log. */
@@ -27,14 +29,17 @@ export const auditPageSchema = z.object({
         role: z.string().exactOptional(),
         cluster: z.string().exactOptional(),
         action: z.string().describe('Method and route'),
-        about: z.record(z.string(), z.unknown()).exactOptional().describe('Names of keys and counts, never values'),
-        outcome: z.string().describe('`ok`, or the code of the problem'),
+        about: z
+          .record(z.string(), z.unknown())
+          .exactOptional()
+          .describe('Details such as key names and counts, but never values'),
+        outcome: z.string().describe('`ok`, or an error code'),
         address: z.string(),
       }),
     )
     .describe('Newest first'),
-  next: z.int().exactOptional().describe('There may be older ones'),
-  isStored: z.boolean().describe('False: only the newest actions since this server started'),
+  next: z.int().exactOptional().describe('The cursor for `before`, if there may be older entries'),
+  isStored: z.boolean().describe('If false, the log has only the most recent actions since this server started'),
 });
 export type AuditPage = z.infer<typeof auditPageSchema>;
 
@@ -44,5 +49,5 @@ export const keptTextPathSchema = z.object({
   id: z
     .string()
     .regex(/^[\w-]{16,64}$/)
-    .describe('Random, chosen by the page'),
+    .describe('A random id, chosen by the page'),
 });

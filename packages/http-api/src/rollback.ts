@@ -15,9 +15,9 @@ const { release, lastChange } = rollbackRequestSchema.shape;
  * keys again, reverts changed ones and deletes newer ones. Fields shared with undelete are described in the schemas they come from.
  */
 export const rollbackPlanRequestSchema = z.strictObject({
-  select: select.refine(({ deletion, since }) => (deletion ?? since) === undefined, 'A deletion is undone by undelete'),
-  release: release.describe('Only this Helm release of the selected namespace'),
-  lastChange: lastChange.describe('Undoes the newest change of the one key; the moment of the path is ignored'),
+  select: select.refine(({ deletion, since }) => (deletion ?? since) === undefined, 'Use undelete to undo a deletion'),
+  release: release.describe('Limits the rollback to this Helm release in the selected namespace'),
+  lastChange: lastChange.describe('Undoes the newest change of a single key. The point in time in the path is ignored'),
   registryPrefix,
   ...rollbackOptionsShape,
 });
@@ -34,7 +34,7 @@ const { volumes, keepCommands, keepPlan, pendingDeletions, emptyClaims, manualSt
 /** The planned rollback, as shown for confirmation. Before writing, the current state is pinned in the backups so that it can be undone. */
 export const rollbackSummarySchema = z.object({
   counts: z.object({ create: z.int(), revert: z.int(), delete: z.int() }),
-  revision: z.int().describe('The one that the keys go back to'),
+  revision: z.int().describe('The revision to which the keys are rolled back'),
   equal,
   changes: z
     .array(
@@ -44,14 +44,16 @@ export const rollbackSummarySchema = z.object({
         diff: z
           .array(z.string())
           .exactOptional()
-          .describe('Lines with - for now and + for afterwards; only with the right to read values'),
+          .describe(
+            'A diff, with - for the current value and + for the value after the rollback. It needs the permission to read values',
+          ),
       }),
     )
-    .describe('The first ones of each action'),
+    .describe('The first changes of each action'),
   leased: z.int().describe('Changed keys that have or had a lease'),
   confirm: z
     .array(z.object({ kind: guardedSchema, keys: z.int(), examples: z.array(z.string()) }))
-    .describe('Deletions that need a confirmation of their own'),
+    .describe('The deletions that need a separate confirmation'),
   leftOut,
   volumes,
   keepCommands,
@@ -65,11 +67,11 @@ export const rollbackSummarySchema = z.object({
   missingReferences,
   notFound,
   otherCluster,
-  continues: z.boolean().describe('It finishes an interrupted rollback'),
+  continues: z.boolean().describe('Whether this plan finishes an interrupted rollback'),
   unpinnable: z
     .boolean()
-    .describe('The backups cannot keep the present of this cluster, so writing needs `withoutPin`'),
+    .describe('The current state of this cluster cannot be pinned in the backups, so the rollback needs `withoutPin`'),
   command,
-  plan: plan.unwrap().describe('Confirms this plan'),
+  plan: plan.unwrap().describe('The token that confirms this plan'),
 });
 export type RollbackSummary = z.infer<typeof rollbackSummarySchema>;

@@ -10,30 +10,29 @@ export const undeleteOrderSchema = planRequestSchema.omit({ now: true }).extend(
   plan: z
     .string()
     .regex(/^[\w-]{64,100}$/)
-    .describe('Of the plan that was confirmed: nothing is written if the cluster gives another one by now'),
+    .describe('The token of the confirmed plan. Nothing is written if the plan has changed since'),
 });
 export type UndeleteOrder = z.infer<typeof undeleteOrderSchema>;
 
-/**
- * One line of the streamed response of an undelete or rollback. The last line is `done` or `failed`. A "moment" is the backed-up state at
- * one revision.
- */
+/** One line of the streamed response of an undelete or rollback. The last line is `done` or `failed`. */
 const undeleteLineSchema = z.discriminatedUnion('state', [
-  z.object({ state: z.literal('opening').describe('The moment is being opened again') }),
+  z.object({ state: z.literal('opening').describe('The point in time is being opened again') }),
   z.object({ state: z.literal('writing'), written: z.int(), keys: z.int() }),
   z.object({
     state: z.literal('done'),
     written: z.int(),
-    changedMeanwhile: z.array(keySchema).describe('Another writer changed these after the plan, so they were left'),
+    changedMeanwhile: z
+      .array(keySchema)
+      .describe('The keys that were skipped, because another client changed them after the plan'),
     remaining: z
       .array(keySchema)
       .exactOptional()
-      .describe('Of a rollback: deleted, but their finalizers have not ended'),
+      .describe('For a rollback: the deleted objects whose finalizers have not finished'),
     undo: z
       .object({ moment: momentIdSchema, command: z.array(z.string()) })
       .exactOptional()
-      .describe('Of a rollback: the pinned state before it, and the words of the command that goes back to it'),
-    verified: z.int().exactOptional().describe('Written keys that were still there when they were read back'),
+      .describe('For a rollback: the pinned state before it, and the arguments of the command that undoes it'),
+    verified: z.int().exactOptional().describe('The number of written keys that were verified by reading them back'),
     vanished: z
       .array(
         z.object({
@@ -44,12 +43,12 @@ const undeleteLineSchema = z.discriminatedUnion('state', [
         }),
       )
       .exactOptional()
-      .describe('Written, and gone again'),
+      .describe('The keys that were written, but then deleted again'),
     refused: z
       .array(z.object({ key: keySchema, status: z.int(), message: z.string() }))
       .exactOptional()
-      .describe('With `kubeTarget`: objects that the API server or its admission did not take'),
-    missing: z.int().exactOptional().describe('Number of keys that were asked for and are not back'),
+      .describe('With `kubeTarget`: the objects that the API server or its admission control rejected'),
+    missing: z.int().exactOptional().describe('The number of requested keys that were not restored'),
   }),
   z.object({ state: z.literal('failed'), problem: problemSchema }),
 ]);

@@ -46,12 +46,12 @@ export interface RemoteReadsOptions {
 }
 
 /**
- * Reads backups over NATS through the restorer service, which has the credentials of the stores and the decryption keys. A *moment* is the
- * state of a cluster at one backed-up revision, and a `MomentPlace` names the cluster and the moment.
+ * Reads backups over NATS through the restorer service, which has the store credentials and the decryption keys. In the code, a `Moment` is
+ * a point in time, which is one backed-up revision, and a `MomentPlace` names a cluster and a point in time.
  */
 export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
-  /** Maps each cluster to the restorer that has its moments open. */
+  /** Maps each cluster to the restorer that has its points in time open. */
   readonly #readers = new Map<string, string>();
 
   constructor(options: RemoteReadsOptions) {
@@ -114,8 +114,8 @@ export class RemoteReads implements Reads {
   }
 
   /**
-   * Returns the timeline that the watcher has found the cluster to continue. A cluster behind its backups, such as a restored copy, has
-   * none.
+   * Returns the timeline that the running cluster is on, according to the watcher. A cluster that is behind its backups, such as a restored
+   * copy, has none.
    */
   async continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined> {
     const { clusters } = await this.#options.lines.read();
@@ -161,7 +161,9 @@ export class RemoteReads implements Reads {
     this.#readers.clear();
   }
 
-  /** Restorers write the files of a fleet, below their own directories. */
+  /**
+   * Returns the writer of snapshot files, which only a console beside a daemon has. In a fleet, restorers write those files.
+   */
   #snapshots(): NearbyClusters['snapshots'] {
     if (this.#options.nearby === undefined) throw new HttpProblem('FILE_OF_RESTORER');
     return this.#options.nearby.snapshots;
@@ -172,12 +174,12 @@ export class RemoteReads implements Reads {
     return newest === undefined ? undefined : `${newest.revision}@${newest.timeline}`;
   }
 
-  /** Sends a read to a restorer. The answer is only cast here, because the HTTP API validates it. */
+  /** Sends a read to a restorer. The response is cast without a check, because the HTTP API validates it. */
   async #ask<Answer>(request: ViewRequest): Promise<Answer> {
     return (await unpack(await this.#packed(request))) as Answer;
   }
 
-  /** Asks the restorer that has the moment open, or else any. */
+  /** Sends a read to the restorer that has the point in time open, or otherwise to any restorer. */
   async #packed(request: ViewRequest): Promise<Buffer> {
     const known = this.#readers.get(request.cluster);
     if (known !== undefined) {
@@ -191,7 +193,9 @@ export class RemoteReads implements Reads {
     return await this.#askAt('view', request);
   }
 
-  /** A restorer forgets an answer with its last page. If that page is lost on the way, the read begins again, once. */
+  /**
+   * Sends a read to one restorer, and retries once if the last page is lost. A restorer discards a response after sending its last page.
+   */
   async #askAt(endpoint: string, request: ViewRequest): Promise<Buffer> {
     let hasBegun = false;
     const read = (): Promise<Buffer> =>

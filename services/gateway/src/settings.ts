@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
 const WRITER =
-  'How to sign in to NATS as `gateway-writer` (a token only without accounts). With one of them, the console reads and changes running clusters; by default it has only backups.';
+  'The NATS credentials of the user `gateway-writer`. A token works only if NATS has no accounts. With one of these settings, the console can read and change running clusters. By default, it can only read backups.';
 
 /** The gateway's own settings. */
 export const gatewaySettings = z.object({
@@ -10,7 +10,9 @@ export const gatewaySettings = z.object({
     .string()
     .min(1)
     .max(4_096)
-    .describe('Required: who may sign in, and where the console is served (docs/operations/console.md).'),
+    .describe(
+      'Required. The file that sets who may sign in and where the console is served (docs/operations/console.md).',
+    ),
   gatewayWriterNkeyFile: z.string().optional().describe(WRITER),
   gatewayWriterCredsFile: z.string().optional().describe(WRITER),
   gatewayWriterUser: z.string().optional().describe(WRITER),

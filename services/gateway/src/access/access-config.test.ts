@@ -29,7 +29,7 @@ test('every mistake is named, with its place', async () => {
     expect(problem).toContain(part);
   }
   await writeFile(path, 'oidc: { issuer: "https://login.example", clientId: x, grants: [] }\n');
-  await expect(readAccessConfig(path)).rejects.toThrow('url is needed for oidc');
+  await expect(readAccessConfig(path)).rejects.toThrow('url is required for oidc');
   await writeFile(path, 'listen: [');
   await expect(readAccessConfig(path)).rejects.toThrow('are not valid');
 });

@@ -17,11 +17,13 @@ const durationSchema = (byDefault: string) =>
 const oidcSchema = z.strictObject({
   issuer: z.url(),
   clientId: z.string().min(1),
-  /** Absent for a public client, which PKCE alone protects. */
+  /** The file with the client secret. A public client has none, and is protected by PKCE alone. */
   clientSecretFile: z.string().min(1).exactOptional(),
   /** The sign-in button shows this name. */
   name: z.string().min(1).max(60).default('OpenID Connect'),
-  /** Default: `openid profile email`, and `groups` where grants name groups and the provider offers that scope. */
+  /**
+   * The scopes to request. The default is `openid profile email`, plus `groups` if grants name groups and the provider offers that scope.
+   */
   scopes: z.string().exactOptional(),
   userClaim: z.string().default('preferred_username'),
   groupsClaim: z.string().default('groups'),
@@ -42,7 +44,7 @@ export const accessConfigSchema = z
     /** Browsers reach this server at this URL. */
     url: z.url({ protocol: /^https?$/ }).exactOptional(),
     tls: z.strictObject({ certFile: z.string().min(1), keyFile: z.string().min(1) }).exactOptional(),
-    /** Addresses or networks whose X-Forwarded headers are believed. */
+    /** The addresses or networks whose X-Forwarded headers are trusted. */
     proxies: z
       .array(
         z.string().refine(
@@ -55,7 +57,7 @@ export const accessConfigSchema = z
       )
       .default([]),
     usersFile: z.string().min(1).exactOptional(),
-    /** In a fleet: signs the cookies of all replicas. Without it, each start has a new key, which ends all sessions. */
+    /** The key that signs the cookies of all replicas in a fleet. Without it, each start generates a new key, which ends all sessions. */
     sessionKeyFile: z.string().min(1).exactOptional(),
     idle: durationSchema('1h'),
     lifetime: durationSchema('12h').refine(
@@ -67,7 +69,7 @@ export const accessConfigSchema = z
   .refine(({ oidc, url }) => oidc === undefined || url !== undefined, {
     path: ['url'],
     ...rule({
-      en: 'is needed for oidc: the provider sends browsers back to it',
+      en: 'is required for oidc, because the provider redirects browsers back to this URL',
       zh: '是 oidc 必需的：身份提供方会把浏览器重定向回该地址',
     }),
   });
@@ -86,8 +88,8 @@ const REMEDY = {
 };
 
 /**
- * Reads the settings of a console with users. Paths in it are relative to its directory.
- * @throws EtcdOpsError CONFIG_INVALID listing every mistake; UsageError for a file that is empty or not text.
+ * Reads the access settings of a multi-user console. Paths in the file are relative to the file's directory.
+ * @throws EtcdOpsError CONFIG_INVALID with a list of all mistakes, or UsageError for a file that is empty or not text.
  */
 export async function readAccessConfig(path: string): Promise<AccessConfig> {
   const { data, error } = accessConfigSchema.safeParse(await readSettings(path));
@@ -122,7 +124,7 @@ async function readSettings(path: string): Promise<unknown> {
   }
   try {
     const settings = plainValue(document) ?? undefined;
-    // An empty device means that no file is wanted.
+    // `/dev/null` means that the user wants no settings file.
     if (settings !== undefined || path === '/dev/null') return settings ?? {};
     throw invalid(path, { en: 'the file is empty, apart from comments', zh: '除注释外，该文件是空的' });
   } catch (error) {
@@ -152,7 +154,10 @@ export async function readSecretFile(path: string, lengthMin = 1): Promise<strin
   const secret = await readFile(path, 'utf8').catch((cause: unknown) => {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
-      remedy: { en: 'Create it, readable for the user of this process.', zh: '请创建该文件，并使此进程的用户可读。' },
+      remedy: {
+        en: 'Create the file, and make it readable for the user that runs this process.',
+        zh: '请创建该文件，并使此进程的用户可读。',
+      },
       cause,
     });
   });
@@ -163,7 +168,7 @@ export async function readSecretFile(path: string, lengthMin = 1): Promise<strin
       zh: `${path} 中的密钥不足 ${lengthMin} 个字符`,
     },
     remedy: {
-      en: 'Write a random one, for example with `openssl rand -hex 32`.',
+      en: 'Generate a random secret, for example with `openssl rand -hex 32`.',
       zh: '请写入随机值，例如用 `openssl rand -hex 32` 生成。',
     },
   });

@@ -17,7 +17,7 @@ export class BusEndedSessions implements EndedSessions, Disposable {
     this.#bus = bus;
   }
 
-  /** Resolves when all existing entries are known: until then, an ended session would be accepted. */
+  /** Opens the bucket and loads all existing entries before it resolves. Otherwise, a session that has ended could be accepted. */
   static async open(bus: Bus): Promise<BusEndedSessions> {
     const sessions = new BusEndedSessions(bus);
     for (const { key, value } of await endedSessions(bus).entries()) sessions.#endings.set(key, value.atMs);
@@ -46,7 +46,7 @@ export class BusEndedSessions implements EndedSessions, Disposable {
           if (change.kind === 'put') this.#endings.set(change.entry.key, change.entry.value.atMs);
         }
       } catch {
-        // Begins again with all entries, so nothing is missed.
+        // The next watch starts with all entries again, so nothing is missed.
       }
     };
     await repeatEvery(follow, { everyMs: RETRY_MS, atOnce: true, signal });

@@ -1,7 +1,7 @@
 import { clusterToken, consoleUsers, type Bus, type ConsoleUser } from '@etcd-ops/bus';
 import type { User, Users } from './users.ts';
 
-/** How long a replica may miss a change. Without it, each request of a page would ask NATS. */
+/** How long a replica caches a user, and so may miss a change. Without the cache, every HTTP request would query NATS. */
 const FRESH_MS = 2_000;
 const KNOWN_MAX = 1_000;
 
@@ -20,7 +20,7 @@ export class BusUsers implements Users {
     const user = consoleUsers(this.#bus)
       .get(clusterToken(name))
       .then((stored) => stored?.value);
-    // Attempts to sign in may name any number of users.
+    // Limit the cache, because sign-in attempts can name any number of users.
     if (this.#known.size >= KNOWN_MAX) this.#known.clear();
     this.#known.set(name, { untilMs: performance.now() + FRESH_MS, user });
     user.catch(() => this.#known.delete(name));

@@ -1,6 +1,6 @@
 import type { User, Users } from './users.ts';
 
-/** Combines two user stores. The first one wins for a name that both have, and receives saved users. */
+/** Combines two user stores. If both have the same name, the first store wins. Users are saved to the first store. */
 export class EitherUsers implements Users {
   readonly #first: Users;
   readonly #second: Users;

@@ -6,9 +6,9 @@ export interface Ending {
 
 /** Sessions that were signed out. A single server keeps them in memory, because a restart ends all of its sessions anyway. */
 export interface EndedSessions {
-  /** Resolves when other replicas will learn of it. */
+  /** Revokes sessions. It resolves once the revocation is certain to reach the other replicas. */
   end(ending: Ending): Promise<void>;
-  /** When all sessions under this key ended. */
+  /** Returns when the sessions with this key were revoked, or undefined if they were not. */
   endedAtMs(key: string): number | undefined;
 }
 
@@ -26,7 +26,7 @@ export class EndedInMemory implements EndedSessions {
       if (oldMs > atMs - this.#keptMs) break;
       this.#endings.delete(old);
     }
-    // Deleting first keeps the map in the order of time.
+    // Delete the old entry first, so that the map stays in chronological order.
     this.#endings.delete(key);
     this.#endings.set(key, atMs);
   }

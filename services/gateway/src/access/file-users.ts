@@ -35,7 +35,7 @@ export class FileUsers implements Users {
 
   async #users(): Promise<Map<string, User>> {
     try {
-      // `writeFileAtomic` makes a new file each time, so its number changes even within one tick of the clock.
+      // Include the inode: `writeFileAtomic` creates a new file each time, so the inode changes even if the timestamp does not.
       const { ino, size, mtimeMs } = await stat(this.#path);
       const stamp = `${ino} ${size} ${mtimeMs}`;
       if (this.#read?.stamp !== stamp) {
@@ -51,7 +51,7 @@ export class FileUsers implements Users {
           en: 'Restore the file from a backup, or remove it and add the users again with `etcd-ops ui-user add`.',
           zh: '请从备份恢复该文件，或删除它并用 `etcd-ops ui-user add` 重新添加用户。',
         },
-        // Without the cause of a JSON error, which would quote the file.
+        // A JSON error is not passed on as the cause, because it would quote the file.
         cause: cause instanceof SyntaxError || cause instanceof z.ZodError ? new Error('it is damaged') : cause,
       });
     }

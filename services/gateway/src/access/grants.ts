@@ -3,16 +3,19 @@ import { z } from 'zod';
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** A role for the clusters with all of these labels; without labels, for every cluster. */
+/** A role on the clusters that have all of these labels. Without labels, the role applies to every cluster. */
 export const grantSchema = z.strictObject({
   role: roleSchema,
   clusters: z.record(z.string(), z.string()).exactOptional(),
-  /** Also shows values of Kubernetes Secrets; an admin always sees them. */
+  /** Whether the user may also read the values of Kubernetes Secrets. An admin always may. */
   secrets: z.boolean().exactOptional(),
 });
 export type Grant = z.infer<typeof grantSchema>;
 
-/** `see` covers status and metadata, and `read` the stored keys and values. `operate` starts tasks, and `write` changes keys. */
+/**
+ * The permissions of each role. `see` covers status and metadata, and `read` keys and values. `operate` starts tasks, and `write` changes
+ * keys.
+ */
 const RIGHTS: Readonly<Record<Role, readonly Right[]>> = {
   viewer: ['see'],
   reader: ['see', 'read'],
@@ -20,7 +23,9 @@ const RIGHTS: Readonly<Record<Role, readonly Right[]>> = {
   admin: ['see', 'read', 'read-secrets', 'operate', 'write', 'admin'],
 };
 
-/** Whether the session may do this. `labels` are those of the cluster; undefined if the request is about no cluster in particular. */
+/**
+ * Returns whether the grants include a permission. `labels` are the cluster's labels, or undefined if the request is not about one cluster.
+ */
 export function areGranted(grants: readonly Grant[], right: Right, labels: Labels | undefined): boolean {
   return grants.some((grant) => includesRight(grant, right) && appliesTo(grant, labels));
 }

@@ -5,7 +5,7 @@ import { readSecretFile, type OidcConfig } from './access-config.ts';
 import type { Grant } from './grants.ts';
 import type { Identity } from './signed-sessions.ts';
 
-/** Kept in a signed cookie while the browser is at the provider. */
+/** The secrets of one sign-in attempt. They are kept in a signed cookie while the browser is at the provider. */
 export const signInSecretsSchema = z.object({
   state: z.string(),
   nonce: z.string(),
@@ -19,7 +19,7 @@ const TIMEOUT_S = 10;
 const SIGN_IN_MS = 600_000;
 const SCOPES = 'openid profile email';
 
-/** How the secret of the client is sent. `offered`: in the body where the provider lists that. */
+/** How the client secret is sent. `offered` sends it in the request body if the provider supports that. */
 type ClientAuthMethod = 'offered' | 'basic';
 
 /** Signs users in with the authorization code flow and PKCE. */
@@ -28,7 +28,7 @@ export class OidcProvider {
   readonly #redirectUri: string;
   readonly #discovered = new Map<ClientAuthMethod, Promise<Configuration>>();
   #authMethod: ClientAuthMethod = 'offered';
-  /** The provider has the scope `groups`, but not for this client. */
+  /** Whether the provider lists the scope `groups`, but rejects it for this client. */
   #refusesGroups = false;
 
   constructor(config: OidcConfig, redirectUri: string) {
@@ -62,7 +62,10 @@ export class OidcProvider {
     return { url, secrets };
   }
 
-  /** `query` is that of the redirect from the provider, without its question mark. The library checks state, nonce, issuer, audience and signature. */
+  /**
+   * Completes a sign-in. `query` is the query string of the provider's redirect, without `?`. The library checks state, nonce, issuer,
+   * audience and signature.
+   */
   async finish(query: string, secrets: SignInSecrets): Promise<Identity & { hasTooManyGroups: boolean }> {
     const { fetchUserInfo } = await import('openid-client');
     const configuration = await this.#configuration();
@@ -74,13 +77,14 @@ export class OidcProvider {
     const hasMore = !hasAllClaims && configuration.serverMetadata().userinfo_endpoint !== undefined;
     const more = hasMore ? await fetchUserInfo(configuration, tokens.access_token, identity.sub) : {};
     const claims: Record<string, unknown> = { ...more, ...identity };
-    // Dex and Google often send no preferred_username, and their `sub` tells a reader of the audit trail nothing.
+    // Fall back to the email. Dex and Google often send no preferred_username, and their `sub` is meaningless in an audit log.
     const email = claims['email_verified'] === true ? claims['email'] : undefined;
     const name = [claims[userClaim], email].find((one): one is string => typeof one === 'string' && one !== '');
     const groups = [claims[groupsClaim] ?? []].flat();
     // Only groups with a grant are kept, because some users have hundreds and a cookie holds 4 KiB.
     const named = new Set(grants.flatMap((grant) => grant.groups ?? []));
-    // Microsoft Entra sends a pointer to its own API in place of more than 200 groups: "Configure group claims for applications" in its manual.
+    // For more than 200 groups, Microsoft Entra sends a link to its own API instead. See "Configure group claims for applications" in its
+    // manual.
     const hasGroupOverage =
       Object.hasOwn(claims['_claim_names'] ?? {}, groupsClaim) || claims['hasgroups'] !== undefined;
     return {
@@ -143,7 +147,7 @@ export class OidcProvider {
       await import('openid-client');
     const { issuer, clientId, clientSecretFile } = this.#config;
     const secret = clientSecretFile === undefined ? undefined : await readSecretFile(clientSecretFile);
-    // Basic escapes `-`, `_` and `.` as RFC 6749, section 2.3.1 says, and Google does not undo that.
+    // Basic authentication escapes `-`, `_` and `.` (RFC 6749, section 2.3.1), and Google does not unescape them.
     const authenticate: ClientAuth = (server, ...request) => {
       const isPost =
         way === 'offered' && server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true;
@@ -164,7 +168,10 @@ export class OidcProvider {
   }
 }
 
-/** Returns the `error` of a provider's refusal (RFC 6749, sections 4.1.2.1 and 5.2). Its description is free text, and stays out of logs. */
+/**
+ * Returns the `error` code of a provider's error response (RFC 6749, sections 4.1.2.1 and 5.2). The description is free text, and is not
+ * logged.
+ */
 export function providerErrorOf(failure: unknown): string | undefined {
   const { error, cause } = (failure ?? {}) as { error?: unknown; cause?: unknown };
   // The library puts the challenges of WWW-Authenticate into the cause.

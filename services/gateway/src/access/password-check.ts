@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hashPassword, isPassword } from './password-hash.ts';
 import { userNameSchema, type Users } from './users.ts';
 
-/** Each check needs 32 MiB and a tenth of a second, so they run one by one. */
+/** The maximum number of queued checks. They run one at a time, because each needs 32 MiB and 0.1 s. */
 const WAITING_MAX = 20;
 
 export interface Checked {
@@ -11,7 +11,7 @@ export interface Checked {
   name: string | undefined;
 }
 
-/** Checks passwords. The answer for an unknown user takes as long as for a wrong password. */
+/** Checks passwords. Rejecting an unknown user takes as long as rejecting a wrong password. */
 export class PasswordCheck {
   readonly #users: Users;
   readonly #dummyHash: Promise<string>;
@@ -23,7 +23,7 @@ export class PasswordCheck {
     this.#dummyHash = hashPassword(randomBytes(32).toString('base64'));
   }
 
-  /** Returns undefined if too many checks wait. */
+  /** Checks a name and password. Returns undefined if too many checks are already queued. */
   async check(typedName: string, password: string): Promise<Checked | undefined> {
     if (this.#waiting >= WAITING_MAX) return undefined;
     this.#waiting += 1;

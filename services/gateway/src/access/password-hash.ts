@@ -7,7 +7,7 @@ interface Cost {
   p: number;
 }
 
-/** One of the settings that OWASP's Password Storage Cheat Sheet recommends; it needs 32 MiB, the others up to 128. */
+/** The scrypt cost. Of the settings in OWASP's Password Storage Cheat Sheet, this one needs 32 MiB, and the others up to 128 MiB. */
 const COST: Cost = { ln: 15, r: 8, p: 3 };
 const HASH_BYTES = 32;
 const SALT_BYTES = 16;
@@ -16,7 +16,7 @@ const FORMAT = /^\$scrypt\$ln=(\d{1,2}),r=(\d{1,2}),p=(\d{1,2})\$([A-Za-z0-9+/]{
 /** Highest accepted cost: 256 MiB. */
 const LN_MAX = 18;
 
-/** Returns the hash with its salt and parameters, so that later versions can raise the cost. */
+/** Returns the hash with its salt and parameters, so that later versions can increase the cost. */
 export async function hashPassword(password: string, cost = COST): Promise<string> {
   const salt = randomBytes(SALT_BYTES);
   const hash = await derive(password, salt, cost);
@@ -30,7 +30,10 @@ export async function isPassword(password: string, stored: string): Promise<bool
   return timingSafeEqual(await derive(password, Buffer.from(salt, 'base64'), cost), Buffer.from(hash, 'base64'));
 }
 
-/** Composed and decomposed letters are the same password: keyboards of macOS and Windows differ in them (RFC 8265). */
+/**
+ * Derives the hash of a password after Unicode normalisation (RFC 8265), because macOS and Windows keyboards compose accented letters
+ * differently.
+ */
 async function derive(password: string, salt: Buffer, { ln, r, p }: Cost): Promise<Buffer> {
   const cost = { N: 2 ** ln, r, p };
   return await new Promise((resolve, reject) => {

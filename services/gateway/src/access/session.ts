@@ -1,14 +1,14 @@
 import type { Right, Role } from '@etcd-ops/http-api';
 
-/** Who sends a request, and what they may do. */
+/** The sender of a request, and the sender's permissions. */
 export interface Session {
-  /** Name for the audit; the loopback link has none. */
+  /** The user name for the audit log. A session from a one-time link has none. */
   user: string | undefined;
-  /** Without a cluster: whether any cluster grants the right. */
+  /** Returns whether the session has a permission on the cluster. Without `cluster`, a permission on any cluster is enough. */
   can(right: Right, cluster?: string): boolean;
-  /** The highest role for the cluster, or for any. */
+  /** Returns the highest role on the cluster, or without `cluster` on any cluster. */
   roleFor(cluster?: string): Role | undefined;
-  /** Aborts when the session ends: it expired, its user signed out, or the user's rights changed. */
+  /** Aborts when the session ends, because it expired, its user signed out, or the user's permissions changed. */
   ended: AbortSignal;
   endsAtMs?: number;
 }

@@ -10,7 +10,7 @@ const claimsSchema = z.object({
   id: z.string(),
   way: z.enum(['password', 'oidc']),
   user: z.string(),
-  /** Groups of the provider that the configuration names. */
+  /** The user's OIDC groups, limited to those that the configuration names. */
   groups: z.array(z.string()),
   beganMs: z.number(),
   seenMs: z.number(),
@@ -19,7 +19,7 @@ export type Claims = z.infer<typeof claimsSchema>;
 export type Identity = Pick<Claims, 'way' | 'user' | 'groups'>;
 
 export interface SignedSessionsOptions {
-  /** Current grants; undefined if the user is gone or has a new password since. */
+  /** Returns the user's current grants, or undefined if the user was removed or has changed the password since signing in. */
   grantsOf: (claims: Claims) => Promise<readonly Grant[] | undefined>;
   labelsOf: (cluster: string) => Labels | undefined;
   ended: EndedSessions;
@@ -35,14 +35,14 @@ interface Live {
   stop: AbortController;
 }
 
-/** How soon live views notice that their session ended on another replica or that a role changed. */
+/** How often open event streams check whether their session was ended on another replica, or their role has changed. */
 const CHECK_MS = 3_000;
-/** A cookie is renewed at most this often within the idle time. */
+/** The maximum number of cookie renewals within one idle timeout. */
 const RENEWALS = 20;
 
 /**
- * Sessions whose facts are in a signed cookie, so that any replica accepts them. Only their live views (server-sent events) have state here,
- * and end when the session does.
+ * Stores sessions in signed cookies, so that any replica accepts them. The server keeps state only for live views (server-sent events),
+ * which it closes when their session ends.
  */
 export class SignedSessions implements Disposable {
   readonly #options: SignedSessionsOptions;
@@ -56,7 +56,7 @@ export class SignedSessions implements Disposable {
     this.#timer = setInterval(() => void this.checkLive(), CHECK_MS).unref();
   }
 
-  /** Returns the content of the cookie, which the caller signs. */
+  /** Starts a session, and returns the content of its cookie. The caller signs the cookie. */
   begin(identity: Identity): string {
     const nowMs = this.#now();
     return encode({ ...identity, id: randomBytes(16).toString('base64url'), beganMs: nowMs, seenMs: nowMs });
@@ -83,7 +83,7 @@ export class SignedSessions implements Disposable {
     await this.checkLive();
   }
 
-  /** Ends the live views of sessions that are over or have other rights now. */
+  /** Closes the live views of sessions that have ended, or whose permissions have changed. */
   async checkLive(): Promise<void> {
     for (const { claims, grants } of this.#live.values()) {
       // While the user store cannot be read, live views keep their last known grants.
@@ -97,7 +97,7 @@ export class SignedSessions implements Disposable {
     for (const id of this.#live.keys()) this.#stop(id);
   }
 
-  /** Returns undefined if the session is over. */
+  /** Returns the current grants of a session, or undefined if the session has ended. */
   async #currentGrants(claims: Claims): Promise<readonly Grant[] | undefined> {
     const { ended, lifetimeMs, grantsOf } = this.#options;
     const { id, beganMs } = claims;
@@ -132,9 +132,7 @@ export class SignedSessions implements Disposable {
   }
 }
 
-/**
- * Returns a key for a user that is valid in NATS. It includes the sign-in method, because an OIDC user and a local one may share a name.
- */
+/** Returns a valid NATS key for a user. It includes the sign-in method, because an OIDC user and a local user may have the same name. */
 function userKey({ way, user }: Claims): string {
   return createHash('sha256').update(`${way} ${user}`).digest('hex');
 }
@@ -144,6 +142,6 @@ function encode(claims: Claims): string {
 }
 
 function decode(content: string): Claims | undefined {
-  // Another version may have written this cookie.
+  // Validate the content, because another version of etcd-ops may have written this cookie.
   return claimsSchema.safeParse(tryParseJson(Buffer.from(content, 'base64url').toString())).data;
 }

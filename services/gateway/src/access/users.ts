@@ -12,17 +12,17 @@ export const userNameSchema = z
 export const userSchema = z.object({
   /** This is the hash that `hashPassword` returns. */
   password: z.string(),
-  /** Sessions that began before it are over. */
+  /** When the password last changed. Sessions that began earlier are invalid. */
   passwordChangedAt: z.iso.datetime(),
   grants: z.array(grantSchema),
 });
 export type User = z.infer<typeof userSchema>;
 
-/** Local users by name: in a file for a single machine, in NATS for a fleet. */
+/** The store of local users. It is a file on a single machine, and NATS in a fleet. */
 export interface Users {
   find(name: string): Promise<User | undefined>;
   list(): Promise<Map<string, User>>;
   save(name: string, user: User): Promise<void>;
-  /** Returns false if there is no such user. */
+  /** Removes a user. Returns false if the user does not exist. */
   remove(name: string): Promise<boolean>;
 }

@@ -11,7 +11,7 @@ interface Restored {
   dataDirs: readonly { member: string; dataDir: string }[];
 }
 
-/** Returns what the user needs after a restore: the old members that still answer, and the etcd command that starts each new member. */
+/** Returns what the user needs after a restore: the old members that still respond, and the etcd command that starts each new member. */
 export function afterRestore(
   restored: Restored,
   { capture }: ClusterReport,
@@ -46,7 +46,7 @@ function startCommands(
       command: ['etcd', ...etcdFlags(start).map(([name, value]) => `--${name}=${value}`), ...quota],
     }));
   } catch (error) {
-    // Several new members on one host: their ports for clients cannot be guessed.
+    // If several new members share a host, their client ports cannot be guessed, so no commands are shown.
     if (isEtcdOpsError(error, 'USAGE')) return [];
     throw error;
   }

@@ -1,12 +1,12 @@
 import type { Labels } from '../access/grants.ts';
 import type { FleetLines } from './fleet-lines.ts';
 
-/** Labels of this age are read again when they are used. */
+/** The age at which cached labels are fetched again on their next use. */
 const FRESH_MS = 5_000;
 /** Interval of background refreshes, so that the first request after a pause does not find stale labels. */
 const REFRESH_MS = 60_000;
 
-/** Caches the labels of all clusters, for roles that are limited by label. While no restorer answers, the last known labels apply. */
+/** Caches the labels of all clusters, for roles that are limited by label. While no restorer responds, the last known labels apply. */
 export class ClusterLabels implements Disposable {
   readonly #lines: Pick<FleetLines, 'read'>;
   readonly #timer: NodeJS.Timeout;

@@ -15,7 +15,7 @@ export function requireReport({ clusters }: FleetReports, name: string): Cluster
   if (report !== undefined) return report;
   throw new EtcdOpsError('USAGE', {
     message: { en: `There is no managed cluster ${name}`, zh: `没有名为 ${name} 的受管集群` },
-    remedy: { en: 'Choose one in the list.', zh: '请在列表中选择。' },
+    remedy: { en: 'Choose a cluster from the list.', zh: '请在列表中选择集群。' },
   });
 }
 
@@ -82,7 +82,7 @@ function runningTask({ kind, at, bytesDone, bytesTotal }: Progress): ClusterTask
   return { kind, state: 'running', at, bytesDone, ...(bytesTotal === undefined ? {} : { bytesTotal }) };
 }
 
-/** The last task of each kind, newest first. A failure that is retried stands in for the last success. */
+/** Returns the last task of each kind, newest first. A failed task that is being retried replaces the last successful one. */
 function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
   const { last, failures } = report;
   const kinds = new Set([...Object.keys(last), ...failures.map(({ of }) => of).filter((of) => of !== 'capture')]);
@@ -102,8 +102,8 @@ function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
 }
 
 /**
- * Says why a completed `verify` task did not prove the backups: the check `failed`, there was `no-key` to decrypt them, or the result was
- * inconclusive (`open`).
+ * Returns why a completed `verify` task did not verify the backups: the check `failed`, there was `no-key` to decrypt them, or the result
+ * was inconclusive (`open`).
  */
 function whyUnproven({ last, proven }: ClusterReport): ClusterTask['unproven'] {
   if (proven?.verdict === 'failed') return 'failed';

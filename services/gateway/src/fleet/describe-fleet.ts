@@ -41,7 +41,7 @@ const CACHED_TICKS_MAX = 1_000;
 /** The next tick is cached per schedule, because most clusters share one and computing it takes a millisecond. */
 const tickCache = new Map<string, CachedTick>();
 
-/** Returns when the next full is due; undefined if never. */
+/** Returns when the next full snapshot is due, or undefined if none is scheduled. */
 function nextFull(schedules: ClusterReport['schedules'], nowMs: number): string | undefined {
   const key = `${schedules.timezone} ${schedules.full}`;
   const found = tickCache.get(key);
@@ -52,10 +52,10 @@ function nextFull(schedules: ClusterReport['schedules'], nowMs: number): string 
   return tick;
 }
 
-/** Describes an error in the language of the reader. */
+/** Describes an error in the user's language. */
 export type Describe = (error: EtcdOpsError) => FailureDescription;
 
-/** How the state of a cluster is put into words for one request. */
+/** The settings with which the texts about a cluster are rendered for one request. */
 export interface Wording {
   describe: Describe;
   language: Language;
@@ -82,7 +82,7 @@ export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, 
   };
 }
 
-/** Returns the problems of the fleet's own services. Restorers up to 0.4 do not say which services run. */
+/** Returns the problems of the fleet's own services. Restorers up to version 0.4 do not report which services are running. */
 export function describeServices(
   { services, degradedNodes, lastApply }: Omit<FleetReports, 'atMs' | 'clusters'>,
   { language, flags }: Wording,
@@ -96,7 +96,7 @@ export function describeServices(
   return { problems: problems.map((problem) => describeProblem(problem, { language, flags: fleetReach(flags) })) };
 }
 
-/** Finds the alarm behind a deletion problem, whose facts are that alarm. Restorers up to 0.3 send only the newest one. */
+/** Finds the alarm that a deletion problem describes. Restorers up to version 0.3 send only the newest alarm. */
 function alarmOf(
   { cluster, deletions }: ClusterReport,
   facts: object,
@@ -129,7 +129,7 @@ function worstFirst(left: FleetCluster, right: FleetCluster): number {
   );
 }
 
-/** Judges the health of one cluster, and returns its row in the console's list. */
+/** Evaluates the health of one cluster, and returns its row in the console's list. */
 export function describeReport(
   report: ClusterReport,
   nowMs: number,
@@ -141,7 +141,7 @@ export function describeReport(
   const { state, since, counts, failure } = clusterState(problems, report, nowMs);
   const restorableTo = restorableMs(report);
   const capturing = isCapturing(report, nowMs);
-  // The last known head says nothing about a cluster that is out of reach.
+  // The last known revision of an unreachable cluster may be outdated, so it cannot show how far the backups lag.
   const isUnseen =
     state === 'no-answer' || (capture?.watching === false && currentEtcd(capture, nowMs)?.verdict?.quorum !== 'yes');
   const { revision, headRevision } = (isUnseen ? undefined : capture) ?? {};
@@ -196,10 +196,10 @@ function proofOf({ at, verdict, revision }: NonNullable<ClusterReport['proven']>
   return { at, verdict, ...(revision === undefined ? {} : { revision }) };
 }
 
-/** Describes a failure that a service has reported, in the reader's language. `of` names what failed: a kind of task, or `capture`. */
+/** Describes a failure that a service has reported, in the user's language. `of` names what failed: a kind of task, or `capture`. */
 export function describeStanding(failure: ClusterReport['failures'][number], describe: Describe): DescribedFailure {
   const { of, at, code, message, remedy } = failure;
-  // A service of a later version may have codes that this one does not know.
+  // A newer service may send error codes that this version does not know.
   if (!Object.hasOwn(ERROR_CODES, code)) {
     return { of, at, code, title: message, detail: message, remedy: remedy ?? '' };
   }

@@ -1,16 +1,16 @@
 import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@etcd-ops/bus';
 
-/** A listing of this age is read again. All readers of one gateway share it. */
+/** The age at which the cached cluster list is fetched again. All users of one gateway share the list. */
 const FRESH_MS = 2_000;
 /**
- * A large listing stays fresh longer, by this time per cluster: a thousand clusters cost a restorer 0.4 s, and leave megabytes of garbage
- * here. Pages poll every 5 s.
+ * The extra cache time per cluster. A list of a thousand clusters takes a restorer 0.4 s, and leaves megabytes of garbage in this process.
+ * Pages poll every 5 s.
  */
 const FRESH_MS_EACH = 4;
 const FRESH_MS_MAX = 5_000;
 /** Up to this age, a stale listing is served while the next one is read. That takes a second for a thousand clusters on a busy machine. */
 const USABLE_MS = 10_000;
-/** This often, a request sets `confirm`, which makes the restorer check its oldest cached states against the object stores. */
+/** How often a request sets `confirm`, which makes the restorer check its oldest cached states against the stores. */
 const CONFIRM_MS = 30_000;
 
 export interface FleetReports {

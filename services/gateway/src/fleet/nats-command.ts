@@ -1,10 +1,10 @@
 import { inboxPrefix } from '@etcd-ops/bus';
 import { composeCall } from '@etcd-ops/texts';
 
-/** The default timeout of `nats`, 5 s, is shorter than a restorer's wait for an election in NATS. */
+/** A longer timeout for `nats req`. Its default of 5 s is shorter than the time a restorer may wait for a NATS leader election. */
 const TIMEOUT_FLAG = ['--timeout', '60s'];
 
-/** How this console connects to NATS. Secrets are in the files that it names. */
+/** The settings with which this console connects to NATS. They name the files of secrets, and do not contain the secrets. */
 export interface NatsReach {
   servers: readonly string[];
   user?: string | undefined;
@@ -22,7 +22,7 @@ export function natsCommand(subject: string, request: object, reach: NatsReach):
   // Under Compose, the command runs in `nats-box`, which has its own connection settings and cannot read the console's files.
   if (composeCall() !== undefined) return ['nats', 'req', subject, JSON.stringify(request), ...TIMEOUT_FLAG];
   const { user, passwordFile, tokenFile, nkey, creds } = reach;
-  // A role may subscribe only to its own inbox. With a key, the console has that of `gateway`.
+  // A NATS role may subscribe only to its own inbox. With an NKey or a credentials file, the console has the role `gateway`.
   const role = user ?? ((nkey ?? creds) === undefined ? undefined : 'gateway');
   const options = Object.entries({
     server: reach.servers.join(','),
@@ -37,7 +37,8 @@ export function natsCommand(subject: string, request: object, reach: NatsReach):
   const words = ['nats', ...options, ...TIMEOUT_FLAG, 'req', subject, JSON.stringify(request)];
   const secretFile = passwordFile ?? tokenFile;
   if (secretFile === undefined) return words;
-  // `nats` reads no password or token from a file, and takes a token as the user. A variable keeps the secret out of the process list.
+  // `nats` cannot read a password or token from a file, and takes a token as the user name. An environment variable keeps the secret out of
+  // the process list.
   const variable = passwordFile === undefined ? 'NATS_USER' : 'NATS_PASSWORD';
   return ['sh', '-c', `${variable}=$(cat "$0") "$@"`, secretFile, ...words];
 }

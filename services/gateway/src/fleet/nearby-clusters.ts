@@ -3,7 +3,7 @@ import type { Reads } from '@etcd-ops/actions/browse';
 
 /** Direct access to the clusters of a daemon on the console's own host, whose certificates and stores the console can use itself. */
 export interface NearbyClusters {
-  /** Reads the settings of a cluster. The other methods answer from the last reading. */
+  /** Reads the settings of a cluster. The other methods use the settings that were read last. */
   prepare(cluster: string): Promise<void>;
   live(cluster: string): Live | undefined;
   /** Flags with which a command reaches the store, and the running cluster. */

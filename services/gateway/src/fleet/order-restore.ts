@@ -16,14 +16,15 @@ export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanR
     initialCluster: initialCluster(order),
     dataDirs: members.map(({ name, dataDir }) => ({ member: name, dataDir })),
     ...(asFile === undefined ? {} : { snapshotFile: asFile }),
-    // Watching clients would miss changes if revisions began again below those they remember. It also marks the old ones compacted.
+    // Watching clients would miss changes if the revision went back below the one they remember. The bump also marks old revisions
+    // compacted.
     ...(safeBump ? { safeBump } : {}),
   };
 }
 
 /**
  * Validates the options that change the restored state.
- * @throws EtcdOpsError USAGE for anything but a change to the restored state.
+ * @throws EtcdOpsError USAGE if `changes` contains any other option.
  */
 export function parseRestoreChanges({ changes = {} }: Pick<RestoreOrder, 'changes'>): RestoreChanges {
   const { data, error } = restoreChangesSchema.safeParse(changes);
@@ -33,13 +34,13 @@ export function parseRestoreChanges({ changes = {} }: Pick<RestoreOrder, 'change
   throw new EtcdOpsError('USAGE', {
     message: joinTexts(problems),
     remedy: {
-      en: `The fields of changes are: ${fields}.`,
+      en: `The allowed fields of "changes" are: ${fields}.`,
       zh: `changes 的字段有：${fields}。`,
     },
   });
 }
 
-/** How a printed command reaches the backups of a cluster. */
+/** The connection settings with which a printed command reaches a cluster's backups. */
 export interface CommandReach {
   flags: readonly string[];
   /** It is set if only the restorers of a fleet can reach the backups. */
@@ -60,7 +61,7 @@ export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, .
   return {
     token,
     ...summarizePlan(plan, restoreMs === undefined ? undefined : restoreMs * order.members.length),
-    // The revision is fixed, so that the command means the same tomorrow.
+    // The command names the revision, so that it restores the same state if it is run later.
     command: equivalentCommand(restoreRequest(cluster, { ...order, revision, timeline, token }), reach),
   };
 }
@@ -70,7 +71,7 @@ export function summarizePlan(
   expectedMs: number | undefined,
 ): Omit<RestorePlan, 'command' | 'token'> {
   const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, freshness, bumped } = plan;
-  // These two warnings advise on fields of a NATS request, which the page's own form for members replaces.
+  // Hide two warnings about fields of the NATS request, because the page has its own form for the members.
   const isShown = (_: unknown, index: number): boolean =>
     !['otherMembers', 'sameRevisionForOthers'].includes(plan.warningFacts?.[index]?.id ?? '');
   return {
@@ -95,7 +96,7 @@ export function equivalentCommand(
   { flags, nats }: CommandReach,
 ): string[] {
   if (nats !== undefined) return natsCommand('etcdops.restore', request, nats);
-  // A restorer writes a snapshot file into a new directory; the command writes it where it runs.
+  // A restorer writes a snapshot file into a new directory, but the command writes it into the current directory.
   const file = request['snapshotFile'] === true ? { toFile: `${request.cluster}-${request.revision}.db` } : {};
   return restoreCommandWords(flags, { ...request, ...file });
 }

@@ -7,13 +7,16 @@ import { isRefusalCode, HttpProblem } from '../http/refusal.ts';
 import type { ChangesEvent, Live, WatchedChanges, UndoAccess } from '@etcd-ops/actions/live';
 import { requestPacked, unpack } from './packed-answer.ts';
 
-/** Room for the subjects and headers of a message. */
+/** The bytes reserved for the subjects and headers of a message. */
 const OVERHEAD_BYTES = 4 * 1024;
-/** The NATS connections over which a restorer has answered. A later lack of responders then means a restart, not missing credentials. */
+/**
+ * The NATS connections on which a restorer has responded before. A later "no responders" error then means a restart, not missing
+ * credentials.
+ */
 const answered = new WeakSet<Bus>();
 
 export interface RemoteLiveOptions {
-  /** Connection of a user who may order writes to live clusters. */
+  /** The NATS connection of a user who may request writes to running clusters. */
   writer: Bus;
   /** Flags with which a command reaches the same NATS. */
   flags: readonly string[];
@@ -59,7 +62,9 @@ export class RemoteLive implements Live {
     return await this.#ask('members', { flags: ['--cluster-name', this.#cluster, ...this.#options.flags] });
   }
 
-  /** Restorers keep no watch open between requests: each one continues where the last answer ended. */
+  /**
+   * Watches a prefix by polling. Restorers keep no watch open between requests, so each request continues where the last response ended.
+   */
   async *watch({ prefix, after, signal }: EventStreamStart & { prefix: string }): AsyncGenerator<ChangesEvent> {
     let position = after;
     let quietUntil: string | undefined;
@@ -69,11 +74,11 @@ export class RemoteLive implements Live {
         changes = await this.#ask('watch', { prefix, ...(position === undefined ? {} : { after: position }) });
       } catch (error) {
         if (position === undefined || !isEtcdOpsError(error) || error.code === 'ETCD_AUTH') throw error;
-        // The browser connects again until a restorer answers.
+        // End the stream. The browser keeps reconnecting until a restorer responds.
         return;
       }
       if (quietUntil !== undefined && changes.events[0]?.data.isGap === true) {
-        // Only revisions without changes below the prefix were compacted.
+        // The compacted revisions had no changes under the prefix, so nothing was missed.
         position = quietUntil;
         quietUntil = undefined;
         continue;
@@ -89,14 +94,14 @@ export class RemoteLive implements Live {
 
   readonly running: RunningKeys = {
     revision: async () => await this.#revision(),
-    // In a fleet, the watcher of the cluster has compared its keys with the backups.
+    // This is not needed in a fleet, where the watcher has already compared the cluster's keys with the backups.
     readAt: () => Promise.reject(new Error('Restorers do not read single keys at old revisions')),
   };
 
   async undoAccess(_opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess> {
     const { writer: bus, flags } = this.#options;
     return {
-      // This request also says clearly what is missing when the restorers have no credential.
+      // If the restorers have no etcd credentials, this request also fails with a clear error.
       revision: await this.#revision(),
       restorers: { bus, cluster: this.#cluster, user: writer?.user },
       flags: ['--cluster-name', this.#cluster, ...flags],
@@ -107,7 +112,7 @@ export class RemoteLive implements Live {
     return (await this.keys.state()).revision;
   }
 
-  /** Sends a call to a restorer. The answer is only cast here, because the HTTP API validates it. */
+  /** Sends a call to a restorer. The response is cast without a check, because the HTTP API validates it. */
   async #ask<Answer>(call: LiveCall, query: object = {}): Promise<Answer> {
     const { writer } = this.#options;
     const request = { cluster: this.#cluster, call, query };
@@ -125,9 +130,9 @@ export class RemoteLive implements Live {
 
 function tooLarge(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: 'This change is larger than a message of NATS; nothing was written',
+    message: 'This change exceeds the maximum size of a NATS message; nothing was written',
     remedy: {
-      en: 'Raise max_payload of the NATS servers, or write the value with etcdctl.',
+      en: 'Increase max_payload on the NATS servers, or write the value with etcdctl.',
       zh: '请调大 NATS 服务器的 max_payload，或用 etcdctl 写入该值。',
     },
   });

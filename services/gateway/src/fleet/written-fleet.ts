@@ -7,7 +7,7 @@ import type { FleetReports } from './fleet-lines.ts';
 const compress = promisify(gzip);
 
 interface SerializedFleet extends Omit<Fleet, 'clusters'> {
-  /** JSON by cluster, in the order of the list. */
+  /** The JSON of each cluster, in the order of the list. */
   clusters: readonly (readonly [name: string, json: string])[];
 }
 
@@ -19,15 +19,15 @@ interface CacheEntry {
 }
 
 export interface FleetResponseOptions {
-  /** Which clusters the reader may see. */
+  /** Returns whether the user may see a cluster. */
   maySee: (name: string) => boolean;
   /** If true, the body is compressed with gzip. */
   isCompressed: boolean;
 }
 
 /**
- * Caches the serialised and compressed list of clusters for all readers. They poll every few seconds, and a thousand clusters take 0.1 s to
- * describe and 0.5 MB to send.
+ * Caches the serialised and compressed list of clusters for all users. Their browsers poll every few seconds, and a thousand clusters take
+ * 0.1 s to describe and 0.5 MB to send.
  */
 export class FleetResponseCache {
   readonly #entries = new WeakMap<FleetReports, CacheEntry>();

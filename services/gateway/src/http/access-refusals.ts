@@ -5,7 +5,7 @@ export const ACCESS_REFUSALS = {
     message: { en: 'You are not signed in', zh: '您尚未登录' },
     why: { en: 'You have not signed in yet, or your session ended.', zh: '尚未登录，或会话已结束。' },
     remedy: {
-      en: 'Sign in on the page of this console, or send POST /api/v1/session and keep its cookie.',
+      en: 'Sign in to the console, or send POST /api/v1/session and keep the cookie that it returns.',
       zh: '请在控制台页面登录，或发送 POST /api/v1/session 并保留其 cookie。',
     },
   },
@@ -21,8 +21,11 @@ export const ACCESS_REFUSALS = {
   TOO_MANY_SIGN_INS: {
     status: 429,
     message: { en: 'Too many attempts to sign in', zh: '登录尝试次数过多' },
-    why: { en: 'Attempts are limited for each user and each address.', zh: '每个用户和每个地址的尝试次数有限。' },
-    remedy: { en: 'Wait some minutes, then try again.', zh: '请等待几分钟后重试。' },
+    why: {
+      en: 'Sign-in attempts are limited per user and per IP address.',
+      zh: '每个用户和每个 IP 地址的尝试次数有限。',
+    },
+    remedy: { en: 'Wait a few minutes, then try again.', zh: '请等待几分钟后重试。' },
   },
   TLS_NEEDED: {
     status: 403,
@@ -32,19 +35,19 @@ export const ACCESS_REFUSALS = {
       zh: '连接未加密，他人可能读取密码。',
     },
     remedy: {
-      en: 'Open the https address. Admins: set `tls`, or name the proxy that ends TLS in `proxies`.',
+      en: 'Open the https:// address. Admins: set `tls`, or add the proxy that terminates TLS to `proxies`.',
       zh: '请打开 https 地址。管理员：请设置 `tls`，或在 `proxies` 中填写终止 TLS 的代理。',
     },
   },
   TOO_MANY_GROUPS: {
     status: 403,
-    message: { en: 'The sign-in provider did not say which groups you are in', zh: '登录服务未提供您所属的组' },
+    message: { en: 'The sign-in provider did not send your groups', zh: '登录服务未提供您所属的组' },
     why: {
-      en: 'You are in more groups than it puts into a token, so your role is unknown.',
+      en: 'You are in more groups than the provider puts into a token, so your role is unknown.',
       zh: '您所属的组超过了令牌可容纳的数量，因此无法确定您的角色。',
     },
     remedy: {
-      en: 'Admins: have the provider send only the groups that are assigned to this application, or grant by app roles with `groupsClaim: roles`.',
+      en: 'Admins: configure the provider to send only the groups that are assigned to this application, or use app roles with `groupsClaim: roles`.',
       zh: '管理员：请让登录服务仅发送分配给此应用的组，或通过 `groupsClaim: roles` 按应用角色授权。',
     },
   },
@@ -52,45 +55,48 @@ export const ACCESS_REFUSALS = {
     status: 502,
     message: { en: 'The sign-in provider did not confirm who you are', zh: '登录服务未能确认您的身份' },
     why: {
-      en: 'It did not answer, refused, or its answer belongs to another or older attempt.',
+      en: 'The provider did not respond or rejected the sign-in, or its response belongs to another or an expired attempt.',
       zh: '该服务未响应、已拒绝，或其响应属于另一次或已过期的登录。',
     },
     remedy: {
-      en: 'Try again. Admins: the log of this server has the cause.',
+      en: 'Try again. Admins: see the log of this server for the cause.',
       zh: '请重试。管理员：原因见本服务的日志。',
     },
   },
   CROSS_SITE: {
     status: 403,
     message: { en: 'This request does not come from the console', zh: '该请求并非来自控制台' },
-    why: { en: 'A page of another address sent it.', zh: '请求由其他地址的页面发出。' },
+    why: { en: 'A page from another origin sent the request.', zh: '请求由其他来源（origin）的页面发出。' },
     remedy: {
-      en: 'Open the console itself. Admins: if a proxy changes the Host header, name it in `proxies`.',
+      en: 'Open the console directly. Admins: if a proxy changes the Host header, add that proxy to `proxies`.',
       zh: '请直接打开控制台。管理员：若代理修改了 Host 请求头，请在 `proxies` 中填写该代理。',
     },
   },
   NOT_ALLOWED: {
     status: 403,
-    message: { en: 'Your role does not include this', zh: '您的角色无权执行此操作' },
+    message: { en: 'Your role does not allow this action', zh: '您的角色无权执行此操作' },
     why: {
-      en: 'This request needs a right that you do not have for this cluster.',
+      en: 'This request needs a permission that you do not have for this cluster.',
       zh: '该请求所需的权限未授予您（针对此集群）。',
     },
     remedy: {
-      en: 'Ask an admin of this console for a role with this right.',
+      en: 'Ask an admin of this console for a role with this permission.',
       zh: '请联系本控制台的管理员授予相应角色。',
     },
   },
   VALUES_HIDDEN: {
     status: 403,
-    message: { en: 'Your role shows names, not values', zh: '您的角色只能查看名称，不能查看 value' },
-    why: { en: 'Values need the role reader for this cluster.', zh: '查看 value 需要此集群的 reader 角色。' },
-    remedy: { en: 'An admin of this console can give it to you.', zh: '本控制台的管理员可以授予该角色。' },
+    message: { en: 'Your role can see key names, but not values', zh: '您的角色只能查看名称，不能查看 value' },
+    why: {
+      en: 'Reading values requires the reader role for this cluster.',
+      zh: '查看 value 需要此集群的 reader 角色。',
+    },
+    remedy: { en: 'Ask an admin of this console for that role.', zh: '本控制台的管理员可以授予该角色。' },
   },
   SECRET_HIDDEN: {
     status: 403,
-    message: { en: 'Your role does not show values of Secrets', zh: '您的角色无权查看 Secret 的值' },
-    why: { en: 'Values of Secrets need a right of their own.', zh: '查看 Secret 的值需要单独的权限。' },
+    message: { en: 'Your role cannot read the values of Secrets', zh: '您的角色无权查看 Secret 的值' },
+    why: { en: 'Reading Secrets requires a separate permission.', zh: '查看 Secret 的值需要单独的权限。' },
     remedy: {
       en: 'Ask an admin of this console for a role with `secrets`.',
       zh: '请联系本控制台的管理员授予带有 `secrets` 的角色。',

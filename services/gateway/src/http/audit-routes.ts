@@ -11,18 +11,18 @@ interface AuditTrail {
   page(before: number | undefined): Promise<AuditPage>;
 }
 
-/** Returns the audit trail in the fleet's stream, which has the actions of all consoles. */
+/** Returns the audit log that is stored in the fleet's NATS stream. It has the actions of all consoles. */
 export function storedActions(bus: Bus): AuditTrail {
   return { page: async (before) => ({ ...(await readActions(bus, { before, limit: PAGE })), isStored: true }) };
 }
 
-/** The newest actions of this process. */
+/** An in-memory audit log with the most recent actions of this process. */
 export class RecentActions implements AuditTrail {
   readonly #actions: AuditPage['actions'] = [];
   #sequence = 0;
 
   add(line: AuditLine): void {
-    // A page reads the value that it shows every few seconds, and anybody can cause refusals: neither may push out the rest.
+    // Skip repeats. A page polls its value every few seconds, and anyone can cause rejected requests. Neither may push out other entries.
     const { sequence: _, time: _time, ...last } = this.#actions.at(-1) ?? {};
     if (line.action.startsWith('GET ') && JSON.stringify(last) === JSON.stringify(line)) return;
     if (line.outcome === 'LINK_NEEDED' || line.outcome === 'SIGN_IN_NEEDED') return;
@@ -37,14 +37,14 @@ export class RecentActions implements AuditTrail {
   }
 }
 
-/** The route of the audit trail. An admin of some clusters sees the actions on these, and the sign-ins. */
+/** The route of the audit log. An admin of only some clusters sees the actions on those clusters, and all sign-ins. */
 export function auditRoutes(trail: AuditTrail): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/audit',
       {
         config: { needs: 'admin', isAudited: false },
-        schema: { ...answer('What was done in the console', auditPageSchema), querystring: auditQuerySchema },
+        schema: { ...answer('Lists the audit log', auditPageSchema), querystring: auditQuerySchema },
       },
       async ({ session, query }) => {
         const page = await trail.page(query.before);

@@ -1,12 +1,12 @@
 import type { Role } from '@etcd-ops/http-api';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
-/** Names of keys, counts and the like; never values. */
+/** The details of an audit entry, such as key names and counts. They never include values. */
 export type AuditFacts = Readonly<Record<string, string | number | readonly string[]>>;
 
-/** What a user did, and how it ended. It never contains a value. */
+/** An audit entry, which records what a user did and the outcome. It never contains a value. */
 export interface AuditLine {
-  /** It is absent for the loopback link, and for a sign-in attempt with an unknown user. */
+  /** The user name. It is absent for a one-time link, and for a sign-in attempt with an unknown user. */
   user?: string;
   /** The highest role that the user has for the cluster. */
   role?: Role;
@@ -14,7 +14,7 @@ export interface AuditLine {
   /** Method and route: `POST /api/v1/clusters/:cluster/live/writes`. */
   action: string;
   about?: AuditFacts;
-  /** `ok`, or the code of the problem. */
+  /** The outcome, which is `ok` or an error code. */
   outcome: string;
   address: string;
 }
@@ -24,14 +24,14 @@ export type Audit = (line: AuditLine) => void;
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** By default, routes that need more than `see` are recorded. */
+    /** Whether requests to this route are audited. By default, they are if the route needs more than the permission `see`. */
     isAudited?: boolean;
   }
   interface FastifyRequest {
-    /** Facts for the audit that are not in the address, such as the keys of a body. */
+    /** Details for the audit log that are not in the URL, such as the keys in a request body. */
     auditFacts: AuditFacts | undefined;
     problemCode: string | undefined;
-    /** What was recorded when the answer began. */
+    /** The audit entry that was recorded when the response began. */
     auditLine: AuditLine | undefined;
     /** Records the outcome of work that continued after the response had begun. */
     recordEnd(outcome: string, facts: AuditFacts): void;
@@ -40,7 +40,7 @@ declare module 'fastify' {
 
 /** The path and query parameters that name what was read or changed. */
 const AUDITED_PARAMS = ['moment', 'key', 'prefix', 'namespace', 'pin', 'secrets'];
-/** A key may have hundreds of kilobytes; longer names are cut. */
+/** The maximum length of a name in the audit log. Longer names are truncated, because a key may have hundreds of kilobytes. */
 const NAME_LENGTH_MAX = 500;
 
 /** Adds the hook that writes an audit entry for each request to an audited route. */
@@ -52,7 +52,7 @@ export function recordActions(app: FastifyInstance, audit: Audit): void {
     const { auditLine: begun } = this;
     if (begun !== undefined) audit({ ...begun, about: { ...begun.about, ...facts }, outcome });
   });
-  // The line is recorded before the answer is sent, because a live view may stay open for an hour.
+  // Record the entry before the response is sent, because an event stream may stay open for an hour.
   app.addHook('onSend', async (request, reply) => {
     const { session, routeOptions, ip, auditFacts, problemCode } = request;
     const { needs = 'nothing', isAudited = needs !== 'nothing' && needs !== 'see' } = routeOptions.config;

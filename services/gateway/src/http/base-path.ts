@@ -1,9 +1,9 @@
-/** Returns the path below which browsers reach this server, without a slash at its end: `/etcd`, or '' at the root. */
+/** Returns the base path at which browsers reach this server, without a trailing slash. Examples are `/etcd`, and '' for the root. */
 export function basePathOf(url: string | undefined): string {
   return url === undefined ? '' : new URL(url).pathname.replace(/(?<!\/)\/+$/, '');
 }
 
-/** Matches the gateway's own paths, which must stay whole even if they begin like the base, such as `/api`. */
+/** Matches the gateway's own paths. They must not be shortened even if they start like the base path, such as a base of `/api`. */
 const OWN = /^\/(?:api\/v1\/|sign-in\/oidc)/;
 
 /** Removes the base path from a request's URL. Some proxies remove the base from a request, and others pass it on. */

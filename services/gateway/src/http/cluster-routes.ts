@@ -34,9 +34,9 @@ import { describeRestore, restoreRequest } from '../fleet/order-restore.ts';
 import { commandReach, describeFor, wordingFor, type FleetRoutesOptions } from './fleet-routes.ts';
 import { hostRestoreRoutes } from './host-restore-routes.ts';
 
-/** A plan for the moment before a deletion may take a minute. */
+/** The timeout of a restore plan. Finding the point in time before a deletion may take a minute. */
 const PLAN_TIMEOUT_MS = 60_000;
-/** A named backup waits this long for an earlier full to end. */
+/** How long a named backup waits for a running full snapshot to finish. */
 const EARLIER_FULL = { snapshotMs: 15 * 60_000 };
 
 /** Routes of one cluster of a fleet: its state, and tasks for its services. */
@@ -47,7 +47,10 @@ export function clusterRoutes(
   return async (app) => {
     app.get(
       '/state',
-      { config: { needs: 'see' }, schema: clusterAnswer('Members, alarms and tasks', clusterDetailsSchema) },
+      {
+        config: { needs: 'see' },
+        schema: clusterAnswer('Returns the members, alarms and tasks of a cluster', clusterDetailsSchema),
+      },
       async ({ params, headers }) => {
         const read = await lines.read();
         const wording = wordingFor(headers, options);
@@ -57,7 +60,10 @@ export function clusterRoutes(
     );
     app.get(
       '/settings',
-      { config: { needs: 'see' }, schema: clusterAnswer('Settings, and which are defaults', clusterSettingsSchema) },
+      {
+        config: { needs: 'see' },
+        schema: clusterAnswer('Returns the settings of a cluster, and marks the defaults', clusterSettingsSchema),
+      },
       async ({ params }) => await callApi(bus, 'settings', params, { answer: settingsAnswerSchema }),
     );
     app.post(
@@ -65,7 +71,7 @@ export function clusterRoutes(
       {
         config: { needs: 'operate' },
         schema: {
-          ...clusterAnswer('Takes a backup, or proves what is stored', taskStartSchema),
+          ...clusterAnswer('Starts a backup or a test restore', taskStartSchema),
           body: taskRequestSchema,
         },
       },
@@ -82,11 +88,11 @@ export function clusterRoutes(
       '/tasks/:task',
       {
         config: { needs: 'see' },
-        schema: { ...clusterAnswer('How far a task is', taskStateSchema), params: taskPathSchema },
+        schema: { ...clusterAnswer('Returns the progress of a task', taskStateSchema), params: taskPathSchema },
       },
       async ({ params, headers }) => {
         const job = await callApi(bus, 'job', { id: params.task }, { answer: jobAnswerSchema });
-        // The right was checked for the cluster of the address.
+        // The permission was checked only for the cluster in the URL, so tasks of other clusters stay hidden.
         if (job.cluster !== params.cluster) return { state: 'unknown' as const };
         const { state, failure, kind, acceptedAt, waitingFor } = job;
         const { phase, bytesDone, bytesTotal } = job.progress ?? {};
@@ -113,7 +119,7 @@ export function clusterRoutes(
 
 function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsyncZod {
   return async (app) => {
-    // A backup gets its name also if the browser leaves, so only the end of the server cancels the wait.
+    // Only a server shutdown cancels the wait, so that the backup is pinned under its name even if the browser disconnects.
     const closing = new AbortController();
     app.addHook('preClose', async () => closing.abort());
     app.post(
@@ -121,7 +127,7 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
       {
         config: { needs: 'operate' },
         schema: {
-          ...clusterAnswer('Takes a full backup, waits for it, and pins it under a name', pinAnsweredSchema),
+          ...clusterAnswer('Takes a full snapshot, waits for it, and pins it under a name', pinAnsweredSchema),
           body: namedBackupSchema,
         },
       },
@@ -137,7 +143,10 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
       '/pins',
       {
         config: { needs: 'operate' },
-        schema: { ...clusterAnswer('Keeps a moment regardless of retention', pinAnsweredSchema), body: newPinSchema },
+        schema: {
+          ...clusterAnswer('Pins a point in time, so that retention keeps it', pinAnsweredSchema),
+          body: newPinSchema,
+        },
       },
       async (request) => {
         const { params, body } = request;
@@ -165,7 +174,7 @@ function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyP
       {
         config: { needs: 'operate' },
         schema: {
-          ...clusterAnswer('What a restore would do; writes nothing', restorePlanSchema),
+          ...clusterAnswer('Plans a restore without writing anything', restorePlanSchema),
           body: restoreOrderSchema,
         },
       },

@@ -8,7 +8,7 @@ interface Operation {
   responses?: Record<string, { content?: Record<string, unknown> }>;
 }
 
-/** Makes the OpenAPI document from the schemas of all routes that are added later. */
+/** Generates the OpenAPI document from the schemas of all routes that are registered after this call. */
 export async function describeApi(app: FastifyInstance, version: string): Promise<void> {
   await app.register(swagger, {
     openapi: {
@@ -17,7 +17,7 @@ export async function describeApi(app: FastifyInstance, version: string): Promis
         title: 'etcd-ops',
         version,
         description:
-          'Shows the backups of etcd clusters at any moment. `x-needs` names the right that a request needs; errors are problem details (RFC 9457).',
+          'Browses and restores the backups of etcd clusters at any point in time. `x-needs` names the permission that a request needs. Errors are problem details (RFC 9457).',
       },
       components: {
         securitySchemes: {
@@ -26,7 +26,7 @@ export async function describeApi(app: FastifyInstance, version: string): Promis
             in: 'cookie',
             name: '__Host-etcd-ops',
             description:
-              'The cookie of POST /api/v1/session. Without TLS, and for the link of `etcd-ops ui`, it is named etcd-ops-<port>.',
+              'The cookie that POST /api/v1/session returns. Without TLS, and for the link of `etcd-ops ui`, it is named etcd-ops-<port>.',
           },
         },
       },

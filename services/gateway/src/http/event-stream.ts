@@ -13,17 +13,17 @@ declare module 'fastify' {
 }
 
 export interface StreamEvent {
-  /** Position to continue from: a browser that reconnects sends its last one, which arrives as `after`. */
+  /** The position of this event. A browser that reconnects sends the last position it received, which arrives as `after`. */
   id?: string | undefined;
-  /** Default: `message`. */
+  /** The event name. The default is `message`. */
   name?: string | undefined;
-  /** Sent as JSON. */
+  /** The payload, which is sent as JSON. */
   data: unknown;
 }
 
 export interface EventStreamStart {
   after: string | undefined;
-  /** Aborts when the browser leaves or the session ends. Stop reading the source then. */
+  /** Aborts when the browser disconnects or the session ends. The source must then stop. */
   signal: AbortSignal;
 }
 
@@ -31,9 +31,9 @@ export interface EventStreamOptions {
   heartbeatMs?: number;
 }
 
-/** Shorter than the idle timeout of common proxies (nginx: 60 s). */
+/** The heartbeat interval. It is shorter than the idle timeout of common proxies, such as the 60 s of nginx. */
 const HEARTBEAT_MS = 15_000;
-/** Ends streams of readers that stopped reading without closing the connection. Browsers reconnect by themselves. */
+/** The maximum lifetime of a stream, which frees clients that stopped reading without disconnecting. Browsers reconnect automatically. */
 const LIFETIME_MS = 3_600_000;
 const RECONNECT_MS = 2_000;
 const STREAMS_MAX = 24;
@@ -41,8 +41,8 @@ const STREAMS_MAX = 24;
 const openStreams = new WeakMap<Session, number>();
 
 /**
- * Answers with server-sent events. The next event is only taken from `read` when the browser has received the last one, so a slow reader
- * slows down the source: give `read` a source that waits or has a limit. A failure of the source becomes the event `problem`, the last one.
+ * Responds with server-sent events. The next event is taken from `read` only after the browser has received the previous one, so a slow
+ * client slows down the source. The source must therefore wait, or limit its buffer. If the source fails, a final `problem` event is sent.
  * @throws HttpProblem TOO_MANY_STREAMS
  */
 export function sendEvents(
@@ -51,7 +51,7 @@ export function sendEvents(
   read: (start: EventStreamStart) => AsyncIterable<StreamEvent>,
   { heartbeatMs = HEARTBEAT_MS }: EventStreamOptions = {},
 ): FastifyReply {
-  // The browser left while its session was checked: there will be no event that ends the stream.
+  // If the browser disconnected during the session check, no `close` event will follow to end the stream.
   if (reply.raw.destroyed) return reply.hijack();
   const { session, headers } = request;
   const open = openStreams.get(session) ?? 0;
@@ -66,12 +66,12 @@ export function sendEvents(
     highWaterMark: 1,
   });
   signal.addEventListener('abort', () => void body.destroy(), { once: true });
-  // The body itself closes only once its generator has ended, which waits for this signal.
+  // Listen on the raw response. The body closes only after its generator has ended, and the generator waits for this signal.
   reply.raw.once('close', () => {
     openStreams.set(session, openStreams.get(session)! - 1);
     closed.abort();
   });
-  // Proxies such as nginx would otherwise collect events before passing them on.
+  // Disable buffering, because proxies such as nginx would otherwise hold events back.
   return reply.type('text/event-stream').header('x-accel-buffering', 'no').send(body);
 }
 
@@ -102,12 +102,12 @@ async function* frames(
   } catch (error) {
     if (!signal.aborted) yield frame({ name: 'problem', data: problemOf(error) });
   } finally {
-    // A source that waits for its next event ends by the signal, so this must not wait for it.
+    // Do not await the source: if it is waiting for its next event, only the abort signal ends it.
     void source.return?.().catch(() => undefined);
   }
 }
 
-/** JSON has no line breaks, so each event has one line of data. */
+/** Formats one event. Its data fits on one line, because serialised JSON has no line breaks. */
 function frame({ id, name, data }: StreamEvent): string {
   const lines = [
     ...(id === undefined ? [] : [`id: ${id}`]),

@@ -16,9 +16,9 @@ import type { RefusalCode } from './refusal.ts';
 /** The running fleet behind a gateway. */
 export interface FleetConnection {
   bus: Bus;
-  /** Connection of a user who may order reads and writes of running clusters; absent by default. It may be added later. */
+  /** The NATS connection of a user who may request reads and writes on running clusters. It is absent by default, and may be set later. */
   writer?: Bus | undefined;
-  /** The error to answer with when a request needs a running cluster and there is no `writer`. */
+  /** The error to return if a request needs a running cluster and there is no `writer`. */
   absence?: RefusalCode;
   /** The cached status reports of all clusters. */
   lines: FleetLines;
@@ -50,7 +50,7 @@ export function fleetRoutes(options: FleetRoutesOptions): FastifyPluginAsyncZod 
   return async (app) => {
     app.get(
       '/fleet',
-      { config: { needs: 'see' }, schema: answer('The state of every cluster, the worst first', fleetSchema) },
+      { config: { needs: 'see' }, schema: answer('Lists the state of every cluster, worst first', fleetSchema) },
       async (request, reply) => {
         const { headers, session } = request;
         const isCompressed = acceptsGzip(request);

@@ -38,16 +38,16 @@ import { PlanSeal } from '../undo/plan-seal.ts';
 export interface GatewayOptions {
   /** Read access to the backups. */
   reads: Reads;
-  /** The running fleet that `reads` asks; undefined for repositories and files. */
+  /** The fleet from which `reads` gets its data. It is undefined if repositories or files are read directly. */
   fleet?: FleetConnection | undefined;
-  /** Running clusters that this process connects to; closed with the server. */
+  /** The running clusters that this process connects to. The connections are closed with the server. */
   live?: ReadonlyMap<string, LiveCluster>;
   /** An API server through which this process undeletes. */
   kubeTarget?: KubeTarget | undefined;
   version: string;
-  /** Directory of the built pages; without it, only the API is served. */
+  /** The directory of the built pages. Without it, only the API is served. */
   pages?: string | undefined;
-  /** Users sign in. Without it, only browsers on this machine that opened a link are admitted. */
+  /** The sign-in settings. Without them, only browsers on this machine that opened a one-time link have access. */
   signIn?: SignInOptions | undefined;
   audit?: Audit | undefined;
   describeFailure: DescribeFailure;
@@ -59,13 +59,13 @@ export interface GatewayOptions {
 
 export interface Gateway extends AsyncDisposable {
   app: FastifyInstance;
-  /** Returns the path of a new link, with its secret. It works once. */
+  /** Returns the path of a new one-time link, including its secret. */
   newLink(): string;
-  /** What each route of the API needs. */
+  /** The permission that each API route needs. */
   rights: readonly RouteRight[];
 }
 
-/** Addresses contain keys, which may be long. */
+/** The maximum size of the request headers. It is large because URLs contain etcd keys, which may be long. */
 const HEADER_BYTES_MAX = 512 * 1024;
 const SECRET_BYTES = 32;
 
@@ -155,8 +155,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
 }
 
 /**
- * Clusters of a fleet that this process does not connect to are reached through its restorers, if that was allowed. The connection for it
- * may be added to `fleet` later.
+ * Returns access to the running clusters. A cluster to which this process has no direct connection is reached through the fleet's
+ * restorers, if that is allowed. The NATS connection for that may be added to `fleet` later.
  */
 function liveClusters(own: ReadonlyMap<string, LiveCluster>, fleet: FleetConnection | undefined): LiveClusters {
   const { flags = [], absence = 'CLUSTER_NOT_REACHED' } = fleet ?? {};
@@ -186,7 +186,7 @@ async function createApp(
     rewriteUrl: ({ url = '/' }: IncomingMessage) => withoutBase(url, base),
     logger: false,
     forceCloseConnections: true,
-    // Headers of other senders could forge the address and the protocol of a request.
+    // Trust only the configured proxies, because other senders could forge the address and protocol of a request.
     trustProxy: proxies.length > 0 && proxies,
     routerOptions: { maxParamLength: 1_000, ignoreTrailingSlash: true },
   };

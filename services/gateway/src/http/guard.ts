@@ -8,13 +8,13 @@ import { checkRight, requireRights, type RouteRight } from './rights.ts';
 
 const SELF = ["'self'"];
 
-/** How people get a session: by a link on this machine, or by signing in. */
+/** The method by which users get a session: a one-time link on this machine, or a sign-in. */
 export interface Access extends Disposable {
-  /** Signs cookies, if any are signed. */
+  /** The secret that signs cookies, if this method signs them. */
   secret?: string;
-  /** HttpProblem for requests without a session. */
+  /** The error code for requests without a session. */
   refusal: RefusalCode;
-  /** Says whether a request that needs no right also needs no session, as the pages do on which one signs in. */
+  /** Returns whether a request that needs no permission is also allowed without a session, like the sign-in page. */
   isPublic(request: FastifyRequest): boolean;
   /** @throws HttpProblem for requests from pages of other sites. */
   checkOrigin(request: FastifyRequest): void;
@@ -25,8 +25,8 @@ export interface Access extends Disposable {
 }
 
 /**
- * Admits only requests with a session and the right that their route needs.
- * @returns the rights of all routes of the API, also of those that are added later.
+ * Rejects requests that have no session, or not the permission that their route needs.
+ * @returns The permissions of all API routes, including routes that are registered later.
  */
 export async function guard(app: FastifyInstance, access: Access): Promise<readonly RouteRight[]> {
   await app.register(cookie, access.secret === undefined ? {} : { secret: access.secret });
@@ -45,11 +45,11 @@ export async function guard(app: FastifyInstance, access: Access): Promise<reado
         formAction: ["'none'"],
       },
     },
-    // HSTS applies to a host name, so browsers would then use HTTPS for every server on this machine.
+    // HSTS is off because it applies to a whole host name, so browsers would use HTTPS for every server on this machine.
     strictTransportSecurity: false,
     referrerPolicy: { policy: 'no-referrer' },
   });
-  // A form of another site can send text, but not JSON.
+  // Accept only JSON bodies, because a form on another site can send plain text but not JSON.
   app.removeContentTypeParser('text/plain');
   app.addHook('onRequest', async (request, reply) => {
     request.session = ANONYMOUS;

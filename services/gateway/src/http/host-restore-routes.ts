@@ -18,7 +18,7 @@ type HostRestoreOptions = Pick<FleetConnection, 'bus' | 'flags' | 'lines' | 'nat
   planTimeoutMs: number;
 };
 
-/** Restores in which the restorer on the host of each member writes its directory. */
+/** The routes of a restore in which the restorer on each member's host writes that member's data directory. */
 export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsyncZod {
   const { bus, reads, planTimeoutMs } = options;
   return async (app) => {
@@ -27,10 +27,7 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
       {
         config: { needs: 'operate' },
         schema: {
-          ...clusterAnswer(
-            'What a restore on the hosts of the members would do; writes nothing',
-            hostRestorePlanSchema,
-          ),
+          ...clusterAnswer("Plans a restore on the members' hosts without writing anything", hostRestorePlanSchema),
           body: hostRestoreOrderSchema,
         },
       },
@@ -59,7 +56,7 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
       {
         config: { needs: 'operate' },
         schema: {
-          ...clusterAnswer('Restores one member on its host, as planned for all', taskStartSchema),
+          ...clusterAnswer('Restores one member on its host, using the plan that all members share', taskStartSchema),
           body: hostRestoreStartSchema,
         },
       },

@@ -11,7 +11,7 @@ const KEPT_MS = 3_600_000;
  * because it may be part of a secret value.
  */
 export function keptTextRoutes(): FastifyPluginAsyncZod {
-  /** By user and id; the newest is last. */
+  /** The search texts by user and id, oldest first. */
   const kept = new Map<string, { text: string; atMs: number }>();
   return async (app) => {
     const config = { needs: 'read', isAudited: false } as const;
@@ -38,7 +38,7 @@ export function keptTextRoutes(): FastifyPluginAsyncZod {
       {
         config,
         schema: {
-          ...answer('The kept text of a search; empty if there is none', keptTextSchema),
+          ...answer('Returns the saved text of a search, or an empty text', keptTextSchema),
           params: keptTextPathSchema,
         },
       },

@@ -7,7 +7,7 @@ import { HttpProblem } from './refusal.ts';
 const LINK_PATH = '/open';
 const LOOPBACK = new Set(['127.0.0.1', 'localhost', '[::1]']);
 
-/** Admits only browsers on this machine that opened a link. Links and sessions are lost when the process ends. */
+/** Allows only browsers on this machine that opened a one-time link. Links and sessions are lost when the process exits. */
 export class LinkAccess implements Access {
   readonly refusal = 'LINK_NEEDED';
   readonly ways = { ways: ['link' as const] };
@@ -15,7 +15,7 @@ export class LinkAccess implements Access {
   readonly #sessions = new Map<string, Session>();
   readonly #ended = new AbortController();
 
-  /** Returns the path of a new link, with its secret. It works once. */
+  /** Returns the path of a new one-time link, including its secret. */
   newLink(): string {
     const secret = newSecret();
     this.#links.add(secret);
@@ -66,7 +66,10 @@ export class LinkAccess implements Access {
   }
 }
 
-/** Browsers share cookies between ports: without the port in its name, one console would end the session of another. */
+/**
+ * Returns the cookie name. It includes the port, because browsers share cookies between ports, and two consoles would overwrite each
+ * other's.
+ */
 export function cookieName({ socket }: FastifyRequest): string {
   return `etcd-ops-${socket.localPort ?? 0}`;
 }

@@ -9,7 +9,7 @@ interface Listener {
 }
 
 const LOOPBACK = '127.0.0.1';
-/** Renewed certificates are valid for days before the old ones expire. */
+/** How often the TLS files are read again. This is often enough, because certificates are renewed days before they expire. */
 const RENEWAL_MS = 30_000;
 
 export type TlsFiles = NonNullable<AccessConfig['tls']>;
@@ -27,7 +27,7 @@ export async function listenLocally({ app }: Listener, port: number): Promise<st
   return await app.listen({ host: LOOPBACK, port });
 }
 
-/** Listens where the settings say. */
+/** Listens on the address in the access settings. */
 export async function listenFor({ app }: Listener, { listen }: AccessConfig): Promise<string> {
   const colon = listen.lastIndexOf(':');
   const host = listen.slice(0, colon).replaceAll(/[[\]]/g, '');
@@ -46,7 +46,7 @@ export async function readTlsPair({ certFile, keyFile }: TlsFiles): Promise<TlsP
           zh: `文件 ${path} 中没有可用的${use === 'key' ? '私钥' : '证书'}`,
         },
         remedy: {
-          en: 'Name PEM files of a certificate and its key in `tls`.',
+          en: 'Set `tls` to the PEM files of a certificate and its private key.',
           zh: '请在 `tls` 中指定证书及其私钥的 PEM 文件。',
         },
         cause,
@@ -62,7 +62,7 @@ interface FollowOptions {
   everyMs?: number;
 }
 
-/** Applies renewed files to new connections. Files that do not fit yet, because only one was written, are tried again. */
+/** Uses renewed TLS files for new connections. If the certificate and key do not match yet, because only one was written, it retries. */
 export function followTlsFiles(
   server: Server,
   files: TlsFiles,
@@ -73,7 +73,7 @@ export function followTlsFiles(
   let failed = { message: '', times: 0 };
   let isReading = false;
   const renew = async (): Promise<void> => {
-    // Only one read runs at a time, because a slow one would end with older contents than the next.
+    // Run only one read at a time, because a slow read could finish last and apply outdated contents.
     if (isReading) return;
     isReading = true;
     try {
@@ -84,7 +84,7 @@ export function followTlsFiles(
     } catch (error) {
       const { message } = error as Error;
       failed = { message, times: message === failed.message ? failed.times + 1 : 1 };
-      // At the first time, the files may just be being written.
+      // Report only the second failure, because the first may have happened while the files were being written.
       if (failed.times === 2) onFailure(error);
     } finally {
       isReading = false;

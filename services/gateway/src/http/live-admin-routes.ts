@@ -15,7 +15,7 @@ import { sendEvents } from './event-stream.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
 
 const EVENTS = {
-  description: 'Server-sent events, with positions to continue from',
+  description: 'Server-sent events. Each has a position from which a client can resume.',
   content: { 'text/event-stream': { schema: z.string() } },
 };
 
@@ -27,7 +27,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       {
         config: { needs: 'read' },
         schema: {
-          ...clusterAnswer('Changes below a prefix as server-sent events', z.unknown()),
+          ...clusterAnswer('Streams the changes under a prefix as server-sent events', z.unknown()),
           querystring: liveWatchQuerySchema,
           response: { 200: EVENTS, default: problemSchema },
         },
@@ -41,7 +41,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       '/members',
       {
         config: { needs: 'see' },
-        schema: clusterAnswer('Members with their state, and alarms', liveMembersSchema),
+        schema: clusterAnswer('Lists the members with their state, and the alarms', liveMembersSchema),
       },
       async ({ params }) => await liveIn(clusters, params).members(),
     );
@@ -49,7 +49,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       '/leases',
       {
         config: { needs: 'see' },
-        schema: clusterAnswer('The leases that end first, with their keys', liveLeasesSchema),
+        schema: clusterAnswer('Lists the leases that expire first, with their keys', liveLeasesSchema),
       },
       async ({ params }) => await liveIn(clusters, params).leases.list(),
     );
@@ -67,7 +67,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     );
     app.get(
       '/users',
-      { config: { needs: 'admin' }, schema: clusterAnswer('Users and roles of etcd', liveUsersSchema) },
+      { config: { needs: 'admin' }, schema: clusterAnswer('Lists the users and roles of etcd', liveUsersSchema) },
       async ({ params }) => await liveIn(clusters, params).users.list(),
     );
     app.post(

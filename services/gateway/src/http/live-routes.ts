@@ -22,15 +22,15 @@ import type { Session } from '../access/session.ts';
 import type { Live } from '@etcd-ops/actions/live';
 import { HttpProblem, type RefusalCode } from './refusal.ts';
 
-/** etcd takes 1.5 MiB by default, which base64 and JSON lengthen. */
+/** The maximum body size of a write. etcd accepts 1.5 MiB by default, and base64 and JSON make a request larger. */
 const WRITE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The running clusters that this server reaches. */
 export interface LiveClusters {
   get(cluster: string): Live | undefined;
-  /** Flags with which a command reaches a running cluster, also one that does not answer now. */
+  /** Returns the flags with which a command connects to a running cluster, even if the cluster is currently unreachable. */
   flagsOf?(cluster: string): readonly string[];
-  /** Whether a command writes to it through the restorers or by itself; undefined: neither is known to work. */
+  /** Returns whether a command writes to the cluster through the restorers or directly, or undefined if neither is known to work. */
   commandUses?(cluster: string): 'nats' | 'endpoints' | undefined;
   /** The error code for a cluster that this server cannot reach. */
   absence: RefusalCode;
@@ -53,7 +53,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
       '/',
       {
         config: { needs: 'see' },
-        schema: clusterAnswer('The running cluster, if this server reaches it', liveStateSchema),
+        schema: clusterAnswer('Returns the state of the running cluster, if this server can reach it', liveStateSchema),
       },
       async (request) => await fetchLiveState(clusters, request),
     );
@@ -61,7 +61,10 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
       '/tree',
       {
         config: { needs: 'see' },
-        schema: { ...clusterAnswer('One level of the tree of keys', treePageSchema), querystring: liveTreeQuerySchema },
+        schema: {
+          ...clusterAnswer('Lists one level of the key tree', treePageSchema),
+          querystring: liveTreeQuerySchema,
+        },
       },
       async ({ params, query }) => await liveIn(clusters, params).keys.tree(query),
     );
@@ -69,7 +72,10 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
       '/keys',
       {
         config: { needs: 'see' },
-        schema: { ...clusterAnswer('Keys that contain a text', searchPageSchema), querystring: liveSearchQuerySchema },
+        schema: {
+          ...clusterAnswer('Finds the keys whose name contains a text', searchPageSchema),
+          querystring: liveSearchQuerySchema,
+        },
       },
       async ({ params, query }) => await liveIn(clusters, params).keys.search(query),
     );
@@ -78,7 +84,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
       {
         config: { needs: 'read' },
         schema: {
-          ...clusterAnswer('The value of a key; of a Secret only its size', liveValueSchema),
+          ...clusterAnswer('Returns the value of a key, or only its size for a Secret', liveValueSchema),
           querystring: liveValueQuerySchema,
         },
       },
@@ -89,7 +95,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
       {
         config: { needs: 'read-secrets' },
         schema: {
-          ...clusterAnswer('The value of a key, also of a Secret', liveValueSchema),
+          ...clusterAnswer('Returns the value of a key, even for a Secret', liveValueSchema),
           querystring: liveValueQuerySchema,
         },
       },
@@ -108,7 +114,7 @@ function historyRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTime
       {
         config: { needs: 'read' },
         schema: {
-          ...clusterAnswer('The versions of a key that etcd still has', liveHistorySchema),
+          ...clusterAnswer('Lists the versions of a key that etcd still has', liveHistorySchema),
           querystring: liveValueQuerySchema.pick({ key: true }),
         },
       },
@@ -118,7 +124,7 @@ function historyRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTime
       '/timeline',
       {
         config: { needs: 'see' },
-        schema: clusterAnswer('Which backups the running cluster continues', liveTimelineSchema),
+        schema: clusterAnswer('Returns the backup timeline that the running cluster is on', liveTimelineSchema),
       },
       async ({ params }) => {
         const timeline = await reads.continuedTimeline(params.cluster, liveIn(clusters, params).running);
@@ -150,18 +156,21 @@ function fullScanRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       '/usage',
       {
         config: { needs: 'see' },
-        schema: { ...clusterAnswer('What takes the space', usageSchema), querystring: liveUsageQuerySchema },
+        schema: {
+          ...clusterAnswer('Shows which keys use the most space', usageSchema),
+          querystring: liveUsageQuerySchema,
+        },
       },
       async ({ params, query }) => await liveIn(clusters, params).keys.usage(query),
     );
-    // A part of a value must not be in an address, which proxies log.
+    // The search uses POST, because proxies log URLs, and the search text may be part of a secret value.
     app.post(
       '/value-keys',
       {
         config: { needs: 'read' },
         schema: {
           ...clusterAnswer(
-            'Keys whose value contains a text; of Secrets only with the right to them',
+            'Finds the keys whose value contains a text. Secrets are searched only with the permission to read them.',
             searchPageSchema,
           ),
           body: liveSearchQuerySchema,
@@ -188,7 +197,7 @@ function writeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
         bodyLimit: WRITE_BYTES_MAX,
         config: { needs: 'write' },
         schema: {
-          ...clusterAnswer('Writes and deletes keys that are still as expected, all or none', liveWriteAnswerSchema),
+          ...clusterAnswer('Atomically writes and deletes keys, if they are still as expected', liveWriteAnswerSchema),
           body: liveWriteRequestSchema,
         },
       },
@@ -207,7 +216,7 @@ function writeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       {
         config: { needs: 'see' },
         schema: {
-          ...clusterAnswer('What deleting a prefix would delete', livePrefixSchema),
+          ...clusterAnswer('Previews the deletion of a prefix', livePrefixSchema),
           querystring: livePrefixQuerySchema,
         },
       },
@@ -219,7 +228,10 @@ function writeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       {
         config: { needs: 'write' },
         schema: {
-          ...clusterAnswer('Deletes all keys with a prefix, unless one was written meanwhile', livePrefixDeletedSchema),
+          ...clusterAnswer(
+            'Deletes all keys with a prefix, unless one was written in the meantime',
+            livePrefixDeletedSchema,
+          ),
           body: livePrefixDeletionSchema,
         },
       },

@@ -8,7 +8,9 @@ import { HttpProblem } from './refusal.ts';
 
 export type DescribeFailure = (language: Language, error: EtcdOpsError) => FailureDescription;
 
-/** HTTP status by exit code of the command line: usage, not restorable, no backup, etcd, store, NATS, no key. */
+/**
+ * Maps exit codes of the command line to HTTP statuses. In order, they mean: usage, not restorable, no backup, etcd, store, NATS, no key.
+ */
 const STATUS_OF_EXIT: Readonly<Record<number, number>> = {
   2: 400,
   5: 409,
@@ -30,7 +32,7 @@ export function problemOf(thrown: unknown, language: Language, describe: Describ
   const { statusCode = 500, message } = error as FastifyError;
   if (!(error instanceof HttpProblem) && statusCode >= 400 && statusCode < 500) {
     const remedy = { en: '/api/v1/openapi.json describes all requests.', zh: '各请求的格式见 /api/v1/openapi.json。' };
-    const title = { en: 'The request does not fit the API', zh: '请求不符合 API 定义' };
+    const title = { en: 'The request does not match the API schema', zh: '请求不符合 API 定义' };
     return problem('USAGE', statusCode, { message: title[language], why: message, remedy: remedy[language] });
   }
   const refusal = error instanceof HttpProblem ? error : new HttpProblem('FAULT');
@@ -51,10 +53,10 @@ export function languageOf(accepted: string | undefined): Language {
   return first?.startsWith('zh') === true ? 'zh' : 'en';
 }
 
-/** Problems of signing in, after which the browser is on no page of the console. */
+/** The sign-in errors that occur while the browser is outside the console, so their error page links to the start page. */
 const RETURNS_TO_START = ['PROVIDER_FAILED', 'TOO_MANY_GROUPS', 'TLS_NEEDED'];
 
-/** Returns a page for people without access. It has no styles, because loading them would need access. */
+/** Returns the error page for users without access. It has no styles, because loading them would need access. */
 export function problemPage({ title, detail, remedy, code }: Problem, language: Language, base = ''): string {
   const [head, ...lines] = [title, detail, remedy].map((text) =>
     text.replaceAll(/[&<>"]/g, (letter) => `&#${letter.codePointAt(0)};`).replaceAll(/`([^`]+)`/g, '<code>$1</code>'),

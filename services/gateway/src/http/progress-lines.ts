@@ -7,7 +7,7 @@ import type { AuditFacts } from './audit.ts';
 import { refuseFor } from './refusal.ts';
 
 export const PROGRESS = {
-  description: 'A line of JSON for each step; the last one has the state `done` or `failed`',
+  description: 'One line of JSON for each step. The last line has the state `done` or `failed`.',
   content: { 'application/x-ndjson': { schema: z.string() } },
 };
 
@@ -17,7 +17,7 @@ interface LinesReply {
   send(payload: never): unknown;
 }
 
-/** Begins a write to a running cluster, and answers with a line for each step. Both its beginning and its end are audited. */
+/** Starts a write to a running cluster, and responds with one line for each step. Both the start and the end of the write are audited. */
 export async function answerWithProgress(
   request: Pick<FastifyRequest, 'auditFacts' | 'problemOf' | 'recordEnd'>,
   reply: LinesReply,
@@ -35,7 +35,7 @@ export async function answerWithProgress(
     .catch(refuseFor('UNDELETE_INCOMPLETE', 'PLAN_OUTDATED'))
     .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
   void reportEnd(request, { lines, work });
-  // A failure before the first progress is an ordinary problem.
+  // A failure before the first progress report becomes an ordinary error response.
   await Promise.race([begun.promise, work]);
   request.auditFacts = { ...facts, result: 'begun' };
   reply.type('application/x-ndjson');
@@ -47,12 +47,12 @@ function send(lines: PassThrough, progress: UndeleteLine): void {
   if (!lines.destroyed) lines.write(`${JSON.stringify(progress)}\n`);
 }
 
-/** Sends how the work ended as the last line, and records it. */
+/** Sends the outcome of the work as the last line, and records it in the audit log. */
 async function reportEnd(
   request: Pick<FastifyRequest, 'problemOf' | 'recordEnd'>,
   { lines, work }: { lines: PassThrough; work: Promise<UndeleteDone> },
 ): Promise<void> {
-  // Waits forever if the work fails before the answer begins: that is recorded like any other problem.
+  // This never resolves if the work fails before the response begins. Such a failure is audited like any other error.
   const answered = finished(lines).catch(() => undefined);
   const end = await work.catch((error: unknown) => ({ state: 'failed' as const, problem: request.problemOf(error) }));
   send(lines, end);

@@ -7,18 +7,18 @@ interface RefusalFacts extends FailureTexts {
   status: number;
 }
 
-/** Errors of the HTTP server itself; all others have the codes of the command line. */
+/** The errors of the HTTP server itself. All other errors use the codes of the command line. */
 const REFUSALS = {
   ...ACCESS_REFUSALS,
   LINK_NEEDED: {
     status: 401,
     message: { en: 'This browser has no access yet', zh: '此浏览器尚无访问权限' },
     why: {
-      en: 'Each link works once, and a restart of the console ends the access that it gave.',
+      en: 'Each link works only once, and access ends when the console restarts.',
       zh: '每个链接只能使用一次；控制台重启后，此前获得的访问权限即失效。',
     },
     remedy: {
-      en: 'Open the link that was printed at the start. For a new one, press Enter where `etcd-ops ui` runs, or start `etcd-ops ui` beside the daemon.',
+      en: 'Open the link that the console printed when it started. To get a new link, press Enter in the terminal of `etcd-ops ui`, or start `etcd-ops ui` on the host of the daemon.',
       zh: '请打开启动时打印的链接。如需新链接，可在运行 `etcd-ops ui` 的终端按回车键，或在守护进程旁另行启动 `etcd-ops ui`。',
     },
   },
@@ -26,7 +26,7 @@ const REFUSALS = {
     status: 403,
     message: { en: 'This request does not come from the console', zh: '该请求并非来自控制台' },
     why: {
-      en: 'Another page sent it, or it names this machine by something other than 127.0.0.1 or localhost.',
+      en: 'Another page sent the request, or the URL uses a host name other than 127.0.0.1 or localhost.',
       zh: '请求由其他页面发出，或未使用 127.0.0.1 或 localhost 访问本机。',
     },
     remedy: {
@@ -37,7 +37,7 @@ const REFUSALS = {
   TOO_MANY_STREAMS: {
     status: 429,
     message: { en: 'Too many live views are open', zh: '打开的实时视图过多' },
-    why: { en: 'Each session may have a limited number of them.', zh: '每个会话的实时视图数量有限。' },
+    why: { en: 'The number of live views per session is limited.', zh: '每个会话的实时视图数量有限。' },
     remedy: {
       en: 'Close other tabs of the console, then reload this page.',
       zh: '请关闭控制台的其他标签页，然后刷新本页。',
@@ -46,46 +46,52 @@ const REFUSALS = {
   NOT_FOUND: {
     status: 404,
     message: { en: 'There is nothing at this address', zh: '该地址没有内容' },
-    why: { en: 'No page and no function of the API has it.', zh: '没有对应的页面或 API。' },
-    remedy: { en: '/api/v1/openapi.json lists the API.', zh: 'API 列表见 /api/v1/openapi.json。' },
+    why: { en: 'No page or API route has this path.', zh: '没有对应的页面或 API。' },
+    remedy: { en: 'See /api/v1/openapi.json for the API routes.', zh: 'API 列表见 /api/v1/openapi.json。' },
   },
   CLUSTER_NOT_REACHED: {
     status: 404,
-    message: { en: 'This console does not reach the running cluster', zh: '此控制台无法访问运行中的集群' },
-    why: { en: 'It has only the backups of this cluster.', zh: '它只能读取该集群的备份。' },
+    message: { en: 'This console has no connection to the running cluster', zh: '此控制台无法访问运行中的集群' },
+    why: { en: 'It can read only the backups of this cluster.', zh: '它只能读取该集群的备份。' },
     remedy: {
-      en: 'Run `etcd-ops undelete` to undelete keys. To see the running cluster here, start `etcd-ops ui` with --endpoints, and among several clusters with --cluster-name; to change it, also with --allow-writes.',
+      en: 'To undelete keys, run `etcd-ops undelete`. To see the running cluster here, start `etcd-ops ui` with --endpoints, and add --cluster-name if there are several clusters. To change keys, also add --allow-writes.',
       zh: '找回 key 请运行 `etcd-ops undelete`。如需在此查看运行中的集群，请在启动 `etcd-ops ui` 时指定 --endpoints（有多个集群时另加 --cluster-name）；如需修改，另加 --allow-writes。',
     },
   },
   WRITER_MISSING: {
     status: 404,
-    message: { en: 'This console reaches only the backups of this cluster', zh: '此控制台只能访问该集群的备份' },
+    message: { en: 'This console can access only the backups of this cluster', zh: '此控制台只能访问该集群的备份' },
     why: {
-      en: 'The console of a fleet reads and changes running clusters only if that was allowed.',
+      en: 'The console of a fleet can read and change running clusters only if an admin has enabled that.',
       zh: '多集群控制台仅在获得授权后才能读取和修改运行中的集群。',
     },
     remedy: {
-      en: 'Run `etcd-ops undelete` to undelete keys. To do it here, give the service `gateway` the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and the restorers credentials of etcd (ETCD_OPS_UNDELETE_AUTH_DIR). If `gateway` has that user already, its log says why NATS does not accept it.',
+      en: 'To undelete keys, run `etcd-ops undelete`. To undelete in the console, give the `gateway` service the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and give the restorers etcd credentials (ETCD_OPS_UNDELETE_AUTH_DIR). If `gateway` already has that user, its log shows why NATS rejects it.',
       zh: '找回 key 请运行 `etcd-ops undelete`。如需在此操作，请为服务 `gateway` 配置 NATS 用户 `gateway-writer`（ETCD_OPS_GATEWAY_WRITER_NKEY_FILE），并为 restorer 提供 etcd 凭据（ETCD_OPS_UNDELETE_AUTH_DIR）。若已配置该用户，请在其日志中查看 NATS 拒绝的原因。',
     },
   },
   NO_CREDENTIAL: {
     status: 404,
-    message: { en: 'The restorers have no credential for this running cluster', zh: 'restorer 没有该运行中集群的凭据' },
+    message: {
+      en: 'The restorers have no credentials for this running cluster',
+      zh: 'restorer 没有该运行中集群的凭据',
+    },
     why: {
-      en: 'They read and change only clusters that have a directory in ETCD_OPS_UNDELETE_AUTH_DIR.',
+      en: 'Restorers read and change only the clusters that have a subdirectory in ETCD_OPS_UNDELETE_AUTH_DIR.',
       zh: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
     },
     remedy: {
-      en: 'Put `endpoints` and, where etcd needs them, `username`, `password`, `ca.crt`, `tls.crt` and `tls.key` into a directory with the name of the cluster there.',
+      en: 'Create a subdirectory there with the name of the cluster. Put the file `endpoints` into it and, if etcd requires them, `username`, `password`, `ca.crt`, `tls.crt` and `tls.key`.',
       zh: '请在其中以集群名创建目录，放入 `endpoints`，以及 etcd 需要的 `username`、`password`、`ca.crt`、`tls.crt` 和 `tls.key`。',
     },
   },
   FILE_OF_RESTORER: {
     status: 404,
-    message: { en: 'The console of a fleet writes no snapshot files', zh: '多集群控制台不生成快照文件' },
-    why: { en: 'A restorer writes them, into its own directories.', zh: '快照文件由 restorer 写入其自己的目录。' },
+    message: { en: 'The console of a fleet cannot write snapshot files', zh: '多集群控制台不生成快照文件' },
+    why: {
+      en: 'In a fleet, a restorer writes snapshot files into its own directories.',
+      zh: '快照文件由 restorer 写入其自己的目录。',
+    },
     remedy: {
       en: 'Choose a snapshot file on the restore page (POST /api/v1/clusters/{cluster}/restores), or run `etcd-ops restore --to-file`.',
       zh: '请在恢复页面选择快照文件（POST /api/v1/clusters/{cluster}/restores），或运行 `etcd-ops restore --to-file`。',
@@ -96,15 +102,15 @@ const REFUSALS = {
     message: { en: 'This console cannot write to the cluster', zh: '此控制台不能写入集群' },
     why: { en: 'It was started without permission to write.', zh: '启动时未允许写入。' },
     remedy: {
-      en: 'Start `etcd-ops ui` with --allow-writes, or with --write-username. `up --ui` and `snapshot --ui` take the same flags, and --write-clusters.',
+      en: 'Start `etcd-ops ui` with --allow-writes or --write-username. `up --ui` and `snapshot --ui` accept the same flags, and also --write-clusters.',
       zh: '启动 `etcd-ops ui` 时加上 --allow-writes 或 --write-username。`up --ui` 和 `snapshot --ui` 接受同样的参数，以及 --write-clusters。',
     },
   },
   KEY_OWNED: {
     status: 409,
-    message: { en: 'This key belongs to the API server of Kubernetes', zh: '此 key 属于 Kubernetes API server' },
+    message: { en: 'The Kubernetes API server manages this key', zh: '此 key 由 Kubernetes API server 管理' },
     why: {
-      en: 'It caches, checks and encodes its objects; a write past it can break them.',
+      en: 'The API server caches, validates and encodes its objects, so writing directly to etcd can corrupt them.',
       zh: 'API server 会缓存、校验并编码其对象；绕过它写入可能损坏对象。',
     },
     remedy: { en: 'Change the object with kubectl.', zh: '请用 kubectl 修改该对象。' },
@@ -116,59 +122,59 @@ const REFUSALS = {
       zh: '制定计划后集群已发生变化；未写入任何内容',
     },
     why: {
-      en: 'Another writer changed some of these keys, or their namespace is still being deleted.',
-      zh: '其他写入者修改了其中的 key，或其命名空间仍在删除中。',
+      en: 'Another client changed some of these keys, or their namespace is still being deleted.',
+      zh: '其他客户端修改了其中的 key，或其命名空间仍在删除中。',
     },
-    remedy: { en: 'Look at the new plan, and confirm that one.', zh: '请查看新的计划并重新确认。' },
+    remedy: { en: 'Review the new plan, and confirm it.', zh: '请查看新的计划并重新确认。' },
   },
   LEASE_CHANGED: {
     status: 409,
     message: {
-      en: 'The lease has another number of keys now; nothing was deleted',
+      en: 'The number of keys attached to the lease has changed; nothing was deleted',
       zh: '租约的 key 数量已变化；未删除任何内容',
     },
     why: {
-      en: 'Keys were added to it or removed from it since it was shown.',
+      en: 'Keys were attached to the lease or detached from it after the page showed it.',
       zh: '显示之后，有 key 加入或离开了该租约。',
     },
-    remedy: { en: 'Look at its keys, and revoke it again.', zh: '请查看其 key，然后重新撤销。' },
+    remedy: { en: 'Review the keys of the lease, and revoke it again.', zh: '请查看其 key，然后重新撤销。' },
   },
   PLAN_TOO_LARGE: {
     status: 422,
     message: { en: 'These keys are too many or too large for one plan', zh: '所选 key 过多或过大，无法放入一个计划' },
     why: {
-      en: 'A plan holds them in memory, and may take 256 MiB of it here.',
+      en: 'A plan keeps all its keys in memory, and the limit here is 256 MiB.',
       zh: '计划需将其全部放入内存，此处上限为 256 MiB。',
     },
     remedy: {
-      en: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete` without --nats where it can read the backups itself.',
+      en: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete` without --nats on a machine that can read the backups directly.',
       zh: '请选择一个命名空间或更长的前缀，或在能直接读取备份的机器上运行 `etcd-ops undelete`（不加 --nats）。',
     },
   },
   PLANS_BUSY: {
     status: 503,
-    message: { en: 'There is not enough memory for this plan at the moment', zh: '暂时没有足够的内存来制定此计划' },
+    message: { en: 'There is not enough memory for this plan right now', zh: '暂时没有足够的内存来制定此计划' },
     why: {
-      en: 'Plans of other requests hold it, which may take 256 MiB together.',
+      en: 'The plans of other requests are using the memory. All plans share a limit of 256 MiB.',
       zh: '其他请求的计划正占用内存，所有计划合计上限为 256 MiB。',
     },
     remedy: { en: 'Try again in a minute, or select fewer keys.', zh: '请一分钟后重试，或选择更少的 key。' },
   },
   SNAPSHOT_GONE: {
     status: 404,
-    message: { en: 'The snapshot file does not exist any more', zh: '快照文件已不存在' },
+    message: { en: 'The snapshot file no longer exists', zh: '快照文件已不存在' },
     why: {
-      en: 'The console keeps such a file for an hour, and only the last ones.',
+      en: 'The console keeps only the most recent snapshot files, for up to an hour.',
       zh: '控制台仅保留最近的快照文件，最长一小时。',
     },
-    remedy: { en: 'Have it written again.', zh: '请重新生成该文件。' },
+    remedy: { en: 'Request the snapshot file again.', zh: '请重新生成该文件。' },
   },
   FAULT: {
     status: 500,
     message: { en: 'The request failed', zh: '请求失败' },
-    why: { en: 'This is a fault of etcd-ops.', zh: '这是 etcd-ops 的程序错误。' },
+    why: { en: 'This is a bug in etcd-ops.', zh: '这是 etcd-ops 的程序错误。' },
     remedy: {
-      en: 'The terminal where `etcd-ops ui` runs shows the cause; please report it.',
+      en: 'The cause is shown in the terminal of `etcd-ops ui`. Please report the bug.',
       zh: '原因显示在运行 `etcd-ops ui` 的终端中，请报告该问题。',
     },
   },
@@ -183,7 +189,7 @@ export function isRefusalCode(word: string): word is RefusalCode {
 /** An error of the gateway itself. Its code selects the HTTP status and the texts. */
 export class HttpProblem extends Error {
   readonly code: RefusalCode;
-  /** The right that the session lacks. */
+  /** The permission that the session is missing. */
   readonly needs: Right | undefined;
 
   constructor(code: RefusalCode, needs?: Right) {

@@ -5,7 +5,7 @@ import { HttpProblem } from './refusal.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** The right that a session needs for this route, on the `:cluster` of its path if it has one. `nothing` needs no session. */
+    /** The permission that a session needs for this route, on the `:cluster` in its path if there is one. `nothing` needs no session. */
     needs?: Right | 'nothing';
   }
   interface FastifyRequest {
@@ -22,8 +22,8 @@ export interface RouteRight {
 }
 
 /**
- * Refuses to start with a route of the API that does not name its right. Applies to routes that are added later.
- * @returns the routes of the API, to which later ones are added.
+ * Makes the start fail if an API route does not declare its permission. This applies to all routes that are registered after the call.
+ * @returns The list of API routes, which grows as routes are registered.
  */
 export function requireRights(app: FastifyInstance): readonly RouteRight[] {
   const rights: RouteRight[] = [];
@@ -39,7 +39,7 @@ export function requireRights(app: FastifyInstance): readonly RouteRight[] {
   return rights;
 }
 
-/** @throws HttpProblem NOT_ALLOWED if the session lacks the right that the route needs. */
+/** @throws HttpProblem NOT_ALLOWED if the session is missing the permission that the route needs. */
 export function checkRight({ routeOptions, params, session }: FastifyRequest): void {
   const { needs } = routeOptions.config;
   const { cluster } = (params ?? {}) as { cluster?: string };

@@ -29,8 +29,8 @@ import { refuseFor } from './refusal.ts';
 import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
 
 /**
- * Routes that plan and apply a rollback of the running cluster's keys to a moment, which is a revision of its backups. The plan carries a
- * digest, encrypted by `seal`, that the browser sends back to confirm exactly that plan.
+ * The routes that plan and apply a rollback of the running cluster's keys to a point in time. The plan carries a digest, encrypted by
+ * `seal`, which the browser sends back to confirm exactly that plan.
  */
 export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyPluginAsyncZod {
   return async (app) => {
@@ -39,7 +39,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
       {
         config: { needs: 'see' },
         schema: {
-          ...answer('What a rollback to the moment would write and delete; writes nothing', rollbackSummarySchema),
+          ...answer('Plans a rollback to a point in time without writing anything', rollbackSummarySchema),
           params: momentPathSchema,
           body: rollbackPlanRequestSchema,
         },
@@ -65,7 +65,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
       {
         config: { needs: 'write' },
         schema: {
-          summary: 'Pins the present, and makes keys of the running cluster equal to the moment, as planned',
+          summary: 'Pins the current state, and rolls keys of the running cluster back as planned',
           params: momentPathSchema,
           body: rollbackOrderSchema,
           response: { 200: PROGRESS, default: problemSchema },
@@ -79,7 +79,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
           const { context, flags } = await openContext(clusters, params, { opened, writer: { user: session.user } });
           const request = rollbackRequestAt(params, body);
           const confirmation = openConfirmation(seal, body.plan);
-          // Starts the response, and with it the audit entry, now: pinning the present state in the backups may wait for the next delta.
+          // Start the response and its audit entry immediately, because pinning the current state may have to wait for the next delta.
           send({ state: 'opening' });
           const onProgress = progressLines(send);
           const { result } = await applyRollback({ request, confirmation }, { ...context, onProgress });
@@ -124,11 +124,11 @@ async function openContext(
 function noOwnBackups(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: 'This console reaches the cluster itself, but its backups only through restorers, so it cannot roll back',
+      en: 'This console cannot roll back, because it connects to the cluster directly but reads the backups through restorers',
       zh: '此控制台直接连接集群，却只能通过 restorer 读取备份，因此无法回滚',
     },
     remedy: {
-      en: 'Start it without --endpoints, so that the restorers write; or run `etcd-ops rollback`.',
+      en: 'Start the console without --endpoints, so that the restorers do the writing, or run `etcd-ops rollback`.',
       zh: '请在启动时去掉 --endpoints，由 restorer 写入；或运行 `etcd-ops rollback`。',
     },
   });

@@ -31,7 +31,7 @@ import { acceptsGzip } from './accepts-gzip.ts';
 import { answer, clusterAnswer, momentAnswer } from './answers.ts';
 import { HttpProblem } from './refusal.ts';
 
-/** @throws HttpProblem SECRET_HIDDEN for a Secret without the right to its value. */
+/** @throws HttpProblem SECRET_HIDDEN for a Secret, if the session may not read Secrets. */
 function checkSecret(session: Session, cluster: string, isSecret: boolean): void {
   if (isSecret && !session.can('read-secrets', cluster)) throw new HttpProblem('SECRET_HIDDEN', 'read-secrets');
 }
@@ -57,7 +57,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
       '/clusters',
       {
         config: { needs: 'see' },
-        schema: answer('The clusters that can be read', z.object({ clusters: z.array(clusterSchema) })),
+        schema: answer('Lists the clusters that can be read', z.object({ clusters: z.array(clusterSchema) })),
       },
       async ({ session }) => ({
         clusters: (await reads.clusters()).filter(({ name }) => session.can('see', name)),
@@ -65,14 +65,20 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
     );
     app.get(
       '/clusters/:cluster/timeline',
-      { config: { needs: 'see' }, schema: clusterAnswer('What can be restored', timelineSchema) },
+      {
+        config: { needs: 'see' },
+        schema: clusterAnswer('Returns the restorable ranges, full snapshots, gaps and pins', timelineSchema),
+      },
       async ({ params }) => await reads.timeline(params.cluster),
     );
     app.get(
       '/clusters/:cluster/activity',
       {
         config: { needs: 'see' },
-        schema: { ...clusterAnswer('Writes and deletes by time', activitySchema), querystring: activityQuerySchema },
+        schema: {
+          ...clusterAnswer('Counts writes and deletes over time', activitySchema),
+          querystring: activityQuerySchema,
+        },
       },
       async ({ params, query }) => await reads.activity(params.cluster, query),
     );
@@ -80,7 +86,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
       '/clusters/:cluster/moments',
       {
         config: { needs: 'see' },
-        schema: { ...clusterAnswer('Finds one moment', momentSchema), querystring: findMomentQuerySchema },
+        schema: { ...clusterAnswer('Finds a point in time', momentSchema), querystring: findMomentQuerySchema },
       },
       async ({ params, query }) => await reads.findMoment(params.cluster, query),
     );
@@ -88,7 +94,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
       '/clusters/:cluster/history',
       {
         config: { needs: 'read' },
-        schema: { ...clusterAnswer('The versions of a key', historySchema), querystring: historyQuerySchema },
+        schema: { ...clusterAnswer('Lists the versions of a key', historySchema), querystring: historyQuerySchema },
       },
       async ({ params, query, session }) => {
         const hasSecretName = isSecretKey(keyBytes(query.key));
@@ -105,14 +111,14 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
   };
 }
 
-/** Routes that browse a moment: the keys of a cluster at one revision of its backups. */
+/** The routes that browse the keys of a cluster at one point in time. */
 function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/',
       {
         config: { needs: 'see' },
-        schema: momentAnswer('Opens the moment, and tells how far that is', openingSchema),
+        schema: momentAnswer('Opens a point in time for reading, and returns the progress', openingSchema),
       },
       async ({ params }) => await reads.open(params),
     );
@@ -120,12 +126,13 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/tree',
       {
         config: { needs: 'see' },
-        schema: { ...momentAnswer('One level of the tree of keys', treePageSchema), querystring: treeQuerySchema },
+        schema: { ...momentAnswer('Lists one level of the key tree', treePageSchema), querystring: treeQuerySchema },
       },
       async (request, reply) => {
         const { params, query } = request;
         if (reads.packedTree === undefined || !acceptsGzip(request)) return await reads.tree(params, query);
-        // A page has a thousand items: to read and write them here would cost more than all else that a reader asks for.
+        // Pass the body through unparsed. A page has a thousand items, and parsing them here would cost more than all of a user's other
+        // requests.
         const body = (await reads.packedTree(params, query)) as unknown as TreePage;
         return await reply.header('content-encoding', 'gzip').type('application/json').send(body);
       },
@@ -135,7 +142,10 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/keys',
       {
         config: { needs: 'see' },
-        schema: { ...momentAnswer('Keys that contain a text', searchPageSchema), querystring: searchQuerySchema },
+        schema: {
+          ...momentAnswer('Finds the keys whose name contains a text', searchPageSchema),
+          querystring: searchQuerySchema,
+        },
       },
       async ({ params, query }) => await reads.search(params, query),
     );
@@ -143,13 +153,13 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/value',
       {
         config: { needs: 'read' },
-        schema: { ...momentAnswer('The value of a key', valueSchema), querystring: valueQuerySchema },
+        schema: { ...momentAnswer('Returns the value of a key', valueSchema), querystring: valueQuerySchema },
       },
       async ({ params, query, session }) => {
         const hasSecretName = isSecretKey(keyBytes(query.key));
         if (query.secrets !== 'hide') checkSecret(session, params.cluster, hasSecretName);
         const read = await reads.value(params, query);
-        // A copy of a Secret may have any key.
+        // Check the object's kind too, because a copy of a Secret may be stored under any key.
         const isSecret = hasSecretName || [read.value?.kind, read.since?.kind].includes('Secret');
         if (isSecret && query.secrets === 'hide') return hiddenValue(read);
         checkSecret(session, params.cluster, isSecret);
@@ -162,13 +172,16 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
 /** Routes that read all keys or values. */
 function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
-    // A part of a value must not be in an address, which proxies log.
+    // The search uses POST, because proxies log URLs, and the search text may be part of a secret value.
     app.post(
       '/value-keys',
       {
         config: { needs: 'read' },
         schema: {
-          ...momentAnswer('Keys whose value contains a text; of Secrets only with the right to them', searchPageSchema),
+          ...momentAnswer(
+            'Finds the keys whose value contains a text. Secrets are searched only with the permission to read them.',
+            searchPageSchema,
+          ),
           body: searchQuerySchema,
         },
       },
@@ -180,7 +193,10 @@ function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
       {
         config: { needs: 'see' },
         schema: {
-          ...momentAnswer('What takes the space, and what grew since an earlier moment', usageSchema),
+          ...momentAnswer(
+            'Shows which keys use the most space, and their growth since an earlier point in time',
+            usageSchema,
+          ),
           querystring: usageQuerySchema,
         },
       },
@@ -189,14 +205,17 @@ function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
   };
 }
 
-/** Serves the list of deletions. The right `see` is enough, because the list has keys but no values. */
+/** Serves the list of deletions. The permission `see` is enough, because the list has keys but no values. */
 function deletedRoutes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/clusters/:cluster/deleted',
       {
         config: { needs: 'see' },
-        schema: { ...clusterAnswer('What was deleted, newest first', deletedSchema), querystring: deletedQuerySchema },
+        schema: {
+          ...clusterAnswer('Lists the deletions, newest first', deletedSchema),
+          querystring: deletedQuerySchema,
+        },
       },
       async ({ params, query }) => await reads.deleted(params.cluster, query),
     );

@@ -7,7 +7,7 @@ import type { FastifyInstance } from 'fastify';
 import { ANONYMOUS } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 
-/** The build puts a hash of the content into these names, so that a browser may keep them. They hold no data of clusters. */
+/** Matches the file names that contain a content hash. Browsers may cache these files, which contain no cluster data. */
 const HASHED = /(?:^|[/\\])assets[/\\][^/\\]+-[\w-]{8}\.\w+$/;
 const TEXT = /^(?:text\/|image\/svg|application\/javascript)/;
 
@@ -15,8 +15,8 @@ const compress = promisify(gzip);
 
 /**
  * Serves the built pages, compressed for browsers that accept it.
- * @param first What the pages ask for first. Browsers with a session ask for it together with the code, not after it has run.
- * @param base The path below which browsers reach this server. The document names it, so that it also works without a slash at its end.
+ * @param first The API requests that the pages send first. Browsers with a session preload them together with the scripts.
+ * @param base The base path of this server. It is written into the HTML, so that the URL also works without a trailing slash.
  */
 export async function servePages(
   app: FastifyInstance,

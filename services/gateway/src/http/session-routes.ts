@@ -19,7 +19,7 @@ export function describeSession(session: Session, ways: Access['ways'], cluster?
 }
 
 /**
- * Tells the pages whether to show the sign-in page, and which actions to offer.
+ * Serves the session, from which the pages decide whether to show the sign-in form and which actions to offer.
  * @param lines The cache of cluster reports, if the console shows a fleet.
  */
 export function sessionRoutes({ ways }: Access, lines: Pick<FleetLines, 'read'> | undefined): FastifyPluginAsyncZod {
@@ -28,7 +28,10 @@ export function sessionRoutes({ ways }: Access, lines: Pick<FleetLines, 'read'> 
       '/session',
       {
         config: { needs: 'nothing' },
-        schema: { ...answer('Who is signed in, and their rights', sessionSchema), querystring: sessionQuerySchema },
+        schema: {
+          ...answer('Returns the signed-in user and their permissions', sessionSchema),
+          querystring: sessionQuerySchema,
+        },
       },
       async ({ session, query }) => {
         // Prefetches the reports, because the page asks for them next, and listing a thousand clusters takes time.

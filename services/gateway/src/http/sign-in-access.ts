@@ -22,9 +22,9 @@ export interface SignInOptions {
   config: AccessConfig;
   /** Without local users, only the OIDC provider signs users in. */
   users?: Users | undefined;
-  /** Default: in memory, for a single replica. */
+  /** The store of revoked sessions. The default is in memory, which suits a single replica. */
   ended?: EndedSessions | undefined;
-  /** Labels of a cluster, for roles that are limited to some. */
+  /** Returns the labels of a cluster, for roles that are limited to some clusters. */
   labelsOf?: ((cluster: string) => Labels | undefined) | undefined;
 }
 
@@ -32,14 +32,14 @@ const OIDC_PATH = '/sign-in/oidc';
 const OIDC_CALLBACK = `${OIDC_PATH}/callback`;
 const WINDOW_MS = 600_000;
 const ATTEMPTS_BY_USER = 20;
-/** Many users may share the address of a company. */
+/** The limit of sign-in attempts per IP address. It is high because many users may share a company's address. */
 const ATTEMPTS_BY_ADDRESS = 100;
-/** Each of these sends a request to the provider. */
+/** The limit of OIDC callbacks per IP address. Each callback causes a request to the provider. */
 const PROVIDER_ANSWERS_BY_ADDRESS = 1_000;
 const KEY_LENGTH_MIN = 32;
 const LOOPBACK = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
 
-/** Admits users who sign in with a password or at an OpenID Connect provider. */
+/** Allows access to users who sign in with a password or through an OpenID Connect provider. */
 export class SignInAccess implements Access {
   readonly refusal = 'SIGN_IN_NEEDED';
   readonly ways: Pick<SessionFacts, 'ways' | 'provider'>;
@@ -70,7 +70,7 @@ export class SignInAccess implements Access {
     });
   }
 
-  /** @throws EtcdOpsError CONFIG_INVALID if the key of the sessions cannot be read. */
+  /** @throws EtcdOpsError CONFIG_INVALID if the session key cannot be read. */
   static async open(options: SignInOptions): Promise<SignInAccess> {
     const { ended, config } = options;
     const { sessionKeyFile } = config;
@@ -88,8 +88,8 @@ export class SignInAccess implements Access {
   }
 
   /**
-   * Protects against requests that other sites make a browser send, by the headers that browsers add and pages cannot change. Requests
-   * without either header come from programs. Go's `http.CrossOriginProtection` has the same rules.
+   * Protects against cross-site request forgery by checking headers that browsers add and pages cannot change. Requests without either
+   * header come from programs, and are allowed. Go's `http.CrossOriginProtection` has the same rules.
    */
   checkOrigin({ method, url, headers, host }: FastifyRequest): void {
     // Links from other sites may lead to the pages.
@@ -149,7 +149,7 @@ export class SignInAccess implements Access {
           const checked = await this.#passwords.check(user, password);
           if (checked === undefined) throw new HttpProblem('TOO_MANY_SIGN_INS');
           const { isRight, name } = checked;
-          // A name that is no user's may be a password in the wrong field.
+          // Record only known user names, because an unknown name may be a password typed into the wrong field.
           if (name !== undefined) request.auditFacts = { user: name };
           if (!isRight || name === undefined) throw new HttpProblem('SIGN_IN_REFUSED');
           await this.#begin(request, reply, { way: 'password', user: name, groups: [] });
@@ -176,7 +176,7 @@ export class SignInAccess implements Access {
   #addProviderRoutes(app: FastifyInstance, provider: OidcProvider): void {
     const cookieOf = (request: FastifyRequest) => {
       const { name, options } = this.#cookieOf(request);
-      // Lax, because the browser comes back from another site.
+      // SameSite must be Lax, because the browser returns from the provider's site.
       return { name: `${name}-oidc`, options: { ...options, sameSite: 'lax' as const } };
     };
     const limit = app.createRateLimit({
@@ -225,7 +225,9 @@ export class SignInAccess implements Access {
     void reply.setCookie(name, content, options);
   }
 
-  /** Browsers accept the prefix `__Host-` only for cookies of exactly this host that came over TLS. */
+  /**
+   * Returns the name and options of the session cookie. Browsers accept the `__Host-` prefix only over TLS, and only for exactly this host.
+   */
   #cookieOf(request: FastifyRequest) {
     const isSecure = request.protocol === 'https';
     return {

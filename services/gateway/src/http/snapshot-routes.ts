@@ -21,7 +21,7 @@ interface SnapshotRequest {
   query: SnapshotQuery;
 }
 
-/** Routes that export a past moment as an etcd snapshot file. The file has all values, including those of Secrets. */
+/** The routes that export a point in time as an etcd snapshot file. The file has all values, including those of Secrets. */
 export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
   // If clients watch the cluster, the revision in the file is bumped, so that they never see it go backwards.
   const argumentsOf = ({ params, query }: SnapshotRequest) => [params, { safeBump: query.watched === 'true' }] as const;
@@ -31,7 +31,10 @@ export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/snapshot-plan',
       {
         config: { needs: 'see' },
-        schema: { ...answer('Size and time of a snapshot file', snapshotPlanSchema), ...requestSchemas },
+        schema: {
+          ...answer('Estimates the size of a snapshot file and the time to write it', snapshotPlanSchema),
+          ...requestSchemas,
+        },
       },
       async (request) => await reads.planSnapshot(...argumentsOf(request)),
     );
@@ -40,7 +43,7 @@ export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
       {
         config: { needs: 'read-secrets' },
         schema: {
-          ...answer('Writes the snapshot file, and tells how far that is', snapshotStateSchema),
+          ...answer('Writes the snapshot file, and returns the progress', snapshotStateSchema),
           ...requestSchemas,
         },
       },
@@ -50,7 +53,11 @@ export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/snapshot/file',
       {
         config: { needs: 'read-secrets' },
-        schema: { summary: 'The snapshot file', ...requestSchemas, response: { 200: FILE, default: problemSchema } },
+        schema: {
+          summary: 'Downloads the snapshot file',
+          ...requestSchemas,
+          response: { 200: FILE, default: problemSchema },
+        },
       },
       async (request, reply) => {
         const opened = reads.openSnapshot(...argumentsOf(request));

@@ -17,7 +17,7 @@ export function taskRoutes({
   return async (app) => {
     app.get(
       '/tasks',
-      { config: { needs: 'see' }, schema: answer('The tasks of all clusters', fleetTasksSchema) },
+      { config: { needs: 'see' }, schema: answer('Lists the tasks of all clusters', fleetTasksSchema) },
       async ({ session, headers }): Promise<FleetTasks> => {
         const { atMs, clusters } = await lines.read();
         const describe = describeFor(headers, describeFailure);

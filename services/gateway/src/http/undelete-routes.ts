@@ -40,8 +40,8 @@ export interface UndeleteServices {
 }
 
 /**
- * Routes that restore keys from a moment (a revision of the backups) into the running etcd, or through the Kubernetes API server
- * `kubeTarget`. `/plan` previews the writes and returns their digest, encrypted by `seal`. `/return` takes that digest and writes.
+ * The routes that restore keys from a point in time, either into the running etcd or through the Kubernetes API server `kubeTarget`.
+ * `/plan` previews the writes and returns their digest, encrypted by `seal`. `/return` takes that digest and writes the keys.
  */
 export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZod {
   const { clusters, kubeTarget } = services;
@@ -51,7 +51,7 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
       {
         config: { needs: 'see' },
         schema: {
-          ...momentAnswer('What undelete would write; writes nothing', undeleteSummarySchema),
+          ...momentAnswer('Plans an undelete without writing anything', undeleteSummarySchema),
           body: planRequestSchema,
         },
       },
@@ -73,7 +73,7 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
       {
         config: { needs: 'write' },
         schema: {
-          summary: 'Writes keys of the moment into the running cluster, as planned',
+          summary: 'Writes keys from a point in time into the running cluster, as planned',
           params: momentPathSchema,
           body: undeleteOrderSchema,
           response: { 200: PROGRESS, default: problemSchema },
@@ -126,7 +126,7 @@ async function apply(
       request: undeleteRequestAt(place, body),
       confirmation: openConfirmation(services.seal, body.plan),
     };
-    // The first line begins the answer, and with it the audit. A restorer writes even if this process ends.
+    // Send a first line to start the response and its audit entry, because a restorer continues to write even if this process exits.
     if ('restorers' in context) send({ state: 'opening' });
     const { result } = await applyUndelete(approved, {
       ...context,
@@ -143,7 +143,7 @@ async function apply(
 interface RouteInput {
   place: MomentPlace;
   body: PlanRequest;
-  /** The request is to be written, in the name of this user. */
+  /** Set if the request is applied and not only planned. It names the user on whose behalf the keys are written. */
   writer?: { user: string | undefined };
 }
 
@@ -155,7 +155,7 @@ interface OpenedContext {
   revision?: number | undefined;
 }
 
-/** Holds the backups and the target of a request while `use` runs. */
+/** Opens the backups and the target of a request, and keeps them open while `use` runs. */
 async function withContext<Result>(
   services: UndeleteServices,
   { place, body, writer }: RouteInput,

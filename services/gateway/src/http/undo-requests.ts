@@ -6,8 +6,8 @@ import type { AuditFacts } from './audit.ts';
 import { HttpProblem } from './refusal.ts';
 
 /**
- * Refuses a label selector unless the user may read values. Labels are part of values, so a plan would confirm guesses about them.
- * @throws HttpProblem VALUES_HIDDEN for a label selector of a session that may only see the names of keys.
+ * Rejects a label selector unless the user may read values. Labels are part of values, so a plan would confirm guesses about them.
+ * @throws HttpProblem VALUES_HIDDEN if the request has a label selector, and the session may see only key names.
  */
 export function checkSelector({ selector }: { selector?: string }, session: Session, cluster: string): void {
   if (selector !== undefined && !session.can('read', cluster)) throw new HttpProblem('VALUES_HIDDEN', 'read');
@@ -15,7 +15,7 @@ export function checkSelector({ selector }: { selector?: string }, session: Sess
 
 /**
  * Decrypts the plan digest that the browser sends back to confirm an undelete or a rollback.
- * @throws HttpProblem PLAN_OUTDATED for a plan that this console has not sealed, for example before its restart.
+ * @throws HttpProblem PLAN_OUTDATED if this console did not encrypt the digest, for example because it has restarted since.
  */
 export function openConfirmation(seal: PlanSeal, plan: string): string {
   const confirmation = seal.open(plan);

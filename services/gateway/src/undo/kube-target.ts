@@ -2,7 +2,7 @@ import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 
 const NAME_LENGTH_MAX = 63;
 
-/** An API server through which the console undeletes in its own process. */
+/** A Kubernetes API server through which the console itself undeletes objects, without a restorer. */
 export interface KubeTarget {
   api: KubernetesApi;
   /** The flags with which a command reaches the same API server. */
@@ -11,9 +11,12 @@ export interface KubeTarget {
   mayWrite: (cluster: string) => boolean;
 }
 
-/** Returns the name by which `kubeTarget` of a request chooses it: its context, in the characters that the field allows. */
+/**
+ * Returns the name by which a request selects this API server in `kubeTarget`. It is the kubeconfig context, limited to the allowed
+ * characters.
+ */
 export function kubeTargetName({ api }: KubeTarget): string {
-  // The long names of cloud providers end with the name of the cluster.
+  // Keep the end of a long name, because the context names of cloud providers end with the cluster name.
   const plain = api.context.replaceAll(/[^\w.-]+/g, '-').slice(-NAME_LENGTH_MAX);
   return plain.replace(/^[_.-]+/, '') || 'kubeconfig';
 }

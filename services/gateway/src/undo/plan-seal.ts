@@ -6,8 +6,8 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
 /**
- * Encrypts the digest of a plan for the browser. Everyone who may see names of keys gets a plan, and the digest itself would confirm
- * guesses of its values. Replicas with the same secret can decrypt each other's digests.
+ * Encrypts the digest of a plan for the browser. Any user who may see key names can request a plan, and a plain digest would let that user
+ * confirm guesses about values. Replicas with the same secret can decrypt each other's digests.
  */
 export class PlanSeal {
   readonly #key: Buffer;
@@ -23,7 +23,7 @@ export class PlanSeal {
     return Buffer.concat([nonce, sealed, cipher.getAuthTag()]).toString('base64url');
   }
 
-  /** @returns undefined for anything that was not sealed with this key. */
+  /** Decrypts a digest. Returns undefined if the text was not encrypted with this key. */
   open(text: string): string | undefined {
     const bytes = Buffer.from(text, 'base64url');
     if (bytes.length <= NONCE_BYTES + TAG_BYTES) return undefined;

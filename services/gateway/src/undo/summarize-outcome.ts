@@ -20,7 +20,7 @@ export function summarizeOutcome(result: Omit<UndeleteResult, 'returns'>, missin
     written,
     changedMeanwhile: [...changedMeanwhile, ...[...busy, ...changedAgain].map(({ key }) => key)],
     ...(refused && { refused }),
-    // Restorers of 0.2 do not read the keys back.
+    // Restorers of version 0.2 do not verify the keys after writing them.
     ...(verified === undefined ? {} : { verified, vanished, missing: missing.length }),
   };
 }
