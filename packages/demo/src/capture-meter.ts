@@ -5,8 +5,8 @@ import type { Subscription } from 'nats';
 const CAPTURE_TIMEOUT_MS = 20_000;
 
 /**
- * Measures capture from the event stream: the last captured revision, and the delay after etcd's response to a write. It only observes:
- * nothing depends on it.
+ * Measures capture by reading the event stream. It reports the last captured revision, and how long after etcd's response a write was
+ * captured. It only observes, and the backup does not depend on it.
  */
 export class CaptureMeter {
   readonly #subscription: Subscription;
@@ -25,7 +25,7 @@ export class CaptureMeter {
     });
   }
 
-  /** Called right after etcd acknowledged a write: measures the time until that revision is on the stream. */
+  /** Measures the time until a revision appears on the stream. Call it right after etcd has acknowledged the write. */
   sample(revision: number): void {
     if (revision > this.capturedRevision) {
       this.#waiting.push({ revision, writtenAtMs: performance.now(), resolve: () => {} });

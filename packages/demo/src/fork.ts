@@ -17,7 +17,8 @@ import { Operator } from './operator.ts';
 import { DEMO_CLUSTER, DEMO_TOKEN, type RunningEtcd, type Stage } from './stage.ts';
 
 /**
- * Number of writes on the returned cluster: enough to pass the last captured revision, where only the overlap check can detect the fork.
+ * How many revisions the replacement cluster is written past the last captured one. There, only the overlap check can detect the diverged
+ * history.
  */
 const REVISIONS_BEYOND = 60;
 const FORK_TIMEOUT_MS = 25_000;
@@ -32,10 +33,12 @@ export interface ForkResult {
 }
 
 /**
- * Proves that a fork of the history is detected. The restored cluster takes the place of the lost one and has been written to: its head is
- * past the last captured revision, its ids are the same, and a watch from the next revision would silently splice two histories. The
- * services restart with only their stored state. They must detect the fork, leave the first timeline unchanged, and begin a second one from
- * which the new head can be restored.
+ * Shows that a diverged history is detected. A cluster that was restored to an earlier state replaces the lost one, and has received new
+ * writes. Its revision is past the last captured one and its IDs are the same, so a watch from the next revision would silently join two
+ * histories.
+ *
+ * The services restart with only their stored state. They must detect the divergence, leave the first timeline unchanged, and begin a
+ * second timeline from which the newest state can be restored.
  */
 export async function proveFork(scene: {
   stage: Stage;
@@ -49,36 +52,36 @@ export async function proveFork(scene: {
   const before = await timelineObjects(stage, 1);
   const head = await narrator.step(
     {
-      en: 'The earlier state is written to again, past the last captured revision',
+      en: 'Write to the earlier state until it is past the last captured revision',
       zh: '向较早的状态继续写入，直到超过最后备份的 revision',
     },
     () => writeBeyond(stage, dataDir, captured),
   );
-  const returned = await narrator.step({ en: 'It replaces the lost cluster', zh: '用它替换丢失的集群' }, () =>
-    stage.startAtHome(dataDir),
+  const returned = await narrator.step(
+    { en: 'Replace the lost cluster with this etcd', zh: '用该 etcd 替换丢失的集群' },
+    () => stage.startAtHome(dataDir),
   );
-  const daemon = await narrator.step({ en: 'The services start again', zh: '再次启动各服务' }, () =>
-    stage.startDaemon(),
-  );
+  const daemon = await narrator.step({ en: 'Restart the services', zh: '再次启动各服务' }, () => stage.startDaemon());
   const meter = new CaptureMeter(daemon.bus, DEMO_CLUSTER);
   const timelines = await narrator.step(
-    { en: 'They detect that its history is different', zh: '服务发现它的历史不同' },
+    { en: 'Wait for the services to detect the diverged history', zh: '等待各服务发现历史分叉' },
     () => secondTimeline(stage, meter, captured),
     (numbers) =>
-      numbers.includes(2) ? { en: 'timeline 2 begins', zh: '时间线 2 开始' } : { en: 'THEY DO NOT', zh: '未能发现' },
+      numbers.includes(2) ? { en: 'timeline 2 begins', zh: '时间线 2 开始' } : { en: 'NOT DETECTED', zh: '未能发现' },
   );
   meter.stop();
   const differences: string[] = [];
   if (!timelines.includes(2)) {
-    differences.push(`the fork at revision ${captured} was not detected: there is no second timeline`);
+    differences.push(`the diverged history at revision ${captured} was not detected: there is no second timeline`);
   }
   const after = await timelineObjects(stage, 1);
   if (before.join() !== after.join()) differences.push('objects of the first timeline were changed');
   if (differences.length === 0) {
     const operator = new Operator(daemon.bus, DEMO_CLUSTER);
     differences.push(
-      ...(await narrator.step({ en: 'Its newest state is restored as well', zh: '同样恢复它的最新状态' }, () =>
-        compareHead(stage, operator, returned, head),
+      ...(await narrator.step(
+        { en: 'Restore the newest state of the new timeline', zh: '恢复新时间线的最新状态' },
+        () => compareHead(stage, operator, returned, head),
       )),
     );
   }
@@ -109,14 +112,14 @@ async function writeBeyond(stage: Stage, dataDir: string, captured: number): Pro
   return revision;
 }
 
-/** Waits until the watch resumes, in either timeline, and until a second timeline has a full. */
+/** Waits until the watch resumes on either timeline, and until a second timeline has a full snapshot. */
 async function secondTimeline(stage: Stage, meter: CaptureMeter, captured: number): Promise<number[]> {
   const store = new LocalStore(stage.backups);
   const read = async (): Promise<number[]> => {
     const inventory = await readInventory(store, DEMO_CLUSTER);
     return inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
   };
-  // The stream continued after the last captured revision without a new timeline: the histories were spliced.
+  // If the stream continues past the last captured revision without a new timeline, the two histories were wrongly joined.
   const isDecided = (whole: number[]) =>
     whole.includes(2) || (!meter.timelines.has(2) && meter.capturedRevision > captured);
   return await readUntil(read, isDecided, { everyMs: POLL_PAUSE_MS, timeoutMs: FORK_TIMEOUT_MS });

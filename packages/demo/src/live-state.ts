@@ -2,15 +2,15 @@ import { createHash } from 'node:crypto';
 import type { EtcdMember } from '@etcd-ops/etcd-client';
 import type { Etcd3 } from 'etcd3';
 
-/** The state of a cluster at one revision, as etcd reports it: what a restore must reproduce. */
+/** The state of a cluster at one revision, as etcd reports it. A restore must reproduce this state. */
 export interface LiveState {
   revision: number;
   compactRevision: number;
   /** etcd's own HashKV at `revision` under `compactRevision`. */
   hash: number;
-  /** Key (hex) to `create revision/mod revision/version/lease/SHA-256 of the value`. */
+  /** Maps each key (in hex) to `create revision/mod revision/version/lease/SHA-256 of the value`. */
   keys: Map<string, string>;
-  /** Lease id (hex) to granted TTL and number of attached keys. */
+  /** Maps each lease ID (in hex) to its granted TTL and its number of attached keys. */
   leases: Map<string, { ttlSeconds: number; keys: number }>;
 }
 
@@ -66,7 +66,7 @@ async function readLeases(member: EtcdMember, leaseUse: Map<string, number>): Pr
 
 export interface Comparison {
   equal: boolean;
-  /** One sentence per difference, at most a handful of each sort. */
+  /** The differences, one sentence each. Only the first few of each kind are listed. */
   differences: string[];
   /** Restored leases that had expired in the live cluster. They hold no key and expire again. */
   endedLeases: number;

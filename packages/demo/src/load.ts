@@ -3,7 +3,7 @@ import { Random } from '@etcd-ops/core';
 
 export interface LoadTotals {
   requests: number;
-  /** Puts and deletions that etcd accepted: the events a watch must deliver. */
+  /** The number of puts and deletions that etcd accepted. A watch must deliver as many events. */
   events: number;
   bytes: number;
   leases: number;
@@ -47,7 +47,7 @@ export class Load {
     ] as const) {
       await this.#grant(ttlSeconds, keys);
     }
-    // The TTL is long enough for its puts on a stalled machine, and expires before the state of the live cluster is read.
+    // This TTL outlasts the lease's puts even on a slow machine, but expires before the state of the live cluster is read.
     await this.#grant(4, 10);
     await this.#grant(1800, 0);
     for (let index = 0; index < SECRETS; index++) {
@@ -61,7 +61,7 @@ export class Load {
   /** Sends `requests` requests from concurrent clients, or as many as fit before the signal aborts. */
   async run(options: {
     requests: number;
-    /** Default true. */
+    /** Whether the load grants new leases. The default is true. */
     newLeases?: boolean;
     signal?: AbortSignal;
   }): Promise<void> {
@@ -76,7 +76,7 @@ export class Load {
     await Promise.all(Array.from({ length: CLIENTS }, work));
   }
 
-  /** Deletes everything below MISTAKE_PREFIX; returns the revision of the deletion and the number of deleted keys. */
+  /** Deletes everything under MISTAKE_PREFIX. Returns the revision of the deletion and the number of deleted keys. */
   async makeTheMistake(): Promise<{ revision: number; deleted: number }> {
     const before = this.totals.events;
     const revision = await this.#deleteRange(MISTAKE_PREFIX);

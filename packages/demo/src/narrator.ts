@@ -2,7 +2,7 @@ import { formatDuration, type LocalizedText, ownText } from '@etcd-ops/texts';
 
 const CLEAR_LINE = '\r\u001B[K';
 
-/** Prints the steps of the demo: one line per step, with its duration; on a terminal the running step is shown, too. */
+/** Prints one line for each step of the demo, with its duration. On a terminal, it also shows the running step. */
 export class Narrator {
   readonly #output: NodeJS.WriteStream;
   readonly #startedAtMs = performance.now();
@@ -20,7 +20,7 @@ export class Narrator {
     this.#output.write(`\n${ownText(title)}\n`);
   }
 
-  /** Runs one step and prints it with its duration; the result of `conclude` ends the line. */
+  /** Runs one step and prints it with its duration. The result of `conclude` is appended to the line. */
   async step<T>(
     title: LocalizedText,
     act: () => Promise<T>,

@@ -18,7 +18,10 @@ import { EtcdOpsError, pollUntil, readUntil, withTimeout } from '@etcd-ops/core'
 const TASK_TIMEOUT_MS = 45_000;
 const POLLING = { everyMs: 100, timeoutMs: TASK_TIMEOUT_MS };
 
-/** Does what an operator does with the NATS command line: sends a request, gets an id, and waits for its result on the audit trail. */
+/**
+ * Acts like an operator with the NATS command line. It sends a request, gets a task id, and waits for the task's result on the audit
+ * stream.
+ */
 export class Operator {
   readonly #bus: Bus;
   readonly #cluster: string;
@@ -28,16 +31,16 @@ export class Operator {
     this.#cluster = cluster;
   }
 
-  /** Takes a full, like `nats req etcdops.snapshot '{"kind":"full"}'`. */
+  /** Takes a full snapshot, like `nats req etcdops.snapshot '{"kind":"full"}'`. */
   async takeFull(): Promise<TaskResult> {
     return await this.#follow('full', async () => {
       const ask = () => callApi(this.#bus, 'snapshot', { cluster: this.#cluster }, { answer: snapshotAnswerSchema });
-      // Our full must follow a scheduled one that is running, since that one may have begun before our writes.
+      // Retry while a scheduled full snapshot is running, because that snapshot may have begun before our writes.
       return (await readUntil(ask, ({ outcome }) => outcome === 'accepted', { ...POLLING, timeoutMs: Infinity })).id;
     });
   }
 
-  /** `etcd-ops status`: waits until the watcher has captured `revision`, and has read the TTLs of all known leases from etcd. */
+  /** Polls the status until the watcher has captured `revision`, and has read the TTLs of all known leases from etcd. */
   async leasesKnown(revision: number): Promise<void> {
     let ttlsAsked: number | undefined;
     const areKnown = async (): Promise<boolean> => {
@@ -51,7 +54,9 @@ export class Operator {
     });
   }
 
-  /** Flushes until `revision` of the timeline is stored, because the watcher may not have captured it yet. */
+  /**
+   * Requests deltas until `revision` of the timeline is uploaded. One request may not be enough, because the watcher may still be behind.
+   */
   async storeUpTo(timeline: number, revision: number): Promise<void> {
     const flush = async (): Promise<boolean> => {
       const unstored = await flushEvents(this.#bus, this.#cluster);
@@ -114,6 +119,6 @@ function assertDone(result: TaskResult): TaskResult {
   const { code, message } = result.failure ?? { code: 'unknown', message: 'no cause was recorded' };
   throw new EtcdOpsError('BUS_FAILED', {
     message: `The ${result.kind} task failed: ${code}: ${message}`,
-    remedy: { en: 'The log of the daemon says more.', zh: '详情请查看守护进程的日志。' },
+    remedy: { en: 'See the log of the daemon for details.', zh: '详情请查看守护进程的日志。' },
   });
 }

@@ -11,7 +11,7 @@ export interface StoreFacts {
 
 /**
  * Reads every object of the repository and verifies its checksums.
- * @throws EtcdOpsError naming the first that is damaged.
+ * @throws EtcdOpsError that names the first damaged object.
  */
 export async function readBackStore(bucket: string): Promise<StoreFacts> {
   const store = new LocalStore(bucket);
@@ -22,7 +22,7 @@ export async function readBackStore(bucket: string): Promise<StoreFacts> {
       const hash = createHash('sha256');
       for await (const chunk of store.stream(full.key)) hash.update(chunk);
       if (hash.digest('hex') !== full.manifest.storedSha256) {
-        throw new EtcdOpsError('OBJECT_DAMAGED', { message: `${full.key} is not what its manifest says` });
+        throw new EtcdOpsError('OBJECT_DAMAGED', { message: `${full.key} does not match its manifest` });
       }
       facts.fulls++;
       facts.bytes += full.bytes;

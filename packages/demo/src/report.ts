@@ -26,7 +26,7 @@ export interface DemoReport {
   totalMs: number;
 }
 
-/** Returns the report for JSON. */
+/** Returns the report in the format of `-o json`. */
 export function describeReport(report: DemoReport): z.infer<typeof demoSchema> {
   const { restores, fork } = report;
   return {
@@ -67,8 +67,8 @@ export function renderReport(report: DemoReport): string {
     [
       { en: 'stored', zh: '已保存' },
       {
-        en: `${store.fulls} fulls, ${store.deltas} deltas of ${storedRows} rows, ${size}`,
-        zh: `${stored.zh}（${storedRows} 行），${size}`,
+        en: `${stored.en} with ${storedRows} changes, ${size}`,
+        zh: `${stored.zh}（${storedRows} 条变更），${size}`,
       },
     ],
     ...restores.map((result) => [result.title, describeRestore(result)]),
@@ -80,7 +80,7 @@ export function renderReport(report: DemoReport): string {
       },
     ],
     [
-      { en: 'all of it', zh: '总计' },
+      { en: 'overall', zh: '总计' },
       { en: `${whole}, in ${total}`, zh: `${whole}，用时 ${total}` },
     ],
   ];
@@ -93,7 +93,7 @@ export function renderReport(report: DemoReport): string {
   );
 }
 
-/** The same word in both languages, because scripts look for it. */
+/** Returns the verdict. It is the same word in both languages, because scripts search for it. */
 function verdict(equal: boolean): string {
   return equal ? 'EQUAL' : 'NOT EQUAL';
 }

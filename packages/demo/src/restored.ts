@@ -27,7 +27,7 @@ export async function restoreAndCompare(scene: {
   title: LocalizedText;
   name: string;
   live: LiveState;
-  /** Default: the newest state. */
+  /** The revision to restore. The default is the newest. */
   revision?: number;
 }): Promise<RestoreResult> {
   const { stage, narrator, operator, live, title } = scene;
@@ -44,8 +44,8 @@ export async function restoreAndCompare(scene: {
   const restoreMs = Math.round(performance.now() - begunAtMs);
   const { restored, comparison, refusal } = await narrator.step(
     {
-      en: 'A real etcd starts from it, its state is compared, and a key is written',
-      zh: '用它启动真实的 etcd，比较状态，并写入一个 key',
+      en: 'Start etcd from the restored data, compare its state, and write a key',
+      zh: '用恢复出的数据启动 etcd，比较状态，并写入一个 key',
     },
     async () => {
       await using running = await stage.startElsewhere(dataDir);
@@ -74,7 +74,7 @@ export async function restoreAndCompare(scene: {
   };
 }
 
-/** Tests that the restored cluster takes a write. Returns what went wrong, if anything. */
+/** Checks that the restored cluster accepts a write. Returns what went wrong, if anything. */
 async function tryWrite({ client }: RunningEtcd): Promise<string | undefined> {
   const [key, value] = [Buffer.from('/demo/first-write'), Buffer.from('after the restore')];
   try {
@@ -102,8 +102,8 @@ async function askTheSame(
       },
     };
   }
-  // The live cluster may have been compacted after the full that the restore began with. HashKV covers what a compaction leaves, so the
-  // restored cluster is compacted at the same revision before the comparison.
+  // The live cluster may have been compacted after the full snapshot on which the restore is based. HashKV depends on the compaction, so
+  // the restored cluster is compacted at the same revision before the comparison.
   const { compactRevision } = await member.hashKV(live.revision);
   if (compactRevision < live.compactRevision) await member.compact(live.compactRevision);
   const restored = await readLiveState(client, member, live.revision);

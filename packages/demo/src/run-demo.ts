@@ -21,7 +21,7 @@ export interface DemoOptions {
   etcdVersion?: string;
   seed: number;
   output: 'table' | 'json';
-  /** Called once, with the result and its text for people. */
+  /** Called once, with the result as an object and as text. */
   onReport: (report: object, text: string) => void;
 }
 
@@ -29,7 +29,7 @@ const REQUESTS_BEFORE = 1_200;
 const REQUESTS_DURING_MAX = 1_000_000;
 const REQUESTS_AFTER = 150;
 const LAG_SAMPLE_PERIOD_MS = 100;
-/** The first deltas are cut, the cluster is compacted, and more deltas follow within this time. */
+/** How long the load runs in each phase of deltas, before and after the compaction of the cluster. */
 const STREAMING_MS = 3_500;
 
 /** State of the live cluster, recorded before its loss. */
@@ -52,7 +52,10 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     if (options.keep !== true) return;
     printExamples(stage, daemon, narrator);
     await Promise.race([daemon.ended, interrupt.happened.catch(() => undefined)]);
-    narrator.chapter({ en: 'Everything is stopped and removed.', zh: '所有进程均已停止，文件已删除。' });
+    narrator.chapter({
+      en: 'All processes are stopped, and their files are deleted.',
+      zh: '所有进程均已停止，文件已删除。',
+    });
   } catch (thrown) {
     const error = firstFailure(thrown);
     const isFailure = !isEtcdOpsError(error, 'CANCELLED');
@@ -81,20 +84,21 @@ function interruption(): { happened: Promise<never>; forget(): void } {
 /** Runs all steps. Resolves to the daemon that runs at the end. */
 async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions): Promise<Daemon> {
   const live = await narrator.step(
-    { en: 'A real etcd starts', zh: '启动一个真实的 etcd' },
+    { en: 'Start a real etcd', zh: '启动一个真实的 etcd' },
     () => stage.startAtHome(),
     ({ etcd }) => `etcd ${etcd.version}`,
   );
   const load = new Load(live.client, options.seed);
 
-  narrator.chapter({ en: 'Capture', zh: '备份' });
+  narrator.chapter({ en: 'Backup', zh: '备份' });
   const { daemon, meter, operator } = await capture(stage, narrator, live, load);
   const testimony = await makeTheMistake(narrator, live, load);
 
-  narrator.chapter({ en: 'Loss', zh: '事故' });
+  narrator.chapter({ en: 'Disaster', zh: '事故' });
   await loseTheCluster(narrator, stage, live, meter, testimony);
-  await narrator.step({ en: 'The captured events become a last delta', zh: '已捕获的事件写成最后一个增量备份' }, () =>
-    operator.storeUpTo(1, testimony.newest.revision),
+  await narrator.step(
+    { en: 'Upload the captured events as a last delta', zh: '将已捕获的事件上传为最后一个增量备份' },
+    () => operator.storeUpTo(1, testimony.newest.revision),
   );
 
   narrator.chapter({ en: 'Restore', zh: '恢复' });
@@ -121,7 +125,7 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
   narrator.chapter({ en: 'Clients keep writing', zh: '客户端继续写入' });
   const lag = meter.lag();
   meter.stop();
-  await narrator.step({ en: 'The services are stopped', zh: '停止各服务' }, () => daemon.stop());
+  await narrator.step({ en: 'Stop the services', zh: '停止各服务' }, () => daemon.stop());
   const { result: fork, daemon: restarted } = await proveFork({
     stage,
     narrator,
@@ -129,11 +133,11 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
     captured: testimony.newest.revision,
   });
   const store = await narrator.step(
-    { en: 'Every stored byte is read back and checked', zh: '读回并校验已保存的每个字节' },
+    { en: 'Read back and verify every stored byte', zh: '读回并校验已保存的每个字节' },
     () => readBackStore(stage.backups),
     (facts) => {
       return {
-        en: `${facts.fulls} fulls, ${facts.deltas} deltas, ${formatBytes(facts.bytes)}`,
+        en: `${facts.fulls} full snapshots, ${facts.deltas} deltas, ${formatBytes(facts.bytes)}`,
         zh: `${facts.fulls} 个全量备份，${facts.deltas} 个增量备份，${formatBytes(facts.bytes)}`,
       };
     },
@@ -162,7 +166,7 @@ async function capture(
   load: Load,
 ): Promise<{ daemon: Daemon; meter: CaptureMeter; operator: Operator }> {
   await narrator.step(
-    { en: 'Clients write before any backup exists', zh: '尚无备份时，客户端已在写入' },
+    { en: 'Write data before any backup exists', zh: '在尚无备份时写入数据' },
     async () => {
       await load.foundation();
       await load.run({ requests: REQUESTS_BEFORE });
@@ -174,12 +178,12 @@ async function capture(
   );
   const background = new AbortController();
   const writing = load.run({ requests: REQUESTS_DURING_MAX, signal: background.signal });
-  // Awaited below; a failure before that must not count as unhandled.
+  // The promise is awaited below. Until then, a rejection must not count as unhandled.
   writing.catch(() => {});
   try {
     const daemon = await narrator.step(
       {
-        en: 'NATS and the six services start while clients keep writing',
+        en: 'Start NATS and the six services while clients keep writing',
         zh: '客户端持续写入，同时启动 NATS 和六个服务',
       },
       () => stage.startDaemon(),
@@ -188,27 +192,27 @@ async function capture(
     const operator = new Operator(daemon.bus, DEMO_CLUSTER);
     const sampling = setInterval(() => meter.sample(load.totals.revision), LAG_SAMPLE_PERIOD_MS);
     try {
-      await narrator.step(
-        { en: 'A full snapshot and deltas are stored meanwhile', zh: '其间保存一个全量备份和若干增量备份' },
-        () => streamFor(STREAMING_MS, load),
+      await narrator.step({ en: 'Upload a full snapshot and deltas', zh: '上传一个全量备份和若干增量备份' }, () =>
+        streamFor(STREAMING_MS, load),
       );
-      await narrator.step({ en: 'The cluster compacts its history', zh: '集群压缩其历史' }, () =>
+      await narrator.step({ en: 'Compact the history of the cluster', zh: '压缩集群的历史' }, () =>
         load.compact(load.totals.revision - 500),
       );
-      await narrator.step({ en: 'Another full, while events keep coming', zh: '事件不断，再做一次全量备份' }, () =>
-        operator.takeFull(),
+      await narrator.step(
+        { en: 'Take another full snapshot while writes continue', zh: '在持续写入时再做一次全量备份' },
+        () => operator.takeFull(),
       );
-      await narrator.step({ en: 'More deltas follow', zh: '继续保存增量备份' }, () => streamFor(STREAMING_MS, load));
+      await narrator.step({ en: 'Upload more deltas', zh: '继续上传增量备份' }, () => streamFor(STREAMING_MS, load));
     } finally {
       clearInterval(sampling);
     }
     background.abort();
     await writing;
     await narrator.step(
-      { en: 'The capture has caught up', zh: '备份已追上集群' },
+      { en: 'Wait until all changes are captured', zh: '等待所有变更被捕获' },
       async () => {
         await meter.reached(load.totals.revision);
-        // No event contains the TTLs: the watcher queries them, which is impossible once the etcd is gone.
+        // Events do not contain lease TTLs. The watcher has to query them, which is impossible once etcd is gone.
         await operator.leasesKnown(load.totals.revision);
       },
       () => `revision ${formatCount(load.totals.revision)}`,
@@ -219,7 +223,7 @@ async function capture(
   }
 }
 
-/** Keeps the load running for the given time; fails at once when the load has failed. */
+/** Keeps the load running for the given time. It fails immediately if the load fails. */
 async function streamFor(ms: number, load: Load): Promise<void> {
   const before = load.totals.requests;
   await new Promise((resolve) => setTimeout(resolve, ms));
@@ -231,7 +235,7 @@ async function streamFor(ms: number, load: Load): Promise<void> {
 async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load): Promise<RecordedStates> {
   const revision = load.totals.revision;
   const beforeMistake = await narrator.step(
-    { en: 'The state of the running cluster is read', zh: '读取运行中集群的状态' },
+    { en: 'Record the state of the running cluster', zh: '记录运行中集群的状态' },
     () => readLiveState(live.client, live.member, revision),
     (state) => ({
       en: `${formatCount(state.keys.size)} keys, ${state.leases.size} leases, HashKV ${state.hash}`,
@@ -239,18 +243,18 @@ async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load)
     }),
   );
   const mistake = await narrator.step(
-    { en: 'A prefix is deleted by mistake', zh: '误删一个前缀' },
+    { en: 'Delete a prefix by mistake', zh: '误删一个前缀' },
     () => load.makeTheMistake(),
     ({ deleted }) => ({ en: `${deleted} keys deleted at once`, zh: `一次删除 ${deleted} 个 key` }),
   );
   if (mistake.revision !== revision + 1) {
     throw new EtcdOpsError('ETCD_FAILED', {
-      message: `The cluster was not quiet: revision ${mistake.revision} follows ${revision}`,
+      message: `The cluster received unexpected writes: revision ${mistake.revision} follows ${revision}`,
     });
   }
   await load.run({ requests: REQUESTS_AFTER, newLeases: false });
   const newest = await narrator.step(
-    { en: 'Clients keep writing for a moment; the state is read again', zh: '客户端继续写入片刻，再次读取状态' },
+    { en: 'Write more data, and record the state again', zh: '继续写入数据，再次记录状态' },
     () => readLiveState(live.client, live.member, load.totals.revision),
     (state) => ({
       en: `${formatCount(state.keys.size)} keys, HashKV ${state.hash}`,
@@ -267,11 +271,11 @@ async function loseTheCluster(
   meter: CaptureMeter,
   { newest }: RecordedStates,
 ): Promise<void> {
-  await narrator.step({ en: 'The last events reach the stream', zh: '最后的事件进入事件流' }, () =>
+  await narrator.step({ en: 'Wait until the last events are captured', zh: '等待最后的事件被捕获' }, () =>
     meter.reached(newest.revision),
   );
   await narrator.step(
-    { en: 'etcd is killed with SIGKILL and its data removed', zh: '用 SIGKILL 终止 etcd 并删除其数据' },
+    { en: 'Kill etcd with SIGKILL, and delete its data', zh: '用 SIGKILL 终止 etcd 并删除其数据' },
     async () => {
       await live.etcd.kill();
       await rm(stage.home.dataDir, { recursive: true });
@@ -289,14 +293,14 @@ function unequal(results: readonly (RestoreResult | ForkResult)[]): EtcdOpsError
   });
 }
 
-/** With --keep: prints commands that work in any directory, regardless of PATH. */
+/** Prints the example commands for --keep. They work in any directory, regardless of PATH. */
 function printExamples(stage: Stage, daemon: Daemon, narrator: Narrator): void {
   const checkout = join(toolsDirectory(), '..', 'bin', 'etcd-ops');
   const etcdOps = existsSync(checkout) ? shellWord(checkout) : 'etcd-ops';
   const etcdctl = findBinary('etcdctl', stage.etcdVersion);
   const repository = `--bucket ${shellWord(stage.backups)} --cluster-name ${DEMO_CLUSTER}`;
   narrator.chapter({
-    en: 'Everything runs until Ctrl-C, which also removes it. Try, in another terminal:',
+    en: 'The demo keeps running until you press Ctrl-C, which also deletes its files. Try these commands in another terminal:',
     zh: '一切保持运行，按 Ctrl-C 停止并清理。可在另一个终端中尝试：',
   });
   if (etcdctl !== undefined) {

@@ -38,7 +38,7 @@ export class Stage implements AsyncDisposable {
   readonly etcdVersion: string | undefined;
   readonly #resources = new AsyncDisposableStack();
   #isRetained = false;
-  /** Ports and paths of the backed-up cluster: the same ports before its loss and after its return. */
+  /** The ports and paths of the backed-up cluster. Its replacement uses the same ports. */
   readonly home: EtcdMemberPlan;
 
   private constructor(root: string, home: EtcdMemberPlan, etcdVersion: string | undefined) {
@@ -58,7 +58,7 @@ export class Stage implements AsyncDisposable {
     return stage;
   }
 
-  /** Keeps the files after the demo; returns their path. */
+  /** Keeps the files after the demo, and returns their path. */
   retain(): string {
     this.#isRetained = true;
     return this.root;
@@ -96,12 +96,12 @@ export class Stage implements AsyncDisposable {
     });
   }
 
-  /** Starts etcd on the ports that the services know; with `dataDir`, on restored data. */
+  /** Starts etcd on the ports that the services connect to. With `dataDir`, it starts from restored data. */
   async startAtHome(dataDir?: string): Promise<RunningEtcd> {
     return await this.#start({ ...this.home, ...(dataDir === undefined ? {} : { dataDir }) });
   }
 
-  /** Starts etcd on other ports, which the services do not know. */
+  /** Starts etcd on other ports, to which the services do not connect. */
   async startElsewhere(dataDir: string): Promise<RunningEtcd> {
     const [plan] = await planMembers(1, this.root);
     return await this.#start({ ...plan!, name: this.home.name, dataDir });
@@ -122,7 +122,7 @@ export class Stage implements AsyncDisposable {
     return this.#resources.use(daemon);
   }
 
-  /** Copies the log of the services to a path that remains after cleanup; returns the path. */
+  /** Copies the log of the services to a path that remains after cleanup, and returns that path. */
   async saveLog(): Promise<string | undefined> {
     const path = join(systemFolderFor('small files'), `${basename(this.root)}.log`);
     return await copyFile(this.logFile, path).then(

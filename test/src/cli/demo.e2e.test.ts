@@ -73,7 +73,7 @@ test('--keep suggests commands that work in any directory; Ctrl-C is then a norm
   await using demo = startCli(['demo', '--keep'], { env: { ETCD_OPS_TOOLS_DIR: checkout.file('.tools') } });
   await demo.printed('tail -f');
   const said = demo.output();
-  expect(said).toMatch(/^all of it +EQUAL, /m);
+  expect(said).toMatch(/^overall +EQUAL, /m);
   expect(said.match(/^ +equal: .*, takes writes, /gm)).toHaveLength(2);
   const commands = said.split('in another terminal:\n')[1]!.trimEnd().split('\n');
   expect(commands.length, said).toBe(6);
@@ -85,7 +85,7 @@ test('--keep suggests commands that work in any directory; Ctrl-C is then a norm
   demo.child.kill('SIGINT');
   const { exitCode, stdout, stderr } = await demo.result;
   expect(exitCode, stderr).toBe(0);
-  expect(stdout).toContain('Everything is stopped and removed.');
+  expect(stdout).toContain('All processes are stopped, and their files are deleted.');
   expect(demoDirectories()).toEqual([]);
 });
 

@@ -24,7 +24,7 @@ export class BackdatedBackups {
   readonly #store: LocalStore;
   readonly #live: RunningEtcd;
   readonly #path: string;
-  /** When each revision since the last stored one was seen. */
+  /** The made-up time of each revision that is not uploaded yet. */
   #times: { revision: number; timeMs: number }[] = [];
 
   constructor(stage: Stage, live: RunningEtcd) {
@@ -37,7 +37,7 @@ export class BackdatedBackups {
     this.#times.push({ revision, timeMs });
   }
 
-  /** Stores what was seen as a delta, and a full if a time for it is given. */
+  /** Uploads the recorded changes as a delta. If `fullMs` is given, it also uploads a full snapshot with that time. */
   async store(fullMs?: number): Promise<void> {
     const { header } = await this.#live.client.maintenance.status();
     await this.#snapshot();
@@ -50,7 +50,7 @@ export class BackdatedBackups {
     const key = fullKey({ ...NAMED, revision, createdAtMs: fullMs, codec: 'none' });
     const at = new Date(fullMs).toISOString();
     const clusterId = BigInt(header.cluster_id).toString(16);
-    // An uploader writes this record before its full, so a daemon would take its absence for a loss.
+    // An uploader writes this record before its first full snapshot, so a daemon would treat a missing record as lost.
     const record = encodeClusterRecord({
       version: 1,
       kind: 'cluster',

@@ -19,33 +19,34 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
   const narrator = new Narrator(process.stdout);
   await using stage = await Stage.set({ etcdVersion });
   const live = await narrator.step(
-    { en: 'A real etcd starts', zh: '启动一个真实的 etcd' },
+    { en: 'Start a real etcd', zh: '启动一个真实的 etcd' },
     () => stage.startAtHome(),
     ({ etcd }) => `etcd ${etcd.version}`,
   );
   const newest = await narrator.step(
     {
-      en: 'The changes of a day are written, and backed up with the times of that day',
-      zh: '写入一天的变更，并按那一天的时间备份',
+      en: 'Write and back up a simulated day of changes',
+      zh: '写入并备份模拟的一天的变更',
     },
     () => simulateDay(live.client, new BackdatedBackups(stage, live), { seed, signal }),
     (revision) => ({ en: `${formatCount(revision)} revisions`, zh: `${formatCount(revision)} 个 revision` }),
   );
-  const daemon = await narrator.step({ en: 'A daemon continues these backups', zh: '守护进程接续这些备份' }, () =>
-    stage.startDaemon(),
+  const daemon = await narrator.step(
+    { en: 'Start a daemon that continues these backups', zh: '启动守护进程，接续这些备份' },
+    () => stage.startDaemon(),
   );
   const operator = new Operator(daemon.bus, DEMO_CLUSTER);
-  await narrator.step({ en: 'It takes a full snapshot of now', zh: '守护进程做一次当前的全量备份' }, async () => {
-    // Once the capture runs, the services that it needs have started.
+  await narrator.step({ en: 'Take a full snapshot of the current state', zh: '对当前状态做一次全量备份' }, async () => {
+    // Wait for capture to run, which shows that the services have started.
     await operator.leasesKnown(newest);
     await operator.takeFull();
   });
   // Only a deletion that the daemon captures itself raises an alarm.
-  await narrator.step({ en: 'Somebody deletes the namespace shop', zh: '有人删除了命名空间 shop' }, async () => {
+  await narrator.step({ en: 'Delete the namespace shop by mistake', zh: '误删命名空间 shop' }, async () => {
     await operator.storeUpTo(TIMELINE, await deleteShop(live.client));
   });
   narrator.chapter({
-    en: 'The daemon has raised an alarm. Open the link, and undelete the namespace. Ctrl+C stops and removes everything.',
+    en: 'The daemon has raised an alarm. Open the link, and undelete the namespace. Press Ctrl+C to stop the demo and delete its files.',
     zh: '守护进程已发出告警。请打开链接，找回该命名空间。按 Ctrl+C 停止并清理。',
   });
   await Promise.race([serve(daemon, stage), daemon.ended]);

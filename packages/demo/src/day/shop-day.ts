@@ -19,8 +19,8 @@ function remove(prefix: string): IRequestOp {
 }
 
 /**
- * Writes a day of a small shop into an etcd, within seconds: counters and releases.
- * @returns the last revision.
+ * Simulates a day of a small shop within seconds, by writing counters and releases into etcd.
+ * @returns The last revision.
  */
 export async function simulateDay(
   client: Etcd3,
@@ -35,7 +35,7 @@ export async function simulateDay(
     revision = Number((await client.kv.txn({ success })).header.revision);
     backups.saw(revision, timeMs);
   };
-  // The multiplier and modulus of Park and Miller.
+  // This is the Park-Miller random number generator.
   let state = (seed % 2_147_483_646) + 1;
   const below = (limit: number): number => (state = (state * 48_271) % 2_147_483_647) % limit;
 
@@ -64,8 +64,9 @@ export async function simulateDay(
 }
 
 /**
- * Deletes the namespace shop as Kubernetes does: it is marked, emptied, and removed last.
- * @returns the last revision.
+ * Deletes the namespace shop as Kubernetes does: it marks the namespace as Terminating, deletes its objects, and then deletes the
+ * namespace.
+ * @returns The last revision.
  */
 export async function deleteShop(client: Etcd3): Promise<number> {
   const steps = [

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 
 export const NAMESPACES = ['default', 'pay', 'shop'] as const;
 export const APPS = ['basket', 'checkout', 'coupons', 'images', 'mail', 'prices', 'search', 'web'] as const;
-/** The folders of the objects of each app. */
+/** The key prefixes of the objects that each app has. */
 export const KINDS = ['deployments', 'services/specs', 'configmaps', 'secrets'] as const;
 
 type Pair = readonly [key: string, value: string];
@@ -59,7 +59,7 @@ export function deploymentOf(
   ];
 }
 
-/** A namespace with its objects, as an API server stores them in JSON. */
+/** Returns a namespace and its objects, encoded in JSON as an API server stores them. */
 export function objectsOf(namespace: string): Pair[] {
   const apps = namespace === 'default' ? [] : APPS;
   return [
