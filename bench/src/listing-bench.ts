@@ -93,7 +93,7 @@ async function command(spec: StoreSpec, endpoint?: string): Promise<Listed> {
   const args = ['list', '--storage-provider', spec.provider, '--bucket', spec.bucket, '--cluster-name', LISTED_CLUSTER];
   const at = endpoint === undefined ? [] : ['--store-endpoint', endpoint, '--store-region', 'us-east-1'];
   const { wallMs, cpuMs, stdout } = await timedRun([join(root, 'bin', 'etcd-ops'), ...args, ...at], env);
-  const [, fulls = '', deltas = ''] = /([\d,]+) fulls and ([\d,]+) deltas/.exec(stdout) ?? [];
+  const [, fulls = '', deltas = ''] = /([\d,]+) full snapshots and ([\d,]+) deltas/.exec(stdout) ?? [];
   const [full, delta] = [fulls, deltas].map((count) => Number(count.replaceAll(',', '')));
   return { wallMs, cpuMs, objects: 2 * full! + delta! + 1 };
 }

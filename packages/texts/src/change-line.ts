@@ -2,9 +2,9 @@ import type { Language } from './language.ts';
 
 const FIELDS_MAX = 3;
 const VALUE_LENGTH_MAX = 40;
-/** What would break the line, or move the cursor of a terminal. */
+/** Matches the characters that would break the line or move the cursor of a terminal. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
-/** Stands for the manager of a request to the subresource `scale` that set 0 replicas: Kubernetes records none. */
+/** The placeholder for the field manager of a `scale` request that set 0 replicas. Kubernetes records no manager for such a request. */
 const UNNAMED_SCALER = 'unknown (scale)';
 
 const TEXTS = {

@@ -1,36 +1,36 @@
 import { commandPrefix } from './prefix-env.ts';
 
-/** The commands that work wherever the deployment's prefix leads. The others, such as `init` and `ui`, belong on a host. */
+/** The commands that get the deployment's prefix. The others, such as `init` and `ui`, must run directly on a host. */
 const PREFIXED_COMMANDS =
   'apply at backup check cluster compact copy deleted diff export fleet gc get hash help history import info inspect list members ' +
   'merge mirror notify pin protect recover restore rollback service setup status ui-user undelete unpin usage verify version';
 
-/** Without flags, `snapshot` means the daemon of a host. */
+/** Matches the start of a command. `snapshot` matches only with flags, because on its own it means the daemon of a host. */
 const PROGRAM = `etcd-ops (?:${PREFIXED_COMMANDS.replaceAll(' ', '|')}|snapshot(?= -))|nats req`;
-/** A command begins a line, a quotation in backquotes, a column or the text after a colon. Elsewhere, `etcd-ops` names the product. */
+/** Matches what may precede a command: the start of a line or column, a backquote or a colon. Elsewhere, `etcd-ops` is the product name. */
 const BEFORE = '(?<=^ ?|  |`|&& |(?<!etcd-ops): |：)';
-/** The arguments are matched, too, because a quoted key among them may look like a command. */
+/** Matches the arguments of a command. They must be consumed too, because a quoted key among them may look like a command. */
 const ARGUMENTS = String.raw`(?:'[^'\n]*'|\\\n|:(?! )|[^'\n:：&\x60])*`;
-/** A text in quotes is a name or a key of the user, and stays as it is. */
+/** Matches commands and quoted texts. A quoted text is a user's name or key, and is left unchanged. */
 const COMMANDS = new RegExp(String.raw`"[^"\n]*"|(?<= )'[^'\n]*'|${BEFORE}(${PROGRAM})(?![\w-])(${ARGUMENTS})`, 'gm');
 
 const COMPOSE_CLI = /^(.*\bcompose\b.*?) run (.*)\bcli$/;
 const USES_SSH = / --ssh\b| --recovery\b|^etcd-ops recover (?:cluster|member|quorum|undo)\b/;
 /**
- * With these options, the service `cli` borrows the user's name, SSH keys and agent (deploy/compose/image/start-cli.sh). There are no
- * double quotes, so that a command can be copied out of JSON.
+ * The options that give the Compose service `cli` the user's name, SSH keys and agent (see deploy/compose/image/start-cli.sh). They contain
+ * no double quotes, so that a command can be copied out of JSON.
  */
 const SSH_OPTIONS =
   '-u root -e SSH_USER=$(id -un) -v ~/.ssh:/ssh:ro ${SSH_AUTH_SOCK:+--volume=$SSH_AUTH_SOCK:/ssh-agent}';
 
-/** Returns the call of Compose, such as `docker compose -p prod`, if the prefix runs the service `cli` of deploy/compose.yaml. */
+/** Returns the Compose invocation, such as `docker compose -p prod`, if the prefix runs the service `cli` of deploy/compose.yaml. */
 export function composeCall(prefix = commandPrefix()): string | undefined {
   return COMPOSE_CLI.exec(prefix)?.[1];
 }
 
 /**
- * Rewrites the commands in a text so that they can be pasted in this deployment. Texts are written with `etcd-ops`, because they cross
- * processes and are stored. They get the prefix where they are shown.
+ * Rewrites the commands in a text so that they can be pasted in this deployment. Texts are written with plain `etcd-ops`, because they are
+ * stored and sent between processes. The prefix is added only when a text is shown.
  */
 export function withCommandPrefix(text: string, prefix = commandPrefix()): string {
   if (prefix === '') return text;

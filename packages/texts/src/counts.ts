@@ -14,10 +14,13 @@ const NOUNS_ZH = {
 /** Returns a count with its noun, such as `2 deltas`. */
 export function numberOf(count: number, noun: keyof typeof NOUNS_ZH): LocalizedText {
   const measure = noun === 'row' ? '' : '个';
-  return { en: formatNumberOf(count, noun), zh: `${formatCount(count)} ${measure}${NOUNS_ZH[noun]}` };
+  return {
+    en: formatNumberOf(count, noun === 'full' ? 'full snapshot' : noun),
+    zh: `${formatCount(count)} ${measure}${NOUNS_ZH[noun]}`,
+  };
 }
 
-/** Returns a text such as `1 full and 2 deltas`. */
+/** Returns a text such as `1 full snapshot and 2 deltas`. */
 export function fullsAndDeltas(fulls: number, deltas: number): LocalizedText {
   const [first, second] = [numberOf(fulls, 'full'), numberOf(deltas, 'delta')];
   return { en: `${first.en} and ${second.en}`, zh: `${first.zh}和 ${second.zh}` };

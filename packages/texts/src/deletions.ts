@@ -1,7 +1,7 @@
 import type { LocalizedText } from './language.ts';
 import { formatCount, formatNumberOf } from './table.ts';
 
-/** A deletion, as lists and alarms name it. */
+/** The facts from which lists and alarms describe a deletion. */
 export interface NamedDeletion {
   what: 'namespace' | 'definition' | 'release' | 'object' | 'objects' | 'key' | 'keys';
   name: string;

@@ -9,8 +9,8 @@ interface Freshness {
 }
 
 /**
- * Returns the line of a restore that says how current the backups are, without a full stop.
- * @param nowMs Adds the ages of the times. It is left out for a text that is stored and read later.
+ * Returns the line of a restore report that says how current the backups are, without a full stop.
+ * @param nowMs If given, the age of each time is added. Omit it for a text that is stored and read later.
  */
 export function describeFreshness({ backupsEnd, etcdLastSeen, copiedAt }: Freshness, nowMs?: number): LocalizedText {
   const last = formatCount(backupsEnd.revision);
@@ -19,12 +19,12 @@ export function describeFreshness({ backupsEnd, etcdLastSeen, copiedAt }: Freshn
     { en: `The backups end at revision ${last} (${end.en})`, zh: `备份止于 revision ${last}（${end.zh}）` },
   ];
   if (etcdLastSeen === null) {
-    parts.push({ en: 'it is unknown when etcd was last seen', zh: '最后一次见到 etcd 的时间未知' });
+    parts.push({ en: 'it is unknown when etcd was last seen', zh: '最后一次连上 etcd 的时间未知' });
   } else {
     const [{ en, zh }, revision] = [describeTime(etcdLastSeen.at, nowMs), formatCount(etcdLastSeen.revision)];
     parts.push({
       en: `etcd was last seen at ${en}, at revision ${revision}`,
-      zh: `最后一次见到 etcd 是在 ${zh}，当时位于 revision ${revision}`,
+      zh: `最后一次连上 etcd 是在 ${zh}，当时位于 revision ${revision}`,
     });
   }
   if (copiedAt !== undefined) {
@@ -34,7 +34,7 @@ export function describeFreshness({ backupsEnd, etcdLastSeen, copiedAt }: Freshn
   return { en: parts.map(({ en }) => en).join('; '), zh: parts.map(({ zh }) => zh).join('；') };
 }
 
-/** Times are rounded up like that of the restored state, so that one instant is not shown as two. */
+/** Formats a time and its age. It rounds up like the time of the restored state, so that the same instant is always shown the same way. */
 function describeTime(time: string, nowMs?: number): LocalizedText {
   const timeMs = Date.parse(time);
   const shown = formatReached(timeMs);

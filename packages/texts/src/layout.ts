@@ -10,7 +10,7 @@ export function displayWidth(text: string): number {
   return width;
 }
 
-/** First and last code points, from Unicode's East Asian Width. */
+/** The ranges of wide code points, from Unicode's East Asian Width. */
 const WIDE: readonly (readonly [number, number])[] = [
   [0x1100, 0x115f],
   [0x2e80, 0xa4cf],
@@ -33,11 +33,11 @@ export function padDisplay(text: string, width: number): string {
 }
 
 const CHINESE = '\\u2E80-\\uA4CF\\uF900-\\uFAFF\\uFF00-\\uFF60';
-/** These never begin a line, so they stay with what is before them. */
+/** Matches the closing punctuation that must not begin a line, so it stays with the preceding character. */
 const CLOSING = '[，。；：、！？）」]*';
 const PIECES = new RegExp(`[${CHINESE}]${CLOSING}|[^\\s${CHINESE}]+${CLOSING}|\\s+`, 'g');
 
-/** Breaks lines between words, and between any two Chinese characters; never breaks a word. */
+/** Wraps a text between words, and between any two Chinese characters. It never breaks a word. */
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let [line, lineWidth] = ['', 0];
@@ -59,7 +59,7 @@ export interface TwoColumnRow {
   right: string;
 }
 
-/** Formats a list of terms and their meaning; the meaning of a long term begins on the next line. */
+/** Formats a list of terms and their descriptions. The description of a long term begins on the next line. */
 export function twoColumns(rows: readonly TwoColumnRow[], options: { width: number; leftMax: number }): string[] {
   const left = Math.min(options.leftMax, Math.max(...rows.map((row) => displayWidth(row.left))));
   const indent = ' '.repeat(left + 4);

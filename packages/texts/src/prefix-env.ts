@@ -1,4 +1,4 @@
-/** Returns the words that replace `etcd-ops` in advised commands, or an empty string if the deployment has set none. */
+/** Returns the prefix that replaces `etcd-ops` in suggested commands, or an empty string if the deployment has set none. */
 export function commandPrefix(): string {
   return process.env['ETCD_OPS_COMMAND_PREFIX']?.trim() ?? '';
 }

@@ -13,8 +13,8 @@ export interface RestoreCommandRequest {
 }
 
 /**
- * Returns the words of the `etcd-ops restore` that does the same as a request. `placeFlags` name the backups: `--bucket`, `/backups`.
- * Options need no entry here, because a field has the name of its flag.
+ * Returns the arguments of the `etcd-ops restore` command that is equivalent to a request. `placeFlags` locate the backups, such as
+ * `--bucket /backups`. A new option needs no code here, because each field is named like its flag.
  */
 export function restoreCommandWords(placeFlags: readonly string[], request: RestoreCommandRequest): string[] {
   return ['etcd-ops', 'restore', ...placeFlags, ...restoreFlagWords(request)];
@@ -24,7 +24,7 @@ export function restoreCommandWords(placeFlags: readonly string[], request: Rest
 export function restoreFlagWords(request: RestoreCommandRequest): string[] {
   const { fromFile, skipHashCheck, fromVersion } = request;
   const { cluster, revision, timeline, dataDirs, initialCluster, token, toFile, ...rest } = request;
-  // These say which restorer does the work, and what it writes into its directory.
+  // Drop the fields that only choose a restorer and what it writes. The command has no flags for them.
   const { pool: _, startWithin: __, snapshotFile: ___, leaseUnknownTtlSeconds: seconds, ...options } = rest;
   const leaseUnknownTtl = typeof seconds === 'number' ? { leaseUnknownTtl: `${seconds}s` } : {};
   return [
@@ -42,7 +42,7 @@ export function restoreFlagWords(request: RestoreCommandRequest): string[] {
   ];
 }
 
-/** Returns the last words of that command, which name the data directories and their cluster. */
+/** Returns the last arguments of the restore command, which name the data directories and their cluster. */
 export function dataDirWords({
   dataDirs = [],
   initialCluster,
@@ -70,10 +70,10 @@ function flagWords(name: string, value: Value | readonly unknown[]): string[] {
   return value === true ? [flag] : [flag, String(value)];
 }
 
-/** `{name}` stands for the member: `/srv/restore/{name}`. */
+/** Returns a member's directory as a pattern in which `{name}` replaces the member name, such as `/srv/restore/{name}`. */
 function patternOf({ member, dataDir }: { member: string; dataDir: string }): string {
   if (dataDir.includes('{name}')) return dataDir;
-  // Folders above may contain the name, too: /srv/prod-a/a.
+  // Replace only the last occurrence, because parent folders may contain the name too, as in /srv/prod-a/a.
   const at = dataDir.lastIndexOf(member);
   return at < 0 ? dataDir : `${dataDir.slice(0, at)}{name}${dataDir.slice(at + member.length)}`;
 }

@@ -1,19 +1,21 @@
 import { formatOffset, formatWall, type Zone } from './parse/times/zones.ts';
 
-/** A quoted text or a command may hold a key that looks like a time, so those are matched first, and stay as they are. */
+/**
+ * Matches the times in a text. Quoted texts and commands are matched first and left unchanged, because a key in them may look like a time.
+ */
 const TIMES =
   /`[^`]*`|"[^"]*"|(?<![!-'*-~])\d{4}-\d\d-\d\d([T ])\d\d:\d\d:\d\d(?:\.\d{1,3})?(?:Z|[+-]\d\d:\d\d)(?![.:]?[\w/-])/g;
 
 let shownZone: Zone | undefined;
 
-/** Chooses the zone of the times that this process writes for people. Without one, they are in UTC. */
+/** Sets the time zone in which this process shows times to users. Without a zone, times are shown in UTC. */
 export function showTimesIn(zone: Zone | undefined): void {
   shownZone = zone;
 }
 
 /**
- * Moves the times of a sentence into the zone of its reader, in a form that flags take. Sentences are written in UTC, because they cross
- * processes and are stored before their reader is known.
+ * Converts the times in a message to the user's time zone, in a format that flags accept. Messages are written in UTC, because they are
+ * stored and sent between processes before the user's zone is known.
  */
 export function withShownTimes(text: string, zone = shownZone): string {
   if (zone === undefined) return text;

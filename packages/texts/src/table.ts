@@ -64,8 +64,8 @@ function lastCell(
 export { formatBytes } from '@etcd-ops/core/remedy';
 
 /**
- * 1234 -> '1,234'. For whole numbers. Does not use `toLocaleString`, whose first call would take longer than everything else that a command
- * prints.
+ * Formats an integer with thousands separators, such as `1,234`. It avoids `toLocaleString`, whose first call would take longer than
+ * printing the rest of a command's output.
  */
 export function formatCount(count: number): string {
   const digits = String(Math.abs(count));

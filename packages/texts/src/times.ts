@@ -2,7 +2,10 @@ import { formatDuration } from './table.ts';
 import type { Language } from './language.ts';
 import { withShownTimes } from './shown-zone.ts';
 
-/** `2026-11-20T09:03:11.500Z` -> `2026-11-20 09:03:11Z`, or `2026-11-20 17:03:11+08:00` after `showTimesIn`; anything but a time stays unchanged. */
+/**
+ * Formats `2026-11-20T09:03:11.500Z` as `2026-11-20 09:03:11Z`, or as `2026-11-20 17:03:11+08:00` after `showTimesIn`. Other text is
+ * returned unchanged.
+ */
 export function formatTime(iso: string): string {
   return withShownTimes(iso.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(\.\d+)?Z$/, '$1 $2Z'));
 }
@@ -15,7 +18,7 @@ export function formatReached(timeMs: number): string {
   return formatTime(new Date(Math.ceil(timeMs / 1_000) * 1_000).toISOString());
 }
 
-/** Clocks of hosts may differ by this much; `check` fails a larger difference, too. */
+/** The tolerated clock difference between hosts. `check` also fails on a larger difference. */
 const SKEW_MS_MAX = 60_000;
 
 /** Whether a recorded time is so far ahead that a clock is or was wrong. Its age is then unknown. */
@@ -44,7 +47,7 @@ const UNITS: Readonly<Record<Language, readonly [string, string, string, string]
   zh: ['秒', '分钟', '小时', '天'],
 };
 
-/** Formats a rounded time span; small negative values, caused by clock differences, count as 0. */
+/** Formats a rounded time span. Small negative values, which clock differences cause, count as 0. */
 export function formatSpan(ms: number, language: Language): string {
   const seconds = Math.max(0, ms) / 1_000;
   const [second, minute, hour, day] = UNITS[language];
@@ -54,7 +57,7 @@ export function formatSpan(ms: number, language: Language): string {
   return `${Math.round(seconds / 86_400)} ${day}`;
 }
 
-/** Formats how far a mirror is behind: a live one milliseconds, a delayed one hours. */
+/** Formats the lag of a mirror, which ranges from milliseconds for a live mirror to hours for a delayed one. */
 export function formatLag(ms: number, language: Language): string {
   return ms < 10_000 ? formatDuration(ms) : formatSpan(ms, language);
 }

@@ -7,8 +7,8 @@ export interface UsageProblem {
 }
 
 /**
- * A mistake in flags, variables or the configuration file; contains all mistakes together. It is not an EtcdOpsError, so that parsing and
- * help load nothing of the core; `reportFailure` prints it like one with the code USAGE.
+ * The error for mistakes in flags, environment variables or the configuration file. It contains all mistakes at once. It is not an
+ * EtcdOpsError, so that parsing and help do not load the core package. `reportFailure` prints it like an error with the code USAGE.
  */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
@@ -20,11 +20,11 @@ export class UsageError extends Error {
   }
 }
 
-/** Thrown by the parser of a value; describes a valid value. */
+/** The error that a value parser throws. Its message describes a valid value. */
 export class ValueError extends Error {
   override readonly name = 'ValueError';
   readonly said: LocalizedText;
-  /** The value holds a password: messages must not repeat it. */
+  /** Whether the value contains a password, which messages must not repeat. */
   readonly isSecret: boolean;
 
   constructor(said: LocalizedText, { isSecret = false }: { isSecret?: boolean } = {}) {

@@ -18,7 +18,7 @@ function later({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningFacts<'m
 const storedConfiguration = (unpack: string[] | undefined, say: Surface): string =>
   unpack === undefined
     ? '这些备份中没有当时的主机文件，请使用你自己保存的配置。'
-    : `持有能打开主机文件的密钥时，可用 ${say.command('restore', '--files-to', 'files', ...unpack)} 解出当时的配置。`;
+    : `若持有能解密主机文件的密钥，可用 ${say.command('restore', '--files-to', 'files', ...unpack)} 解出当时的配置。`;
 
 const backupsEnd = ({ revision, endAt }: { revision: number; endAt?: string }): string =>
   `备份止于 revision ${revision}${endAt === undefined ? '' : `（${endAt}）`}`;
@@ -32,7 +32,7 @@ const megabytes = (bytes: number): string =>
   `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: bytes < 1e6 ? 3 : 1 })} MB`;
 
 const droppedHistory = ({ revision, rows, bytes }: WarningFacts<'historyCutToSize'>): string =>
-  `revision ${revision} 之前的历史不写入数据库（${rows.toLocaleString('en-US')} 行，${megabytes(bytes)}）`;
+  `revision ${revision} 之前的历史不写入数据库（${rows.toLocaleString('en-US')} 条变更，${megabytes(bytes)}）`;
 
 const STILL_IN_BACKUPS = '这些历史仍在备份中，`get`、`diff` 和 `undelete` 均可读取；--keep-history all 会一并恢复。';
 
@@ -40,7 +40,7 @@ const quotaOf = ({ quotaBytes, isQuotaAssumed }: WarningFacts<'historyOverQuota'
   `${isQuotaAssumed ? ' etcd 的默认配额' : '配额'} ${megabytes(quotaBytes)}`;
 
 const WITHOUT_LOG =
-  '如果该 etcd 是被强制终止的，最后时刻的写入只存在于日志中，此处没有。要找回它们，请复制整个 `member` 目录（单独的 --wal-dir 放到 `member/wal`），再从其中的 `member/snap/db` 恢复。';
+  '如果该 etcd 是被强制终止的，最后的写入只存在于预写日志（WAL）中，不在此结果中。要找回它们，请复制整个 `member` 目录（单独的 --wal-dir 放到 `member/wal`），再从其中的 `member/snap/db` 恢复。';
 
 const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: Surface) => string } = {
   markedForRemoval: ({ count, key }) =>
@@ -48,12 +48,12 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   onlyPrefixes: ({ prefixes, count }) =>
     `数据库只包含 ${prefixes.join('、')} 之下的 ${count} 个 key，不含历史。若集群配置了 etcd 用户与角色，它们会全部保留。`,
   pinnedWhileMarked: ({ count }) =>
-    `其中 ${count} 个对象此前已标记为待删除，正在进行的清理可能仍会删除它们。请在一分钟后运行 \`list\`，确认该 revision 仍可恢复。`,
+    `其中 ${count} 个对象此前已标记为待删除，正在进行的垃圾回收可能仍会删除它们。请在一分钟后运行 \`list\`，确认该 revision 仍可恢复。`,
   recordNotRenewed: ({ problem }) => `目标仍保留旧的 cluster.json，其中可能有已停用的密钥：${problem}`,
   damagedNotUsed: ({ key, problem }) => `${key} 已损坏，未使用：${problem}`,
   doubtedNotUsed: (facts) => `未使用 ${objects(facts)}：它未通过验证（${facts.reason}）。`,
   doubtedNeeded: (facts) =>
-    `存疑：该计划需要 ${objects(facts)}，但它未通过验证（${facts.reason}）。详见 \`verify --prove\`。`,
+    `该计划需要 ${objects(facts)}，但它未通过验证（${facts.reason}）。详见 \`verify --prove\`。`,
   moreCaptured: (facts) =>
     `备份中还有更新的内容：${later(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
   clusterRunning: ({ cluster, revision }) =>
@@ -65,7 +65,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   changesNotStored: (facts, say) => {
     const { timeline, revision, captured, reached, isPaused, reason, hosts = [] } = facts;
     const place = hosts.length === 0 ? 'NATS 中' : `${hosts.join(' 或 ')} 上`;
-    const remedy = `变更可能仍在 ${place}等待，也可能只存在于 etcd 自己的数据中。要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的故障，然后重新执行。`;
+    const remedy = `变更可能仍在 ${place}等待上传，也可能只存在于 etcd 自己的数据中。要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的故障，然后重新执行。`;
     if (reached !== undefined) {
       return `缺少最新的变更：etcd 在 ${reached.at} 已到达 revision ${reached.revision}，而${backupsEnd(facts)}${reason && `；原因：${reason}`}。${remedy}`;
     }
@@ -76,14 +76,14 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
         : captured.timeline === timeline
           ? `缺少最新的变更：revision ${revision + 1} 至 ${captured.revision} 已被捕获，但`
           : `缺少最新的变更：时间线 ${captured.timeline} 已捕获到 revision ${captured.revision}，但`;
-    return `${missing}尚未写入存储（${reason}）。要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的 uploader 或存储故障，然后重新执行。`;
+    return `${missing}尚未上传（${reason}）。要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的 uploader 或存储故障，然后重新执行。`;
   },
   writerUnreachable: ({ cluster, place, reason, heard }) =>
-    `${cluster} 最新的变更可能仍在 ${place} 中等待，因而不在此结果中（${reason}）。守护进程或多集群服务恢复运行后会保存它们，因此请在恢复后的 etcd 接受写入之前启动它。${heard === undefined ? '' : `${heard.host} 上的守护进程最后一次活动是在 ${heard.at}。`}`,
+    `${cluster} 最新的变更可能仍在 ${place} 中等待上传，因而不在此结果中（${reason}）。守护进程或多集群部署恢复运行后会上传它们，因此请在恢复后的 etcd 接受写入之前启动它。${heard === undefined ? '' : `${heard.host} 上的守护进程最后一次活动是在 ${heard.at}。`}`,
   writerSilent: (facts) =>
-    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，${backupsEnd(facts)}。之后的变更可能仍在等待，因而不在此结果中。要取回它们，${howToStore(facts)}，然后重新执行。此后，只有 etcd 自己的数据可能包含更多变更。`,
+    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，${backupsEnd(facts)}。之后的变更可能仍在等待上传，因而不在此结果中。要取回它们，${howToStore(facts)}，然后重新执行。此后，只有 etcd 自己的数据可能包含更多变更。`,
   writerWithoutEtcd: (facts) =>
-    `${facts.heard.host} 上的守护进程最后一次得到 etcd 的应答是在 ${facts.heard.at}，早于它自己的重启；${backupsEnd(facts)}。若 etcd 在该守护进程停止期间接受过写入，这些写入只存在于 etcd 自己的数据中。`,
+    `${facts.heard.host} 上的守护进程最后一次收到 etcd 的响应是在 ${facts.heard.at}，早于它自己的重启；${backupsEnd(facts)}。若 etcd 在该守护进程停止期间接受过写入，这些写入只存在于 etcd 自己的数据中。`,
   timeInFuture: ({ time }) =>
     `【该时间在未来】${time} 尚未到来，因此该状态含有最新的变更，包括你想撤销的那些。请检查日期与时区。`,
   clocksDiffer: ({ host, aheadSeconds }) =>
@@ -134,7 +134,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `备份中有告警 ${alarms.join('、')}：执行 \`etcdctl alarm disarm\` 之前，新集群拒绝写入，/health 也会失败。--clear-alarms 可清除告警。`,
   historyCutToSize: (facts) =>
     `${droppedHistory(facts)}，以使数据库保持备份所示的大小：备份没有记录集群在该 revision 时压缩到了何处。${STILL_IN_BACKUPS}`,
-  historyCutToQuota: (facts) => `${droppedHistory(facts)}，否则配额之内没有写入的空间。${STILL_IN_BACKUPS}`,
+  historyCutToQuota: (facts) => `${droppedHistory(facts)}，否则配额之内没有可供写入的空间。${STILL_IN_BACKUPS}`,
   historyOverQuota: (facts) =>
     `数据库为 ${megabytes(facts.bytes)}，超过了${quotaOf(facts)}，etcd 将拒绝写入。请少保留一些历史（--keep-history），或用 --quota-backend-bytes=${facts.neededBytes} 启动 etcd。`,
   liveKeysOverQuota: (facts) =>
@@ -154,7 +154,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   replacesOtherCluster: ({ own, backedUp }) =>
     `旧数据属于集群 ${own}，而备份属于集群 ${backedUp}。启动 etcd 之前请检查 --cluster-name。`,
   replacesNewerData: ({ revision }) =>
-    `旧数据已到 revision ${revision}，而备份中还没有它。若所需的写入尚待运行中的守护进程保存，请在下一次增量备份后重新恢复。`,
+    `旧数据已到 revision ${revision}，而备份中还没有它。若所需的写入尚待运行中的守护进程上传，请在下一次增量备份后重新恢复。`,
   sameFileForOthers: ({ hasLog, ask }) =>
     `其他成员都必须从同一${hasLog ? '文件和日志' : '文件'}恢复到相同的 revision：${ask}`,
   logMissing: () => `文件旁没有日志：${WITHOUT_LOG}`,
@@ -191,7 +191,7 @@ export function warningTexts(warning: Warning, say = PLAIN_SURFACE): LocalizedTe
   return { en: withShownTimes(warning.textOn(say)), zh: withShownTimes(chinese(warning, say) ?? warning.text) };
 }
 
-/** Translates the warnings of an answer. Those of an older service have no ids, and a newer one may have others: they stay English. */
+/** Translates the warnings of a response. Warnings stay in English if an older service sent no ids, or a newer service sent unknown ids. */
 export function sentWarningsIn(language: Language, { warnings, warningFacts = [] }: SentWarnings): string[] {
   return warnings.map((text, index) => {
     const known = warningFacts[index];

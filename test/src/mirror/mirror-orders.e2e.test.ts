@@ -86,7 +86,7 @@ describe('orders for a mirror', skipFor(reason), () => {
     await backUp('cron');
     await runOnce('cron');
     const tooFar = await runCli(mirrorOf('cron', 'promote', '99999', '--from-repository'), CHINESE);
-    expect(tooFar.stderr).toContain('`etcd-ops mirror resume` 可撤回该指令');
+    expect(tooFar.stderr).toContain('`etcd-ops mirror resume` 可撤回该请求');
     expect(tooFar.stderr).toContain('ordered to end at revision 99999');
     expect(await statusAfter('cron', 'status')).toMatchObject({ promoteAt: 99_999 });
     expect(await statusAfter('cron', 'resume')).not.toHaveProperty('promoteAt');

@@ -85,7 +85,9 @@ describe('the safeguards of an EtcdBackup', skipFor(missingForChart()), () => {
   test('a retention of a minute waits for its confirmation', async () => {
     await declare({ retention: { keepWithin: '1m' } });
     const message = await untilHealthSays('confirm-retention');
-    expect(message).toMatch(/Recorded: the newest 7 fulls.* New: fulls no older than 1m.* holds until \d{4}-/);
+    expect(message).toMatch(
+      /Recorded: the newest 7 full snapshots.* New: full snapshots no older than 1m.* holds until \d{4}-/,
+    );
     await annotateAs(message);
     await untilHealthSays('can be restored');
     expect(standingRetentions(await record(), Date.now())).toEqual([]);

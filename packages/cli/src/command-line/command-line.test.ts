@@ -141,7 +141,7 @@ describe('a value', () => {
     { line: ['--time', '2026-11-20 06:00 CST'], says: 'CST is ambiguous' },
     { line: ['--time', '2026-11-31T06:00:00Z'], says: 'There is no day 2026-11-31.' },
     { line: ['--time', '11-12-2026 06:00Z'], says: '11-12 is ambiguous' },
-    { line: ['--time', '2026-11-20T25:00:00Z'], says: 'A time of day lies between' },
+    { line: ['--time', '2026-11-20T25:00:00Z'], says: 'A time of day must be between' },
     { line: ['--target', '2.3'], says: 'It is one of 3.4, 3.5, 3.6' },
     { line: ['--data-dir', ''], says: 'It must not be empty.' },
     { line: ['--data-dir'], says: '--data-dir needs a value | Write --data-dir <path>' },

@@ -55,7 +55,7 @@ test('lists ranges, stale fulls, the deltas of each full, forks, gaps and damage
   expect(text).toMatch(/^ +1 +100 +150 +2026-11-20 06:01:40Z +2026-11-20 06:02:30Z$/m);
   expect(text).toMatch(/^ +1 +100 +2026-11-20 06:01:40Z +2\.0 MB +1, 1\.5 kB +not tested +生产\/t00000001/m);
   expect(text).toMatch(/^ +1 +200 .*MB +1, 1\.5 kB +not tested +stale +生产/m);
-  expect(text).toContain('3 fulls and 2 deltas, 6.0 MB');
+  expect(text).toContain('3 full snapshots and 2 deltas, 6.0 MB');
   expect(text).toMatch(/^Timeline 2: begun at revision 180, because the cluster did not continue/m);
   expect(text).toMatch(/^Gap: timeline 1, revisions 201 onwards/m);
   expect(text).toMatch(/^Gap: timeline 1, revisions 151 to 199 cannot be restored$/m);
@@ -142,12 +142,15 @@ test('a comparison without a key is no doubt, and a proof that cannot be read is
   const list = (...more: string[]) => typeCommand(listCommand, ...backups.flags, ...more);
   for (let second = 0; second < 7; second++) await write(second, { isUnreadable: true });
   for (const more of [[], ['--all']]) {
-    expect(await list('-o', 'table', ...more)).not.toMatch(/comparison|unconfirmed|passed/);
+    expect(await list('-o', 'table', ...more)).not.toMatch(/consistency check|not yet compared|passed/);
   }
   expect(listSchema.parse(JSON.parse(await list())).proofs.all).toHaveLength(7);
 
   await write(7, { problem: 'A delta is damaged' });
-  expect((await list('-o', 'table')).match(/unconfirmed|never proven/g)).toEqual(['unconfirmed', 'never proven']);
+  expect((await list('-o', 'table')).match(/not yet compared|never proven/g)).toEqual([
+    'not yet compared',
+    'never proven',
+  ]);
   await store.put(await write(8, { proof: 'chain', verdict: 'ok' }), Buffer.from('{'));
   expect(await list('-o', 'table')).toContain('proof unknown');
   const { printed } = await tryCommand(checkCommand, '--no-etcd', ...backups.flags, '-o', 'table');

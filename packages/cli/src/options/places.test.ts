@@ -46,9 +46,9 @@ test.each([
 });
 
 test.each([
-  ['s3://b', 'Local', /is a place of the provider S3, and the provider is set to Local/],
-  ['s3:///b?x', undefined, /holds no query/],
-  ['s3：//etcd', 'Local', /is a place of the provider S3/],
+  ['s3://b', 'Local', /is a location of the provider S3, but the provider is set to Local/],
+  ['s3:///b?x', undefined, /must not contain a query/],
+  ['s3：//etcd', 'Local', /is a location of the provider S3/],
   ['az://acme.blob.core.windows.net', undefined, /write az:\/\/acme.blob.core.windows.net\/bucket/],
   ['acme.blob.core.windows.net/etcd', undefined, 'write az://acme.blob.core.windows.net/etcd.'],
   ['arn:aws:s3:::etcd-backups', undefined, 'write s3://etcd-backups.'],
@@ -60,11 +60,11 @@ test.each([
   ['10.0.0.5:9000/etcd', undefined, /the address as the endpoint/],
   ['s3://minio:9000/etcd', undefined, /the address as the endpoint/],
   ['minio.example.com/etcd', undefined, /the address as the endpoint/],
-  ['backup@nas:/srv/etcd', undefined, /a folder of another host/],
-  ['s3://', undefined, /names no bucket/],
+  ['backup@nas:/srv/etcd', undefined, /a folder on another host/],
+  ['s3://', undefined, /has no bucket name/],
   ['az://', undefined, /write az:\/\/bucket/],
-  ['swift://b', undefined, /swift:\/\/ is a store that etcd-ops cannot reach/],
-  ['minio:b', undefined, /speaks S3: write s3:/],
+  ['swift://b', undefined, /swift:\/\/ is not a supported store/],
+  ['minio:b', undefined, /is S3-compatible: write s3:/],
   ['https://b.oss-cn-hangzhou.aliyuncs.com', undefined, /the address of a store/],
 ] as const)('%s with the provider %s is refused', (text, provider, reason) => {
   expect(() => parsePlace(text, provider)).toThrow(ValueError);
@@ -130,7 +130,7 @@ describe('on the command line', () => {
     'DefaultEndpointsProtocol=https;AccountName=acme;AccountKey=SECRET',
   ])('%s is refused without repeating its secret', async (bucket) => {
     const said = await remedyOf(snapshotCommand, ['--bucket', bucket]);
-    expect(said).toContain('holds no query');
+    expect(said).toContain('must not contain a query');
     expect(said).not.toContain('SECRET');
   });
 
@@ -150,7 +150,7 @@ describe('a folder whose literal name an earlier version used', () => {
       const now = join(dir.path, 'elsewhere');
       expect(oldBucket(written, now, dir.path)).toBeUndefined();
       repository(join(dir.path, written));
-      expect(oldBucket(written, now, dir.path)?.remedy.en).toContain(`Use them with --bucket ./${written}.`);
+      expect(oldBucket(written, now, dir.path)?.remedy.en).toContain(`Use these backups with --bucket ./${written}.`);
     }
   });
 
@@ -180,7 +180,7 @@ describe('a folder whose literal name an earlier version used', () => {
     mkdirSync(join(dir.path, '=22prod=22', 't00000001'), { recursive: true });
     const line = ['--bucket', dir.path, '--cluster-name', '"prod"'];
     expect(await remedyOf(snapshotCommand, line)).toContain(
-      `mv ${dir.path}/=22prod=22 ${dir.path}/prod. Read them: --cluster-name =22prod=22.`,
+      `mv ${dir.path}/=22prod=22 ${dir.path}/prod. To read them: --cluster-name =22prod=22.`,
     );
     writeFileSync(join(dir.path, 'prod'), '');
     expect(await optionsOf(snapshotCommand, ['--bucket', dir.path, '--cluster-name', 'prod'])).toMatchObject({

@@ -29,6 +29,6 @@ test.each([
 test('a count of one is in the singular', async () => {
   const { settings } = await read('--keep-last 1 --keep-daily 1 --keep-weekly 2');
   expect(describePolicy(settings)).toContain(
-    ': the newest full, the newest full of 1 day, the newest full of each of 2 weeks (',
+    ': the newest full snapshot, the newest full snapshot of 1 day, the newest full snapshot of each of 2 weeks (',
   );
 });

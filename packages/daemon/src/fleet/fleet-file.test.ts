@@ -246,8 +246,8 @@ test('a value in an unknown notation is refused with a description of valid ones
     ),
   ).toEqual([
     expect.stringMatching(/line 12: the cluster prod: snapshots\.deltaPeriodMs: A duration looks like 10s/),
-    expect.stringMatching(/the cluster te"st: name: The name of a cluster holds no quotation marks/),
-    expect.stringMatching(/the cluster te"st: endpoints\.0: .* is a socket on this host/),
+    expect.stringMatching(/the cluster te"st: name: A cluster name must not contain quotation marks/),
+    expect.stringMatching(/the cluster te"st: endpoints\.0: .* is a Unix socket/),
   ]);
   expect(problems(`clusters: [{ name: ${'集'.repeat(40)} }]`)).toContainEqual(expect.stringMatching(/is too long/));
 });

@@ -37,8 +37,8 @@ export function describeFailure(error: EtcdOpsError, language: Language = 'en'):
 }
 
 /**
- * Describes an error in both languages. The English texts are those that were thrown. The Chinese ones come from the code and the facts,
- * unless the error brings its own.
+ * Describes an error in both languages. The English texts come from the error itself. The Chinese texts are built from its code and facts,
+ * unless the error has its own.
  */
 export function failureTexts(error: EtcdOpsError, say = PLAIN_SURFACE): FailureTexts {
   const { what, why, remedy } = MIRROR_ZH[error.facts['ofMirror'] ?? ''] ?? FAILURES_ZH[error.code];
@@ -65,7 +65,7 @@ export function generalTexts(code: ErrorCode): Omit<FailureTexts, 'message'> {
   return { why: { en: cause, zh: translated.why }, remedy: { en: remedy, zh: renderSentence(translated.remedy, {}) } };
 }
 
-/** The message in both languages, for a line of a report. Details that have no translation follow in English. */
+/** Returns the message in both languages, for one line of a report. Details that have no translation are appended in English. */
 export function failureLine(error: EtcdOpsError): LocalizedText {
   const message = failureTexts(error).message.zh;
   if (error.facts['messageZh'] !== undefined) return { en: error.message, zh: message };
@@ -86,7 +86,9 @@ function reasonOf(error: EtcdOpsError): string | undefined {
   return reasons.findLast((reason) => reason !== '' && !mainMessage.includes(reason) && !OPENSSL_LINE.test(reason));
 }
 
-/** `40CDC992F17F0000:error:0A00045C:SSL routines:...`: the message already explains it in plain words. */
+/**
+ * Matches a raw OpenSSL error, such as `40CDC992F17F0000:error:0A00045C:SSL routines:...`. The message already explains it in plain words.
+ */
 const OPENSSL_LINE = /^[0-9A-F]+:error:/;
 
 /** Describes the innermost cause that is a system error. */

@@ -25,7 +25,7 @@ export const ETCD_ZH = {
   ETCD_COMPACTED: remote(
     '所需的 revision 已被 etcd 压缩',
     'etcd 已压缩该 revision。',
-    '新的全量备份将成为基础，无需手动处理。',
+    '后续备份将以新的全量备份为基础，无需手动处理。',
   ),
   ETCD_NO_LEADER: remote('集群没有 leader', '集群失去了法定人数（quorum）。', '请恢复法定人数；之后会自动继续捕获。'),
   ETCD_NO_LOGIN: remote(
@@ -59,7 +59,7 @@ export const ETCD_ZH = {
   SNAPSHOT_INCOMPLETE: remote('快照数据流不完整', '快照数据流在末尾哈希之前中断。', '会自动重试；没有保存任何内容。'),
   UNDELETE_INCOMPLETE: remote(
     '未能全部恢复到运行中的集群',
-    '部分内容未被写入、被其他写入者修改，或写入后再次消失。',
+    '部分内容未能写入、已被其他客户端修改，或写入后又被删除。',
     '请重新执行同一命令：它会列出当前的差异。',
   ),
   KUBERNETES_FAILED: remote(
@@ -69,7 +69,7 @@ export const ETCD_ZH = {
   ),
   ROLLBACK_INCOMPLETE: remote(
     '未能在运行中的集群上全部回滚',
-    '部分内容未被写入、被其他写入者修改，或尚未删除完毕。',
+    '部分内容未能写入、已被其他客户端修改，或尚未删除完毕。',
     '请重新执行同一命令：它会列出当前的差异。',
   ),
   MEMBER_CHANGE_REFUSED: {
@@ -79,12 +79,12 @@ export const ETCD_ZH = {
   },
   DEFRAG_REFUSED: remote(
     '现在不能做碎片整理',
-    '碎片整理会让一个成员暂停，因此需要集群健康、磁盘有空间，且没有正在进行的全量备份。',
+    '碎片整理会让一个成员暂停，因此需要集群健康、磁盘空间充足，且没有正在进行的全量备份。',
     '请先解决详情中的问题，然后重试。',
   ),
   CLUSTER_FORKED: remote(
-    '集群与已捕获的历史不一致',
-    '集群的历史没有从已捕获的数据延续。',
+    '集群的历史与已捕获的历史分叉',
+    '集群当前的历史不是已捕获数据的延续。',
     '会自动开始新的时间线；之前的时间线仍可恢复。',
   ),
 } satisfies Partial<Record<ErrorCode, FailureSentences>>;

@@ -1,7 +1,7 @@
 import type { MirrorFailure } from '@etcd-ops/core';
 import type { FailureSentences } from './sentence.ts';
 
-const END_BEFORE = '若要阻止它到达目标，可在它之前结束镜像：`etcd-ops mirror promote REVISION`。';
+const END_BEFORE = '若要阻止该变更写入目标，可在它之前结束镜像：`etcd-ops mirror promote REVISION`。';
 
 /**
  * Chinese descriptions of the failures of `etcd-ops mirror` that have a general error code, keyed by their fact `ofMirror`. The remedy of
@@ -45,13 +45,13 @@ export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
     remedy: (_, say) => `请运行 \`etcd-ops mirror pause\`，待 ${say.command('list')} 显示该时间线后重试。`,
   },
   'skip-not-replayed': {
-    what: '无法跳过：镜像得不到逐条的变更',
+    what: '无法跳过：镜像无法获取逐条的变更',
     why: '镜像只能复制之后的某个状态，其中已包含此变更。',
     remedy: `请在源上撤销它（删除用 \`etcd-ops undelete\`）。${END_BEFORE}`,
   },
   'skips-too-many': {
-    what: ({ count }) => `一个镜像最多保存 ${count} 条尚未经过的跳过指令`,
-    why: '所有指令保存在目标的同一个 key 中。',
+    what: ({ count }) => `一个镜像最多保存 ${count} 个尚未生效的跳过请求`,
+    why: '所有跳过请求保存在目标的同一个 key 中。',
     remedy: '请用 --deletions-below 按前缀跳过删除。',
   },
   pattern: {
@@ -66,12 +66,12 @@ export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
   },
   'end-in-future': {
     what: '所给的时间尚未到来',
-    why: '只能在已经过去的时刻结束镜像。',
+    why: '只能在已经过去的时间点结束镜像。',
     remedy: '请给出已经过去的时间；不给时间则为最新状态。',
   },
   'time-not-stored': {
     what: ({ end }) => `镜像未被提升：备份止于 revision ${end}`,
-    why: '所给时间之前的变更可能尚未保存。',
+    why: '所给时间之前的变更可能尚未上传。',
     remedy: ({ end }) =>
       `请排除 \`etcd-ops status\` 报告的问题后重试。若不需要这些变更，请运行 \`etcd-ops mirror promote ${end}\`。`,
   },
@@ -83,13 +83,13 @@ export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
   'end-not-stored': {
     what: '备份无法使镜像到达指定的结束位置',
     why: '该 revision 尚未写入备份，或已被清理。',
-    remedy: '请在下次备份之后重试，或改用其他 revision；`etcd-ops mirror resume` 可撤回该指令。',
+    remedy: '请在下次备份之后重试，或改用其他 revision；`etcd-ops mirror resume` 可撤回该请求。',
   },
   'end-not-reached': {
-    what: ({ position }) => `镜像未在 --wait 之内到达，目前位于 revision ${position}`,
+    what: ({ position }) => `镜像未能在 --wait 指定的时间内到达结束位置，目前位于 revision ${position}`,
     why: '镜像没有运行、仍在追赶，或无法访问源。',
     remedy: ({ position }) =>
-      `运行中的镜像到达后即被提升；若没有镜像在运行，请加上 --from-repository。若源已丢失，可用 \`etcd-ops mirror promote ${position}\` 在当前位置结束。\`etcd-ops mirror resume\` 可撤回该指令。`,
+      `运行中的镜像到达后即被提升；若没有镜像在运行，请加上 --from-repository。若源已丢失，可用 \`etcd-ops mirror promote ${position}\` 在当前位置结束。\`etcd-ops mirror resume\` 可撤回该请求。`,
   },
   mixed: {
     what: '镜像正处于两个状态之间',

@@ -10,7 +10,7 @@ export interface FailureSentences {
   remedy: Sentence;
 }
 
-/** Returns `：x` for the first known value, to follow a sentence; '' when there is none. */
+/** Returns `：x` for the first defined value, to be appended to a sentence. Returns an empty string if no value is defined. */
 export function at(...values: FailureFacts[string][]): string {
   const known = values.find((value) => value !== undefined && value !== '');
   return known === undefined ? '' : `：${known}`;

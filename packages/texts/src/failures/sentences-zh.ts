@@ -84,7 +84,7 @@ const REPOSITORY = {
   HOST_FILES_MISSING: {
     what: ({ host, hosts }) =>
       `备份中没有主机${host === undefined ? '' : ` ${host} `}的文件${hosts === undefined || hosts === '' ? '' : `，只有：${hosts}`}`,
-    why: '该时刻之前的全量备份旁没有该主机的文件。',
+    why: '该时间点之前的全量备份旁没有该主机的文件。',
     remedy: ({ hosts }, say) =>
       hosts === undefined || hosts === ''
         ? `请用 \`snapshot --with-files\` 备份；${say.command('list')} 显示已有的文件。`
@@ -109,7 +109,7 @@ const IN_USE: FailureSentences = {
       : `仓库 ${cluster} 正被 ${host} 上的守护进程使用，它备份的是集群 ${clusterId}`,
   why: '另一个守护进程正以同一名称备份它的集群，两者可能不是同一个集群。',
   remedy: ({ minutes }) =>
-    `若是另一个集群，请用 --cluster-name 指定单独的名称；若是同一集群，请在对方存储下一个增量后重试。${minutes === undefined ? '' : `若对方此时已不再运行，最迟 ${minutes} 分钟后会自动接管。`}`,
+    `若是另一个集群，请用 --cluster-name 指定单独的名称；若是同一集群，请在那个守护进程上传下一个增量备份后重试。${minutes === undefined ? '' : `若那个守护进程已停止运行，最迟 ${minutes} 分钟后会自动故障转移。`}`,
 };
 
 const TARGET = {
@@ -118,7 +118,7 @@ const TARGET = {
     what: () => '存储中的备份已消失',
     why: '本地存储的目录中已没有任何备份，例如其磁盘不再挂载。',
     remedy:
-      '请重新挂载磁盘，在此之前新的变更会暂存等待。若备份已无法找回，请带上守护进程的参数执行 `etcd-ops snapshot --once` 重新开始。若有异地副本，请先把它复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。',
+      '请重新挂载磁盘，在此之前新的变更会保留在本机，等待上传。若备份已无法找回，请带上守护进程的参数执行 `etcd-ops snapshot --once` 重新开始。若有异地副本，请先把它复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。',
   },
   CRITICAL_PROBLEM: {
     what: () => '存在严重问题',
@@ -132,13 +132,13 @@ const TARGET = {
   },
   NOTIFICATION_REFUSED: {
     what: () => '接收方未接受通知',
-    why: '接收方没有应答，或拒绝了这条消息。',
+    why: '接收方没有响应，或拒绝了这条消息。',
     remedy: '请检查其地址、格式和密钥。',
   },
   KEYS_LOST: {
     what: () => '大部分 key 突然消失，或 endpoints 已属于另一个集群',
     why: '新的全量备份比前一个少了一半以上的 key，或集群 ID 已改变。',
-    remedy: '若非本意，请恢复到之前的状态；若是有意为之，请用 `etcd-ops unpin` 解除对旧状态的保留。',
+    remedy: '若非本意，请恢复到之前的状态；若是有意为之，请用 `etcd-ops unpin` 取消对旧状态的固定。',
   },
   BACKUP_OF_OTHERS: {
     what: ({ path }) => `最新的备份属于另一个集群${at(path)}`,
@@ -228,8 +228,8 @@ const HOUSE = {
         : '请启动 `etcd-ops snapshot`，或用 --state-dir 指定它的状态目录。',
   },
   BUS_FENCED: {
-    what: '该集群的事件流中出现了另一个写入者的消息',
-    why: '事件流同时有两个写入者。',
+    what: '该集群的事件流中出现了另一个进程写入的消息',
+    why: '有两个进程同时写入该事件流。',
     remedy: '写入会自动恢复；若反复出现，请检查是否只配置了一个 owner。',
   },
   BUS_MESSAGE_INVALID: {
@@ -249,8 +249,8 @@ const HOUSE = {
     remedy: '请确认命名空间存在，且当前用户有权对该 Secret 执行 get、create 和 patch。',
   },
   PROOF_FAILED: {
-    what: ({ step }) => (step === undefined ? '校验失败：应当一致的内容不一致' : '试恢复未通过'),
-    why: '两份应当相同的内容不一致，或试恢复未通过。',
+    what: ({ step }) => (step === undefined ? '验证失败：应当一致的数据不一致' : '恢复测试未通过'),
+    why: '两份应当相同的内容不一致，或恢复测试未通过。',
     remedy: ({ step }) =>
       step === undefined ? '不要依赖所指的对象；请重新做全量备份并检查集群。' : '处理方法见上面的各条结果。',
   },
@@ -312,14 +312,14 @@ const HOUSE = {
   },
   HOST_FILES_REFUSED: {
     what: ({ path, problem }) => `无法备份主机文件${at(path)}：${HOST_FILE_PROBLEMS[String(problem)] ?? '无法读取'}`,
-    why: '--with-files 中的文件必须存在、可读、静止，并且是普通文件、目录或符号链接：单个不超过 16 MiB，总共不超过 32 MiB 和 10000 个。',
+    why: '--with-files 中的文件必须存在、可读、读取期间不再变化，并且是普通文件、目录或符号链接：单个不超过 16 MiB，总共不超过 32 MiB 和 10000 个。',
     remedy:
       '请修改 --with-files，只指定证书、密钥、配置和清单，或用 --files-exclude 排除该文件；必要时以 root 运行。etcd 的备份不受影响。',
   },
   SPOOL_FULL: {
     what: ({ path }) => `快照暂存目录空间不足${at(path)}`,
     why: '快照上传前需先写入本地磁盘，但磁盘空间不足。',
-    remedy: '请在该处释放空间，或将 ETCD_OPS_SPOOL_DIR 设为更大的磁盘；守护进程会自动重试。',
+    remedy: '请释放该磁盘的空间，或将 ETCD_OPS_SPOOL_DIR 设为更大磁盘上的目录；守护进程会自动重试。',
   },
   MEMORY_FULL: {
     what: '内存不足',
@@ -329,7 +329,7 @@ const HOUSE = {
   SPOOL_DAMAGED: {
     what: ({ path }) => `暂存的快照文件已损坏${at(path)}`,
     why: '待上传的快照与写入本地磁盘时的内容不一致。',
-    remedy: '没有保存任何内容，守护进程会自动重试；请检查本机的磁盘和内存。',
+    remedy: '没有上传任何内容，守护进程会自动重试；请检查本机的磁盘和内存。',
   },
   STOP_TIMED_OUT: {
     what: '未能在规定时间内停止',
@@ -339,7 +339,7 @@ const HOUSE = {
   CANCELLED: { what: '操作已取消', why: '操作被取消。', remedy: '若非本意，请重新运行。' },
 } satisfies Partial<Record<ErrorCode, FailureSentences>>;
 
-/** Chinese descriptions of all error codes; the type requires one for each new code. */
+/** The Chinese descriptions of all error codes. The type makes the build fail if a new code has none. */
 export const FAILURES_ZH: Readonly<Record<ErrorCode, FailureSentences>> = {
   ...DAMAGED_ZH,
   ...REPOSITORY,

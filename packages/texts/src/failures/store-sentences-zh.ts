@@ -26,7 +26,7 @@ export const STORE_ZH = {
   },
   STORE_EXISTS: {
     what: ({ key }) => `同名但内容不同的对象已存在${at(key)}`,
-    why: '另一个写入者正在使用该仓库。',
+    why: '另一个守护进程或多集群部署正在写入该仓库。',
     remedy: '请为每个集群使用各自的名称。',
   },
   STORE_FAILED: {
@@ -44,8 +44,8 @@ export const STORE_ZH = {
     remedy: '请查看存储返回的信息；docs/zh/operations/storage.md 列出了各服务的差异。',
   },
   REMOVAL_INCOMPLETE: {
-    what: '无法确认该时刻之前的备份已全部删除',
-    why: '仍有地方保存着应删除的数据。',
+    what: '无法确认该时间点之前的备份已全部删除',
+    why: '某些位置仍保存着应删除的数据。',
     remedy: '请处理报告中列出的各项，再重新执行同一命令。',
   },
   STORE_NO_BUCKET: {

@@ -21,15 +21,15 @@ export function parseHistory(text: string): WantedHistory {
   } catch (error) {
     if (!(error instanceof ValueError)) throw error;
     throw new ValueError({
-      en: 'It is cluster, all, none, a duration such as 2h, or a number of revisions.',
+      en: 'Expected cluster, all, none, a duration such as 2h, or a number of revisions.',
       zh: '只能是 cluster、all、none、时长（如 2h）或 revision 个数。',
     });
   }
 }
 
 /**
- * Returns the history that etcd's own flags of these names would keep, in the syntax of `parseHistory`. In mode periodic a bare number
- * means hours, and 0 turns compaction off (etcd: server/embed/etcd.go, parseCompactionRetention).
+ * Converts etcd's auto-compaction mode and retention into the syntax of `parseHistory`. In periodic mode, a bare number means hours, and 0
+ * turns compaction off (see parseCompactionRetention in etcd's server/embed/etcd.go).
  */
 export function historyOfAutoCompaction(mode: 'periodic' | 'revision', retention: string): string {
   const isNumber = /^\d+$/.test(retention);
@@ -39,7 +39,7 @@ export function historyOfAutoCompaction(mode: 'periodic' | 'revision', retention
   return parseDuration(retention) === 0 ? 'all' : retention;
 }
 
-/** Parses a size, or a negative number, with which etcd turns its quota off. 0 is etcd's default quota. */
+/** Parses a quota. As in etcd, a negative number disables the quota, and 0 means the default quota. */
 export function parseQuota(text: string): number {
   return /^-\d+$/.test(text) ? -1 : parseBytes(text);
 }

@@ -3,7 +3,7 @@ import { join, relative, resolve } from 'node:path';
 import { visibleShellWord } from '@etcd-ops/core/remedy';
 import type { LocalizedText } from '../language.ts';
 
-/** Returns whether a folder is a repository, of etcd-ops or of a tool whose backups it reads. */
+/** Returns whether a folder is a repository of etcd-ops, or of another tool whose backups etcd-ops can read. */
 export function isRepository(path: string): boolean {
   return namesIn(path).some((name) => /^(?:t\d{8}|Backup-\d{8}|v2)$/.test(name));
 }
@@ -27,10 +27,11 @@ export interface OldPlace {
 }
 
 /**
- * Detects backups at a place that the same text named in earlier versions, which used every text as a literal folder name: `s3://b/p`,
- * `~/b`, a name with quotes or a line end. A new repository elsewhere would hide them, so the result contains the command that uses them.
- * Returns undefined where there are none. `written`: the text as given; `now`: the folder that it names today, undefined for a bucket of a
- * store.
+ * Detects backups in the folder that a `--bucket` value meant in earlier versions. Those versions took every value as a literal folder
+ * name, including `s3://b/p`, `~/b` and names with quotes or line breaks. A new repository elsewhere would hide these backups, so the
+ * result contains the command that uses them. Returns undefined if there are none.
+ * @param written The value as the user gave it.
+ * @param now The folder that the value means in this version, or undefined for a remote bucket.
  */
 export function oldBucket(written: string, now: string | undefined, directory = '.'): OldPlace | undefined {
   const old = resolve(directory, written);
@@ -38,7 +39,7 @@ export function oldBucket(written: string, now: string | undefined, directory = 
   const typed = written.startsWith('/') ? written : `./${written}`;
   return {
     message: {
-      en: `${shown(written)} does not mean the folder ${visibleShellWord(old)} any more, and that folder holds backups`,
+      en: `${shown(written)} no longer means the folder ${visibleShellWord(old)}, but that folder contains backups`,
       zh: `${shown(written)} 不再表示目录 ${visibleShellWord(old)}，而该目录中存有备份`,
     },
     remedy: remedyForOldBucket(old, isPlain(typed) ? `--bucket ${visibleShellWord(typed)}` : undefined),
@@ -53,11 +54,11 @@ export function oldRepository(old: string, now: string): OldPlace | undefined {
   const folder = relative(join(old, '..'), old);
   return {
     message: {
-      en: `The blanks, quotes or line ends around the name of the cluster are no part of it any more, and ${visibleShellWord(old)} holds backups under the old name`,
+      en: `Spaces, quotes and line breaks around a cluster name are no longer part of the name, but ${visibleShellWord(old)} contains backups under the old name`,
       zh: `集群名称两端的空白、引号或换行不再属于名称，而 ${visibleShellWord(old)} 中存有旧名称下的备份`,
     },
     remedy: {
-      en: `${command === undefined ? '' : `Go on with them: ${command}. `}Read them: --cluster-name ${visibleShellWord(folder)}.`,
+      en: `${command === undefined ? '' : `To continue these backups: ${command}. `}To read them: --cluster-name ${visibleShellWord(folder)}.`,
       zh: `${command === undefined ? '' : `继续使用：${command}。`}读取：--cluster-name ${visibleShellWord(folder)}。`,
     },
   };
@@ -66,10 +67,13 @@ export function oldRepository(old: string, now: string): OldPlace | undefined {
 function remedyForOldBucket(old: string, flag: string | undefined): LocalizedText {
   const aside = `mv ${visibleShellWord(old)} ${visibleShellWord(`${old.replace(/(?<![\p{Cc}\s"'])[\p{Cc}\s"']+$/u, '')}-old`)}`;
   if (flag === undefined) {
-    return { en: `Give it a plain name, and use that: ${aside}.`, zh: `请改为普通名称后使用：${aside}。` };
+    return {
+      en: `Rename the folder to a plain name, and use that name: ${aside}.`,
+      zh: `请将该目录改为普通名称后使用：${aside}。`,
+    };
   }
   return {
-    en: `Use them with ${flag}. To begin anew in the other place, rename them first: ${aside}.`,
+    en: `Use these backups with ${flag}. To start new backups in the other location, rename the folder first: ${aside}.`,
     zh: `请用 ${flag} 使用这些备份。若要在新位置重新开始，请先改名：${aside}。`,
   };
 }

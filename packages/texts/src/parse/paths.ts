@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ValueError } from '../usage-error.ts';
 
-/** `~`, `$HOME` and `${HOME}` before the first slash: a shell expands them, but not inside quotes or settings files. */
+/** Matches a leading `~`, `$HOME` or `${HOME}`. A shell expands these, but not inside quotes or in settings files. */
 const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=\/|$)/;
-/** Another user's home folder, or an unexpanded variable. */
+/** Matches another user's home folder, or an unexpanded environment variable. */
 const UNEXPANDED = /^(?:~[A-Za-z_][\w.-]*|\$\{?[A-Za-z_]\w*\}?)(?=\/|$)/;
 
 /** Parses a path on this host as users write it. */
@@ -22,7 +22,7 @@ export function parsePath(text: string): string {
   const unexpanded = UNEXPANDED.exec(path)?.[0];
   if (unexpanded === undefined || existsSync(path)) return path;
   throw new ValueError({
-    en: `${unexpanded} is not replaced here; write the path out, or ./${path} for a folder of that very name.`,
+    en: `${unexpanded} is not expanded here; write the full path, or ./${path} for a folder with exactly that name.`,
     zh: `此处不会展开 ${unexpanded}；请写出完整路径；若目录名确实如此，请写 ./${path}。`,
   });
 }
@@ -32,7 +32,7 @@ export function refuseControl(text: string): void {
   if (found === undefined) return;
   const code = `U+${found.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`;
   throw new ValueError({
-    en: `It holds the control character ${code}, such as a line end or a tab; remove it.`,
+    en: `The path contains the control character ${code}, such as a line break or a tab; remove it.`,
     zh: `其中含有控制字符 ${code}（如换行或制表符）；请删除。`,
   });
 }
@@ -42,7 +42,7 @@ function pathOfUrl(url: string): string {
     return fileURLToPath(url.startsWith('file://') ? url : url.replace('file:', 'file://'));
   } catch {
     throw new ValueError({
-      en: 'A file:// URL names a path on this host and no other: file:///var/backups/etcd.',
+      en: 'A file:// URL must name a path on this host, such as file:///var/backups/etcd.',
       zh: 'file:// 只能指本机路径，如 file:///var/backups/etcd。',
     });
   }

@@ -19,10 +19,10 @@ export interface Place {
   bucket: string;
   /** A folder inside the bucket. */
   folder?: string;
-  /** The storage account and the endpoint, where the text has the host name of an Azure account. */
+  /** The storage account and endpoint, if the text contains the host name of an Azure account. */
   account?: string;
   endpoint?: string;
-  /** The remote place that a text seems to mean, although it was taken for a local folder. */
+  /** The remote location that the user probably meant, although the text was parsed as a local folder. */
   mistakenFor?: string;
 }
 
@@ -37,20 +37,21 @@ const OTHERS =
   /^(?:abfss?|wasbs?|swift|b2|cos|obs|oos|minio|r2|sftp|ftp|ssh|rest|rclone|nfs|smb|hdfs|webdavs?|https?)$/;
 /** A scheme whose colon was left out or mistyped: `s3//b`, `s3;//b`. */
 const MISTYPED_SCHEME = /^([a-z][a-z0-9]*)(?: *; *| +: *|: +)?\/\//i;
-/** The secret part of a SAS URL, a presigned URL or a connection string of Azure. */
+/** Matches the secret part of a SAS URL, a presigned URL or an Azure connection string. */
 const SECRET = /(?:[?&](?:sig|signature|x-amz-signature)|(?:^|;)(?:AccountKey|SharedAccessSignature))=/i;
 /** A folder on another host, as scp and rsync write it. */
 const OTHER_HOST = /^(?:[\w.-]+@[\w.-]+|[\w-]+(?:\.[\w-]+)+):[/~]|^\\\\\w/;
-/** The shorter forms, such as `nas:/export`. Earlier versions began new backups in such a folder, so they are not refused. */
+/** Matches shorter remote paths, such as `nas:/export`. They are accepted, because earlier versions created backups in such folders. */
 const MAYBE_OTHER_HOST =
   /^(?:[\w-]{2,}:[/~]|[\w.-]+@[\w.-]+:|[a-z][\w-]*(?:\.[\w-]+)+:|\d+(?:\.\d+){3}:|\[[\da-f:]+\]:)/i;
 
 /**
- * Parses a location as users write it: a folder, the name of a bucket, `bucket/folder`, `s3://bucket/folder`, `oss://...`, `file:///...`.
- * A text that looks like a store never becomes a new local folder, because backups that are meant to be off-site would stay on this host.
- * @param provider The provider given separately, if any.
- * @param directory Where relative paths start.
- * @throws ValueError when the two contradict each other, or the store is not supported.
+ * Parses a location as users write it: a folder, the name of a bucket, `bucket/folder`, `s3://bucket/folder`, `oss://...` or `file:///...`.
+ * A text that looks like a remote store never becomes a new local folder, because backups that are meant to be off-site would stay on this
+ * host.
+ * @param provider The provider, if it was given separately.
+ * @param directory The directory against which relative paths are resolved.
+ * @throws ValueError if the text contradicts the provider, or the store is not supported.
  */
 export function parsePlace(text: string, provider: StoreProvider | undefined, directory = '.'): Place {
   refuseControl(text);
@@ -62,7 +63,7 @@ export function parsePlace(text: string, provider: StoreProvider | undefined, di
       SECRET.test(plain) ||
       (provider !== 'Local' && isStoreAddress(plain)) ||
       (provider === undefined && (isServerAddress(plain) || OTHER_HOST.test(plain))));
-  // Earlier versions took such a text for a folder, and its backups stay in use.
+  // Earlier versions parsed such a text as a folder, so keep using the backups that are in it.
   if (isMistyped && isLocal && holdsRepositories(resolve(directory, text))) {
     return { provider: 'Local', bucket: text, mistakenFor: text };
   }
@@ -83,7 +84,9 @@ interface RemoteSettings {
   credentials?: unknown;
 }
 
-/** Returns the bucket that a plain name seems to mean beside the settings of a remote store. A path such as `./name` means a folder. */
+/**
+ * Returns the bucket that a plain name probably means when remote store settings are also given. A path such as `./name` means a folder.
+ */
 export function intendedBucket(text: string, settings: RemoteSettings): string | undefined {
   const { endpoint, region, account, credentials } = settings;
   if ((endpoint ?? region ?? account ?? credentials) === undefined) return undefined;
@@ -93,18 +96,18 @@ export function intendedBucket(text: string, settings: RemoteSettings): string |
   return `${schemeOf(provider)}${text}`;
 }
 
-/** Says that backups stay on this host, and how to correct or confirm that. */
+/** Returns the warning that backups stay on this host, with how to correct or confirm the location. */
 export function describeMistakenFolder(
   path: string,
   meant: string,
 ): Record<'message' | 'remedy' | 'whole', LocalizedText> {
-  // An earlier version may have named a folder after a URL with its token.
+  // Cut off any secret, because an earlier version may have named a folder after a URL that includes a token.
   const [folder, mistakenFor] = [path, meant].map((text) => text.split(SECRET, 1)[0]) as [string, string];
   const correct = hasScheme(mistakenFor)
     ? { en: `Write ${mistakenFor} as the bucket`, zh: `请把 bucket 写成 ${mistakenFor}` }
     : OTHER_HOST.test(mistakenFor) || MAYBE_OTHER_HOST.test(mistakenFor)
       ? {
-          en: 'Mount the folder of the other host and name the mount point',
+          en: 'Mount the folder of the other host and give the mount point',
           zh: '请挂载另一台主机上的目录并给出挂载点',
         }
       : { en: 'Write the bucket with its scheme, as in s3://name', zh: '请写出 bucket 的协议头，如 s3://name' };
@@ -113,13 +116,13 @@ export function describeMistakenFolder(
     zh: `备份位于本机目录 ${folder}，而不是 ${mistakenFor}，因此不在异地。`,
   };
   const remedy = {
-    en: `${correct.en}; \`etcd-ops copy\` brings the backups there. If the local folder is meant, give its whole path.`,
+    en: `${correct.en}; \`etcd-ops copy\` copies the existing backups there. If you do mean the local folder, give its absolute path.`,
     zh: `${correct.zh}；\`etcd-ops copy\` 可将已有备份复制过去。若确实要用本机目录，请给出其完整路径。`,
   };
   return { message, remedy, whole: { en: `${message.en} ${remedy.en}`, zh: `${message.zh}${remedy.zh}` } };
 }
 
-/** Chinese keyboards write `s3：//` or `s3：、、`, and a full stop as `。`. */
+/** Converts full-width punctuation to ASCII. Chinese keyboards type `s3：//` or `s3：、、`, and a full stop as `。`. */
 function inOrdinaryWidth(text: string): string {
   return text
     .normalize('NFKC')
@@ -159,7 +162,7 @@ function bucketOf(provider: RemoteProviderName, path: string): Place {
   if (bucket === undefined) {
     const start = `${schemeOf(provider)}${parts.map((host) => `${host}/`).join('')}`;
     throw new ValueError({
-      en: `It names no bucket; write ${start}bucket/folder.`,
+      en: `The location has no bucket name; write ${start}bucket/folder.`,
       zh: `其中没有 bucket 名称；请写 ${start}bucket/folder。`,
     });
   }
@@ -168,7 +171,7 @@ function bucketOf(provider: RemoteProviderName, path: string): Place {
 
 function holdsCredentials(): ValueError {
   const explanation = {
-    en: 'A location holds no query (?...), fragment or credentials: write only the bucket and a folder. Give a SAS token in AZURE_STORAGE_SAS_TOKEN, and keys in the variables of the cloud or in a file of credentials.',
+    en: 'A location must not contain a query (?...), fragment or credentials; write only the bucket and a folder. Pass a SAS token in AZURE_STORAGE_SAS_TOKEN, and access keys in the environment variables of the cloud or in a credentials file.',
     zh: '存储位置不能包含查询参数（?...）、片段或凭证：请只写 bucket 与目录。SAS 令牌请通过 AZURE_STORAGE_SAS_TOKEN 给出，密钥请通过该云的环境变量或凭证文件给出。',
   };
   return new ValueError(explanation, { isSecret: true });
@@ -188,7 +191,7 @@ function notABucket(address: string, folder?: string): ValueError {
       : { en: intended, zh: intended };
   const local = folder === undefined ? { en: '', zh: '' } : forFolder(folder);
   return new ValueError({
-    en: `This is the address of a store, and a bucket is needed: write ${write.en}.${local.en}`,
+    en: `This is the address of a store, but a bucket is needed: write ${write.en}.${local.en}`,
     zh: `这是对象存储的地址，而此处需要 bucket：请写 ${write.zh}。${local.zh}`,
   });
 }
@@ -196,7 +199,7 @@ function notABucket(address: string, folder?: string): ValueError {
 function otherHost(text: string): ValueError {
   const local = forFolder(text);
   return new ValueError({
-    en: `This is a folder of another host; mount it, and name the mount point.${local.en}`,
+    en: `This is a folder on another host; mount it, and give the mount point.${local.en}`,
     zh: `这是另一台主机上的目录；请先挂载，再给出挂载点。${local.zh}`,
   });
 }
@@ -206,23 +209,23 @@ function unreachable(scheme: string, text: string): ValueError {
   const local = forFolder(text);
   if (/^(?:r2|b2|minio|cos|obs)$/.test(scheme)) {
     return new ValueError({
-      en: `${scheme}:// speaks S3: write s3://BUCKET, and give its address with --store-endpoint.${local.en}`,
+      en: `${scheme}:// is S3-compatible: write s3://BUCKET, and give its address with --store-endpoint.${local.en}`,
       zh: `${scheme}:// 兼容 S3：请写成 s3://BUCKET，并用 --store-endpoint 给出其地址。${local.zh}`,
     });
   }
   return new ValueError({
-    en: `${scheme}:// is a store that etcd-ops cannot reach; it has ${schemes.join(', ')} and folders of this host.${local.en}`,
-    zh: `etcd-ops 无法访问 ${scheme}://；支持 ${schemes.join('、')} 与本机目录。${local.zh}`,
+    en: `${scheme}:// is not a supported store; etcd-ops supports ${schemes.join(', ')} and local folders.${local.en}`,
+    zh: `etcd-ops 不支持 ${scheme}://；支持 ${schemes.join('、')} 与本机目录。${local.zh}`,
   });
 }
 
 function forFolder(text: string): LocalizedText {
-  return { en: ` For a folder of that very name, write ./${text}.`, zh: `若目录名确实如此，请写 ./${text}。` };
+  return { en: ` For a folder with exactly that name, write ./${text}.`, zh: `若目录名确实如此，请写 ./${text}。` };
 }
 
 function contradiction(text: string, named: StoreProvider, provider: StoreProvider): ValueError {
   return new ValueError({
-    en: `${text} is a place of the provider ${named}, and the provider is set to ${provider}; correct one of them.`,
+    en: `${text} is a location of the provider ${named}, but the provider is set to ${provider}; correct one of them.`,
     zh: `${text} 属于提供商 ${named}，而提供商设为 ${provider}；请更正其中之一。`,
   });
 }

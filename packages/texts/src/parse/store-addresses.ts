@@ -1,6 +1,6 @@
 /**
- * The host names of clouds, each with the location that a user of it most likely means. A bucket is either the first label of the host or
- * the first part of the path.
+ * The host names of cloud storage services, each with the location that the user most likely means. The bucket is either the first label of
+ * the host name or the first part of the path.
  */
 const CLOUD_HOSTS: readonly (readonly [RegExp, string])[] = [
   [/^(?:(.+)\.)?s3(?:[.-][\w.-]+)?\.amazonaws\.com(?:\.cn)?$/, 's3://'],
@@ -11,26 +11,26 @@ const CLOUD_HOSTS: readonly (readonly [RegExp, string])[] = [
 const STORE_DOMAINS =
   /\.(?:amazonaws\.com|aliyuncs\.com|core\.windows\.net|r2\.cloudflarestorage\.com|digitaloceanspaces\.com|backblazeb2\.com|wasabisys\.com|myqcloud\.com|myhuaweicloud\.com|linodeobjects\.com|bcebos\.com|volces\.com)$/;
 /**
- * A private server is a host with a port, or a name such as `minio.example.com` before a path. The port of etcd is excepted, because a
- * script may name its folders after endpoints.
+ * Matches a private server: a host with a port, or a name such as `minio.example.com` followed by a path. etcd's port is excluded, because
+ * a script may name its folders after endpoints.
  */
 const OWN_SERVER =
   /^(?:(?:[\w-]+(?:\.[\w-]+)+|localhost|\[[\da-f:]+\]):(?!2379)\d{2,5}(?:\/|$)|(?:s3|minio|oss|rgw)[\w-]*(?:\.[\w-]+){2,}\/.)/i;
-/** The names that the consoles of Amazon and Alibaba offer to copy. */
+/** The resource names that users may copy from the AWS and Alibaba Cloud consoles. */
 const RESOURCE_NAMES: readonly (readonly [RegExp, string])[] = [
   [/^arn:aws[\w-]*:s3:::(.+?)(?:\/\*)?$/i, 's3://'],
   [/^acs:oss:[^:]*:[^:]*:(.+?)(?:\/\*)?$/i, 'oss://'],
 ];
 const AZURE_HOST = /^([a-z0-9]{3,24})\.blob\.core\.(windows\.net|chinacloudapi\.cn|usgovcloudapi\.net)$/;
 
-/** Returns the account that the host of an Azure storage account names, and the endpoint if it is not that of the global cloud. */
+/** Extracts the account from the host name of an Azure storage account. It also returns the endpoint, unless that is the global cloud. */
 export function azureAccount(host: string): { account: string; endpoint?: string } | undefined {
   const [name, account, domain] = AZURE_HOST.exec(host.toLowerCase()) ?? [];
   if (account === undefined) return undefined;
   return domain === 'windows.net' ? { account } : { account, endpoint: `https://${name}` };
 }
 
-/** Returns the location that an address or resource name of a cloud stands for, such as `s3://backups`; undefined if that is not clear. */
+/** Converts a cloud address or resource name into a location such as `s3://backups`. Returns undefined if the location is unclear. */
 export function intendedLocation(address: string): string | undefined {
   for (const [pattern, scheme] of RESOURCE_NAMES) {
     const path = pattern.exec(address)?.[1];
@@ -52,7 +52,7 @@ export function isStoreAddress(text: string): boolean {
   return intendedLocation(text) !== undefined || /^arn:\w/.test(host) || STORE_DOMAINS.test(host);
 }
 
-/** Returns whether a text looks like the address of a private server. A bucket may have such a name, but a folder hardly. */
+/** Returns whether a text looks like the address of a private server. A bucket may have such a name, but a folder is unlikely to. */
 export function isServerAddress(text: string): boolean {
   return OWN_SERVER.test(text);
 }

@@ -63,9 +63,9 @@ describe('endpoints', () => {
   });
 
   test.each([
-    ['', /names no endpoint/],
-    [' , ', /names no endpoint/],
-    ['unix:///run/etcd.sock', /a socket on this host/],
+    ['', /No endpoint is given/],
+    [' , ', /No endpoint is given/],
+    ['unix:///run/etcd.sock', /is a Unix socket/],
     ['tcp://a:2379', /begins with tcp:/],
     ['a:0', /from 1 to 65535/],
     ['a:2379/v3', /is not an endpoint/],
@@ -94,10 +94,10 @@ test('paths', () => {
   expect(parsePath('${HOME}/backups')).toBe(`${homedir()}/backups`);
   expect(parsePath('file:///var/my%20backups')).toBe('/var/my backups');
   for (const path of ['./~/backups', 'a~b', '/x/$y', '-', './s3:/b']) expect(parsePath(path)).toBe(path);
-  expect(() => parsePath('$BACKUPS/etcd')).toThrow(/\$BACKUPS is not replaced here/);
-  expect(() => parsePath('~no-such-user/x')).toThrow(/is not replaced here/);
+  expect(() => parsePath('$BACKUPS/etcd')).toThrow(/\$BACKUPS is not expanded here/);
+  expect(() => parsePath('~no-such-user/x')).toThrow(/is not expanded here/);
   expect(() => parsePath('s3://b/p')).toThrow(/not a URL/);
-  expect(() => parsePath('file://host/x')).toThrow(/names a path on this host/);
+  expect(() => parsePath('file://host/x')).toThrow(/must name a path on this host/);
   expect(() => parsePath('a\nb')).toThrow(/control character U\+000A/);
 });
 

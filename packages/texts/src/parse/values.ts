@@ -17,13 +17,13 @@ const BYTE_UNITS: Record<string, number> = {
 };
 
 /**
- * Parses `10s`, `1m30s`, `0`, `2 weeks`: Go's notation, as in etcd's own tools, and all that a time before now can be written as. A month
- * has 30 days and a year 365, because a duration has no date to count from. Returns milliseconds.
+ * Parses a duration such as `10s`, `1m30s`, `0` or `2 weeks` into milliseconds. It accepts Go's notation, like etcd's own tools, and every
+ * spelling that relative times accept. A month has 30 days and a year 365, because a duration has no start date.
  */
 export function parseDuration(text: string): number {
   if (text === '0') return 0;
   refuseCapitalM(text);
-  // The defaults of flags are parsed at every start, and need none of the patterns for other spellings.
+  // Take a fast path for simple durations, because the defaults of flags are parsed at every start.
   const plain = /^\d+[a-z]+$/.test(text) ? text : plainDuration(text);
   const span = plain.startsWith('-') ? undefined : parseSpan(plain);
   if (span === undefined) {
@@ -35,7 +35,7 @@ export function parseDuration(text: string): number {
   return span.ms + (Math.floor(span.months / 12) * 365 + (span.months % 12) * 30) * DAY_MS;
 }
 
-/** In a time 日 and 时 belong to a date or a clock, so only a duration takes them as units. */
+/** Normalises a duration. Only durations accept 日 and 时 as units, because in a time they belong to the date or the time of day. */
 function plainDuration(text: string): string {
   return plainWords(text)
     .replaceAll(/(?<=\d ?)日/g, '天')
@@ -63,7 +63,7 @@ export function parseCount(text: string): number {
   return Number(digits);
 }
 
-/** Accepts the notations of Go and YAML. */
+/** Parses a boolean in the notation of Go or YAML. */
 export function parseBoolean(text: string): boolean {
   if (/^(true|t|yes|y|on|1)$/i.test(text)) return true;
   if (/^(false|f|no|n|off|0)$/i.test(text)) return false;
@@ -83,17 +83,17 @@ export function parseWord(text: string): string {
 
 /** Parses the name of a cluster. Removes the slash that a shell adds when it completes a folder name. */
 export function parseClusterName(text: string): string {
-  // macOS stores accents as separate characters: the same name must be the same repository.
+  // Normalise Unicode, because macOS stores accents as separate characters, and the same name must mean the same repository.
   const name = parseWord(text.replace(/(?<=^\/|[^/])\/+$/, '').normalize('NFC'));
   const quote = /["“”„]|^['‘’`]|['‘’`]$/u.exec(name)?.[0];
   if (quote === undefined) return name;
   throw new ValueError({
-    en: `The name of a cluster holds no quotation marks, and this one has ${quote}. Backups that have such a name are found by the name of their folder below the bucket.`,
+    en: `A cluster name must not contain quotation marks, but this name contains ${quote}. To use existing backups with such a name, give the name of their folder in the bucket.`,
     zh: `集群名称不能包含引号，而此处有 ${quote}。已有此类名称的备份，请用其在 bucket 下的目录名指定。`,
   });
 }
 
-/** Parses a comma-separated list. The commas of a Chinese keyboard separate, too, unless they may be part of a Chinese name. */
+/** Parses a comma-separated list. Chinese commas are separators too, unless they may be part of a Chinese name. */
 export function parseList(text: string): string[] {
   return text
     .split(/^[ -~\s，、]*$/.test(text) ? /[,，、]/ : ',')

@@ -3,23 +3,25 @@ import { formatTime } from '../times.ts';
 import type { LocalizedText } from '../language.ts';
 import { ownText } from '../language-env.ts';
 
-/** `heldUntil` is when a shorter retention will replace this one. */
+/** A retention policy to display. `heldUntil` is when a pending, shorter retention will replace it. */
 export type ShownRetention = PolicySettings & { heldUntil?: string };
 
-/** Says in a few words what a retention keeps. */
+/** Summarises in a few words what a retention policy keeps. */
 export function summarizePolicy({ heldUntil, ...settings }: ShownRetention): LocalizedText {
   const { windowMs, deltaRetention } = retentionPolicyOf(settings);
   const [name, window] = [policyNameOf(settings), describeDuration(windowMs)];
   const rules = [
-    name === 'Exponential' && { en: 'fulls thinned out exponentially', zh: '按指数规则稀疏保留全量备份' },
+    name === 'Exponential' && { en: 'full snapshots thinned out exponentially', zh: '按指数规则稀疏保留全量备份' },
     ...Object.entries(describeSettings(settings)).map(([rule, value]) => describeKeepRule(rule, value)),
-    deltaRetention === 'with-base' && { en: 'every revision since', zh: '此后的每个 revision' },
-    windowMs > 0 && { en: `every revision of ${window}`, zh: `${window} 内的每个 revision` },
+    deltaRetention === 'with-base' && { en: 'every revision since then', zh: '此后的每个 revision' },
+    windowMs > 0 && { en: `every revision of the last ${window}`, zh: `最近 ${window} 内的每个 revision` },
   ].filter((rule) => rule !== false);
   const kept = name === 'KeepAlways' ? [{ en: 'all backups', zh: '全部备份' }] : rules;
   return {
-    en: kept.map(({ en }) => en).join(', ') + (heldUntil ? ` (held until ${formatTime(heldUntil)})` : ''),
-    zh: kept.map(({ zh }) => zh).join('、') + (heldUntil ? `（保持到 ${formatTime(heldUntil)}）` : ''),
+    en:
+      kept.map(({ en }) => en).join(', ') +
+      (heldUntil ? ` (a shorter retention is pending until ${formatTime(heldUntil)})` : ''),
+    zh: kept.map(({ zh }) => zh).join('、') + (heldUntil ? `（更短的保留策略将于 ${formatTime(heldUntil)} 生效）` : ''),
   };
 }
 
@@ -31,17 +33,20 @@ export function describePolicy(settings: PolicySettings): string {
   const hasWindow = windowMs !== 0;
   const deltas =
     deltaRetention === 'with-base'
-      ? { en: 'Deltas stay as long as a kept full can use them', zh: '只要保留的全量备份还用得到，增量备份就会保留' }
+      ? {
+          en: 'Deltas are kept as long as a kept full snapshot can use them',
+          zh: '只要保留的全量备份还用得到，增量备份就会保留',
+        }
       : hasWindow
         ? {
-            en: 'Outside of that, only the newest full keeps its deltas',
+            en: 'Outside that window, only the newest full snapshot keeps its deltas',
             zh: '除此之外，只有最新的全量备份保留其增量备份',
           }
-        : { en: 'Only the newest full keeps its deltas', zh: '只有最新的全量备份保留其增量备份' };
+        : { en: 'Only the newest full snapshot keeps its deltas', zh: '只有最新的全量备份保留其增量备份' };
   const name = policyNameOf(settings);
   return ownText({
-    en: `Policy ${name}${rules.length === 0 ? '' : `: ${rules.map(({ en }) => en).join(', ')}`} (time zone ${timeZone}).${hasWindow ? ` Every moment of the last ${window} stays restorable.` : ''} ${deltas.en}.`,
-    zh: `策略 ${name}${rules.length === 0 ? '' : `：${rules.map(({ zh }) => zh).join('、')}`}（时区 ${timeZone}）。${hasWindow ? `最近 ${window} 内的任意时刻都可恢复。` : ''}${deltas.zh}。`,
+    en: `Policy ${name}${rules.length === 0 ? '' : `: ${rules.map(({ en }) => en).join(', ')}`} (time zone ${timeZone}).${hasWindow ? ` Every point in time of the last ${window} stays restorable.` : ''} ${deltas.en}.`,
+    zh: `策略 ${name}${rules.length === 0 ? '' : `：${rules.map(({ zh }) => zh).join('、')}`}（时区 ${timeZone}）。${hasWindow ? `最近 ${window} 内的任意时间点都可恢复。` : ''}${deltas.zh}。`,
   });
 }
 
@@ -64,13 +69,22 @@ const PERIODS: Readonly<Record<string, LocalizedText>> = {
 
 function describeKeepRule(name: string, value: number): LocalizedText {
   if (name === 'keepWithinMs') {
-    return { en: `fulls no older than ${describeDuration(value)}`, zh: `${describeDuration(value)} 以内的全量备份` };
+    return {
+      en: `full snapshots no older than ${describeDuration(value)}`,
+      zh: `${describeDuration(value)} 以内的全量备份`,
+    };
   }
   const period = PERIODS[name];
   if (period === undefined) {
-    return { en: value === 1 ? 'the newest full' : `the newest ${value} fulls`, zh: `最新的 ${value} 个全量备份` };
+    return {
+      en: value === 1 ? 'the newest full snapshot' : `the newest ${value} full snapshots`,
+      zh: `最新的 ${value} 个全量备份`,
+    };
   }
   return value === 1
-    ? { en: `the newest full of 1 ${period.en}`, zh: `1 ${period.zh}中最新的全量备份` }
-    : { en: `the newest full of each of ${value} ${period.en}s`, zh: `${value} ${period.zh}中各自最新的全量备份` };
+    ? { en: `the newest full snapshot of 1 ${period.en}`, zh: `1 ${period.zh}中最新的全量备份` }
+    : {
+        en: `the newest full snapshot of each of ${value} ${period.en}s`,
+        zh: `${value} ${period.zh}中各自最新的全量备份`,
+      };
 }

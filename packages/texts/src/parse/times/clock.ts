@@ -9,7 +9,7 @@ const HOUR_ALONE = /(?<![\d:.])(\d\d?)(?= ?(?:[ap]\.?m\b|o'clock|in the ))/;
 
 /**
  * Consumes the time of day in a typed phrase, and returns it in milliseconds since midnight.
- * @throws TimeError for one that no clock shows.
+ * @throws TimeError if the time of day is out of range.
  */
 export function takeClock(phrase: Phrase): number | undefined {
   if (phrase.take(/\bnoon\b/) !== undefined) return 12 * HOUR_MS;
@@ -22,8 +22,8 @@ export function takeClock(phrase: Phrase): number | undefined {
   // ISO 8601 has 24:00 for the end of a day.
   if (minutes < 60 && seconds < 60 && clockMs <= DAY_MS) return clockMs;
   throw new TimeError({
-    en: 'A time of day lies between 00:00:00 and 24:00:00.',
-    zh: '时刻应在 00:00:00 与 24:00:00 之间。',
+    en: 'A time of day must be between 00:00:00 and 24:00:00.',
+    zh: '时间应在 00:00:00 与 24:00:00 之间。',
   });
 }
 
@@ -40,7 +40,7 @@ function takeHalfOfDay(phrase: Phrase, hour: number): number {
     if (hour > 12) throw notATime();
     return hour % 12;
   }
-  // "One o'clock at night" is on the next day for some speakers, and on the same day for others.
+  // Reject "one o'clock at night", because it means the next day to some speakers and the same day to others.
   if (isEvening && (hour < 5 || hour === 12)) throw notATime();
   return isPm && hour < 12 ? hour + 12 : hour;
 }

@@ -12,7 +12,9 @@ export interface CalendarDate {
 export interface Weekday {
   /** 0 is Sunday. */
   index: number;
-  /** `last`: the latest one before today. `week-before` and `this-week`: weeks begin on Monday, as in China. */
+  /**
+   * Which weekday is meant. `last` is the latest one before today. For `week-before` and `this-week`, weeks begin on Monday, as in China.
+   */
   which: 'any' | 'last' | 'week-before' | 'this-week';
 }
 
@@ -45,7 +47,7 @@ export function takeJoinedDate(phrase: Phrase): CalendarDate | undefined {
   if (chinese !== undefined) return dateOf(chinese[0], chinese[1], chinese[2]);
   const named = phrase.take(DAY_MONTH_YEAR);
   if (named !== undefined) return dateOf(named[2], monthNumber(named[1]!), named[0]);
-  // Two numbers with a point are a time of day in some countries, so that form needs its year.
+  // Two numbers joined by a dot are a time of day in some countries, so a date in that form must have a year.
   const [first, sign, second, year] =
     phrase.take(/(?<![\d:.])(\d\d?)([-/.])(\d\d?)\2(\d{4})(?!\d)/) ??
     phrase.take(/(?<![\d:./-])(\d\d?)([-/])(\d\d?)(?![\d:./-])/) ??
@@ -100,7 +102,7 @@ export function daysOfDate({ year, month, day }: CalendarDate, todayMs: number):
   const thisYear = new Date(todayMs).getUTCFullYear();
   const days = (year === undefined ? [thisYear - 1, thisYear, thisYear + 1] : [year])
     .map((one) => new Date(0).setUTCFullYear(one, month - 1, day))
-    // Date reads 31 November as 1 December.
+    // Drop days that do not exist, because `Date` would turn 31 November into 1 December.
     .filter((dayMs) => new Date(dayMs).getUTCMonth() === month - 1);
   if (days.length > 0) return days;
   const written = [year ?? thisYear, month, day].map((part) => String(part).padStart(2, '0')).join('-');

@@ -3,18 +3,18 @@ import { parseTime, type TimeContext, type TypedTime } from './parse-time.ts';
 import { TimeError } from './time-error.ts';
 import { DAY_MS } from './zones.ts';
 
-/** A point in the history of a cluster, as one word or phrase. */
+/** A point in time as the user gives it, in one word or phrase. */
 export type MomentWord =
   | { kind: 'live' }
   | { kind: 'latest' }
-  /** The name or id of a pin, which only the repository can confirm. */
+  /** The name or id of a pin. Whether the pin exists is checked later, in the repository. */
   | { kind: 'snapshot'; key: string }
   | ({ kind: 'time' } & TypedTime)
   | {
       kind: 'revision';
       revision: number;
       timeline?: number;
-      /** Set when the number is also a plausible Unix time; `withNewestRevision` decides. */
+      /** Set if the number is also a plausible Unix time. `withNewestRevision` decides which meaning applies. */
       unixTime?: TypedTime;
     };
 
@@ -22,7 +22,7 @@ const REVISION = /^(\d+|\d{1,3}(?:,\d{3})+)(?:@t?(\d{1,8}))?$/;
 const PIN_NAME = /^\p{L}[\p{L}\p{M}\p{N}._-]*$/u;
 const PIN_NAME_LENGTH_MAX = 63;
 const PIN_ID = /^(?:\d{13}-)?[0-9a-f]{8}$/i;
-/** No backup of etcd 3 is older. */
+/** The earliest plausible Unix time. No backup of etcd 3 is older. */
 const UNIX_MS_MIN = Date.UTC(2016, 0, 1);
 
 /**
@@ -56,7 +56,7 @@ function isName(word: string): boolean {
 }
 
 /**
- * Parses the name for a new pin. A word that has another meaning as a moment is refused, so a name never changes what a command does.
+ * Parses the name of a new pin. It rejects a name that would also parse as a point in time, so a pin never changes what a command does.
  * @throws ValueError
  */
 export function parsePinName(typed: string): string {
@@ -73,7 +73,7 @@ export function parsePinName(typed: string): string {
     if (!(error instanceof TimeError)) throw error;
   }
   throw new ValueError({
-    en: 'That reads as a time, an id, latest or live. Choose another name, such as before-upgrade.',
+    en: 'This name would be read as a time, an id, latest or live. Choose another name, such as before-upgrade.',
     zh: '它会被理解为时间、id、latest 或 live。请换一个名称，如 before-upgrade。',
   });
 }

@@ -89,7 +89,7 @@ test.each([
   ['Mon Dec 26 01:25:00 UTC 2026', /another day of the week/],
   ['14:00 Asia/Shangai', /There is no time zone/],
   ['14:00 +01:00 Asia/Tokyo', /has the offset \+09:00/],
-  ['14:00-15:00', /offset of a zone/],
+  ['14:00-15:00', /time zone offset/],
   ['25:00', /A time of day/],
   ['02:60', /A time of day/],
 ])('%s is refused with its cause', (text, cause) => {

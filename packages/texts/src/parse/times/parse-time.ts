@@ -19,9 +19,9 @@ import {
 
 export interface TimeContext {
   nowMs: number;
-  /** IANA name of the zone of times that name none. Default: that of this host or browser. */
+  /** The IANA time zone for times that have no zone. The default is the zone of this host or browser. */
   zone?: string | undefined;
-  /** Where `10m`, `14:03` and `Friday` lie. Default: in the past. */
+  /** Whether `10m`, `14:03` and `Friday` mean the past or the future. The default is the past. */
   direction?: 'past' | 'future' | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface TypedTime {
   timeMs: number;
   /** The zone that the text was read in. */
   zone: Zone;
-  /** The text has a year and a zone, so it means the same for every reader at every time. */
+  /** Whether the text has a year and a time zone, so that its meaning does not depend on where or when it is parsed. */
   isAbsolute: boolean;
 }
 
@@ -37,13 +37,13 @@ const TEXT_LENGTH_MAX = 200;
 const YEAR_10000_MS = Date.UTC(10_000, 0, 1);
 /** Unix times from 2001 to 2286 have 10 digits in seconds, 13 in milliseconds, 16 in microseconds and 19 in nanoseconds. */
 const UNIX = /^@?(\d{10})(?:\.(\d+)|(\d{3}|\d{6}|\d{9}))?$/;
-/** The basic format of ISO 8601, as in the names of files. */
+/** Matches the basic format of ISO 8601, as used in file names. */
 const COMPACT = /^(20\d\d)(\d\d)(\d\d)(?:[t _-]?(\d\d)(\d\d)(\d\d)?)?(?![\d:])/;
 
 /**
  * Parses a time as people type it and programs print it, in English or Chinese. Every part of the text must be understood.
- * chrono-node does not fit: it reads neither `10分钟前` nor IANA zones, and guesses at `03/04` and at what it does not understand.
- * @throws TimeError when it names no instant, or could name several.
+ * chrono-node is not used, because it reads neither `10分钟前` nor IANA zones, and guesses at `03/04` and at text that it does not understand.
+ * @throws TimeError if the text is not a time, or is ambiguous.
  */
 export function parseTime(typed: string, context: TimeContext): TypedTime {
   if (typed.length > TEXT_LENGTH_MAX) throw notATime();
@@ -107,7 +107,7 @@ function parseCalendar(text: string, local: Zone, { nowMs, direction }: TimeCont
   return { timeMs, zone: named ?? zone, isAbsolute: date?.year !== undefined && zone !== local };
 }
 
-/** Writes out the forms that join two parts in one word. */
+/** Expands the words that combine two parts of a time, such as `昨晚` (yesterday evening). */
 function expanded(text: string): string {
   return text
     .replace(COMPACT, (...[, year, month, day, hour, minute, second = '00']: (string | undefined)[]) =>
@@ -121,7 +121,7 @@ function expanded(text: string): string {
     .replace(/([昨今])[早晨]上?/, '$1天 早上');
 }
 
-/** Returns the last of some ascending days up to a limit, or for the future the first beyond it. */
+/** Picks from days in ascending order: the last day up to the limit for the past, or the first day after the limit for the future. */
 function nearest(days: readonly number[], limitMs: number, direction: TimeContext['direction']): number {
   if (direction === 'future') return days.find((dayMs) => dayMs > limitMs) ?? days.at(-1)!;
   return days.findLast((dayMs) => dayMs <= limitMs) ?? days[0]!;
@@ -130,7 +130,7 @@ function nearest(days: readonly number[], limitMs: number, direction: TimeContex
 function otherWeekday(dayMs: number): TimeError {
   const day = formatWall(dayMs).slice(0, 10);
   return new TimeError({
-    en: `${day} is another day of the week; correct the date, or leave the weekday out.`,
+    en: `${day} falls on another day of the week; correct the date, or leave the weekday out.`,
     zh: `${day} 与所写的星期不符；请更正日期，或去掉星期。`,
   });
 }

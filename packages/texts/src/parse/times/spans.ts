@@ -1,7 +1,7 @@
 import { TimeError } from './time-error.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from './zones.ts';
 
-/** A length of time. Months are counted apart, because they differ in length. */
+/** A length of time. Months are counted separately, because they differ in length. */
 interface Span {
   ms: number;
   months: number;
@@ -20,14 +20,14 @@ const UNITS: readonly (readonly [RegExp, Span])[] = [
 ];
 /** Without the lookbehind, a long number would be scanned again from each of its digits. */
 const PART = /(?<!\d)(\d+(?:\.\d+)?) ?([a-z]+|\p{sc=Han}+)/gu;
-/** ISO 8601, without months: there, M means minutes only after the T. */
+/** Matches an ISO 8601 duration without months. In that format, M means minutes only after the T. */
 const ISO_DURATION = /^-?p(?=\d|t\d)(\d+w)?(\d+d)?(?:t(\d+h)?(\d+m)?(\d+s)?)?$/i;
 const PAST = /^(?:now ?)?- ?(.+)$|^(.+?) ?(?:ago|earlier|[以之]?前)$/;
 const FUTURE = /^(?:(?:now ?)?\+ ?|in )(.+)$|^(.+?) ?(?:from now|later|[以之]?后)$/;
 
 /**
- * Parses a time that counts from now: `10m`, `1h30m`, `-10m`, `now-1h`, `half an hour ago`, `10分钟前`, `in 3 days`.
- * @param sign of a span that has no word for its direction.
+ * Parses a time that is relative to now: `10m`, `1h30m`, `-10m`, `now-1h`, `half an hour ago`, `10分钟前`, `in 3 days`.
+ * @param sign The direction of a span that does not state its own.
  * @returns undefined for any other text.
  */
 export function parseFromNow(text: string, nowMs: number, sign: 1 | -1): number | undefined {
@@ -47,7 +47,7 @@ export function refuseCapitalM(typed: string): void {
   });
 }
 
-/** Parses a length of time in the spelling of `plainWords`. */
+/** Parses a length of time that `plainWords` has normalised. */
 export function parseSpan(written: string): Span | undefined {
   const text = written
     .replace(ISO_DURATION, '$1$2$3$4$5')
@@ -68,7 +68,7 @@ export function parseSpan(written: string): Span | undefined {
   return Number.isInteger(sum.months) ? sum : undefined;
 }
 
-/** A month before 31 March is the last day of February. */
+/** Adds months to a time. The day is clamped, so a month before 31 March is the last day of February. */
 function addMonths(timeMs: number, months: number): number {
   const time = new Date(timeMs);
   const day = time.getUTCDate();

@@ -1,9 +1,9 @@
 import { ValueError } from '../../usage-error.ts';
 import type { LocalizedText } from '../../language.ts';
 
-/** Says why a text names no single instant, and what to write instead. */
+/** The error for a text that is not a valid, unambiguous time. Its message says what to write instead. */
 export class TimeError extends ValueError {
-  /** False: the text resembles no time at all, so a caller that also takes other words explains those. */
+  /** Whether the text looks like a time. If not, a caller that also accepts other words should explain those instead. */
   readonly isTimeLike: boolean;
 
   constructor(explanation: LocalizedText, { isTimeLike = true }: { isTimeLike?: boolean } = {}) {

@@ -8,11 +8,14 @@ export const DAY_MS = 24 * HOUR_MS;
 export interface Zone {
   /** The IANA name; absent for a fixed offset. */
   name(): string | undefined;
-  /** How far its clocks are ahead of UTC at an instant. */
+  /** Returns the zone's offset from UTC at an instant. */
   offsetMs(atMs: number): number;
 }
 
-/** Abbreviations with one meaning, in hours. Those of North America are defined by RFC 5322, 4.3; the others are tzdata's. */
+/**
+ * The offsets in hours of unambiguous zone abbreviations. The North American ones are from RFC 5322, section 4.3, and the others from
+ * tzdata.
+ */
 const ABBREVIATIONS: Readonly<Record<string, number>> = {
   z: 0,
   ut: 0,
@@ -61,7 +64,7 @@ const AMBIGUOUS: Readonly<Record<string, readonly string[]>> = {
   sst: ['Pacific/Pago_Pago', 'Asia/Singapore'],
   gst: ['Asia/Dubai', 'Atlantic/South_Georgia'],
 };
-/** Zones in which `date` prints an abbreviation of North America with another meaning. The reader's own comes first. */
+/** The zones in which `date` prints a North American abbreviation with a different meaning. The user's own zone comes first. */
 const AMBIGUOUS_LOCALLY: Readonly<Record<string, readonly string[]>> = {
   pst: ['Asia/Manila', 'America/Los_Angeles'],
   cdt: ['America/Havana', 'America/Chicago'],
@@ -121,7 +124,7 @@ export function takeOffset(phrase: Phrase): Zone | undefined {
   if (hours === undefined) return undefined;
   if (Number(hours) > OFFSET_HOURS_MAX || Number(minutes) >= 60) {
     throw new TimeError({
-      en: 'The offset of a zone lies between -14:00 and +14:00.',
+      en: 'A time zone offset must be between -14:00 and +14:00.',
       zh: '时区偏移应在 -14:00 与 +14:00 之间。',
     });
   }
@@ -131,8 +134,8 @@ export function takeOffset(phrase: Phrase): Zone | undefined {
 }
 
 /**
- * Consumes an abbreviation such as `CET`. A zone that is named as well settles what it means.
- * @throws TimeError for one that several zones use.
+ * Consumes a zone abbreviation such as `CET`. If the text also names a zone, that zone decides what the abbreviation means.
+ * @throws TimeError if several zones use the abbreviation.
  */
 export function takeAbbreviation(phrase: Phrase, named: Zone | undefined, local: Zone): Zone | undefined {
   const [word] = phrase.take(ABBREVIATION) ?? [];
@@ -149,8 +152,8 @@ export function takeAbbreviation(phrase: Phrase, named: Zone | undefined, local:
 }
 
 /**
- * Returns the instant at which the clocks of a zone show a time, which is given as if it were UTC.
- * @throws TimeError when a change of the clocks skips or repeats that time.
+ * Converts a wall-clock time in a zone to an instant. `wallMs` encodes the wall-clock time as if it were UTC.
+ * @throws TimeError if a daylight saving change skips or repeats that time.
  */
 export function instantOf(wallMs: number, zone: Zone): number {
   const offsets = [...new Set([-DAY_MS, DAY_MS].map((awayMs) => zone.offsetMs(wallMs + awayMs)))];
@@ -161,7 +164,7 @@ export function instantOf(wallMs: number, zone: Zone): number {
   throw new TimeError(
     fitting.length === 0
       ? {
-          en: `There is no ${wall} in ${name}: the clocks were put forward over it.`,
+          en: `There is no ${wall} in ${name}: that time was skipped when the clocks went forward.`,
           zh: `${name} 没有 ${wall}：夏令时开始时跳过了该时间。`,
         }
       : {
