@@ -50,7 +50,7 @@ describe('the HTTP API over a repository', skipFor(reason), () => {
     expect(answer.headers['cache-control']).toBe('no-store');
     return answer.json<Answer>();
   }
-  /** Returns the time this many seconds after the full. */
+  /** Returns the time this many seconds after the full snapshot. */
   const timeAt = (seconds: number): string => new Date(shop.fullMs + seconds * 1_000).toISOString();
   const at = (revision: number): string => `prod/moments/${revision}@1`;
   const named = (items: readonly TreeItem[], name: string): TreeItem | undefined =>

@@ -38,7 +38,7 @@ describe('the console of a daemon', skipFor(missingServers()), () => {
   let plain: TestEtcd;
   let daemon: RunningUi;
   let up: string[];
-  /** The moment at which `secured` has its key. */
+  /** The point in time at which `secured` has its key. */
   let at = '';
 
   beforeSuite(async (owned) => {
@@ -91,7 +91,7 @@ describe('the console of a daemon', skipFor(missingServers()), () => {
     }, WAIT);
   });
 
-  /** Runs an offered command as a person does on a host where no daemon is registered. */
+  /** Runs an offered command as an operator does on a host where no daemon is registered. */
   const runOffered = async ([name, ...words]: readonly string[], ...more: string[]): Promise<void> => {
     expect(name).toBe('etcd-ops');
     const env = { ...process.env, ...COMMAND_VARIABLES, XDG_STATE_HOME: scratch.file('elsewhere') };

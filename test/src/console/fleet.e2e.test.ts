@@ -187,7 +187,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
       '--allow-writes',
     );
     await writing.ask('clusters/shop/tasks', { kind: 'full' });
-    // A delta may have the revision sooner, but only the full surely has the TTL of the lease.
+    // A delta may have the revision sooner, but only the full snapshot is sure to have the TTL of the lease.
     await eventually(async () => {
       const { fulls } = await writing.ask<Timeline>('clusters/shop/timeline');
       return fulls.some(({ revision }) => revision >= header.revision);

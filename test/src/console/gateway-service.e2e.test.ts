@@ -38,7 +38,7 @@ async function succeed(...args: string[]): Promise<void> {
 
 describe('the service gateway', skipFor(reason), () => {
   let keys: Keys;
-  /** The moment before the deletion. */
+  /** The point in time before the deletion. */
   let whole: string;
   let scratch: TempDir;
   let nats: Awaited<ReturnType<typeof startNats>>;

@@ -97,7 +97,7 @@ const LINE = {
 const answerWithTask = async () => ({ string: () => JSON.stringify(TASK) });
 /** A fleet with one cluster, whose only answer is a task. */
 const FLEET = {
-  // Reaches running clusters, so that only the rights of the user keep a request from them.
+  // Reaches running clusters, so that only the permissions of the user can block a request.
   writer: NO_ANSWER,
   lines: { read: async () => ({ atMs: 0, clusters: [LINE] }) },
   flags: [],

@@ -26,7 +26,7 @@ const shown = (kind: string): ShownValue => ({
 
 interface Key {
   key: string;
-  /** The kinds of its object now, and at the moment with which it is compared. */
+  /** The kinds of its object now, and at the point in time with which it is compared. */
   kinds: [string, string];
 }
 
