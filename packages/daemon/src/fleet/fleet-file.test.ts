@@ -207,7 +207,7 @@ test('an invalid schedule and a duplicate store are reported together with other
 
 test('a port outside the valid range', () => {
   expect(problems(GOOD.replace('10.0.1.1:2379', '10.0.1.1:99999'))).toEqual([
-    expect.stringMatching(/the cluster test: endpoints\.0: a port is a number from 1 to 65535/),
+    expect.stringMatching(/the cluster test: endpoints\.0: the port must be a number from 1 to 65535/),
   ]);
 });
 
@@ -271,7 +271,7 @@ clusters:
 });
 
 test.each([
-  { bucket: 'swift://backups', says: 'cannot reach' },
+  { bucket: 'swift://backups', says: 'is not a supported store' },
   { bucket: 'arn:aws:s3:::backups', says: 'write s3://backups' },
   { bucket: 's3://b', says: 'too short' },
 ])('the location $bucket is one mistake', ({ bucket, says }) => {
