@@ -25,7 +25,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
   test('shows the accident at its bar, and what was there; a Secret only when asked', async () => {
     const page = await ui.open(browser, '#/timeline?cluster=demo', SCREEN);
     page.setDefaultTimeout(PAGE_MS);
-    const deletion = page.getByRole('button', { name: 'Go to just before' });
+    const deletion = page.getByRole('button', { name: 'Go back to before the deletion' });
     await deletion.click();
     await page.getByText('Just before 33 keys were deleted').waitFor();
     await page.getByRole('cell', { name: 'Responding' }).waitFor();
@@ -96,7 +96,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     const page = await ui.open(browser, '', SCREEN);
     page.setDefaultTimeout(PAGE_MS);
     await page.getByRole('heading', { level: 1, name: /^A deletion may be an accident: .*shop/ }).waitFor();
-    await page.getByRole('button', { name: 'Go to just before' }).waitFor();
+    await page.getByRole('button', { name: 'Go back to before the deletion' }).waitFor();
     expect(await page.locator('.button.main').allTextContents()).toEqual(['Undelete…']);
     await page.getByRole('link', { name: /^Undelete/ }).click();
     const undelete = page.getByRole('button', { name: 'Undelete 33 keys', disabled: false });

@@ -74,7 +74,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
 
   await using browser = await openBrowser();
   const page = await ui.open(browser, `#/timeline?cluster=${CLUSTER}&at=${at}`, { viewport: WIDE });
-  await page.getByRole('button', { name: 'Go to just before' }).first().waitFor();
+  await page.getByRole('button', { name: 'Go back to before the deletion' }).first().waitFor();
   await page.getByText(/about to delete .* disk \(shop\/orders\)/).waitFor();
   await pressByKeyboard(page, page.getByRole('link', { name: /^See the keys at/ }));
   await openInTree(page, /^shop/);

@@ -62,8 +62,8 @@ export const TEXTS_EN = {
   nothingRestorableWhy: 'The store has no complete full snapshot.',
   anySince: (time: string, gaps: number) =>
     gaps === 0
-      ? `Every change since ${time} is backed up.`
-      : `Every change since ${time} is backed up, except for ${count(gaps, 'gap')}.`,
+      ? `The backups go back to ${time}, without gaps.`
+      : `The backups go back to ${time}, with ${count(gaps, 'gap')}.`,
   fileHolds: (from: string, to: string) => `Revisions ${from} to ${to}`,
   fileHoldsWhy: 'A snapshot file has no timestamps, so choose a revision.',
   range: 'Range',
@@ -80,7 +80,7 @@ export const TEXTS_EN = {
   writes: 'Writes',
   deletes: 'Deletes',
   everyChange: 'Restorable',
-  fulls: 'Full snapshots',
+  fulls: 'Snapshots',
   proven: 'tested',
   gap: 'Gap',
   leaving: 'Retention will delete the hatched backups',
@@ -98,7 +98,7 @@ export const TEXTS_EN = {
       : `${count(writes, 'write')}, ${count(deletes, 'delete')}`,
   dragHint: 'Drag across the chart to zoom in.',
   undeleteShort: 'Undelete',
-  chooseBefore: 'Go to just before',
+  chooseBefore: 'Go back to before the deletion',
   keysBack: 'Keys are back',
   findingDeletion: 'Looking for the deletion',
   noChanges: 'The backups have no changes in this time range.',

@@ -61,10 +61,10 @@ const EN = {
       no: 'The configured keys do not match the backups',
     },
     records: {
-      subject: 'Restore on a new machine',
+      subject: 'New machine',
       question: 'whether a new machine can find the backups',
-      yes: 'The store has the backups and their settings',
-      no: 'The store is missing records that a new machine needs',
+      yes: 'Can find the backups and their settings',
+      no: 'Records that it needs are missing from the store',
     },
     etcd: {
       subject: 'etcd',
