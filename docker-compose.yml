@@ -1,15 +1,16 @@
-# The demonstration: the fleet of deploy/compose.yaml, with two example clusters. For production, see docs/operations/compose-fleet.md.
+# This file runs the tutorial: the fleet of deploy/compose.yaml with two example clusters. For production, see
+# docs/operations/compose-fleet.md.
 #
-#   docker compose up --build --wait                     # ends when all is healthy; backups begin at once
+#   docker compose up --build --wait                     # returns when all containers are healthy; backups start immediately
 #   docker compose up --wait --scale watcher=3 --scale uploader=3
-#   docker compose run --rm cli status                   # the command line, as the fleet's operator
+#   docker compose run --rm cli status                   # runs the command line as the fleet's administrator
 #   docker compose run --rm nats-box nats req --timeout 5m etcdops.restore '{"cluster":"three","allMembers":true,"wait":true}'
-#   docker compose run --rm cli apply --config /fleet/clusters.yaml   # your own clusters, from the folder deploy/fleet
-#   docker compose --profile s3 up --wait                # an S3 server, and backups in it
-#   docker compose --profile observe up --wait           # Prometheus on :9090, Grafana on :3000
-#   docker compose --profile console up --wait           # the console on :8080, for this user:
+#   docker compose run --rm cli apply --config /fleet/clusters.yaml   # adds your own clusters from deploy/fleet
+#   docker compose --profile s3 up --wait                # adds an S3 server, and backs up to it
+#   docker compose --profile observe up --wait           # adds Prometheus on :9090 and Grafana on :3000
+#   docker compose --profile console up --wait           # adds the web console on :8080; the next command creates its user
 #   docker compose run --rm cli ui-user add ada --role admin --nats nats://nats:4222
-#     With ETCD_OPS_CONSOLE_WRITES=yes in the environment, the console also changes the running clusters.
+#     With ETCD_OPS_CONSOLE_WRITES=yes in the environment, the console can also modify the running clusters.
 name: etcd-ops
 
 include:

@@ -1,4 +1,4 @@
-# Changes compose.yaml for a further machine, whose services use the NATS of the first (docs/operations/compose-fleet.md).
+# This file adapts compose.yaml for a second machine, whose services connect to NATS on the first (docs/operations/compose-fleet.md).
 services:
   nats-config: { deploy: { replicas: 0 } }
   nats: { deploy: { replicas: 0 } }

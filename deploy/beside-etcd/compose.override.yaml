@@ -1,8 +1,9 @@
-# Backups and restores for the service "etcd". Put this file beside your Compose file, and its variables into .env.
-# The manual is docs/operations/compose.md.
+# This file adds backups and restores for your Compose service "etcd". Copy it next to your Compose file, and set its environment variables
+# in .env. See docs/operations/compose.md.
 x-etcd-ops: &etcd-ops
   image: ${ETCD_OPS_IMAGE:-etcd-ops:local}
-  # Docker creates the folder of the backups for root, and only root can give restored files to the user of etcd.
+  # The containers run as root, because root owns the backup directory that Docker creates, and only root can change the owner of the
+  # restored files to etcd's user.
   user: root
   init: true
   networks: ['${ETCD_NETWORK:-default}']
@@ -17,12 +18,12 @@ services:
   backup:
     <<: *etcd-ops
     command: snapshot --preset recommended
-    # It then stops before etcd, and stores the last writes.
+    # This dependency makes the backup container stop before etcd, so that it can upload the last writes.
     depends_on: [etcd]
     hostname: backup
     restart: unless-stopped
     stop_grace_period: 1m
-    # The backups are in a folder, because `docker compose down --volumes` would delete a volume.
+    # The backups are in a host directory, because `docker compose down --volumes` would delete a volume.
     volumes: ['./etcd-backups:/backups', 'etcd-ops-state:/state']
 
   restore:

@@ -1,4 +1,4 @@
-# Of the profile s3: the larger cluster once more, with its backups in S3.
+# The Compose profile `s3` uses this file to back up the three-member cluster a second time, to S3.
 defaults:
   snapshots: { schedule: '*/5 * * * *', deltaPeriodMs: 5000, codec: zstd }
   retention: { policy: LimitBased, maxBackups: 48 }

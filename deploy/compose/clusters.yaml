@@ -1,4 +1,4 @@
-# The demo fleet of docker-compose.yml. `docker compose run --rm apply` applies changes.
+# These are the example clusters of docker-compose.yml. Apply changes with `docker compose run --rm apply`.
 defaults:
   snapshots: { schedule: '*/5 * * * *', deltaPeriodMs: 5000, codec: zstd }
   retention: { policy: LimitBased, maxBackups: 48 }

@@ -1,5 +1,5 @@
-# What the demonstration adds to deploy/compose.yaml. Paths start at the top folder of the checkout.
-# Dependabot reads only files whose name has `compose` in it.
+# This file adds the example clusters to deploy/compose.yaml. Paths are relative to the top directory of the checkout.
+# The file name contains `compose`, because Dependabot updates only such files.
 x-restricted: &restricted
   read_only: true
   init: true
@@ -12,7 +12,7 @@ x-etcd: &etcd
   image: ${ETCD_IMAGE:-quay.io/coreos/etcd:v3.5.37}
   restart: unless-stopped
   cap_add: [DAC_OVERRIDE]
-  # Docker hands its proxy to each container, and the members would look for each other there.
+  # Docker passes its proxy settings to every container, and the etcd members must not use the proxy to reach each other.
   environment: { NO_PROXY: '*', no_proxy: '*' }
   stop_grace_period: 10s
   mem_limit: 512m
@@ -23,7 +23,7 @@ x-etcd: &etcd
     retries: 30
     start_period: 5m
 
-# Only `nats-config` builds or pulls our image. The other services would each ask a registry for it first, and print an error.
+# Only `nats-config` builds or pulls the etcd-ops image. Otherwise every other service would first try to pull it, and print an error.
 x-built: &built { pull_policy: never }
 
 services:
@@ -82,7 +82,7 @@ services:
     image: ${ETCD_OPS_S3_IMAGE:-versity/versitygw:v1.8.0}
     profiles: [s3]
     entrypoint: [sh, /start-s3.sh]
-    # It runs as root, and hands the keys over to the services' user.
+    # The container runs as root, and makes the services' user the owner of the access keys.
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     restart: unless-stopped
     stop_grace_period: 10s
@@ -90,7 +90,7 @@ services:
     tmpfs: ['/tmp:size=64m,mode=1777']
     volumes: ['./deploy/compose/start-s3.sh:/start-s3.sh:ro', 's3-data:/data', 's3-keys:/s3']
     healthcheck:
-      # Whether port 7480 (1D38) is listened on: the image has no client that could ask.
+      # The check looks for a listener on port 7480 (hexadecimal 1D38), because the image has no HTTP client.
       test: [CMD-SHELL, "grep -q ':1D38 .* 0A ' /proc/net/tcp /proc/net/tcp6"]
       interval: 2s
       timeout: 3s
@@ -105,7 +105,7 @@ services:
   # The examples need no set-up.
   prepare: { <<: *built, entrypoint: ['true'] }
 
-  # Without --prune, the clusters that you have added stay.
+  # `apply` runs without --prune, so that clusters that you have added are kept.
   apply:
     <<: *built
     entrypoint: [sh, /app/compose/start-apply.sh, --config=/config/clusters.yaml --console]
@@ -127,7 +127,7 @@ services:
 
   scheduler:
     <<: *built
-    # `up --wait` accepts the end of a job only where a service depends on it.
+    # This dependency is needed because `up --wait` accepts a container that exits only if another service depends on it.
     depends_on: { apply-s3: { condition: service_completed_successfully, required: false } }
 
   watcher: { <<: *built, volumes: [*s3-keys] }

@@ -1,3 +1,3 @@
-# Who may use the console, and where: docs/operations/console.md. Its users are in NATS.
+# This file configures the console's address and sign-in (docs/operations/console.md). The user accounts are stored in NATS.
 listen: 0.0.0.0:8080
 url: http://localhost:8080

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Versity's S3 gateway over a folder, with one bucket. The keys are made at the first start, one file each, as etcd-ops reads them; only
-# services that open the store mount their volume.
+# This script runs Versity's S3 gateway on a local directory, with one bucket. The access keys are generated at the first start, with one
+# file per value, which is the format that etcd-ops reads. Only the services that use the store mount the volume with these keys.
 set -eu
 data=${S3_DATA:-/data}
 keys=${S3_KEYS:-/s3}

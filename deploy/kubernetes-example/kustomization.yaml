@@ -1,23 +1,25 @@
-# A fleet of your own: copy this folder, set what is numbered, and run `kubectl apply -k` on the copy. It makes the namespace first.
+# To deploy your own fleet, copy this directory, fill in the numbered values, and run `kubectl apply -k` on the copy. That command also
+# creates the namespace.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
-# 1. The namespace. All pods in it run with the strictest security settings.
+# 1. Set the namespace. All pods in it run with the strictest security settings.
 namespace: etcd-ops
 
-# 2. Where the services come from: the path in your checkout, or its git URL.
+# 2. Set the location of the base manifests: their path in your checkout, or a git URL.
 resources:
   - ../kubernetes
-  # With the Prometheus operator:
+  # If you use the Prometheus operator, uncomment the next line.
   # - ../kubernetes/prometheus-operator
 
-# 3. The image, built with `docker build -f deploy/Dockerfile -t NAME .` and pushed to your registry.
+# 3. Set the image. Build it with `docker build -f deploy/Dockerfile -t NAME .`, and push it to your registry.
 images:
   - name: registry.example.com/etcd-ops
     newName: registry.example.com/etcd-ops
     newTag: 0.9.0
 
-# 4. NATS 2.10 or newer, with the accounts that `etcd-ops nats-config --dir nats` writes (deploy/nats/README.md). NATS_REPLICAS: 3 on three nodes.
+# 4. Set the URL of your NATS. It must be version 2.10 or newer, with the accounts that `etcd-ops nats-config --dir nats` generates
+# (deploy/nats/README.md). Set NATS_REPLICAS to 3 if NATS has three nodes.
 patches:
   - patch: |
       apiVersion: v1
@@ -25,13 +27,13 @@ patches:
       metadata: { name: settings }
       data: { ETCD_OPS_NATS_URL: 'nats://nats.nats.svc:4222', NATS_REPLICAS: '1' }
 
-# 5. Endpoints of etcd, and the store: clusters.yaml in this folder.
+# 5. Set the etcd endpoints and the backup store in clusters.yaml in this directory.
 configMapGenerator:
   - name: clusters
     behavior: replace
     files: [clusters.yaml]
 
-# 6. Secrets, as files in this folder: the keys of the store, a client certificate for etcd, and the users that nats-config made.
+# 6. Put the secrets in files in this directory: the store's credentials, an etcd client certificate, and the users from nats-config.
 secretGenerator:
   - name: store
     files: [store/accessKeyID, store/secretAccessKey]

@@ -1,5 +1,5 @@
-# Makes the streams and registers the clusters. Its name follows the content of clusters.yaml through the config map, so a change runs it again:
-# delete the finished job first, or let `ttlSecondsAfterFinished` do it.
+# This Job creates the NATS streams and registers the clusters. The name of its ConfigMap depends on the content of clusters.yaml, so a
+# change runs the Job again. Delete the finished Job first, or wait until `ttlSecondsAfterFinished` has deleted it.
 apiVersion: batch/v1
 kind: Job
 metadata:

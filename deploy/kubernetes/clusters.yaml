@@ -1,4 +1,5 @@
-# The clusters to back up; `kubectl apply -k` runs etcd-ops apply again when this changes. docs/operations/fleet.md shows all settings.
+# This file lists the clusters to back up. After a change, `kubectl apply -k` runs `etcd-ops apply` again. docs/operations/fleet.md
+# describes all settings.
 defaults:
   store:
     provider: S3

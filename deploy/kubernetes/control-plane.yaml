@@ -1,11 +1,11 @@
 # Backs up the etcd of a kubeadm cluster to S3, from its control-plane nodes. Nothing else has to be installed.
 #
-#   1. Set the image, the bucket with its region, and the name of the cluster.
-#   2. Put the keys of the bucket into the secret.
+#   1. Set the image, the bucket and its region, and the name of the cluster.
+#   2. Put the bucket's access keys in the Secret.
 #   3. kubectl apply -f control-plane.yaml
 #
-# One pod backs the whole cluster up. Those of the other nodes stand by, and one of them takes over when it is gone: at once after a clean stop,
-# within some minutes after the loss of its node. /readyz of each says which it does.
+# One pod backs up the whole cluster, and the pods on the other nodes are standbys. Failover to a standby is immediate after a clean
+# shutdown, and takes a few minutes after a node failure. Each pod's /readyz shows whether it is active or a standby.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -34,12 +34,12 @@ spec:
       priorityClassName: system-node-critical
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # etcd listens on loopback, and backups must not need the cluster's own network and DNS.
+      # The pod uses the host network, because etcd listens on loopback, and backups must not depend on the cluster's network or DNS.
       hostNetwork: true
       dnsPolicy: Default
       terminationGracePeriodSeconds: 60
       securityContext:
-        # The keys of kubeadm are readable by root alone.
+        # The pod runs as root, because only root can read kubeadm's private keys.
         runAsUser: 0
         runAsGroup: 0
         seccompProfile: { type: RuntimeDefault }
@@ -52,14 +52,14 @@ spec:
             - --storage-provider=S3
             - --bucket=etcd-backups
             - --store-region=eu-central-1
-            # For a service other than Amazon's: - --store-endpoint=https://s3.example.com
+            # For an S3 service other than Amazon S3, add: - --store-endpoint=https://s3.example.com
             - --cluster-name=kubernetes
             - --schedule=@daily
             - --enable-compression
             - --compression-policy=zstd
-            # Every revision of this time stays restorable; of earlier days, the last 240 fulls.
+            # Every revision within this period can be restored. Before that, the last 240 full snapshots are kept.
             - --point-in-time-window=10d
-            # A member serves no request while it is defragmented, so choose a quiet time yourself, such as 0 3 * * 0.
+            # Defragmentation is off, because it blocks the member. To enable it, choose a quiet time, such as 0 3 * * 0.
             - --defrag-schedule=never
             - --endpoints=https://127.0.0.1:2379
             - --cacert=/pki/ca.crt
@@ -68,10 +68,12 @@ spec:
             - --store-credentials-dir=/store
             - --state-dir=/state
             - --http=127.0.0.1:9379
-            # Also the certificates, keys and manifests of each node: these two lines, and the mount and the volume `kubernetes` below.
+            # To also back up each node's certificates, keys and manifests, uncomment these two lines, and the mount and volume `kubernetes`
+            # below.
             # - --with-files=/etc/kubernetes
             # - --files-recipients=age1...
-          # For `kubectl exec`: commands find the daemon's settings there, and the root is read-only and /tmp too small for a database.
+          # These environment variables are for `kubectl exec`. Commands read the daemon's settings from the state directory, and also keep
+          # temporary files there, because the root file system is read-only and /tmp is too small for a database.
           env:
             - { name: ETCD_OPS_STATE_DIR, value: /state }
             - { name: ETCD_OPS_CACHE_DIR, value: /state/command-cache }
@@ -103,12 +105,13 @@ spec:
             - { name: tmp, mountPath: /tmp }
             # - { name: kubernetes, mountPath: /etc/kubernetes, readOnly: true }
       volumes:
-        # File by file: the folder also holds the key of etcd's CA. `kubeadm certs renew` writes into these files (WriteCert in client-go).
+        # The files are mounted individually, because their directory also holds the key of etcd's CA. Renewed certificates are visible in
+        # the pod, because `kubeadm certs renew` overwrites the files in place (WriteCert in client-go).
         - { name: ca-certificate, hostPath: { path: /etc/kubernetes/pki/etcd/ca.crt, type: File } }
         - { name: certificate, hostPath: { path: /etc/kubernetes/pki/etcd/healthcheck-client.crt, type: File } }
         - { name: key, hostPath: { path: /etc/kubernetes/pki/etcd/healthcheck-client.key, type: File } }
         - { name: store, secret: { secretName: etcd-ops-store } }
-        # Changes that are not stored yet, and room for twice the database.
+        # This directory holds the changes that are not yet uploaded. It needs free disk space for twice the size of the database.
         - { name: state, hostPath: { path: /var/lib/etcd-ops, type: DirectoryOrCreate } }
         - { name: tmp, emptyDir: { sizeLimit: 256Mi } }
         # - { name: kubernetes, hostPath: { path: /etc/kubernetes, type: Directory } }

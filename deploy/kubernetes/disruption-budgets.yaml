@@ -1,5 +1,5 @@
-# Only for services with several pods: a budget for a single pod would prevent its node from being drained. Pods that are not ready would, too,
-# such as all of them while NATS is unavailable: those may be evicted at any time.
+# Only services with several pods have a disruption budget, because a budget for a single pod would block draining its node. Pods that are
+# not ready can always be evicted. Otherwise they would block a drain too, for example while NATS is unavailable.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,11 +1,12 @@
-# An example, not part of the kustomization: a member of etcd whose data directory is checked, and restored if need be, before etcd starts.
+# This example is not part of the kustomization. It checks the data directory of an etcd member before etcd starts, and restores the data
+# from the backups if necessary.
 apiVersion: v1
 kind: Service
 metadata:
   name: etcd
 spec:
   clusterIP: None
-  # Members find each other before they are ready.
+  # The members must be able to resolve each other's names before they are ready.
   publishNotReadyAddresses: true
   selector: { app: etcd }
   ports:
@@ -36,12 +37,12 @@ spec:
       initContainers:
         - name: ensure
           image: registry.example.com/etcd-ops:0.9.0
-          # If objects are lost and an older state is acceptable, add --allow-older for that one start (docs/operations/restore.md).
+          # If backup files are missing and you accept an older state, add --allow-older for one start (docs/operations/restore.md).
           args:
             - ensure
             - --yes
             - --allow-new
-            # API servers and other watchers have seen later revisions than the newest backup: a higher revision makes them list again.
+            # API servers and other clients may have seen later revisions than the backup has. Bumping the revision makes them reload.
             - --safe-bump
             - --data-dir=/var/lib/etcd/data
             - --storage-provider=S3

@@ -9,7 +9,7 @@ spec:
     matchLabels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: garbage-collector }
   strategy:
     type: RollingUpdate
-    # Otherwise the Deployment would count as available without its only pod.
+    # maxUnavailable is 0, because the Deployment would otherwise count as available while its only pod is down.
     rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
   template:
     metadata:

@@ -1,14 +1,14 @@
-# The console of the fleet, with any number of replicas.
+# This file deploys the web console of the fleet. You can run any number of replicas.
 #
 #   1. Set the image, and the address that browsers use.
-#   2. Make the secrets console-tls (tls.crt, tls.key), console-session (key: the output of `openssl rand -hex 32`) and nats-gateway (user.nk
-#      of the user gateway, from `etcd-ops nats-config`).
+#   2. Create the Secrets console-tls (tls.crt, tls.key), console-session (key: the output of `openssl rand -hex 32`) and nats-gateway
+#      (user.nk of the NATS user gateway, from `etcd-ops nats-config`).
 #   3. Add --console to the arguments in apply.yaml, and apply it again.
 #   4. kubectl apply -f gateway.yaml
-#   5. etcd-ops ui-user add ada --role admin --nats nats://... as the NATS user operator-ops, or add `oidc` to console.yaml
-#      and let the policy to-console reach the provider.
-#   6. Optional: to show and change running clusters, uncomment the lines with `writer` here and in restorer.yaml, and make the secret
-#      nats-gateway-writer.
+#   5. Create a user with `etcd-ops ui-user add ada --role admin --nats nats://...`, connected as the NATS user operator-ops.
+#      For single sign-on, add `oidc` to console.yaml instead, and allow access to the provider in the network policy to-console.
+#   6. Optional: to let the console read and change running clusters, uncomment the lines with `writer` here and in restorer.yaml,
+#      and create the Secret nats-gateway-writer.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -32,7 +32,7 @@ spec:
   ports:
     - { name: https, port: 443, targetPort: console }
 ---
-# Browsers, or the proxy before them. Restrict `from` to that.
+# This policy admits connections from browsers. If a proxy is in front of the console, restrict `from` to that proxy.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -45,7 +45,7 @@ spec:
   ingress:
     - ports:
         - { port: 8443, protocol: TCP }
-  # For `oidc`, with policyTypes: [Ingress, Egress]
+  # For `oidc`, set policyTypes to [Ingress, Egress] and uncomment these lines:
   # egress:
   #   - ports:
   #       - { port: 443, protocol: TCP }

@@ -1,4 +1,4 @@
-# The services of a fleet. What has to be set for an installation of your own is listed in deploy/kubernetes-example/kustomization.yaml.
+# These are the services of a fleet. deploy/kubernetes-example/kustomization.yaml lists the values that you must set for your installation.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: etcd-ops

@@ -1,4 +1,4 @@
-# Incoming: Prometheus only. Outgoing: DNS, NATS, etcd and the store.
+# These policies allow incoming connections only from Prometheus, and outgoing connections only to DNS, NATS, etcd and the store.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -31,7 +31,7 @@ spec:
       ports:
         - { port: 4222, protocol: TCP }
 ---
-# Services that connect to etcd. The restorer does so for undelete and for the console.
+# This policy selects the services that connect to etcd. The restorer connects for undelete and for the console.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -44,10 +44,11 @@ spec:
   egress:
     - ports:
         - { port: 2379, protocol: TCP }
-        # Only a refused connection to the peer port proves that a member is stopped, and so that a quorum is lost.
+        # The peer port is needed to detect a lost quorum. Only a refused connection to this port shows that a member has stopped.
         - { port: 2380, protocol: TCP }
 ---
-# Services that use the store. Add `scheduler` if it sends notifications to a webhook, and the port of your store if it differs.
+# This policy selects the services that use the store. Add `scheduler` if it sends notifications to a webhook. Add the port of your store if
+# it is not listed.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -64,13 +65,13 @@ spec:
   egress:
     - ports:
         - { port: 443, protocol: TCP }
-    # The agent of EKS Pod Identity answers only to a pod's own token. Roles by token (IRSA, RRSA) need port 443 only.
+    # This rule allows the EKS Pod Identity agent, which responds only to a pod's own token. IRSA and RRSA need only port 443.
     - to:
         - ipBlock: { cidr: 169.254.170.23/32 }
         - ipBlock: { cidr: 'fd00:ec2::23/128' }
       ports:
         - { port: 80, protocol: TCP }
-    # For the role of the machine, for GKE, and for EKS Pod Identity under Cilium, whose ipBlock matches no address of the node:
+    # Uncomment this rule to use the machine's IAM role, GKE, or EKS Pod Identity with Cilium, whose ipBlock never matches the node:
     # - ports:
     #     - { port: 80, protocol: TCP }
     #     - { port: 988, protocol: TCP }

@@ -24,7 +24,7 @@ spec:
         runAsGroup: 1000
         fsGroup: 1000
         seccompProfile: { type: RuntimeDefault }
-      # Only one node at a time can mount the volume claim, so further replicas join the first.
+      # Only one node at a time can mount the volume claim, so all replicas run on the same node.
       affinity:
         podAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -41,13 +41,15 @@ spec:
             - { name: ETCD_OPS_NATS_NKEY_FILE, value: /users/restorer/user.nk }
             - { name: ETCD_OPS_NATS_OPS_NKEY_FILE, value: /users/restorer-ops/user.nk }
             - { name: ETCD_OPS_RESTORE_ROOTS, value: /restored }
-            # An undelete unpacks a whole database, and the kubelet evicts a pod whose /tmp exceeds its limit.
+            # Temporary files go to /spool, because an undelete decompresses a whole database, and the kubelet evicts a pod whose /tmp is
+            # full.
             - { name: TMPDIR, value: /spool }
-            # The service refuses work for which the kubelet would evict it. Keep this equal to the sizeLimit of spool.
+            # The service rejects tasks that would exceed this limit and get the pod evicted. Keep it equal to the sizeLimit of `spool`.
             - { name: ETCD_OPS_SPOOL_SIZE_LIMIT, value: 64Gi }
             - name: ETCD_OPS_EPHEMERAL_STORAGE_LIMIT
               valueFrom: { resourceFieldRef: { resource: limits.ephemeral-storage, divisor: '1' } }
-            # For `undelete --nats` and the console (docs/operations/undelete.md): one such mount and volume for each cluster, with endpoints, ...
+            # To allow writes by `undelete --nats` and the console (docs/operations/undelete.md), uncomment the next line. Also add a mount
+            # and a volume like writer-prod for each cluster, with its endpoints and credentials.
             # - { name: ETCD_OPS_UNDELETE_AUTH_DIR, value: /writers }
           ports:
             - { name: http, containerPort: 9100 }
@@ -82,7 +84,7 @@ spec:
         - { name: restored, persistentVolumeClaim: { claimName: restored } }
         # - { name: writer-prod, secret: { secretName: writer-prod, defaultMode: 0440 } }
 ---
-# Target of restores requested over NATS; copy them from here to the members.
+# Restores that are requested over NATS are written to this volume. Copy the data directories from here to the etcd members.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -1,4 +1,4 @@
-# Two replicas, so that no tick is late when a node fails; each tick is dispatched once.
+# The scheduler has two replicas, so that scheduled tasks start on time when a node fails. Each task is still started only once.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# Settings of all services; those of a single service are in its file.
+# These settings apply to all services. The settings of an individual service are in its own manifest.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -6,10 +6,10 @@ metadata:
 data:
   ETCD_OPS_NATS_URL: nats://nats.nats.svc:4222
   ETCD_OPS_LOG_LEVEL: info
-  # Copies of each stream: 3 on three nodes of NATS, 1 on a single one.
+  # This is the number of replicas of each stream. Use 3 for a three-node NATS, and 1 for a single server.
   NATS_REPLICAS: '3'
 ---
-# No service uses the API server.
+# The services do not need access to the Kubernetes API.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,11 +1,11 @@
-# Backs up the etcd of a Talos cluster to S3, from its control-plane nodes. THIS EXAMPLE WAS NOT RUN ON TALOS.
+# Backs up the etcd of a Talos cluster to S3, from its control-plane nodes. THIS EXAMPLE HAS NOT BEEN TESTED ON TALOS.
 #
-#   1. Set the image, the bucket with its region, and the name of the cluster.
-#   2. Put the keys of the bucket into the secret.
+#   1. Set the image, the bucket and its region, and the name of the cluster.
+#   2. Put the bucket's access keys in the Secret.
 #   3. kubectl apply -f talos.yaml
 #
-# As with control-plane.yaml, one pod backs the cluster up, and the others stand by. Keep the namespace: it is the only one that Talos
-# exempts from pod security by default.
+# As with control-plane.yaml, one pod backs up the cluster, and the other pods are standbys. Do not change the namespace, because it is the
+# only one that Talos exempts from pod security admission by default.
 #
 # Sources in github.com/siderolabs/talos: internal/app/machined/pkg/controllers/k8s/render_secrets_static_pod.go for the files and their
 # owner, controllers/etcd/spec.go for the address, and pkg/machinery/config/types/k8s/admission_control.go for the exemption.
@@ -37,12 +37,12 @@ spec:
       priorityClassName: system-node-critical
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # etcd listens on loopback, and backups must not need the cluster's own network and DNS.
+      # The pod uses the host network, because etcd listens on loopback, and backups must not depend on the cluster's network or DNS.
       hostNetwork: true
       dnsPolicy: Default
       terminationGracePeriodSeconds: 60
       securityContext:
-        # Only the API server's user may read its files.
+        # The pod runs as the API server's user, because only that user can read the API server's certificates.
         runAsNonRoot: true
         runAsUser: 65534
         runAsGroup: 65534
@@ -56,14 +56,14 @@ spec:
             - --storage-provider=S3
             - --bucket=etcd-backups
             - --store-region=eu-central-1
-            # For a service other than Amazon's: - --store-endpoint=https://s3.example.com
+            # For an S3 service other than Amazon S3, add: - --store-endpoint=https://s3.example.com
             - --cluster-name=kubernetes
             - --schedule=@daily
             - --enable-compression
             - --compression-policy=zstd
-            # Every revision of this time stays restorable; of earlier days, the last 240 fulls.
+            # Every revision within this period can be restored. Before that, the last 240 full snapshots are kept.
             - --point-in-time-window=10d
-            # A member serves no request while it is defragmented, so choose a quiet time yourself, such as 0 3 * * 0.
+            # Defragmentation is off, because it blocks the member. To enable it, choose a quiet time, such as 0 3 * * 0.
             - --defrag-schedule=never
             - --endpoints=https://127.0.0.1:2379
             - --cacert=/pki/ca.crt
@@ -72,7 +72,8 @@ spec:
             - --store-credentials-dir=/store
             - --state-dir=/state/daemon
             - --http=127.0.0.1:9379
-          # For `kubectl exec`: commands find the daemon's settings there, and the root is read-only and /tmp too small for a database.
+          # These environment variables are for `kubectl exec`. Commands read the daemon's settings from the state directory, and also keep
+          # temporary files there, because the root file system is read-only and /tmp is too small for a database.
           env:
             - { name: ETCD_OPS_STATE_DIR, value: /state/daemon }
             - { name: ETCD_OPS_CACHE_DIR, value: /state/command-cache }
@@ -103,12 +104,14 @@ spec:
             - { name: state, mountPath: /state }
             - { name: tmp, mountPath: /tmp }
       volumes:
-        # These are the API server's files, because the SELinux policy of Talos keeps pods from those in /system/secrets/etcd. The folder
-        # also holds its other keys, so they are mounted singly. They have no `type`, because the kubelet does not see /system to check it.
+        # The pod uses the API server's certificates, because the SELinux policy of Talos denies pods access to /system/secrets/etcd. The
+        # files are mounted individually, because their directory also holds the API server's other keys. They have no `type`, because the
+        # kubelet cannot see /system to check it.
         - { name: ca-certificate, hostPath: { path: /system/secrets/kubernetes/kube-apiserver/etcd-client-ca.crt } }
         - { name: certificate, hostPath: { path: /system/secrets/kubernetes/kube-apiserver/etcd-client.crt } }
         - { name: key, hostPath: { path: /system/secrets/kubernetes/kube-apiserver/etcd-client.key } }
         - { name: store, secret: { secretName: etcd-ops-store } }
-        # It needs room for twice the database. Changes that are not stored yet go with the pod, but a hostPath would belong to root.
+        # This volume needs disk space for twice the size of the database. Changes that are not yet uploaded are lost with the pod. A
+        # hostPath would keep them, but would be owned by root.
         - { name: state, emptyDir: {} }
         - { name: tmp, emptyDir: { sizeLimit: 256Mi } }

@@ -1,4 +1,4 @@
-# The spool holds each full snapshot until it is stored.
+# The uploader keeps each full snapshot in the volume `spool` until the snapshot is uploaded.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -39,7 +39,7 @@ spec:
             - configMapRef: { name: settings }
           env:
             - { name: ETCD_OPS_NATS_NKEY_FILE, value: /users/uploader/user.nk }
-            # The service refuses work for which the kubelet would evict it. Keep this equal to the sizeLimit of spool.
+            # The service rejects tasks that would exceed this limit and get the pod evicted. Keep it equal to the sizeLimit of `spool`.
             - { name: ETCD_OPS_SPOOL_SIZE_LIMIT, value: 64Gi }
             - name: ETCD_OPS_EPHEMERAL_STORAGE_LIMIT
               valueFrom: { resourceFieldRef: { resource: limits.ephemeral-storage, divisor: '1' } }

@@ -1,4 +1,4 @@
-# The replicas share the clusters; those of a failed replica are taken over within ten seconds.
+# The replicas divide the clusters among themselves. If one fails, its clusters fail over to the others within ten seconds.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -44,7 +44,7 @@ spec:
           startupProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 2, failureThreshold: 30 }
           livenessProbe:
             { httpGet: { path: /livez, port: http }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          # An etcd that is down must not hold up a rollout or the drain of a node.
+          # The probe ignores the state of etcd, because an etcd that is down must not block a rollout or the drain of a node.
           readinessProbe:
             { httpGet: { path: '/readyz?exclude=clusters', port: http }, periodSeconds: 5, timeoutSeconds: 5 }
           resources:

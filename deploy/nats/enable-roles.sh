@@ -1,5 +1,5 @@
 #!/bin/sh
-# Gives each role whose secret is in the environment a user in an accounts file, and no other role.
+# Edits a NATS accounts file: enables the user of each role whose environment variable is set, and disables all other users.
 # Run it with the environment of nats-server, before each start or reload: enable-roles.sh accounts-password.conf
 set -eu
 
@@ -8,7 +8,7 @@ if [ "$#" -ne 1 ] || [ ! -f "$1" ]; then
   exit 2
 fi
 
-# The copy keeps the mode of the file, and takes its place only when it is whole.
+# Edit a copy with the same file mode, and replace the original only when the copy is complete.
 cp -p "$1" "$1.part"
 trap 'rm -f "$1.part"' EXIT
 awk '

@@ -1,4 +1,4 @@
-# For compose.yaml: finds all containers of each service by its name.
+# This Prometheus configuration is for compose.yaml. It discovers the containers of each service by the service's DNS name.
 global: { scrape_interval: 15s, evaluation_interval: 15s }
 rule_files: [alerts.yml]
 scrape_configs:

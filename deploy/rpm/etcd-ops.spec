@@ -1,12 +1,12 @@
-# tools/release/pack-linux.sh puts the files and the scripts of the Debian package into the top directory, and builds this.
+# tools/release/pack-linux.sh copies the files and scripts of the Debian package into the top directory, and then builds this spec.
 
-# The programs are packed as they are. Links of build ids would conflict with another package of the same Node.
+# The binaries are packaged unmodified. Build ID links are disabled, because they would conflict with other packages of the same Node.
 %global __os_install_post %{nil}
 %global debug_package %{nil}
 %global _build_id_links none
 # 8 is SHA-256, which hosts in FIPS mode need.
 %global _binary_filedigest_algorithm 8
-# The same commit gives the same bytes.
+# These settings make the build reproducible, so that the same commit produces the same package.
 %global _buildhost localhost
 %global use_source_date_epoch_as_buildtime 1
 %global clamp_mtime_to_source_date_epoch 1
@@ -22,11 +22,12 @@ Requires(post): /usr/sbin/useradd, coreutils, grep, sed
 Requires: coreutils, findutils
 
 %description
-Takes full snapshots on a schedule and every change between them, and
-restores any revision or time into a data directory that etcd boots from.
+etcd-ops takes full snapshots on a schedule, and backs up every change
+between them. It restores any revision or point in time into a data
+directory from which etcd can start.
 
 The service etcd-ops-snapshot backs up the etcd of this host. The package
-brings its own Node.js and nats-server.
+includes its own Node.js and nats-server.
 
 %install
 mkdir -p "%{buildroot}"
@@ -44,7 +45,7 @@ set -- configure
 %include %{_topdir}/postinst
 
 %posttrans
-# Only now are the files of the earlier version gone, so that the services start with the new program.
+# The services are started in this last step, because the files of the previous version are not removed until now.
 set -- configure %{version}
 %include %{_topdir}/postinst
 

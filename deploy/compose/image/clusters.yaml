@@ -1,8 +1,8 @@
-# The clusters of this fleet. Paths start at this folder, and addresses must work from a container, which 127.0.0.1 does not.
-# docs/operations/fleet.md has the other settings. Notifications and the keys of the bucket are in .env.
-preset: recommended # a full snapshot each day, and every moment of a week
+# This file lists the clusters to back up. Paths are relative to this directory. The endpoints must be reachable from a container, so do not
+# use 127.0.0.1. docs/operations/fleet.md describes the other settings. Notifications and the bucket's access keys are set in .env.
+preset: recommended # a daily full snapshot, and point-in-time recovery for a week
 defaults:
-  # timezone: Asia/Shanghai # for schedules, which otherwise follow UTC
+  # timezone: Asia/Shanghai # the time zone of schedules; the default is UTC
   store:
     bucket: s3://CHANGE-ME
     region: us-east-1

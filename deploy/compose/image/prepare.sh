@@ -1,17 +1,18 @@
 #!/bin/sh
-# Entry point of the service `prepare`, which runs as root before each `apply`.
+# This is the entry point of the service `prepare`, which runs as root before each `apply`.
 set -eu
 . /app/compose/say.sh
 file=/fleet/clusters.yaml
 
-# A copied key is usually readable by its owner alone. The services also start after a refusal below.
+# Make the files readable for the services, because a copied key is usually readable only by its owner. This comes first, because the
+# services start even if one of the checks below fails.
 chgrp -hR node /fleet
 chmod -R g+rX /fleet
 
 [ -f $file ] || refuse 'fleet/clusters.yaml is missing. Run: docker compose run --rm setup' \
   '缺少 fleet/clusters.yaml。请执行：docker compose run --rm setup'
 case $ETCD_OPS_SCHEDULER_NOTIFICATIONS in
-  *CHANGE-ME*) refuse 'Replace CHANGE-ME in .env, or delete that receiver.' '请替换 .env 中的 CHANGE-ME，或删除该接收方。' ;;
+  *CHANGE-ME*) refuse 'Replace CHANGE-ME in .env, or delete that webhook or heartbeat setting.' '请替换 .env 中的 CHANGE-ME，或删除对应的 webhook 或心跳设置。' ;;
   '')
     if grep -q '^notifications:' $file; then
       refuse 'No alert would be sent. Move `notifications` from fleet/clusters.yaml to ETCD_OPS_SCHEDULER_NOTIFICATIONS in .env.' \

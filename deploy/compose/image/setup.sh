@@ -1,7 +1,7 @@
 #!/bin/sh
-# Entry point of the service `setup`, which runs as root in the folder of compose.yaml. It keeps the settings and keys that are there.
-#   setup                          writes the templates and a key for the backups
-#   setup second-machine ADDRESS   turns on TLS for NATS at this machine's address, and writes the folder of a further machine
+# This is the entry point of the service `setup`, which runs as root in the directory of compose.yaml. It keeps existing settings and keys.
+#   setup                          creates the settings files and an encryption key for the backups
+#   setup second-machine ADDRESS   enables TLS for NATS at this machine's address, and creates the directory for a second machine
 set -eu
 . /app/compose/say.sh
 umask 077
@@ -13,7 +13,7 @@ write_templates() {
   [ -e public/console.yaml ] || install -m 600 /app/compose/console.yaml public/
 }
 
-# A new key would not open the backups that were encrypted for existing recipients.
+# Generates a key only if no recipients are configured yet, because a new key could not decrypt the existing backups.
 write_key() {
   if [ ! -e fleet/recipients.txt ]; then
     [ -e keys/key.txt ] || age-keygen -o keys/key.txt 2>/dev/null
@@ -35,11 +35,11 @@ set_variable() {
   printf '%s\n' "$others" "$2=$3" >"$1"
 }
 
-# The certificate signs itself, so there is no key of a CA to guard.
+# Creates a self-signed certificate for NATS, so that there is no CA key to protect.
 write_certificate() {
   case $1 in *[!0-9.]*) kind=DNS check=-checkhost ;; *) kind=IP check=-checkip ;; esac
   if openssl x509 -in tls/nats.crt -noout $check "$1" 2>/dev/null | grep -q 'does match'; then return; fi
-  [ ! -e tls/nats.crt ] || refuse "tls/nats.crt is not valid for $1. Remove it to get a new one, which all machines then need." \
+  [ ! -e tls/nats.crt ] || refuse "tls/nats.crt is not valid for $1. Delete it and run this command again, then copy the new certificate to all machines." \
     "tls/nats.crt 对 $1 无效。删除它即可生成新证书，之后所有机器都需要新证书。"
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=nats \
     -addext "subjectAltName=DNS:nats,DNS:localhost,IP:127.0.0.1,$kind:$1" -keyout tls/nats.key -out tls/nats.crt 2>/dev/null ||
@@ -62,7 +62,7 @@ write_second_machine() {
   set_variable second-machine/.env FLEET_NATS_SERVER "$1:$NATS_PORT"
   set_variable second-machine/.env RESTORER_REPLICAS 0
   chown -hR "$owner" second-machine
-  say 'Run `docker compose up --wait` here, and move the folder second-machine to the other machine.' \
+  say 'Run `docker compose up --wait` here, and move the directory second-machine to the other machine.' \
     '请在本机执行 `docker compose up --wait`，并把 second-machine 目录移到另一台机器。'
 }
 
@@ -76,16 +76,17 @@ elif [ -z "$NATS_SERVER" ]; then
   write_templates
   write_key
   grep -q '^TZ=.*[A-Za-z]' .env ||
-    say 'Set your time zone in .env, such as TZ=Asia/Shanghai. Without one, the times that you type are read as UTC.' \
-      '请在 .env 中设置时区，如 TZ=Asia/Shanghai。否则您输入的时间将按 UTC 解读。'
+    say 'Set your time zone in .env, such as TZ=Asia/Shanghai. Otherwise the times that you enter are interpreted as UTC.' \
+      '请在 .env 中设置时区，如 TZ=Asia/Shanghai。否则你输入的时间将按 UTC 解读。'
   say 'Your settings are in .env and fleet/clusters.yaml. Start with: docker compose up --wait' \
     '设置位于 .env 和 fleet/clusters.yaml。启动命令：docker compose up --wait'
   request="docker compose run --rm nats-box nats req --raw etcdops.status '{\"short\":true}'"
-  say "Then fetch and test the image that requests restores, before you need it: $request" \
+  say "Then download and test the image that sends restore requests, so that it is ready in an emergency: $request" \
     "然后拉取并测试用于请求恢复的镜像，以免急用时才下载：$request"
 fi
 
-# The services read by their group. On the host, its number may be another user's, whom the mode of this folder keeps out.
+# The services read the files through their group. On the host, the same group ID may belong to another user, so the directory is accessible
+# only to its owner.
 chmod go= .
 chown "$owner" .env
 for folder in fleet keys tls public users; do

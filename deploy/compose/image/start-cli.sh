@@ -1,13 +1,13 @@
 #!/bin/sh
-# Entry point of the service `cli`. It gives ssh what `docker compose run` has mounted: a folder like ~/.ssh or a single key at /ssh, and
-# the socket of an agent at /ssh-agent (docs/operations/fleet.md). Only their owner and root can open those, so the container may start as
-# root. The command then still runs as the services' user, who owns the backups.
+# This is the entry point of the service `cli`. It sets up ssh with the files that `docker compose run` has mounted: a directory like ~/.ssh
+# or a single key at /ssh, and the agent's socket at /ssh-agent (docs/operations/fleet.md). Only their owner and root can open these files,
+# so the container may start as root. The command itself still runs as the services' user, who owns the backups.
 set -eu
 PATH=/fleet/bin:$PATH:/opt/etcd
 folder=/home/node/.ssh
 . /app/compose/say.sh
 require_zone
-# The commands in the manual, in logs and in JSON begin with the name of the program.
+# Accept a leading `etcd-ops`, because commands in the manual, in logs and in JSON begin with it.
 [ "${1:-}" != etcd-ops ] || shift
 
 if [ ! -e /ssh ] && [ ! -e /ssh-agent ]; then
@@ -29,17 +29,17 @@ for path in /ssh /ssh-agent; do
   fi
 done
 
-# ssh refuses a configuration of another owner, so it gets a copy in memory. UseKeychain is an option of macOS alone.
+# ssh rejects configuration files that belong to another user, so they are copied to memory. UseKeychain exists only on macOS.
 echo 'IgnoreUnknown UseKeychain' >$folder/config
 if [ -d /ssh ]; then
   (cd /ssh && find -L . -type f ! -path ./config -exec cp --parents --no-preserve=mode -t $folder {} +)
-  # The user's home has another path here.
+  # Rewrite absolute paths into ~/.ssh, because the user's home directory has a different path in the container.
   [ ! -f /ssh/config ] || sed -E 's#([[:space:]="])/[^[:space:]"]*/\.ssh/#\1~/.ssh/#g' /ssh/config >>$folder/config
 elif [ -f /ssh ]; then
   cat /ssh >$folder/key
   echo "IdentityFile $folder/key" >>$folder/config
 fi
-# ssh takes the first value that it reads, so a `User` of the configuration wins, as it does outside.
+# ssh uses the first value that it finds, so a `User` line in the user's configuration overrides this default, as it does on the host.
 [ -z "${SSH_USER:-}" ] || printf '\nHost *\nUser "%s"\n' "$SSH_USER" >>$folder/config
 chmod -R go= $folder/*
 
@@ -47,7 +47,7 @@ chmod -R go= $folder/*
 [ "$(id -u)" = 0 ] || exec etcd-ops "$@"
 
 if [ -S /ssh-agent ]; then
-  # An agent answers only its own user and root (OpenSSH, ssh-agent.c), so root relays the connections.
+  # An SSH agent accepts connections only from its own user and root (OpenSSH, ssh-agent.c), so root relays the connections.
   SSH_AUTH_SOCK=$folder/agent-relay
   setsid node -e '
     const { connect, createServer } = require("node:net");

@@ -1,4 +1,4 @@
-# For an etcd that has lost its data or its quorum. Do not restart the gateways before it is complete.
+# Restores an etcd that has lost its data or its quorum. Do not restart the APISIX gateways until the restore is complete.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdTask
 metadata:

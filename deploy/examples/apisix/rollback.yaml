@@ -1,4 +1,4 @@
-# Makes the whole configuration equal to a past moment, because routes refer to upstreams, services and plugin configurations.
+# Rolls back to a point in time. It covers the whole configuration, because routes refer to upstreams, services and plugin configurations.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdTask
 metadata:

@@ -1,4 +1,4 @@
-# Writes the routes of the newest deletion back. The gateways see them as new routes, without a restart.
+# Recovers the routes that were deleted most recently. The gateways load them as new routes, without a restart.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdTask
 metadata:

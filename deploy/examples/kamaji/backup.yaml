@@ -1,4 +1,4 @@
-# For the release `kamaji-etcd` of the chart clastix/kamaji-etcd. One backup holds all tenants of this DataStore.
+# Backs up the etcd of the Helm release `kamaji-etcd` (chart clastix/kamaji-etcd). One backup covers all tenants of this DataStore.
 # README.md has the runbook.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdBackup
@@ -7,12 +7,12 @@ metadata:
   namespace: kamaji-system
 spec:
   etcd:
-    # The endpoints of the DataStore. The server certificate has only these long names.
+    # These are the endpoints of the DataStore. The server certificate is valid only for these fully qualified names.
     endpoints:
       - https://kamaji-etcd-0.kamaji-etcd.kamaji-system.svc.cluster.local:2379
       - https://kamaji-etcd-1.kamaji-etcd.kamaji-system.svc.cluster.local:2379
       - https://kamaji-etcd-2.kamaji-etcd.kamaji-system.svc.cluster.local:2379
-    # The certificate signs in as root. With cert-manager, name the Secrets that the DataStore names.
+    # The client certificate authenticates as root. With cert-manager, use the same Secrets as the DataStore.
     tls:
       ca: { secretName: kamaji-etcd-certs, key: ca.crt }
       cert: { secretName: kamaji-etcd-root-client-certs, key: tls.crt }
@@ -20,7 +20,7 @@ spec:
   retention: { pointInTimeWindow: 7d, keepDaily: 30 }
   maintenance:
     defrag: { schedule: '0 3 * * 0' }
-  # The backups hold the Secrets of all tenants. Encrypt them with a key of `age-keygen`:
+  # The backups contain the Secrets of all tenants. To encrypt them, generate a key with `age-keygen` and uncomment these lines:
   # encryption:
   #   recipients: [age1...]
   #   identity: { secretName: backup-key, key: identity }

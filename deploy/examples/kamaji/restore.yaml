@@ -1,4 +1,4 @@
-# For an etcd that has lost its data or its quorum. It restores all tenants of the DataStore.
+# Restores an etcd that has lost its data or its quorum. This restores all tenants of the DataStore.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdTask
 metadata:

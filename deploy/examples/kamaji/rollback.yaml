@@ -1,4 +1,4 @@
-# Makes one tenant equal to a past moment. The other tenants are not touched.
+# Rolls one tenant back to a point in time. The other tenants are not affected.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdTask
 metadata:
@@ -7,7 +7,7 @@ metadata:
 spec:
   backupName: kamaji-etcd
   rollback:
-    # With the last slash: without it, the tenant tenant-ab would be included.
+    # Keep the trailing slash. Without it, the prefix would also match a tenant such as tenant-ab.
     prefix: /tenant-a/
     registryPrefix: /tenant-a
     to: { time: '2026-12-01T10:00:00Z' }

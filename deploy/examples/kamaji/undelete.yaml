@@ -1,4 +1,4 @@
-# Brings the namespace shop of one tenant back. The other tenants are not touched.
+# Recovers the deleted namespace `shop` of one tenant. The other tenants are not affected.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdTask
 metadata:
@@ -7,6 +7,6 @@ metadata:
 spec:
   backupName: kamaji-etcd
   undelete:
-    # A slash, and .status.storage.setup.schema of the TenantControlPlane.
+    # The prefix is a slash followed by .status.storage.setup.schema of the TenantControlPlane.
     registryPrefix: /tenant-a
     namespaces: [shop]

@@ -1,5 +1,5 @@
-# For the release `milvus` of the chart milvus/milvus, in the namespace milvus. README.md has the runbook.
-# This is the metadata alone: the vectors are files in Milvus' own bucket.
+# Backs up the etcd of the Helm release `milvus` (chart milvus/milvus) in the namespace milvus. README.md has the runbook.
+# The backup contains only metadata. The vectors are files in Milvus' own bucket.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdBackup
 metadata:
@@ -11,9 +11,9 @@ spec:
       - http://milvus-etcd-0.milvus-etcd-headless.milvus.svc.cluster.local:2379
       - http://milvus-etcd-1.milvus-etcd-headless.milvus.svc.cluster.local:2379
       - http://milvus-etcd-2.milvus-etcd-headless.milvus.svc.cluster.local:2379
-  # The closer the restored metadata is to the present, the better it matches the segment files.
+  # Changes are uploaded often, because the more recent the restored metadata is, the better it matches the segment files.
   deltaPeriod: 5s
-  # Older moments refer to files that Milvus has removed.
+  # The retention is short, because older metadata refers to segment files that Milvus has already deleted.
   retention: { pointInTimeWindow: 2d, keepDaily: 7 }
   maintenance:
     defrag: { schedule: '0 3 * * 0' }

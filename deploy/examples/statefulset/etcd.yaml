@@ -1,4 +1,4 @@
-# A plain etcd of three members, to try backups and restores with. It has neither TLS nor users.
+# This is a basic three-member etcd for trying out backups and restores. It has neither TLS nor authentication.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -11,7 +11,7 @@ metadata:
   namespace: shop
 spec:
   clusterIP: None
-  # Members find each other before they are ready.
+  # The members must be able to resolve each other's names before they are ready.
   publishNotReadyAddresses: true
   selector: { app: etcd }
   ports:
@@ -26,7 +26,7 @@ metadata:
 spec:
   replicas: 3
   serviceName: etcd
-  # One member alone has no quorum, so it would never become ready for the next one to start.
+  # The pods start in parallel. Started one by one, the first pod would have no quorum and would never become ready.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: etcd }
@@ -35,7 +35,7 @@ spec:
       labels: { app: etcd }
     spec:
       automountServiceAccountToken: false
-      # Otherwise the Service would set variables that etcd reads.
+      # Service links are disabled, because they would set ETCD_ environment variables, which etcd reads as settings.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true

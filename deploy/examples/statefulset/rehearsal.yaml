@@ -1,16 +1,16 @@
-# Restores the backups of backup.yaml into an etcd in another namespace or Kubernetes, and writes nothing to their bucket.
-# That etcd needs no EtcdBackup.
+# This recovery drill restores the backups from backup.yaml into an etcd in another namespace or Kubernetes cluster. It writes nothing to
+# their bucket. The target etcd does not need an EtcdBackup.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdStore
 metadata:
   name: production
   namespace: rehearsal
 spec:
-  # The bucket, prefix and endpoint are those of production's store.
+  # Use the same bucket, prefix and endpoint as production's store.
   provider: S3
   bucket: etcd-backups
   region: eu-central-1
-  # This Secret has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY of a key that may only list and read.
+  # This Secret contains AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY of an access key with only list and read permissions.
   credentials: { secretName: production-reader }
 ---
 apiVersion: etcd-ops.io/v1alpha1

@@ -8,5 +8,5 @@ spec:
   backupName: etcd
   restore:
     statefulSetName: etcd
-    # Default: the newest state, or the last one before all volumes were lost.
+    # Without `to`, the task restores the latest state. If all volumes were lost, it restores the last state before that loss.
     # to: { time: '2026-12-01T10:00:00Z' }

@@ -1,4 +1,4 @@
-# Writes the keys of the newest deletion below /orders/ back into the running etcd, after its plan is approved.
+# Recovers the most recently deleted keys under /orders/ while etcd keeps running. The task waits until you approve its plan.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdTask
 metadata:

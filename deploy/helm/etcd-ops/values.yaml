@@ -1,177 +1,191 @@
-# Two uses, alone or together (docs/operations/helm.md):
-# - A fleet: the services that back up and maintain many clusters, with NATS and its keys.
+# This chart has two uses, which you can combine (docs/operations/helm.md):
+# - A fleet: NATS and the services that back up and maintain any number of etcd clusters.
 #     helm install etcd-ops ... --namespace etcd-ops --create-namespace --set store.bucket=... --set store.existingSecret=...
-# - controlPlane: backs up the etcd of this kubeadm cluster from its control-plane nodes.
+# - controlPlane: a DaemonSet that backs up the etcd of this kubeadm cluster from its control-plane nodes.
 #     helm install etcd-ops ... --namespace kube-system --set controlPlane.flags.bucket=... --set controlPlane.store.existingSecret=...
 
 image:
   repository: registry.example.com/etcd-ops
-  # Default: the version of the chart.
+  # The image tag. By default, it is the version of the chart.
   tag: ''
-  # sha256:...; it replaces the tag.
+  # An image digest (sha256:...). If it is set, it is used instead of the tag.
   digest: ''
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Where the pods of the fleet run: the services, NATS, the operator and the console. Each is the field of a pod with that name.
+# These pod fields control where the fleet's pods are scheduled: the services, NATS, the operator and the console.
 nodeSelector: {}
 tolerations: []
 affinity: {}
 priorityClassName: ''
-# For all pods of the chart. They cannot replace its own.
+# Additional labels and annotations for all pods. They cannot override those that the chart sets.
 podLabels: {}
 podAnnotations: {}
-# A ConfigMap with your company's CA certificates (PEM). Stores, webhooks and the console's sign-in trust them besides the public ones.
+# The name of a ConfigMap with your company's CA certificates (PEM). They are trusted in addition to the public CAs, for connections to
+# stores, webhooks and the console's identity provider.
 trustedCaConfigMap: ''
-# A Secret whose keys become variables of all services, such as HTTPS_PROXY or ETCD_OPS_SCHEDULER_NOTIFICATIONS. Restart the pods after a
-# change of it. The port of a proxy also belongs in fleet.networkPolicies.egress.
+# The name of a Secret whose keys become environment variables of all services, such as HTTPS_PROXY or ETCD_OPS_SCHEDULER_NOTIFICATIONS.
+# Restart the pods after you change the Secret. If you use a proxy, also add its port to fleet.networkPolicies.egress.
 envFromSecret: ''
 
-# `recommended` suits a new installation: a full each day with zstd, and every revision of a week, as with `--preset recommended`. Without
-# it, 240 daily fulls stay. Set on an existing release, it removes all but the newest 7 of the clusters in fleet.config.
-# An EtcdBackup without a retention gets it only for a new repository.
+# Use `recommended` for a new installation. Like `--preset recommended`, it takes a daily full snapshot with zstd compression, and keeps
+# every revision for a week. With `none`, 240 daily full snapshots are kept.
+# If you set `recommended` on an existing release, it deletes all but the newest 7 full snapshots of each cluster in fleet.config.
+# An EtcdBackup without a retention policy uses the preset only if it has no earlier backups.
 preset: none
 
-# The store of the fleet. With the operator, it is the EtcdStore `default`, and may have the other fields of one, such as provider (default: S3).
+# The backup store of the fleet. If the operator is enabled, these values create the EtcdStore `default`. You can add any other field of an
+# EtcdStore here, such as provider (default: S3).
 store:
-  # Setting it installs a fleet.
+  # The name of the bucket. Setting it installs a fleet.
   bucket: ''
   region: ''
-  # For a service other than Amazon's: https://s3.example.com
+  # The URL of an S3 service other than Amazon S3, such as https://s3.example.com.
   endpoint: ''
   prefix: ''
-  # Exactly one of three ways to sign in. First, a secret with the files of a credentials folder: accessKeyID and secretAccessKey.
-  # For the provider ABS it holds storageAccount and storageKey, and for GCS serviceaccount.json, as a secret of Gardener does.
+  # Provide credentials in exactly one of three ways.
+  # Option 1: the name of an existing Secret. For S3, it has the keys accessKeyID and secretAccessKey. For Azure (provider ABS), it has
+  # storageAccount and storageKey. For Google (provider GCS), it has serviceaccount.json. Gardener's Secrets have the same format.
   existingSecret: ''
-  # Second, the keys themselves, of which the secret `store` is made.
+  # Option 2: the credentials themselves. The chart saves them in a Secret named `store`.
   accessKeyID: ''
   secretAccessKey: ''
-  # Azure: the storage account, with its key or a SAS. Google: the JSON key of a service account (--set-file). These also set the provider.
+  # For Azure, set account and either storageKey or sasToken. For Google, set serviceAccountKey to the JSON key of a service account (use
+  # --set-file). These values also select the provider.
   account: ''
   storageKey: ''
   sasToken: ''
   serviceAccountKey: ''
-  # Third, the identity of the pods: see fleet.serviceAccountAnnotations.
+  # Option 3: the cloud identity of the pods. See fleet.serviceAccountAnnotations.
   podIdentity: false
-  # Public age keys to which all backups are encrypted: [age1...]
+  # The public age keys with which all backups are encrypted, such as [age1...].
   recipients: []
-  # Namespaces whose EtcdBackups may use it. Each backup sees only its own repository.
+  # The namespaces whose EtcdBackups may use this store. Each EtcdBackup can access only its own backups.
   allowedNamespaces: ['*']
 
 controlPlane:
-  # Default: true, unless store.bucket or operator.enabled is set and controlPlane.store is not.
+  # Whether to install the DaemonSet. The default is true, unless you set store.bucket or operator.enabled without controlPlane.store.
   # enabled: true
-  # Flags of `etcd-ops snapshot`; those that are not named here are as in deploy/kubernetes/control-plane.yaml: a full each day, zstd,
-  # and every revision of ten days.
+  # Flags for `etcd-ops snapshot`. Flags that are not set here have the values in deploy/kubernetes/control-plane.yaml, which takes a daily
+  # full snapshot with zstd compression, and keeps every revision for ten days.
   flags:
     bucket: etcd-backups
     store-region: eu-central-1
     cluster-name: kubernetes
   store:
-    # A secret with accessKeyID and secretAccessKey; without it, one is made of these values.
+    # The name of a Secret with accessKeyID and secretAccessKey. If it is empty, the chart creates a Secret from the values below.
     existingSecret: ''
     accessKeyID: ''
     secretAccessKey: ''
-    # For Azure and Google: account, storageKey, sasToken and serviceAccountKey, as in `store`.
-  # Certificates, keys and manifests of each control-plane node in the backup, encrypted to keys of their own.
+    # For Azure and Google, set account, storageKey, sasToken or serviceAccountKey, as in `store` above.
+  # Also back up the certificates, keys and manifests of each control-plane node. These files are encrypted with separate keys.
   files:
-    # Folders: [/etc/kubernetes]
+    # The directories to back up, such as [/etc/kubernetes].
     paths: []
-    # [age1...]
+    # The public age keys with which the files are encrypted, such as [age1...].
     recipients: []
   resources: {}
-  # Each replaces the default: the nodes with the label node-role.kubernetes.io/control-plane, any taint, and system-node-critical.
+  # Each of these values replaces its default. By default, the pods run on nodes with the label node-role.kubernetes.io/control-plane,
+  # tolerate every taint, and have the priority class system-node-critical.
   nodeSelector: {}
   tolerations: []
   affinity: {}
   priorityClassName: ''
 
 fleet:
-  # Default: whether store.bucket or operator.enabled is set. Without store.bucket, the clusters below name their store, and the secret
-  # `store` has its keys.
+  # Whether to install the fleet. The default is true if store.bucket or operator.enabled is set. Without store.bucket, each cluster in
+  # fleet.config must specify its store, and a Secret named `store` must contain the credentials.
   # enabled: true
-  # standard: each service has its own pods. small: all services run in one pod, beside one node of NATS.
+  # With `standard`, each service has its own pods. With `small`, all services run in one pod, and NATS has one node.
   profile: standard
   nats:
-    # Your own NATS. Its users must be in Secrets of this namespace: `etcd-ops nats-config --secrets-namespace NAMESPACE` creates them.
+    # The URL of your own NATS. The credentials of its users must be in Secrets in this namespace, which you can create with `etcd-ops
+    # nats-config --secrets-namespace NAMESPACE`.
     url: ''
-    # Whether the chart installs NATS. Default: true without a url. But `enabled: true` above without store.bucket means
-    # nats://nats.nats.svc:4222.
+    # Whether the chart installs NATS. The default is true if url is empty. As an exception, fleet.enabled=true without store.bucket uses an
+    # existing NATS at nats://nats.nats.svc:4222.
     # bundled: true
-    # Turns TLS on. The services trust ca.crt of this secret. The bundled NATS also takes tls.crt and tls.key from it, for servers and
-    # clients, with the names nats.NAMESPACE.svc and *.nats-nodes.NAMESPACE.svc.
+    # The name of a Secret that enables TLS for NATS. The services trust its ca.crt. The bundled NATS also uses its tls.crt and tls.key, as
+    # both server and client certificate. The certificate must be valid for nats.NAMESPACE.svc and *.nats-nodes.NAMESPACE.svc.
     tlsSecret: ''
-    # Copies of each stream, and nodes of the bundled NATS: 1, 3 or 5. Default: 3; 1 for the bundled NATS of the small profile.
+    # The number of replicas of each stream, which is also the number of bundled NATS nodes: 1, 3 or 5. The default is 3, or 1 for the
+    # bundled NATS in the small profile.
     # replicas: 3
-    # Of each bundled node. While the store is away, each cluster keeps up to eventBytesMax here: 256 MiB by default.
+    # The volume of each bundled NATS node. While the store is unreachable, each cluster buffers up to eventBytesMax of changes here, which
+    # is 256 MiB by default.
     storage: { size: 32Gi, className: '' }
     resources: {}
   logLevel: info
-  # clusters.yaml, as `etcd-ops up` and `apply` take it. The secret etcd-client (ca.crt, tls.crt, tls.key) is in /etcd, if it exists.
+  # The content of clusters.yaml, in the format of `etcd-ops up` and `apply`. If a Secret named etcd-client exists, its ca.crt, tls.crt and
+  # tls.key are mounted in /etcd.
   config:
-    # Unless a retention is named, every revision since the oldest of 240 daily fulls stays, and that of a week at least.
+    # Unless you set a retention policy, 240 daily full snapshots are kept. Every revision since the oldest of them can be restored, and
+    # always at least the last week.
     defaults:
       snapshots: { codec: zstd }
     clusters: []
-  # Of a service by its name: { watcher: 5 }. All restorers run on the node that mounts their volume.
+  # The number of replicas per service, such as { watcher: 5 }. All restorers run on the node that mounts their volume.
   replicas: {}
-  # Of a service by its name: { uploader: { limits: { memory: 1Gi } } }
+  # The resources per service, such as { uploader: { limits: { memory: 1Gi } } }.
   resources: {}
-  # The limit of the temporary files of the uploader and of the restorer, on the disk of their node: { restorer: 128Gi }. Default: 64Gi.
+  # The maximum size of the temporary files that the uploader and the restorer keep on their node's disk, such as { restorer: 128Gi }. The
+  # default is 64Gi.
   spoolSize: {}
-  # The volume into which the restorer writes restores that are requested over NATS. `helm uninstall` keeps it.
+  # The volume to which the restorer writes restores that are requested over NATS. `helm uninstall` keeps this volume.
   restored: { size: 64Gi, className: '' }
-  # API servers through which the restorers may undelete (--kube-target, and the console), by the cluster of the backups and a name. Each
-  # is a kubeconfig in a secret, by default in its key `kubeconfig`: { prod: { staging: { secret: staging-admin, key: value } } }.
-  # The restorers may then reach the ports 443 and 6443.
+  # The Kubernetes API servers through which the restorers may undelete objects (with --kube-target, or from the console). The first key is
+  # the name of the backed-up cluster, and the second key is a name for the target. Each target refers to a Secret with a kubeconfig, by
+  # default under the key `kubeconfig`. Setting a target also allows the restorers to connect to the ports 443 and 6443.
+  # Example: { prod: { staging: { secret: staging-admin, key: value } } }
   kubeTargets: {}
-  # For store.podIdentity: { eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/etcd-ops }
+  # The annotations that store.podIdentity needs, such as { eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/etcd-ops }.
   # The role must trust all service accounts whose name begins with etcd-ops.
   serviceAccountAnnotations: {}
-  # The services may reach DNS, NATS, etcd's ports 2379 and 2380, port 443 and the port of store.endpoint.
+  # The network policies allow the services to reach DNS, NATS, etcd's ports 2379 and 2380, port 443 and the port of store.endpoint.
   # With store.podIdentity, they may also reach the ports 80 and 988, from which they get their credentials.
   networkPolicies:
     enabled: true
-    # Further rules for all services, such as for an etcd on another port: [{ ports: [{ port: 2479 }] }]
+    # Additional egress rules for all services. For an etcd on another port, for example, use [{ ports: [{ port: 2479 }] }].
     egress: []
-  # The console for users who sign in, with two pods of the service `gateway`. Needs the secrets named here.
+  # The web console, with user sign-in. It runs as two pods of the service `gateway`. Create the Secrets below before you enable it.
   console:
     enabled: false
-    # As browsers reach it.
+    # The URL at which browsers reach the console.
     url: https://console.example.com
-    # tls.crt, tls.key; empty where an ingress or another proxy ends TLS: then name its network in access.proxies.
+    # The name of a Secret with tls.crt and tls.key. If an ingress or another proxy terminates TLS, leave this empty, and list the proxy's
+    # network in access.proxies.
     tlsSecret: console-tls
-    # key: the output of `openssl rand -hex 32`
+    # The name of a Secret whose key `key` holds the output of `openssl rand -hex 32`.
     sessionSecret: console-session
-    # client-secret: of access.oidc
+    # The name of a Secret whose key `client-secret` holds the client secret for access.oidc.
     oidcSecret: ''
-    # Lets operators undelete keys and change running clusters: for each cluster a secret with endpoints and, where etcd needs them,
-    # username, password, ca.crt, tls.crt and tls.key: { prod: etcd-prod-writer }.
+    # Lets console operators undelete keys and modify running clusters. Map each cluster to a Secret, such as { prod: etcd-prod-writer }.
+    # The Secret has the key endpoints and, if etcd requires them, username, password, ca.crt, tls.crt and tls.key.
     writers: {}
-    # More settings of docs/operations/console.md: { proxies: [10.0.0.0/8], idle: 2h, oidc: { issuer: ... } }
+    # Further console settings (docs/operations/console.md), such as { proxies: [10.0.0.0/8], idle: 2h, oidc: { issuer: ... } }.
     access: {}
-    # Name the network of the ingress in access.proxies: otherwise all its users share one limit of attempts to sign in.
+    # If you use an ingress, list its network in access.proxies. Otherwise all users share one rate limit for sign-in attempts.
     ingress:
       enabled: false
       className: ''
-      # With a tlsSecret above, the ingress has to use HTTPS: { nginx.ingress.kubernetes.io/backend-protocol: HTTPS }
+      # If fleet.console.tlsSecret is set, the ingress must use HTTPS, as with { nginx.ingress.kubernetes.io/backend-protocol: HTTPS }.
       annotations: {}
-      # The certificate of the ingress; empty: its default one.
+      # The name of the Secret with the ingress's certificate. If it is empty, the ingress uses its default certificate.
       tlsSecret: ''
 
-# Backups declared as resources of Kubernetes.
+# The Kubernetes operator, which manages the resources EtcdBackup, EtcdStore and EtcdTask.
 operator: {}
-  # Default: whether store.bucket is set.
+  # Whether to install the operator. The default is true if store.bucket is set.
   # enabled: true
   # replicas: 2
   # resources: { limits: { memory: 384Mi } }
-  # It unpacks one full snapshot there, to check the passwords of a restore.
+  # The temporary disk space in which the operator decompresses one full snapshot, to check the passwords for a restore.
   # spoolSize: 9Gi
-  # false: a backup can name only Services of its own namespace, and no address or outside host.
+  # If this is false, an EtcdBackup can refer only to Services in its own namespace, and not to IP addresses or external hosts.
   # outsideEndpoints: true
-  # The namespaces that it serves and has rights in, beside its own. They must exist. Default: all.
+  # The namespaces that the operator manages and has permissions in, in addition to its own. They must exist. The default is all namespaces.
   # namespaces: [shop, billing]
 
-# Scraping and alert rules; its kinds must be installed.
+# Creates a ServiceMonitor and alert rules. The CRDs of the Prometheus operator must be installed.
 prometheusOperator:
   enabled: false

@@ -1,4 +1,5 @@
-# Scraping and alert rules for the Prometheus operator, whose kinds must be installed. The overlay in deploy/kubernetes-example adds them.
+# These resources configure scraping and alert rules, and need the CRDs of the Prometheus operator. You can enable them in the overlay in
+# deploy/kubernetes-example.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

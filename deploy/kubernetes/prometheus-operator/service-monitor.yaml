@@ -14,7 +14,7 @@ kind: ServiceMonitor
 metadata:
   name: etcd-ops
 spec:
-  # The job label is `etcd-ops`, as in the alert rules, not the name of the service.
+  # This sets the label `job` to `etcd-ops`, which the alert rules expect, instead of the name of the Service.
   jobLabel: app.kubernetes.io/name
   selector:
     matchLabels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: metrics }

@@ -187,9 +187,11 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   expect(restorer!.volumes.at(-1)).toMatchObject({ name: 'writers', projected: { sources: [{ secret: credential }] } });
   expect(JSON.stringify(writing.get('NetworkPolicy to-etcd')!.spec)).toContain('"restorer"');
   const open = { fleet: { enabled: true, config: { clusters }, console: { enabled: true, tlsSecret: '' } } };
-  expect(run(['template'], { controlPlane: { store: keys }, ...open }).stderr).toContain('name a tlsSecret');
+  expect(run(['template'], { controlPlane: { store: keys }, ...open }).stderr).toContain(
+    'the console requires TLS; set tlsSecret',
+  );
 
-  expect(run(['template'], {}).stderr).toContain('name an existingSecret, or give accessKeyID and secretAccessKey');
+  expect(run(['template'], {}).stderr).toContain('set existingSecret, or accessKeyID and secretAccessKey');
   const wrong = run(['template'], { controlPlane: { store: keys }, fleet: { replicas: { wacher: 2 } } });
   expect(wrong.stderr).toContain('wacher');
 });
@@ -237,12 +239,12 @@ test('the values of 0.2 keep their NATS, and a bucket brings one', NO_HELM, () =
   expect(meaningOf({ store, fleet: { nats: { url: own.url } } })).toEqual(own);
 
   const refusal = (values: object): string => run(['template'], values).stderr;
-  expect(refusal({ store: { bucket: 'backups' } })).toContain('give exactly one of');
-  expect(refusal({ store: { bucket: 'backups', accessKeyID: 'half' } })).toContain('give exactly one of');
+  expect(refusal({ store: { bucket: 'backups' } })).toContain('set exactly one of');
+  expect(refusal({ store: { bucket: 'backups', accessKeyID: 'half' } })).toContain('set exactly one of');
   expect(refusal({ store: { ...store, partBytes: 5_242_880 } })).toContain(
     'store.partBytes: an EtcdStore has no such field',
   );
-  expect(refusal({ store: { existingSecret: 'mine' } })).toContain('name the bucket');
+  expect(refusal({ store: { existingSecret: 'mine' } })).toContain('set store.bucket to the name of the bucket');
 });
 
 test('the small profile has one pod, in which each service keeps its own user, port and folders', NO_HELM, () => {
@@ -290,8 +292,10 @@ test('the keys of Azure and Google choose the provider, and become the files tha
   expect(args.filter((arg) => arg.includes('provider'))).toEqual(['--storage-provider=ABS']);
 
   const refusal = (store: object): string => run(['template'], { store: { bucket: 'backups', ...store } }).stderr;
-  expect(refusal({ storageKey: 'a2V5' })).toContain('name the account');
-  expect(refusal({ provider: 'S3', serviceAccountKey })).toContain('are for the provider GCS, not S3');
+  expect(refusal({ storageKey: 'a2V5' })).toContain('set store.account to the Azure storage account');
+  expect(refusal({ provider: 'S3', serviceAccountKey })).toContain(
+    'are for the provider GCS, but store.provider is S3',
+  );
 });
 
 test('pods with their own identity get what AKS and GKE need for it', NO_HELM, () => {

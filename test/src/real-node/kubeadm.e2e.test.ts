@@ -78,7 +78,7 @@ describe('a control plane of kubeadm', { ...skipFor(MISSING), timeout: NODE_TIME
     const manifest = filledIn(readFileSync(join(ROOT, 'deploy/kubernetes/control-plane.yaml'), 'utf8'), {
       'accessKeyID: CHANGE-ME': `accessKeyID: ${key('accessKeyID')}`,
       'secretAccessKey: CHANGE-ME': `secretAccessKey: ${key('secretAccessKey')}`,
-      "# For a service other than Amazon's: - --store-endpoint=https://s3.example.com": `- --store-endpoint=${STORE.endpoint}`,
+      '# For an S3 service other than Amazon S3, add: - --store-endpoint=https://s3.example.com': `- --store-endpoint=${STORE.endpoint}`,
       '# - --with-files': '- --with-files',
       '# - --files-recipients=age1...': `- --files-recipients=${await identityToRecipient(identity)}`,
       '# - { name: kubernetes, mountPath': '- { name: kubernetes, mountPath',

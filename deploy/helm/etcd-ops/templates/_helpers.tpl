@@ -1,4 +1,4 @@
-{{/* Sets what every object of deploy/kubernetes gets from this release: namespace, labels, image and pull secrets. */}}
+{{/* Adapts an object from deploy/kubernetes to this release: sets its namespace, labels, image and pull secrets. */}}
 {{- define "etcd-ops.adopt" -}}
 {{- $object := .object }}
 {{- $_ := set $object.metadata "namespace" .top.Release.Namespace }}
@@ -10,13 +10,13 @@
 {{- $container := first $pod.containers }}
 {{- $_ := set $container "image" (include "etcd-ops.image" .top) }}
 {{- $_ := set $container "imagePullPolicy" .top.Values.image.pullPolicy }}
-{{- /* The pods of a control plane belong on its nodes, wherever the fleet runs. */}}
+{{- /* The DaemonSet uses the scheduling values of controlPlane, because it must run on the control-plane nodes. */}}
 {{- $placement := ternary .top.Values.controlPlane .top.Values (eq $object.kind "DaemonSet") }}
 {{- $together := dig "affinity" "podAffinity" dict $pod }}
 {{- range $name, $value := include "etcd-ops.placement" $placement | fromYaml }}{{ $_ := set $pod $name $value }}{{ end }}
-{{- /* The restorers stay with their volume, unless the values have their own rules about other pods. */}}
+{{- /* The restorers stay on the node of their volume, unless the values set their own pod affinity or anti-affinity. */}}
 {{- if and $together (not (pick (default dict $pod.affinity) "podAffinity" "podAntiAffinity")) }}{{ $_ := set $pod.affinity "podAffinity" $together }}{{ end }}
-{{- /* The Job only talks to NATS, and cannot be changed. */}}
+{{- /* The Job does not get the trusted CAs, because it connects only to NATS and a Job is immutable. */}}
 {{- with and (ne $object.kind "Job") .top.Values.trustedCaConfigMap }}
 {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "trusted-ca" "mountPath" "/etc/ssl/certs" "readOnly" true)) }}
 {{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "trusted-ca" "configMap" (dict "name" .))) }}
@@ -30,7 +30,7 @@
 {{- end }}
 {{- end }}
 
-{{/* The fields of a pod that these values set for its scheduling, as YAML. */}}
+{{/* Returns the scheduling fields of a pod from these values, as YAML. */}}
 {{- define "etcd-ops.placement" -}}
 {{- range $name, $value := pick . "nodeSelector" "tolerations" "affinity" "priorityClassName" }}
 {{- if $value }}
@@ -46,8 +46,8 @@
 {{- end }}
 
 {{/*
-What the values mean together, as YAML. `store.bucket` is newer than the rest and changes defaults only for those who set it.
-`helm upgrade --reuse-values` also keeps the defaults of the older chart, so every value that 0.2 did not have may be absent.
+Returns the settings that follow from the values, as YAML. `store.bucket` changes other defaults only if it is set, so older values keep working.
+`helm upgrade --reuse-values` keeps the defaults of the older chart, so any value that chart 0.2 did not have may be missing.
 */}}
 {{- define "etcd-ops.settings" -}}
 {{- $store := default dict .Values.store }}
@@ -56,13 +56,13 @@ What the values mean together, as YAML. `store.bucket` is newer than the rest an
 {{- $hasStore := not (empty $store.bucket) }}
 {{- $wantsOperator := dig "enabled" $hasStore (default dict .Values.operator) }}
 {{- $isFleet := dig "enabled" (or $hasStore $wantsOperator) $fleet }}
-{{- /* `fleet.enabled` without a bucket has always meant the NATS of the namespace nats. */}}
+{{- /* For compatibility, `fleet.enabled` without a bucket selects an external NATS in the namespace nats. */}}
 {{- $isBundled := and $isFleet (dig "bundled" (and (not $nats.url) (or $hasStore (not $fleet.enabled))) $nats) }}
 {{- $natsUrl := $nats.url | default (printf "nats://nats.%s.svc:4222" (ternary .Release.Namespace "nats" $isBundled)) }}
 {{- $ownKeys := default dict .Values.controlPlane.store }}
 {{- $isControlPlane := or (not (or $hasStore $wantsOperator)) (not (empty (or $ownKeys.existingSecret $ownKeys.accessKeyID $ownKeys.storageKey $ownKeys.sasToken $ownKeys.serviceAccountKey))) }}
 {{- $isSmall := eq (default "" $fleet.profile) "small" }}
-{{- if and $isBundled $nats.url }}{{ fail "fleet.nats: name either the url of your own NATS, or bundled" }}{{ end }}
+{{- if and $isBundled $nats.url }}{{ fail "fleet.nats: url and bundled cannot both be set; set url to use your own NATS, or bundled to install one" }}{{ end }}
 {{- $ofChart := list "existingSecret" "accessKeyID" "secretAccessKey" "storageKey" "sasToken" "serviceAccountKey" "podIdentity" "allowedNamespaces" "recipients" }}
 {{- $spec := dict }}
 {{- range $name, $value := $store }}
@@ -71,17 +71,17 @@ What the values mean together, as YAML. `store.bucket` is newer than the rest an
 {{- if $hasStore }}
 {{- $ways := compact (list $store.existingSecret (or $store.accessKeyID $store.secretAccessKey) $store.storageKey $store.sasToken $store.serviceAccountKey $store.podIdentity) }}
 {{- if or (ne (len $ways) 1) (ne (empty $store.accessKeyID) (empty $store.secretAccessKey)) }}
-{{- fail "store: give exactly one of: existingSecret; accessKeyID and secretAccessKey; storageKey; sasToken; serviceAccountKey; podIdentity" }}
+{{- fail "store: the bucket needs credentials from one source; set exactly one of: existingSecret; accessKeyID and secretAccessKey; storageKey; sasToken; serviceAccountKey; podIdentity" }}
 {{- end }}
-{{- if contains "/" $store.bucket }}{{ fail "store.bucket: give only its name; a folder belongs in store.prefix, and the kind of store in store.provider" }}{{ end }}
+{{- if contains "/" $store.bucket }}{{ fail "store.bucket: set only the name of the bucket; put a directory in store.prefix, and the type of store in store.provider" }}{{ end }}
 {{- $implied := include "etcd-ops.providerOfKeys" $store }}
 {{- $spec = merge $spec (dict "provider" (default "S3" $implied)) }}
-{{- if and $implied (ne $implied $spec.provider) }}{{ fail (printf "store: its keys or its account are for the provider %s, not %s" $implied $spec.provider) }}{{ end }}
-{{- if and $store.accessKeyID (has $spec.provider (list "ABS" "GCS")) }}{{ fail (printf "store.accessKeyID: %s has no such key" $spec.provider) }}{{ end }}
-{{- if and (eq $spec.provider "ABS") (not (or $store.account $store.endpoint $store.existingSecret)) }}{{ fail "store: name the account of the container" }}{{ end }}
+{{- if and $implied (ne $implied $spec.provider) }}{{ fail (printf "store: the credentials or the account are for the provider %s, but store.provider is %s" $implied $spec.provider) }}{{ end }}
+{{- if and $store.accessKeyID (has $spec.provider (list "ABS" "GCS")) }}{{ fail (printf "store.accessKeyID: the provider %s does not use access keys" $spec.provider) }}{{ end }}
+{{- if and (eq $spec.provider "ABS") (not (or $store.account $store.endpoint $store.existingSecret)) }}{{ fail "store: set store.account to the Azure storage account of the container" }}{{ end }}
 {{- if not $store.podIdentity }}{{ $_ := set $spec "credentials" (dict "directory" "/store") }}{{ end }}
 {{- else if compact (values (omit $store "allowedNamespaces")) }}
-{{- fail "store: name the bucket" }}
+{{- fail "store: set store.bucket to the name of the bucket" }}
 {{- end }}
 controlPlane: {{ dig "enabled" $isControlPlane .Values.controlPlane }}
 fleet: {{ $isFleet }}
@@ -97,7 +97,7 @@ store: {{ toJson $spec }}
 storeSecret: {{ ternary (default "store" $store.existingSecret) "" $hasSecret | quote }}
 {{- end }}
 
-{{/* The labels that `etcd-ops.adopt` sets, for objects that are written as templates. */}}
+{{/* Returns the labels that `etcd-ops.adopt` sets, for objects that are written as templates. */}}
 {{- define "etcd-ops.labels" -}}
 app.kubernetes.io/part-of: etcd-ops
 app.kubernetes.io/managed-by: {{ .Release.Service }}
@@ -108,7 +108,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ .Values.image.repository }}{{ with .Values.image.digest }}@{{ . }}{{ else }}:{{ default .Chart.AppVersion .Values.image.tag }}{{ end }}
 {{- end }}
 
-{{/* Gives the volume `store` of .pod the secret .secret, or removes it if there is none. */}}
+{{/* Mounts the Secret .secret as the volume `store` of .pod, or removes that volume if .secret is empty. */}}
 {{- define "etcd-ops.mountStore" -}}
 {{- $secret := .secret }}
 {{- $volumes := list }}
@@ -124,7 +124,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 {{- end }}
 
-{{/* The token of the pod's account, as a volume that only some containers mount. */}}
+{{/* Returns a volume with the pod's service account token, so that the token can be mounted in selected containers only. */}}
 {{- define "etcd-ops.tokenVolume" -}}
 name: token
 projected:
@@ -134,8 +134,8 @@ projected:
 {{- end }}
 
 {{/*
-Lets .pod read the Secrets that resources of the operator name, as the account .account. The chart gives that account no right: the operator
-grants it each Secret by name. Their copies stay in memory.
+Lets .pod read the Secrets that the operator's resources refer to, as the service account .account. The chart gives that account no
+permissions, because the operator grants access to each Secret by name. Copies of the Secrets are kept only in memory.
 */}}
 {{- define "etcd-ops.readSecrets" -}}
 {{- $container := first .pod.containers }}
@@ -147,7 +147,7 @@ grants it each Secret by name. Their copies stay in memory.
 {{- $_ := set .pod "volumes" (concat .pod.volumes (list (include "etcd-ops.tokenVolume" . | fromYaml) $memory)) }}
 {{- end }}
 
-{{/* Makes .pod trust the CA in .secret for NATS, and insist on TLS. It does not see the key of the servers. */}}
+{{/* Makes .pod trust the CA in .secret for NATS, and require TLS. The private key of the NATS servers is not mounted. */}}
 {{- define "etcd-ops.trustNats" -}}
 {{- if .secret }}
 {{- $container := first .pod.containers }}
@@ -158,12 +158,12 @@ grants it each Secret by name. Their copies stay in memory.
 {{- end }}
 {{- end }}
 
-{{/* The provider to which the keys in the values of a store belong; empty for those of S3 and OSS. */}}
+{{/* Returns the provider that the credentials in a store's values belong to. The result is empty for S3 and OSS credentials. */}}
 {{- define "etcd-ops.providerOfKeys" -}}
 {{- if .serviceAccountKey }}GCS{{ else if or .storageKey .sasToken .account }}ABS{{ end }}
 {{- end }}
 
-{{/* The files of a credentials folder for the keys in the values of a store, as JSON. */}}
+{{/* Returns the credentials in a store's values as the files of a credentials directory, in JSON. */}}
 {{- define "etcd-ops.storeFiles" -}}
 {{- $files := dict }}
 {{- range $name, $value := pick . "accessKeyID" "secretAccessKey" "storageKey" "sasToken" }}{{ if $value }}{{ $_ := set $files $name $value }}{{ end }}{{ end }}
@@ -172,7 +172,7 @@ grants it each Secret by name. Their copies stay in memory.
 {{- toJson $files }}
 {{- end }}
 
-{{/* The labels, as JSON, of a pod that opens the store of these settings. The webhook of AKS gives an identity only to pods that ask for it. */}}
+{{/* Returns the labels for a pod that uses the store, as JSON. On AKS, a pod gets a workload identity only if a label requests it. */}}
 {{- define "etcd-ops.identityLabels" -}}
 {{- $isAzure := and (eq (default "" .store.provider) "ABS") (not .store.credentials) }}
 {{- ternary (dict "azure.workload.identity/use" "true") dict $isAzure | toJson }}

@@ -1,6 +1,6 @@
 {{/*
-The Deployment that sets NATS up again after the loss of its data. It has the pod of the Job `apply`, which it is given.
-The operator could not do that for a release without it, and no other service has the keys.
+Returns the Deployment `keeper`, which sets NATS up again after NATS has lost its data. It reuses the pod template of the Job `apply`.
+A separate Deployment is needed because a release may have no operator, and no other service has the required NATS credentials.
 */}}
 {{- define "etcd-ops.keeper" -}}
 {{- $metadata := set (deepCopy .metadata) "name" "keeper" }}

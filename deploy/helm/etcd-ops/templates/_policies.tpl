@@ -16,13 +16,13 @@
 {{- $pods := get $selector "values" }}
 {{- if $settings.small }}{{ $pods = append $pods "services" }}{{ end }}
 {{- if $settings.operator }}{{ $pods = append $pods "operator" }}{{ end }}
-{{- /* That Secret may give the scheduler a webhook and a heartbeat. */}}
+{{- /* envFromSecret may configure a webhook or a heartbeat, which the scheduler must be able to reach. */}}
 {{- if and (eq .object.metadata.name "to-store") .top.Values.envFromSecret }}{{ $pods = append $pods "scheduler" }}{{ end }}
 {{- $_ := set $selector "values" $pods }}
 {{- end }}
 {{- if and (eq .object.metadata.name "to-store") .top.Values.store.podIdentity }}
 {{- /* Credentials come from port 80 of the node or of a metadata server, and on GKE also from 988 ("About Workload Identity Federation for
-GKE"). The rule names no address, because Cilium's ipBlock matches none of the node (cilium/cilium, issue 34387). */}}
+GKE"). The rule allows any address, because Cilium's ipBlock never matches the node's addresses (cilium/cilium, issue 34387). */}}
 {{- $rule := dict "ports" (list (dict "port" 80 "protocol" "TCP") (dict "port" 988 "protocol" "TCP")) }}
 {{- $_ := set $spec "egress" (append $spec.egress $rule) }}
 {{- end }}

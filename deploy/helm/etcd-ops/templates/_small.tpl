@@ -1,8 +1,8 @@
-{{/* Ports of /metrics in the small profile: 9100 and the following ones, one for each container. */}}
+{{/* Returns the number of /metrics ports in the small profile. Each container has its own port, starting at 9100. */}}
 {{- define "etcd-ops.smallPorts" }}8{{ end }}
 
 {{/*
-The small profile: one Deployment whose pod has the containers of all .deployments. Each container keeps its own NATS user, mounts and limits.
+Returns the Deployment of the small profile, whose one pod has the containers of all .deployments. Each container keeps its own NATS user, mounts and limits.
 */}}
 {{- define "etcd-ops.onePod" -}}
 {{- $object := deepCopy (first .deployments) }}
@@ -19,11 +19,11 @@ The small profile: one Deployment whose pod has the containers of all .deploymen
 {{- $_ := set $container "ports" (list (dict "name" (printf "http-%d" $index) "containerPort" $port)) }}
 {{- $_ := set $container "env" (append $container.env (dict "name" "ETCD_OPS_HTTP_PORT" "value" (toString $port))) }}
 {{- range list $container.startupProbe $container.livenessProbe $container.readinessProbe }}{{ $_ := set .httpGet "port" $port }}{{ end }}
-{{- /* All start at once, on a node that may have one core. */}}
+{{- /* The startup probe allows more time, because all containers start at once on a node that may have only one core. */}}
 {{- $_ := set $container.startupProbe "failureThreshold" 150 }}
 {{- if not (hasKey $.resources $container.name) }}{{ $_ := set $container.resources "requests" (dict "cpu" "20m" "memory" "80Mi") }}{{ end }}
 {{- range $volume := $pod.volumes }}
-{{- /* The kubelet holds the whole pod to the sum of the limits that are set (podEphemeralStorageLimitEviction), so each container brings its share. */}}
+{{- /* The kubelet limits the whole pod to the sum of its containers' limits (podEphemeralStorageLimitEviction), so each container with a spool needs a limit. */}}
 {{- if and $limitsStorage (eq $volume.name "spool") (not (get (default dict $container.resources.limits) "ephemeral-storage")) }}
 {{- $limit := dig "requests" "ephemeral-storage" "" $container.resources | default $volume.emptyDir.sizeLimit }}
 {{- $_ := set $container "resources" (merge (deepCopy $container.resources) (dict "limits" (dict "ephemeral-storage" $limit) "requests" (dict "ephemeral-storage" "0"))) }}

@@ -1,18 +1,18 @@
 {{- $console := .Values.fleet.console }}
 {{- if $console.enabled }}
 {{- $settings := include "etcd-ops.settings" . | fromYaml }}
-{{- if not $settings.fleet }}{{ fail "fleet.console: the console needs the services of fleet.enabled" }}{{ end }}
+{{- if not $settings.fleet }}{{ fail "fleet.console: the console needs the backup services; set store.bucket or fleet.enabled" }}{{ end }}
 {{- if not (or $console.tlsSecret $console.access.proxies) }}
-{{- fail "fleet.console: name a tlsSecret, or the network of the proxy that ends TLS in access.proxies" }}
+{{- fail "fleet.console: the console requires TLS; set tlsSecret, or list the network of the proxy that terminates TLS in access.proxies" }}
 {{- end }}
 {{- $top := . }}
 {{- $url := urlParse $console.url }}
 {{- $access := mergeOverwrite (dict "listen" "0.0.0.0:8443" "url" $console.url "sessionKeyFile" "/session/key") (deepCopy $console.access) }}
 {{- with $console.tlsSecret }}{{ $_ := set $access "tls" (dict "certFile" "/tls/tls.crt" "keyFile" "/tls/tls.key") }}{{ end }}
 {{- with $console.oidcSecret }}
-{{- $_ := set (required "fleet.console: an oidcSecret needs access.oidc" $access.oidc) "clientSecretFile" "/oidc/client-secret" }}
+{{- $_ := set (required "fleet.console: oidcSecret is set, so access.oidc must be set too" $access.oidc) "clientSecretFile" "/oidc/client-secret" }}
 {{- end }}
-{{- /* The manifest has a volume for each secret; the values name them, and one that they do not name has no volume. */}}
+{{- /* The manifest has a volume for each Secret. The values set the Secret names, and a volume without a name is removed. */}}
 {{- $secrets := dict "tls" $console.tlsSecret "session" $console.sessionSecret }}
 {{- $port := ternary (dict "name" "https" "port" 443 "targetPort" "console") (dict "name" "http" "port" 80 "targetPort" "console") (not (empty $console.tlsSecret)) }}
 {{- range splitList "\n---\n" (.Files.Get "files/kubernetes/gateway.yaml") }}
@@ -23,7 +23,7 @@
 {{- else if eq $object.kind "Service" }}
 {{- $_ := set $object.spec "ports" (list $port) }}
 {{- else if and (eq $object.kind "NetworkPolicy") $access.oidc }}
-{{- /* The provider is asked from here, too. */}}
+{{- /* The gateway must also be able to reach the OIDC provider. */}}
 {{- $issuer := urlParse $access.oidc.issuer }}
 {{- $provider := regexFind "[0-9]+$" (regexFind ":[0-9]+$" $issuer.host) | default (ternary "80" "443" (eq $issuer.scheme "http")) }}
 {{- $_ := set $object.spec "policyTypes" (list "Ingress" "Egress") }}
@@ -32,7 +32,7 @@
 {{- $name := $object.metadata.name }}
 {{- if $settings.small }}{{ $_ := set $object.spec "replicas" 1 }}{{ end }}
 {{- if hasKey $top.Values.fleet.replicas $name }}{{ $_ := set $object.spec "replicas" (get $top.Values.fleet.replicas $name) }}{{ end }}
-{{- /* Settings are read at the start: a change replaces the pods. */}}
+{{- /* Settings are read only at start-up, so this checksum restarts the pods when they change. */}}
 {{- include "etcd-ops.annotatePods" (dict "object" $object "name" "checksum/console" "value" (list $access $settings.natsUrl | toYaml | sha256sum)) }}
 {{- $pod := $object.spec.template.spec }}
 {{- $container := first $pod.containers }}

@@ -20,18 +20,18 @@
 {{- if and $implied (not (hasKey $values.flags "storage-provider")) }}{{ $args = append $args (printf "--storage-provider=%s" $implied) }}{{ end }}
 {{- if and $ofPreset (not (hasKey $values.flags "preset")) }}{{ $args = append $args (printf "--preset=%s" $preset) }}{{ end }}
 {{- with $values.store.account }}{{ $args = append $args (printf "--store-account=%s" .) }}{{ end }}
-{{- /* A window alone drops the deltas before it, which a schedule or a rule of the values kept without one. */}}
+{{- /* If the values set a schedule or a retention rule, keep all deltas of the retained snapshots. The manifest's point-in-time window would otherwise delete the older ones. */}}
 {{- $named := keys $values.flags | join " " }}
 {{- if and (not $ofPreset) (regexMatch "(^| )(schedule|max-backups|garbage-collection-policy|keep-(last|hourly|daily|weekly|monthly|yearly|within))( |$)" $named) (not (regexMatch "point-in-time-window|delta-retention" $named)) }}
 {{- $args = append $args "--delta-retention=with-base" }}
 {{- end }}
 {{- range $name, $value := $values.flags }}
-{{- /* Numbers of a values file are floats: 5242880 would become 5.24288e+06. */}}
+{{- /* Helm reads numbers in a values file as floats, so without this conversion 5242880 would become 5.24288e+06. */}}
 {{- $args = append $args (printf "--%s=%v" $name (ternary (int64 $value) $value (kindIs "float64" $value))) }}
 {{- end }}
 {{- with $values.files.paths }}
 {{- $args = append $args (printf "--with-files=%s" (join "," .)) }}
-{{- $args = append $args (printf "--files-recipients=%s" (required "controlPlane.files: name the recipients" (join "," $values.files.recipients))) }}
+{{- $args = append $args (printf "--files-recipients=%s" (required "controlPlane.files: set recipients to the public age keys that encrypt the files" (join "," $values.files.recipients))) }}
 {{- range $index, $path := . }}
 {{- $name := printf "files-%d" $index }}
 {{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" $name "hostPath" (dict "path" $path "type" "Directory"))) }}
@@ -57,7 +57,7 @@
 {{- else if not $values.store.existingSecret }}
 {{- $keys := include "etcd-ops.storeFiles" $values.store | fromJson }}
 {{- if or (not $keys) (ne (empty $keys.accessKeyID) (empty $keys.secretAccessKey)) }}
-{{- fail "controlPlane.store: name an existingSecret, or give accessKeyID and secretAccessKey, storageKey, sasToken or serviceAccountKey" }}
+{{- fail "controlPlane.store: the bucket needs credentials; set existingSecret, or accessKeyID and secretAccessKey, storageKey, sasToken or serviceAccountKey" }}
 {{- end }}
 {{- $_ := set $object "stringData" $keys }}
 ---

@@ -3,27 +3,27 @@
 {{- $top := . }}
 {{- $values := .Values.fleet }}
 {{- if not (or $values.config.clusters $settings.store $settings.operator) }}
-{{- fail "fleet: name store.bucket, or at least one cluster in fleet.config.clusters" }}
+{{- fail "fleet: set store.bucket, or list at least one cluster in fleet.config.clusters" }}
 {{- end }}
-{{- /* Another NATS lacks the registered clusters and the waiting changes, so a default must never cause that move. */}}
+{{- /* A changed default must never switch to another NATS, which would have neither the registered clusters nor the changes that are not yet uploaded. */}}
 {{- $running := dig "data" "ETCD_OPS_NATS_URL" $settings.natsUrl (lookup "v1" "ConfigMap" .Release.Namespace "settings") }}
 {{- if and (ne $running $settings.natsUrl) (not $values.nats.url) (not (hasKey $values.nats "bundled")) }}
-{{- fail (printf "fleet.nats: the fleet uses %s; set url to keep it, or bundled to choose another" $running) }}
+{{- fail (printf "fleet.nats: this upgrade would disconnect the fleet from the NATS at %s; set url to keep that NATS, or set bundled to confirm the switch" $running) }}
 {{- end }}
 {{- $config := deepCopy $values.config }}
 {{- if ne (.Values.preset | default "none") "none" }}{{ $config = merge $config (dict "preset" .Values.preset) }}{{ end }}
-{{- /* Only adds to what 240 fulls keep; beside a retention of the values it could change their meaning. */}}
+{{- /* These defaults only keep more than the 240 full snapshots do. They are skipped if the values set a retention, whose meaning they could change. */}}
 {{- if and (eq ($config.preset | default "none") "none") (not (contains "retention:" (toYaml $config))) }}
 {{- $config = merge $config (dict "defaults" (dict "retention" (dict "pointInTimeWindowMs" "7d" "deltaRetention" "with-base"))) }}
 {{- end }}
-{{- if and $settings.store (dig "defaults" "store" dict $config) }}{{ fail "name the store either in store, or in fleet.config.defaults.store" }}{{ end }}
+{{- if and $settings.store (dig "defaults" "store" dict $config) }}{{ fail "the store is configured twice; set either store or fleet.config.defaults.store" }}{{ end }}
 {{- with $settings.store }}{{ $config = merge $config (dict "defaults" (dict "store" .)) }}{{ end }}
 {{- with dig "recipients" list (default dict .Values.store) }}{{ $config = merge $config (dict "defaults" (dict "encryption" (dict "recipients" .))) }}{{ end }}
-{{- /* NATS reserves this for each cluster. The operator's resources have the same default. */}}
+{{- /* NATS reserves this much disk space for each cluster. The operator's resources have the same default. */}}
 {{- if $settings.bundledNats }}{{ $config = merge $config (dict "defaults" (dict "eventBytesMax" "256MiB")) }}{{ end }}
 {{- $clusters := toYaml $config }}
 {{- $environment := dict "ETCD_OPS_NATS_URL" $settings.natsUrl "NATS_REPLICAS" (toString $settings.natsReplicas) "ETCD_OPS_LOG_LEVEL" $values.logLevel }}
-{{- /* Jobs cannot be changed: with anything that the job uses, the names of the config map and of the job change. */}}
+{{- /* A Job is immutable, so the names of the Job and its ConfigMap change whenever anything that the Job uses changes. */}}
 {{- $ofPods := list (include "etcd-ops.placement" .Values) .Values.podLabels .Values.podAnnotations }}
 {{- $hash := list $clusters $environment $values.console.enabled .Values.image .Values.imagePullSecrets .Chart.AppVersion $settings.natsTlsSecret $ofPods | toJson | sha256sum | trunc 10 }}
 ---
@@ -51,7 +51,7 @@ data:
 {{- else if eq $object.kind "ServiceAccount" }}
 {{- with $values.serviceAccountAnnotations }}{{ $_ := set $object.metadata "annotations" . }}{{ end }}
 {{- else if eq $object.kind "PersistentVolumeClaim" }}
-{{- /* It may hold the only restored copy. A new installation of the same name takes it over. */}}
+{{- /* The claim is kept on uninstall, because it may hold the only restored copy. A new release with the same name reuses it. */}}
 {{- $_ := set $object.metadata "annotations" (dict "helm.sh/resource-policy" "keep") }}
 {{- with dig "restored" "size" "" $values }}{{ $_ := set $object.spec.resources.requests "storage" . }}{{ end }}
 {{- with dig "restored" "className" "" $values }}{{ $_ := set $object.spec "storageClassName" . }}{{ end }}
@@ -81,11 +81,11 @@ data:
 {{- range $container.env }}{{ if eq .name "ETCD_OPS_SPOOL_SIZE_LIMIT" }}{{ $_ := set . "value" $size }}{{ end }}{{ end }}
 {{- end }}
 {{- if eq $name "scheduler" }}
-{{- /* A new scheduler orders the work again that has failed at the old limits. */}}
+{{- /* Restart the scheduler when the limits change, so that it retries the tasks that failed under the old limits. */}}
 {{- $limits := list (default dict $values.spoolSize) $values.resources }}
 {{- include "etcd-ops.annotatePods" (dict "object" $object "name" "checksum/limits" "value" (toJson $limits | sha256sum)) }}
 {{- end }}
-{{- /* Variables are read at the start: a change replaces the pods. */}}
+{{- /* Environment variables are read only at start-up, so this checksum restarts the pods when they change. */}}
 {{- include "etcd-ops.annotatePods" (dict "object" $object "name" "checksum/settings" "value" (toYaml $environment | sha256sum)) }}
 {{- $_ := merge $object.spec.template.metadata.labels (include "etcd-ops.identityLabels" $settings | fromJson) }}
 {{- include "etcd-ops.mountStore" (dict "pod" $pod "secret" $settings.storeSecret) }}
@@ -102,13 +102,13 @@ data:
 {{- range list "endpoints" "username" "password" "ca.crt" "tls.crt" "tls.key" }}
 {{- $items = append $items (dict "key" . "path" (printf "%s/%s" $cluster .)) }}
 {{- end }}
-{{- /* Optional, because not every etcd needs all of them. */}}
+{{- /* The Secret is optional, because not every etcd needs all of these keys. */}}
 {{- $sources = append $sources (dict "secret" (dict "name" $secret "optional" true "items" $items)) }}
 {{- end }}
 {{- range $cluster, $targets := $kubeTargets }}
 {{- range $target, $source := $targets }}
 {{- $item := dict "key" ($source.key | default "kubeconfig") "path" (printf "%s/%s.kubeconfig" $cluster $target) }}
-{{- /* Optional, so that a target that is gone does not keep the restorer from starting. */}}
+{{- /* The Secret is optional, so that the restorer still starts after a target's Secret was deleted. */}}
 {{- $sources = append $sources (dict "secret" (dict "name" $source.secret "optional" true "items" (list $item))) }}
 {{- end }}
 {{- end }}

@@ -4,10 +4,10 @@
 {{- $count := int $settings.natsReplicas }}
 {{- $namespace := .Release.Namespace }}
 {{- $selector := "app.kubernetes.io/name: etcd-ops-nats, app.kubernetes.io/component: nats" }}
-{{- /* A single server and a cluster keep their streams in different ways. Only an installed release can be asked. */}}
+{{- /* A single server and a cluster store their streams differently. This check works only when Helm can look up the installed release. */}}
 {{- $running := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" $namespace "nats") | int }}
 {{- if and $running (ne $running $count) }}
-{{- fail (printf "fleet.nats.replicas: NATS runs with %d and cannot be changed to %d in place; see the chart's README.md" $running $count) }}
+{{- fail (printf "fleet.nats.replicas: the number of NATS nodes cannot be changed from %d to %d in place; see the chart's README.md" $running $count) }}
 {{- end }}
 {{- $nodes := list }}
 {{- range until $count }}{{ $nodes = append $nodes (printf "nats-%d=nats-%d.nats-nodes.%s.svc" . . $namespace) }}{{ end }}
@@ -60,7 +60,7 @@ metadata:
   labels: {{- include "etcd-ops.labels" . | nindent 4 }}
 spec:
   clusterIP: None
-  # Nodes become ready only after they have found each other.
+  # The NATS nodes must be able to resolve each other's names before they are ready.
   publishNotReadyAddresses: true
   selector: { {{ $selector }} }
   ports:
@@ -108,7 +108,8 @@ spec:
           labelSelector:
             matchLabels: { {{ $selector }} }
       initContainers:
-        # Creates the keys that are missing, and writes the rights of this version. Helm never sees the keys, so no upgrade changes them.
+        # This container creates missing NATS keys, and writes the permissions of this version. Helm does not manage the keys, so upgrades
+        # never change them.
         - name: keys
           image: {{ include "etcd-ops.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -116,7 +117,7 @@ spec:
             - nats-config
             - --dir=/nats
             - --store-dir=/data
-            # Each cluster reserves room for a long outage of the store, which few ever use. So the sum may exceed the volume.
+            # This limit may exceed the volume. Each cluster reserves disk space for a long outage of the store, but few clusters use it.
             - --max-file-store=1TiB
             - --secrets-namespace={{ $namespace }}
             {{- if $settings.natsTlsSecret }}
@@ -149,14 +150,16 @@ spec:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             {{- $resources := $values.resources | default (dict "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" (dict "memory" "2Gi")) }}
             {{- with get (default dict $resources.limits) "memory" | toString | regexFind "^[0-9.]+[MG]" }}
-            # Go does not see the limit, and lets its heap double while changes wait. This is about four fifths of the limit.
+            # GOMEMLIMIT is about four fifths of the memory limit. Go does not see that limit, and would let its heap double during a
+            # backlog.
             - { name: GOMEMLIMIT, value: {{ mulf (regexFind "[0-9.]+" .) (ternary 800 0.8 (hasSuffix "G" .)) | int }}MiB }
             {{- end }}
           ports:
             - { name: client, containerPort: 4222 }
             - { name: routes, containerPort: 6222 }
             - { name: monitor, containerPort: 8222 }
-          # /healthz alone waits until every stream of this node is current, so an upgrade does not stop the next node before that.
+          # Plain /healthz succeeds only when all streams of this node are current, so a rolling upgrade waits for that before the next
+          # node.
           startupProbe: { httpGet: { path: /healthz, port: monitor }, periodSeconds: 3, timeoutSeconds: 5, failureThreshold: 300 }
           readinessProbe: { httpGet: { path: '/healthz?js-server-only=true', port: monitor }, periodSeconds: 5, timeoutSeconds: 5 }
           livenessProbe:
@@ -209,7 +212,7 @@ metadata:
 spec:
   podSelector:
     matchLabels: { {{ $selector }} }
-  # Outgoing connections stay open, because the address and the port of the API server differ from cluster to cluster.
+  # Outgoing connections are not restricted, because the address and the port of the API server differ between clusters.
   policyTypes: [Ingress]
   ingress:
     - from:

@@ -11,7 +11,8 @@ metadata:
   {{- end }}
 automountServiceAccountToken: false
 ---
-# The name has no part of the release, so that Helm refuses a second operator: both would serve every resource.
+# The name does not contain the release name, so that Helm refuses to install a second operator. Two operators would both manage every
+# resource.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -20,18 +21,18 @@ metadata:
 rules:
   - { apiGroups: [etcd-ops.io], resources: [etcdstores, etcdbackups, etcdtasks], verbs: [get, list, watch] }
   - { apiGroups: [etcd-ops.io], resources: [etcdstores/status, etcdbackups/status, etcdtasks/status], verbs: [patch, update] }
-  # The finalizer of a restore, and the time to live of a task.
+  # The operator sets the finalizer of a restore, and deletes tasks whose time to live has expired.
   - { apiGroups: [etcd-ops.io], resources: [etcdtasks], verbs: [patch, delete] }
-  # Only an event says why a Job has no pod, or why a probe fails.
+  # The operator lists events, because only events explain why a Job has no pod or why a probe fails.
   - { apiGroups: [""], resources: [events], verbs: [create, list] }
-  # It checks the Secrets that resources name, and makes short-lived ones for tasks. It cannot list any.
+  # The operator checks the Secrets that resources refer to, and creates short-lived Secrets for tasks. It cannot list Secrets.
   - { apiGroups: [""], resources: [secrets], verbs: [get, create, patch, delete] }
-  # It passes the right to read a Secret on to the services that need it. Kubernetes lets it grant only what it has.
+  # The operator grants read access to each Secret to the services that need it. Kubernetes lets it grant only permissions that it has.
   - { apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [list, create, patch, delete] }
-  # The restore of a StatefulSet.
+  # The following rules are needed to restore a StatefulSet.
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get] }
   - { apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch] }
-  # It tries whether the members' pods would be admitted, and stops and starts those of an OrderedReady StatefulSet together.
+  # The operator tests whether the members' pods would be admitted, and restarts all pods of an OrderedReady StatefulSet together.
   - { apiGroups: [""], resources: [pods], verbs: [get, list, create, delete] }
   # A finalizer keeps the pod of a member stopped while that member is replaced.
   - { apiGroups: [""], resources: [pods], verbs: [patch] }
@@ -56,7 +57,8 @@ subjects:
   - { kind: ServiceAccount, name: etcd-ops-operator, namespace: {{ $.Release.Namespace | quote }} }
 {{- end }}
 ---
-# What the operator may do outside its namespaces. This role also owns the Roles that the operator makes, so they go with the release.
+# This role has the operator's cluster-wide permissions. It also owns the Roles that the operator creates, so that they are deleted with the
+# release.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -64,7 +66,7 @@ metadata:
   labels: {{- include "etcd-ops.labels" . | nindent 4 }}
 rules:
   - { apiGroups: [rbac.authorization.k8s.io], resources: [clusterroles], resourceNames: [etcd-ops-installation], verbs: [get] }
-  # A host name that ends in the name of a namespace leads into that namespace.
+  # The operator looks up namespaces, because a host name that ends with the name of a namespace resolves to a Service in that namespace.
   - { apiGroups: [""], resources: [namespaces], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -96,7 +98,8 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: etcd-ops-opera
 subjects:
   - { kind: ServiceAccount, name: etcd-ops-operator, namespace: {{ .Release.Namespace | quote }} }
 ---
-# Those who may edit a namespace can already read its Secrets and scale its StatefulSets. They cannot write a status.
+# Users who may edit a namespace get access to the etcd-ops resources, because they can already read its Secrets and scale its StatefulSets.
+# They cannot write the status of a resource.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

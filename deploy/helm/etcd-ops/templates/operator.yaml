@@ -69,7 +69,7 @@ spec:
             - { name: ETCD_OPS_SPOOL_SIZE_LIMIT, value: {{ quote $spoolSize }} }
             - name: ETCD_OPS_EPHEMERAL_STORAGE_LIMIT
               valueFrom: { resourceFieldRef: { resource: limits.ephemeral-storage, divisor: '1' } }
-            # The two limits above take its place.
+            # This limit is set so high that it has no effect, because the two limits above apply instead.
             - { name: ETCD_OPS_OPERATOR_SCRATCH_BYTES_MAX, value: "{{ mul 1024 1024 1024 1024 }}" }
             - name: ETCD_OPS_OPERATOR_ETCD_READERS
               value: {{ $account | default "etcd-ops-watcher,etcd-ops-uploader,etcd-ops-maintainer" }}
@@ -115,10 +115,10 @@ spec:
         - { name: secrets, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
         - { name: tmp, emptyDir: { sizeLimit: 64Mi } }
         - { name: state, emptyDir: { sizeLimit: 1Mi } }
-        # It holds one full snapshot while the passwords of a restore are checked.
+        # This volume holds one full snapshot while the operator checks the passwords for a restore.
         - { name: spool, emptyDir: { sizeLimit: {{ quote $spoolSize }} } }
 ---
-# Jobs that restore a StatefulSet read their backups here.
+# Jobs that restore a StatefulSet read their backups through this Service.
 apiVersion: v1
 kind: Service
 metadata:

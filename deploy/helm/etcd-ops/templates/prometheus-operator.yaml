@@ -5,7 +5,7 @@
 {{- $object := fromYaml . }}
 {{- include "etcd-ops.adopt" (dict "object" $object "top" $top) }}
 {{- if and (include "etcd-ops.settings" $top | fromYaml).small (has $object.kind (list "Service" "ServiceMonitor")) }}
-{{- /* Each container of the one pod has a port of its own. A name that no container has gives no target. */}}
+{{- /* In the small profile, each container has its own port. Prometheus ignores port names that no container uses. */}}
 {{- range $index := until (include "etcd-ops.smallPorts" . | atoi) }}
 {{- $name := printf "http-%d" $index }}
 {{- if eq $object.kind "Service" }}

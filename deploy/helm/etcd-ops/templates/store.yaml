@@ -11,7 +11,7 @@ stringData: {{ toJson $files }}
 {{- end }}
 {{- if and $settings.operator $settings.store }}
 {{- $spec := omit $settings.store "credentials" }}
-{{- /* The API server would drop a field that it does not know, such as one that asks for encryption. */}}
+{{- /* Unknown fields are rejected here, because the API server would silently drop them, even a field that requests encryption. */}}
 {{- $known := (first (.Files.Get "crds/etcdstores.yaml" | fromYaml).spec.versions).schema.openAPIV3Schema.properties.spec.properties }}
 {{- range keys $spec | sortAlpha }}
 {{- if not (hasKey $known .) }}{{ fail (printf "store.%s: an EtcdStore has no such field; remove it, or set operator.enabled=false" .) }}{{ end }}
