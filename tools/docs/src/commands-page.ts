@@ -5,19 +5,21 @@ import { JSON_FIELDS } from './json-fields.ts';
 import { withPlaceholders } from './list-item.ts';
 import { onlyShowsPlan, SharedFlags } from './shared-flags.ts';
 
-const HEAD = `# Commands
+const HEAD = `# <a id="commands"></a>Command-line reference
 
 <!-- made by tools/docs/src/write-docs.ts -->
 
-Flags with their defaults, and JSON fields. \`etcd-ops COMMAND -h\` shows examples and the common flags on one screen, and \`--help-all\` shows all flags and exit codes. \`etcd-ops help all\` lists the commands, and the topics for shared flags, such as \`etcd-ops help storage\`.
+This command-line reference lists every command with its flags, their defaults in parentheses, and the fields of its JSON output. In a terminal, \`etcd-ops COMMAND -h\` shows examples and the most common flags, and \`--help-all\` shows all flags and exit codes. \`etcd-ops help all\` lists all commands and help topics, such as \`etcd-ops help storage\`.
 
-**Flags** are written \`--flag value\` or \`--flag=value\`; switches \`--flag\`, \`--flag=false\` or \`--no-flag\`. Lists are comma separated and may be repeated. Of any other flag the last value counts, and a note names a path, key or name that it replaces; a second selection for \`undelete\` or \`rollback\` is refused. Durations: \`10s\`, \`1m30s\`, \`7d\`, \`2w\`, \`1mo\` (30 days), \`1y\` (365 days); sizes: \`10485760\`, \`10MB\`, \`10Mi\`; times: \`10m\`, \`yesterday 14:00\`, \`2026-11-20T06:00:00Z\` ([all forms, and how a cluster is found](operations/naming.md)).
+**Flags.** Write a flag as \`--flag value\` or \`--flag=value\`, and a switch as \`--flag\`, \`--flag=false\` or \`--no-flag\`. For a list, separate the values with commas or repeat the flag. If you repeat any other flag, the last value is used, and etcd-ops prints a note if that value replaces a path, key or name. \`undelete\` and \`rollback\` reject a second selection of keys.
 
-**etcdctl's spelling** works for \`snapshot restore FILE\` (\`restore --from-file FILE\`) and \`snapshot status FILE\` (\`inspect FILE\`); flags that only etcdctl has are reported.
+**Units.** Durations are written as \`10s\`, \`1m30s\`, \`7d\`, \`2w\`, \`1mo\` (30 days) or \`1y\` (365 days). Sizes are written as \`10485760\`, \`10MB\` or \`10Mi\`. Times are written as \`10m\` (ten minutes ago), \`yesterday 14:00\` or \`2026-11-20T06:00:00Z\`. See [all time formats, and how commands find a cluster](operations/naming.md).
 
-**Values.** Spaces, quotes and line ends around a value are removed, except for passwords and keys. Text files may be UTF-8 or UTF-16; other encodings are refused. \`~\` is the home folder, also in variables and files. \`--bucket\` takes a folder, a bucket name, or a URL that also selects the provider: \`s3://bucket/folder\`, \`oss://bucket/folder\`, \`az://container/folder\`, \`gs://bucket/folder\`, \`file:///folder\`. A text that looks like a store, such as a cloud's host name or an ARN, is refused with the URL to write, unless a folder of that name holds backups already.
+**etcdctl compatibility.** \`etcd-ops snapshot restore FILE\` is the same as \`restore --from-file FILE\`, and \`snapshot status FILE\` is the same as \`inspect FILE\`. If you pass a flag that only etcdctl has, etcd-ops reports it.
 
-**Sources.** A flag overrides its variable (of \`--data-dir\`: \`ETCD_OPS_DATA_DIR\`), the variable the configuration file, the file \`--preset\`, and that the default. \`--config\` or \`ETCD_OPS_CONFIG\` names the YAML file. Its keys are flag names, for every command or below the name of one:
+**Values.** Spaces, quotes and line breaks around a value are removed, except in passwords and keys. Text files must be encoded in UTF-8 or UTF-16. \`~\` means your home directory, also in environment variables and configuration files. \`--bucket\` accepts a local directory, a bucket name, or a URL that also selects the provider: \`s3://bucket/folder\`, \`oss://bucket/folder\`, \`az://container/folder\`, \`gs://bucket/folder\` or \`file:///folder\`. Other ways of naming a bucket, such as a cloud host name or an ARN, are rejected, and the error shows the URL to use. The exception is a local directory of that name that already contains backups.
+
+**Environment variables and the configuration file.** You can also set a flag with an [environment variable](SETTINGS.md), such as \`ETCD_OPS_DATA_DIR\` for \`--data-dir\`, or in a YAML configuration file. The order of precedence, from highest to lowest, is: the flag, the environment variable, the configuration file, \`--preset\`, and the default. Pass the file with \`--config\` or \`ETCD_OPS_CONFIG\`. Its keys are flag names. Top-level keys apply to every command, and keys under a command's name apply only to that command:
 
 \`\`\`yaml
 bucket: /var/backups/etcd
@@ -26,26 +28,28 @@ snapshot:
   max-backups: 480
 \`\`\`
 
-Passwords and \`--yes\` are not allowed in it. Unknown keys and flags are refused with the nearest valid name. [Editors can complete and check the file](operations/naming.md#settings-in-an-editor).
+The configuration file cannot contain passwords or \`--yes\`. Unknown keys and flags are rejected, and the error suggests the most similar valid name. [Your editor can autocomplete and validate the file](operations/naming.md#settings-in-an-editor).
 
-Without any etcd setting, \`ETCDCTL_ENDPOINTS\`, \`ETCDCTL_CACERT\`, \`ETCDCTL_CERT\`, \`ETCDCTL_KEY\`, \`ETCDCTL_USER\` and \`ETCDCTL_PASSWORD\` apply, with a note on standard error, unless the repository holds backups of a cluster at other endpoints. That needs the store at the start; flags and \`ETCD_OPS_\` variables do not.
+If you configure no etcd connection at all, etcd-ops uses etcdctl's environment variables and prints a note on standard error. These variables are \`ETCDCTL_ENDPOINTS\`, \`ETCDCTL_CACERT\`, \`ETCDCTL_CERT\`, \`ETCDCTL_KEY\`, \`ETCDCTL_USER\` and \`ETCDCTL_PASSWORD\`. They are not used if the repository contains backups of a cluster with different endpoints. This check requires the store to be reachable at start-up. Flags and \`ETCD_OPS_\` environment variables have no such requirement.
 
-**Output.** Data goes to standard output; logs, progress and errors to standard error. \`-o json\` prints one document; below, \`x[]\` is a list, \`x {a, b}\` an object, \`x.*\` one with any keys. Fields without a value are absent. Later versions only add fields, so ignore unknown ones. Revisions, sizes and counts are numbers; ids of clusters, members and leases are lower-case hex strings; times are RFC 3339; \`...Ms\` are milliseconds. Fields with clear names have no description, and neither have these:
+**Output.** Results go to standard output. Logs, progress and errors go to standard error. \`-o json\` prints one JSON document. In the field lists on this page, \`x[]\` is a list, \`x {a, b}\` is an object with the fields \`a\` and \`b\`, and \`x.*\` is an object with arbitrary keys. Fields without a value are omitted. Later versions only add fields, so scripts should ignore fields that they do not know.
 
-- \`bytes\`: as stored, compressed and encrypted
-- \`cluster\`: name of the repository
-- \`compactRevision\`: history is compacted up to here; -1: not compacted
-- \`dryRun, isPlan\`: true: nothing was changed
-- \`hash, hashKv\`: etcd's own hash of its rows
-- \`incomplete, damaged, foreign\`: objects without their other half, unreadable objects, and files of other programs, which are never touched
-- \`key\`: an object of the store, or a key of etcd: bytes that are no text as \`\\x2f...\`, which every command accepts
-- \`latestObserved, reached, observedAt\`: time by which the revision existed, where recorded
-- \`restoreMs\`: duration of the newest test restore
-- \`things\`: number of objects, with a full and its manifest as one
+Revisions, sizes and counts are numbers. The IDs of clusters, members and leases are lower-case hexadecimal strings. Times are in RFC 3339 format, and fields that end in \`Ms\` are milliseconds. Fields with self-explanatory names are not described. The following fields have the same meaning in all commands:
 
-**Progress.** \`--progress json\` prints one line per second: \`{"progress":{"phase","bytesDone","bytesTotal","bytesPerSecond","etaSeconds"}}\`. While unknown, \`bytesTotal\` is 0 and \`etaSeconds\` absent. The phase \`store\` stands for any other use of a remote store that takes over two seconds. With \`-o json\`, and in commands that lack \`--progress\`, only a terminal shows it by default. The phase \`store-outage\` is printed once, when a restore begins to wait for its store.
+- \`bytes\`: the size in the store, after compression and encryption
+- \`cluster\`: the name of the cluster, which is also the name of its repository
+- \`compactRevision\`: the revision up to which the history is compacted, or -1 if it is not compacted
+- \`dryRun, isPlan\`: true if the command only showed a plan and changed nothing
+- \`hash, hashKv\`: the hash of all key versions, computed as etcd computes it
+- \`incomplete, damaged, foreign\`: backups with a missing data or manifest file; backups that cannot be read; and files of other programs, which etcd-ops never modifies
+- \`key\`: the name of an object in the store, or an etcd key. Bytes that are not valid text are escaped as in \`\\x2f...\`, and every command accepts this form
+- \`latestObserved, reached, observedAt\`: a time at which the revision is known to have existed, if one was recorded
+- \`restoreMs\`: the duration of the latest test restore
+- \`things\`: the number of objects, counting a full snapshot and its manifest as one
 
-**Errors** are in English or Chinese, as \`LC_ALL\`, \`LC_MESSAGES\` or \`LANG\` say; Chinese ones include the English message. With \`-o json\` an error is one line on standard error, always in English: \`{"error":{"code","exitCode","message","why","remedy","retriable"}}\`. \`localized\` adds \`language\`, \`message\`, \`why\` and \`remedy\` for another language; \`cleanUp\` lists what failed in the clean-up afterwards; \`problems\` lists each mistake of a command line or configuration file with \`message\` and \`remedy\`. Data printed before the error remains on standard output. [Exit codes and failures](operations/failures.md).
+**Progress.** \`--progress json\` prints one line per second: \`{"progress":{"phase","bytesDone","bytesTotal","bytesPerSecond","etaSeconds"}}\`. While the total is unknown, \`bytesTotal\` is 0 and \`etaSeconds\` is omitted. The phase \`store\` covers any other access to a remote store that takes more than two seconds. With \`-o json\`, and in commands that have no \`--progress\` flag, this phase is by default shown only on a terminal. The phase \`store-outage\` is printed once, when a restore starts waiting for an unreachable store.
+
+**Errors** are printed in English or Chinese, depending on \`LC_ALL\`, \`LC_MESSAGES\` or \`LANG\`. Chinese errors also include the English message. With \`-o json\`, an error is one line on standard error, and is always in English: \`{"error":{"code","exitCode","message","why","remedy","retriable"}}\`. For another language, the field \`localized\` adds \`language\`, \`message\`, \`why\` and \`remedy\`. The field \`cleanUp\` lists any failures during the clean-up after the error. The field \`problems\` lists each mistake in the command line or configuration file, with a \`message\` and a \`remedy\`. Results that were printed before the error remain on standard output. See [exit codes and errors](operations/failures.md).
 `;
 
 /** Returns docs/COMMANDS.md. */
@@ -118,22 +122,22 @@ function sharedPart(shared: SharedFlags, commands: readonly Command[]): string[]
   return [
     '## Shared flags',
     '',
-    `Every command takes \`--config\`; those that print data take \`--output\` (\`-o\`), slow ones \`--progress\`, those that work on a cluster \`--verbose\`, those that ask for confirmation \`--yes\` (\`-y\`). \`--dry-run\` (also \`--plan\`) shows what would be done, and changes nothing: ${planning.join(', ')}. Below, commands name only the flags of their own; their \`--help-all\` lists which of these they take, too:`,
+    `Every command takes \`--config\`. Commands that print results take \`--output\` (\`-o\`), and long-running commands take \`--progress\`. Commands that work on a cluster take \`--verbose\`, and commands that ask for confirmation take \`--yes\` (\`-y\`). \`--dry-run\` (also \`--plan\`) shows what would be done without changing anything, in these commands: ${planning.join(', ')}. The following flags are shared by several commands, and are not repeated under each command. To see which of them a command accepts, run the command with \`--help-all\`.`,
     '',
     ...shared.lines,
     '',
-    `**Other spellings**, which \`--help-all\` names beside their flag: ${codeList(spellings)}.`,
+    `**Aliases.** These are alternative names, which \`--help-all\` shows next to the main name of the flag: ${codeList(spellings)}.`,
     '',
     ...unneededList(commands),
   ];
 }
 
-/** Lists the flags that scripts for other tools may pass: accepted and ignored, with a log line that says why. */
+/** Lists the flags that are accepted but ignored, so that scripts written for other tools keep working. */
 function unneededList(commands: readonly Command[]): string[] {
   const takers = commands.filter((command) => flagsOf(command).some(({ flag }) => flag.kind === 'unneeded'));
   const names = takers.flatMap(flagsOf).flatMap(({ name, flag }) => (flag.kind === 'unneeded' ? [name] : []));
   return [
-    `**Flags of other tools**, which ${takers.map(({ name }) => name).join(', ')} accept without effect; a log line says why: ${codeList([...new Set(names)])}.`,
+    `**Flags of other tools.** For compatibility, the commands ${takers.map(({ name }) => name).join(', ')} accept these flags, ignore them, and log the reason: ${codeList([...new Set(names)])}.`,
     '',
   ];
 }

@@ -1,13 +1,13 @@
 import { LOG_EVENTS, type LogEvents } from '@etcd-ops/service-kit';
 import { runbookLink } from './runbook-pages.ts';
 
-const HEAD = `# Log lines
+const HEAD = `# <a id="log-lines"></a>Log messages and log format
 
 <!-- made by tools/docs/src/write-docs.ts from packages/service-kit/src/log-events -->
 
-Each event is one line of JSON on standard error: \`level\`, \`time\`, \`name\` (the process), \`event\`, \`msg\`, and fields such as \`cluster\`, \`kind\`, \`taskId\`, \`key\` and \`revision\`. \`msg\` says what happened; below are causes, effects and what to do. Search and count by \`event\`, because sentences may change. Secrets are never logged.
+etcd-ops writes structured logs to standard error, with one line of JSON per event. Each line has the fields \`level\`, \`time\`, \`name\` (the process), \`event\` and \`msg\`, and further fields such as \`cluster\`, \`kind\`, \`taskId\`, \`key\` and \`revision\`. \`msg\` says what happened. This page explains the causes and effects of each event, and what to do. Search and count log lines by \`event\`, because the wording of \`msg\` may change. Secrets are never logged.
 
-On a terminal, \`snapshot\`, \`up\` and \`mirror\` print short lines for people instead, and leave out routine steps such as each delta. With \`--verbose\` or a \`--log-level\`, they print the events there with all their fields.
+When \`snapshot\`, \`up\` or \`mirror\` runs in a terminal, it prints short human-readable lines instead, and omits routine events such as each uploaded delta. To see the events with all their fields in a terminal, add \`--verbose\` or \`--log-level\`.
 `;
 
 type Named = readonly [name: string, event: LogEvents[string]];
@@ -31,7 +31,7 @@ export function logsPage(): string {
     '',
     ...explained.flatMap(({ who, events }) => [`- ${who}`, ...eventList(events)]),
     '',
-    '## Explained by their `msg`',
+    '## <a id="explained-by-their-msg"></a>Events that need no further explanation',
     '',
     ...groups.map(({ who, events }) => `- ${who}: ${plainNames(events)}`),
     '',

@@ -27,9 +27,9 @@ export function messageTables(): string {
   return [
     BEGIN,
     '',
-    '## Rights',
+    '## <a id="rights"></a>Permissions',
     '',
-    'Each service has a user with minimal rights; `deploy/nats/accounts-nkey.conf` lists every subject.',
+    'Each service has its own NATS user with minimal permissions. `deploy/nats/accounts-nkey.conf` lists the subjects that each user may use.',
     '',
     ...[...Map.groupBy(ROLES, ({ account }) => account)].flatMap(([account, roles]) => [
       `- Account **${account}**`,
@@ -38,11 +38,11 @@ export function messageTables(): string {
     '',
     '## Fields',
     '',
-    'As a sender writes them. `!` marks required fields, `x[]` is a list, `x {a, b}` an object, `x.*` one with any keys. `nats micro info etcdops` has JSON Schemas, also of answers (`etcdops-reads`: of keys and values), `packages/bus/src/messages` limits and the documents that only services use, such as tasks.',
+    'These are the fields of each message, as its sender writes them. `!` marks a required field, `x[]` is a list, `x {a, b}` is an object with the fields `a` and `b`, and `x.*` is an object with arbitrary keys. `nats micro info etcdops` shows the JSON Schemas of requests and replies, and `nats micro info etcdops-reads` shows those for reading keys and values. The source in `packages/bus/src/messages` also has the limits, and the messages that only the services use, such as tasks.',
     '',
     `In requests, \`KEYS\` stands for \`${SHARED_FIELDS.KEYS}\`, and \`MOMENT\` for \`${SHARED_FIELDS.MOMENT}\`.`,
     '',
-    'Counts, sizes, revisions and `...Ms` are integers (`lagMs` and `delayMs` may have decimals), switches booleans, `version` is 1 unless stated above, and all others text, unless their type is given.',
+    'Counts, sizes, revisions and fields that end in `Ms` are integers, except that `lagMs` and `delayMs` may have decimals. Switches are booleans. `version` is 1 unless this page says otherwise. All other fields are strings, unless a type is given.',
     '',
     ...[...Map.groupBy(messages, ({ title }) => headingOf(title))].flatMap(([heading, members]) => [
       `### ${heading}`,

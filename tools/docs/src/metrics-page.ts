@@ -17,27 +17,29 @@ const DESCRIBED = new Set(
     .map((name) => `etcdops_${name}`),
 );
 
-const HEAD = `# Metrics
+const HEAD = `# <a id="metrics"></a>Prometheus metrics
 
 <!-- made by tools/docs/src/write-docs.ts -->
 
-\`GET /metrics\` of every process, on the address of \`--http\` or of \`ETCD_OPS_HTTP_HOST\` and \`ETCD_OPS_HTTP_PORT\`. \`process_*\` and \`nodejs_*\` describe the process. Metrics with clear names have no description here; all have one in their \`# HELP\` line.
+Every etcd-ops process serves Prometheus metrics at \`GET /metrics\`. Set the address with \`--http\`, or with the environment variables \`ETCD_OPS_HTTP_HOST\` and \`ETCD_OPS_HTTP_PORT\`. The metrics \`process_*\` and \`nodejs_*\` describe the process itself. This page does not describe metrics with self-explanatory names, but every metric has a description in its \`# HELP\` line.
 
-- Names ending in \`_total\` are counters, histograms are marked, all others are gauges. Timestamps are seconds since 1970; 0 means never, as far as the history goes back.
-- Metrics that alerts and rates need exist from the start with 0; others begin with their first value. Series of a removed cluster disappear.
-- The metrics of the last full snapshot, delta and test restore also come from the repository, so they survive a failover and a lost state directory. They have no series until the repository was read, or a task has ended. A standby exports them too, up to ten minutes late.
-- Every scheduler reports the same task results, read from the history on NATS: use \`max by (cluster, kind)\`. Other services count their own work: use \`sum by (cluster)\`.
+- Metrics whose names end in \`_total\` are counters, and histograms are marked as such. All other metrics are gauges. Timestamps are Unix times in seconds, and 0 means that the event has not occurred within the recorded history.
+- Metrics that alert rules and rates depend on are exported as 0 from the start. Other metrics appear with their first value. When you remove a cluster, its series disappear.
+- The metrics of the last full snapshot, delta and test restore also come from the repository, so they survive a failover and a lost state directory. They have no series until the repository has been read, or a task has finished. A standby daemon also exports these metrics, with a delay of up to ten minutes.
+- All schedulers report the same task results, which they read from the task history in NATS, so aggregate those metrics with \`max by (cluster, kind)\`. Each other service counts only its own work, so aggregate those with \`sum by (cluster)\`.
 `;
 
 const COMPAT_HEAD = `
-## Names of other tools
+## <a id="names-of-other-tools"></a>Metrics compatible with other tools
 
-\`--metrics-compat seed|gardener\`, \`metricsCompat\` in the file of \`up\`, or \`ETCD_OPS_METRICS_COMPAT\` adds the metrics of the Go etcd-ops or of gardener's etcd-backup-restore, for their dashboards and alerts. \`snapshot\` and \`up\` serve all of them, single services those whose source they have, mostly the scheduler. Kinds are \`Full\`, \`Incr\` and \`Chunk\` (always 0). With several clusters, all but the durations of snapshots and restores have the label \`cluster\`.
+To keep using the dashboards and alerts of another backup tool, you can export its metric names in addition. Choose \`seed\` for the Go implementation of etcd-ops, or \`gardener\` for Gardener's etcd-backup-restore. Set this with \`--metrics-compat\`, with \`metricsCompat\` in the configuration file of \`up\`, or with \`ETCD_OPS_METRICS_COMPAT\`. \`snapshot\` and \`up\` export all of these metrics. A service that runs as a separate process exports those for which it has the data, and most of them come from the scheduler. The snapshot kinds are \`Full\`, \`Incr\` and \`Chunk\`, which is always 0. If you back up several clusters, all these metrics have the label \`cluster\`, except the durations of snapshots and restores.
 
 `;
 
 const COMPAT_FOOT = `
-\`failure\` has the failure code instead of its text; durations exclude failed attempts; histogram buckets are ours; refused deletions count under \`Full\`. Not available: cluster size and learners, adding and removing members, validation of a data directory, network bytes.
+These metrics differ from the originals in four ways. The failure metric is labelled with the error code instead of the error text. Durations exclude failed attempts. Histograms use the buckets of etcd-ops. Deletions that the store rejected are counted under \`Full\`.
+
+There are no compatible metrics for the cluster size, learners, adding and removing members, the validation of a data directory, or network traffic.
 `;
 
 /** Returns docs/METRICS.md. */
@@ -87,7 +89,7 @@ function usualValues(metrics: readonly MetricDescription[]): Map<string, string>
 
 function labelTable(usual: ReadonlyMap<string, string>): string {
   const rows = [...usual].map(([name, text]) => `| \`${name}\` | ${text} |\n`);
-  return `\nLabels have these values, where a metric lists no others:\n\n| label | values |\n|---|---|\n${rows.join('')}`;
+  return `\nLabels have the following values, unless the description of a metric lists different ones:\n\n| label | values |\n|---|---|\n${rows.join('')}`;
 }
 
 /** Lists the values of labels that differ from the usual ones; where all of these apply, only the additional ones. */

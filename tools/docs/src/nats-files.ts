@@ -29,8 +29,8 @@ function switchable(what: string): (role: Role, lines: string[]) => string[] {
   };
 }
 
-const ENABLE = 'enable-roles.sh switches on the users whose variable is set, and switches off the others.';
-const MADE = 'Made by tools/docs/src/write-docs.ts; the rights are in packages/bus/src/rights/roles.ts.';
+const ENABLE = 'enable-roles.sh enables the users whose environment variable is set, and disables the others.';
+const MADE = 'Made by tools/docs/src/write-docs.ts; the permissions are defined in packages/bus/src/rights/roles.ts.';
 const NODES = ['n1', 'n2', 'n3'];
 const TLS = {
   caFile: '/etc/nats/tls/ca.pem',

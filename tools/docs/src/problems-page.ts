@@ -6,19 +6,20 @@ export const PROBLEM_PAGES: Readonly<Record<Language, string>> = { en: 'PROBLEMS
 
 const TEXTS = {
   en: {
-    title: 'Problems',
+    title: '<a id="problems"></a>Troubleshooting: problems that `status` reports',
     about:
-      'These are all the problems that [`etcd-ops status`](operations/monitoring.md#what-is-wrong-now-status) and `check` can name, the most urgent first. Each `id` stays the same in later versions, and links to its runbook. [中文](zh/PROBLEMS.md)',
+      'Use this page for troubleshooting. It lists every problem that [`etcd-ops status`](operations/monitoring.md#what-is-wrong-now-status) and `check` can report, with the most urgent first. Each `id` links to its runbook, and stays the same in later versions. [中文](zh/PROBLEMS.md)',
     columns: '| `id` | example | command |',
-    critical: '## Critical\n\nThe cluster does not serve, data is gone, or new changes are not protected.',
+    critical:
+      '## Critical\n\nA critical problem means that the cluster is not serving requests, that data was lost, or that new changes are not being backed up.',
     warning: '## Warnings',
   },
   zh: {
-    title: '问题一览',
+    title: '<a id="问题一览"></a>故障排查：`status` 报告的问题',
     about:
-      '这里按紧急程度列出 [`etcd-ops status`](operations/monitoring.md#what-is-wrong-now-status) 与 `check` 可能报告的全部问题。每个 `id` 在以后的版本中保持不变，并链接到相应的处理手册。[English](../PROBLEMS.md)',
+      '本页用于故障排查，按紧急程度列出 [`etcd-ops status`](operations/monitoring.md#what-is-wrong-now-status) 与 `check` 可能报告的全部问题。每个 `id` 在以后的版本中保持不变，并链接到相应的处理手册。[English](../PROBLEMS.md)',
     columns: '| `id` | 示例 | 命令 |',
-    critical: '## 严重\n\n集群无法提供服务、数据已丢失，或新的变更未受保护。',
+    critical: '## 严重\n\n严重问题表示集群无法提供服务、数据已丢失，或新的变更没有被备份。',
     warning: '## 警告',
   },
 } satisfies Record<Language, object>;

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 
-const HEAD = `# Made by tools/docs/src/write-docs.ts of deploy/prometheus/alerts.yml. Needs the Prometheus operator.
+const HEAD = `# Made by tools/docs/src/write-docs.ts from deploy/prometheus/alerts.yml. Needs the Prometheus operator.
 `;
 
 /** Returns deploy/kubernetes/prometheus-operator/prometheus-rule.yaml: the alert rules in the format of the Prometheus operator. */

@@ -10,14 +10,22 @@ import { watcherSettings } from '@etcd-ops/watcher';
 import { z } from 'zod';
 import { item } from './list-item.ts';
 
-const HEAD = `# Settings of the services
+const HEAD = `# <a id="settings-of-the-services"></a>Environment variables
 
 <!-- made by tools/docs/src/write-docs.ts from settings.ts of each service -->
 
-Variables of services that run as their own process (\`etcd-ops service NAME\`). Defaults are in brackets. Empty variables count as unset; all invalid ones are reported together, with their limits, and the service does not start.
-Of these, \`snapshot\` and \`up\` read the limits of chains, the renewal of the writer record and the scratch directory; their other settings are [flags](COMMANDS.md) or fields of the [fleet file](operations/fleet.md#many-clusters-up). Schedules, retention and stores belong to each cluster.
-All of them, and every command, also read \`ETCD_OPS_DISK_RESERVE_BYTES\`: the [space that backups leave free](operations/disk-space.md#room-on-the-disk) on a local disk.
-They also read \`ETCD_OPS_COMMAND_PREFIX\`: the words that replace \`etcd-ops\` in [the commands that they advise](operations/compose-fleet.md#commands-in-alerts-and-replies).
+You can configure etcd-ops commands and services with environment variables.
+
+**Commands.** Every flag has an environment variable, with the exceptions described below. To get its name, write the flag in upper case, replace hyphens with underscores, and add the prefix \`ETCD_OPS_\`. For example, \`ETCD_OPS_CLUSTER_NAME=prod\` is the same as \`--cluster-name prod\`. A flag overrides its environment variable, and the variable overrides the configuration file. The exceptions are flags that apply to a single run, such as \`undelete --to-prefix\`, or whose name means something else in another command. These flags can be given only on the command line. [The command-line reference](COMMANDS.md) lists all flags.
+
+**Services.** The rest of this page lists the environment variables of the services that run as separate processes (\`etcd-ops service NAME\`). Defaults are in parentheses. An empty variable is treated as unset. If any variables are invalid, the service reports all of them with their allowed ranges, and does not start. Schedules, retention and stores are not set here, but in the configuration of each cluster.
+
+From this list, \`snapshot\` and \`up\` read only the variables for the length of chains (\`ETCD_OPS_SCHEDULER_CHAIN_*\`), \`ETCD_OPS_WRITER_RENEW_MS\` and \`ETCD_OPS_SCRATCH_DIR\`. Their other settings are flags, or fields in [the fleet's configuration file](operations/fleet.md#many-clusters-up).
+
+Every command and every service also reads these two environment variables:
+
+- \`ETCD_OPS_DISK_RESERVE_BYTES\` sets [how much disk space etcd-ops always leaves free](operations/disk-space.md#room-on-the-disk) on a local disk.
+- \`ETCD_OPS_COMMAND_PREFIX\` replaces \`etcd-ops\` at the start of [the commands that messages suggest](operations/compose-fleet.md#commands-in-alerts-and-replies).
 `;
 
 export const SERVICE_SETTINGS: readonly (readonly [string, z.ZodObject])[] = [

@@ -27,7 +27,7 @@ function configSchema(commands: readonly Command[]): Schema {
   const sections = commands.map((command): [string, Schema] => {
     const names = settingsOf(command).map(([name]) => name);
     const section = {
-      description: `Settings for etcd-ops ${command.name} alone`,
+      description: `Settings that apply only to etcd-ops ${command.name}`,
       allOf: [{ $ref: '#/definitions/settings' }],
       propertyNames: { pattern: `^(${[...names, ...claimedNames(command)].join('|')})$` },
     };
@@ -82,7 +82,7 @@ function clustersSchema(): Schema {
     ...top,
     $schema: DRAFT,
     title: 'Clusters of etcd-ops (up, apply)',
-    patternProperties: { '^x-': { description: 'Ignored; holds YAML anchors' } },
+    patternProperties: { '^x-': { description: 'Ignored by etcd-ops, so you can use it for YAML anchors' } },
     properties: {
       ...(properties as Schema),
       defaults: { $ref: '#/definitions/cluster' },
@@ -110,7 +110,7 @@ function asWritten(node: unknown, key: string, isPartial: boolean): unknown {
   if (schema['type'] === 'integer' || schema['type'] === 'number') return { anyOf: [schema, NUMBER_WITH_UNIT] };
   // A location may also name the provider and a folder: s3://bucket/folder.
   if (key === 'bucket') {
-    return { type: 'string', description: 'A folder, a bucket, or a URL such as s3://bucket/folder' };
+    return { type: 'string', description: 'A local directory, a bucket name, or a URL such as s3://bucket/folder' };
   }
   const entries = Object.entries(schema).flatMap(([keyword, value]): [string, unknown][] => {
     if (keyword === 'required' && isPartial) return [];

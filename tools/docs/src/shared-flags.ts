@@ -52,7 +52,7 @@ function mostFrequent(flags: readonly NamedFlag[]): NamedFlag {
   return [...byText.values()].toSorted((left, right) => right.length - left.length)[0]![0]!;
 }
 
-/** Outside the sections, and among the flags that choose a moment, each command may give a name another meaning. */
+/** Outside the sections, and among the flags that choose a point in time, the same name can mean something different in each command. */
 function hasOwnMeaning({ flag }: NamedFlag): boolean {
   return flag.section === undefined || flag.section === 'point';
 }

@@ -1,18 +1,20 @@
 import type { Dashboard } from './dashboard.ts';
 
-/** State of one cluster. */
+/** This dashboard shows the state of the selected clusters. */
 export const CLUSTER_DASHBOARD: Dashboard = {
   uid: 'etcd-ops-cluster',
   title: 'etcd-ops: cluster',
-  description: 'One or several clusters: capture, repository, proofs, health, maintenance.',
+  description:
+    'Details of the selected etcd clusters: capture of changes, backups, test restores, health and maintenance.',
   variables: [{ name: 'cluster', label: 'Cluster', metric: 'etcdops_watcher_watching' }],
   rows: [
     {
-      title: 'Capture',
+      title: 'Capture of changes',
       panels: [
         {
           title: 'Revisions: etcd, NATS, store',
-          description: 'Newest revision in etcd, in NATS and in the repository. The lines should coincide.',
+          description:
+            'The latest revision in etcd, captured in NATS, and uploaded to the store. The three lines should overlap.',
           type: 'timeseries',
           unit: 'short',
           anyScale: true,
@@ -24,15 +26,15 @@ export const CLUSTER_DASHBOARD: Dashboard = {
         },
         {
           title: 'Capture lag',
-          description: 'Age of the oldest change that is not in NATS yet.',
+          description: 'The age of the oldest change in etcd that has not been captured yet.',
           type: 'timeseries',
           unit: 's',
           thresholds: { warn: 10, bad: 60 },
           queries: [['max by (cluster) (etcdops_watcher_lag_seconds{cluster=~"$cluster"})', '{{cluster}}']],
         },
         {
-          title: 'Time to the acknowledgement',
-          description: 'From the receipt of a change until NATS has stored it; 99th percentile.',
+          title: 'Capture latency',
+          description: 'The 99th percentile of the time from receiving a change until NATS has stored it.',
           type: 'timeseries',
           unit: 's',
           queries: [
@@ -43,8 +45,9 @@ export const CLUSTER_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Event stream',
-          description: 'Share of its limit that is in use. When it is full, capture waits.',
+          title: 'Change buffer in NATS',
+          description:
+            'How full the stream of captured changes is. When the stream is full, new changes are not captured.',
           type: 'timeseries',
           unit: 'percentunit',
           thresholds: { warn: 0.5, bad: 0.8 },
@@ -58,11 +61,11 @@ export const CLUSTER_DASHBOARD: Dashboard = {
       ],
     },
     {
-      title: 'Repository',
+      title: 'Backups',
       panels: [
         {
           title: 'Last success',
-          description: 'By kind of task.',
+          description: 'When each kind of task last succeeded.',
           type: 'table',
           unit: 'dateTimeFromNow',
           queries: [
@@ -70,31 +73,34 @@ export const CLUSTER_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Next tick',
-          description: 'Next run of each schedule.',
+          title: 'Next scheduled run',
+          description: 'When each kind of task runs next.',
           type: 'table',
           unit: 'dateTimeFromNow',
           queries: [
-            ['max by (cluster, kind) (etcdops_next_tick_timestamp_seconds{cluster=~"$cluster"} > 0) * 1000', 'comes'],
+            [
+              'max by (cluster, kind) (etcdops_next_tick_timestamp_seconds{cluster=~"$cluster"} > 0) * 1000',
+              'next run',
+            ],
           ],
         },
         {
-          title: 'Chain since the newest full',
-          description: 'Bytes of deltas that a restore has to replay.',
+          title: 'Deltas since the last full snapshot',
+          description: 'The size of the deltas that a restore of the latest state has to apply.',
           type: 'timeseries',
           unit: 'bytes',
           queries: [['max by (cluster) (etcdops_chain_delta_bytes{cluster=~"$cluster"})', '{{cluster}}']],
         },
         {
-          title: 'Size of the last full',
-          description: 'Stored size, after compression.',
+          title: 'Size of the last full snapshot',
+          description: 'The size in the store, after compression.',
           type: 'timeseries',
           unit: 'bytes',
           queries: [['max by (cluster) (etcdops_last_bytes{cluster=~"$cluster",kind="full"})', '{{cluster}}']],
         },
         {
           title: 'Duration of the last task',
-          description: 'By kind.',
+          description: 'How long the last task of each kind took.',
           type: 'timeseries',
           unit: 's',
           queries: [
@@ -102,8 +108,8 @@ export const CLUSTER_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Removed by retention',
-          description: 'Bytes, by reason.',
+          title: 'Deleted by retention',
+          description: 'The bytes of backups deleted in the last hour, by reason.',
           type: 'timeseries',
           unit: 'bytes',
           queries: [
@@ -116,23 +122,25 @@ export const CLUSTER_DASHBOARD: Dashboard = {
       ],
     },
     {
-      title: 'Proof',
+      title: 'Test restores',
       panels: [
         {
-          title: 'Last proof of a chain, by verdict',
-          description: 'open: there was nothing to compare with. failed: see the runbook.',
+          title: 'Last test restore, by result',
+          description:
+            '"open" means that the restored data could not be compared with etcd yet. For "failed", see the runbook.',
           type: 'table',
           unit: 'dateTimeFromNow',
           queries: [
             [
               'max by (cluster, verdict) (etcdops_last_proof_timestamp_seconds{cluster=~"$cluster"} > 0) * 1000',
-              'proven',
+              'tested',
             ],
           ],
         },
         {
           title: 'Duration of a restore',
-          description: 'As measured by the newest test restore; recovery lasts until an etcd on it took a write.',
+          description:
+            'The duration of the latest test restore. "recovery" also includes starting etcd, until its first write.',
           type: 'timeseries',
           unit: 's',
           queries: [
@@ -147,7 +155,7 @@ export const CLUSTER_DASHBOARD: Dashboard = {
       panels: [
         {
           title: 'Problems',
-          description: '1 while the problem lasts. A gap means that it is unknown.',
+          description: 'A value of 1 means that the problem is present. Where a line is missing, the state is unknown.',
           type: 'timeseries',
           unit: 'short',
           queries: [
@@ -159,7 +167,7 @@ export const CLUSTER_DASHBOARD: Dashboard = {
         },
         {
           title: 'Quota used',
-          description: 'Database file of the fullest member. At 100 %, etcd refuses writes.',
+          description: 'The largest database file of any member, relative to the quota. At 100 %, etcd rejects writes.',
           type: 'timeseries',
           unit: 'percentunit',
           thresholds: { warn: 0.8, bad: 0.95 },
@@ -167,7 +175,8 @@ export const CLUSTER_DASHBOARD: Dashboard = {
         },
         {
           title: 'Days until a certificate expires',
-          description: 'Those of etcd-ops, of the endpoints and peer URLs, and of their CAs.',
+          description:
+            'Covers the client certificates of etcd-ops, the server and peer certificates of etcd, and their CAs.',
           type: 'table',
           unit: 'short',
           queries: [
@@ -184,7 +193,7 @@ export const CLUSTER_DASHBOARD: Dashboard = {
       panels: [
         {
           title: 'Blocked by defragmentation',
-          description: 'Mean time that a member did not answer.',
+          description: 'The average time for which a defragmentation blocked a member.',
           type: 'timeseries',
           unit: 's',
           queries: [
@@ -196,7 +205,7 @@ export const CLUSTER_DASHBOARD: Dashboard = {
         },
         {
           title: 'Reclaimed by defragmentation',
-          description: 'Bytes by which the files of members shrank within a day.',
+          description: 'The disk space that defragmentation freed on all members in the last day.',
           type: 'timeseries',
           unit: 'bytes',
           queries: [

@@ -1,18 +1,18 @@
 import type { Dashboard } from './dashboard.ts';
 
-/** Backup state of every cluster. */
+/** This dashboard shows the backup state of all clusters. */
 export const FLEET_DASHBOARD: Dashboard = {
   uid: 'etcd-ops-fleet',
   title: 'etcd-ops: fleet',
-  description: 'All clusters at a glance; the worst ones first.',
+  description: 'An overview of the backups of all etcd clusters. Most graphs show the ten worst clusters.',
   variables: [],
   rows: [
     {
-      title: 'Now',
+      title: 'Current state',
       panels: [
         {
           title: 'Managed clusters',
-          description: 'As reported by the processes.',
+          description: 'The number of clusters that are configured for backups.',
           type: 'stat',
           unit: 'short',
           width: 6,
@@ -20,15 +20,16 @@ export const FLEET_DASHBOARD: Dashboard = {
         },
         {
           title: 'Captured clusters',
-          description: 'If there are fewer than managed clusters with deltas, see the alert EtcdOpsNotCaptured.',
+          description:
+            'The number of clusters whose changes are being captured. If a cluster with deltas enabled is missing, see the alert EtcdOpsNotCaptured.',
           type: 'stat',
           unit: 'short',
           width: 6,
           queries: [['sum(max by (cluster) (etcdops_watcher_watching))', 'captured']],
         },
         {
-          title: 'Oldest full',
-          description: 'Highest age of a newest full, over all clusters.',
+          title: 'Longest time without a full snapshot',
+          description: 'The age of the last full snapshot, for the cluster that has waited longest.',
           type: 'stat',
           unit: 's',
           width: 6,
@@ -39,7 +40,7 @@ export const FLEET_DASHBOARD: Dashboard = {
         },
         {
           title: 'Firing alerts',
-          description: 'Those of deploy/prometheus/alerts.yml; each names its runbook.',
+          description: 'The number of firing alerts from deploy/prometheus/alerts.yml. Each alert links to a runbook.',
           type: 'stat',
           unit: 'short',
           width: 6,
@@ -52,16 +53,17 @@ export const FLEET_DASHBOARD: Dashboard = {
       title: 'Data at risk',
       panels: [
         {
-          title: 'Changes not yet in NATS',
-          description: 'Age of the oldest change that only etcd has; the ten worst.',
+          title: 'Changes not yet captured',
+          description: 'The age of the oldest change that exists only in etcd, for the ten worst clusters.',
           type: 'timeseries',
           unit: 's',
           thresholds: { warn: 10, bad: 60 },
           queries: [['topk(10, max by (cluster) (etcdops_watcher_lag_seconds))', '{{cluster}}']],
         },
         {
-          title: 'Revisions not yet in the store',
-          description: 'Captured, and waiting in NATS for the next delta; the ten worst.',
+          title: 'Revisions not yet uploaded',
+          description:
+            'Captured revisions that are buffered in NATS until the next upload, for the ten worst clusters.',
           type: 'timeseries',
           unit: 'short',
           queries: [
@@ -72,8 +74,8 @@ export const FLEET_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Age of the last full',
-          description: 'A restore starts from it and replays the deltas after it.',
+          title: 'Age of the last full snapshot',
+          description: 'A restore starts from the last full snapshot, and applies all later deltas.',
           type: 'timeseries',
           unit: 's',
           thresholds: { warn: 90_000, bad: 180_000 },
@@ -85,8 +87,8 @@ export const FLEET_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Age of the last good proof',
-          description: 'Time since a rebuilt chain matched the hashes of the cluster.',
+          title: 'Age of the last successful test restore',
+          description: 'The time since a restored backup last matched a hash recorded from etcd.',
           type: 'timeseries',
           unit: 's',
           thresholds: { warn: 172_800, bad: 691_200 },
@@ -103,23 +105,24 @@ export const FLEET_DASHBOARD: Dashboard = {
       title: 'Failures',
       panels: [
         {
-          title: 'Attempts that failed',
-          description: 'By the code of the failure; docs/operations/failures.md says what to do for each.',
+          title: 'Failed task attempts',
+          description: 'Failed attempts by error code. docs/operations/failures.md explains what to do for each code.',
           type: 'timeseries',
           unit: 'short',
           queries: [['sum by (code) (increase(etcdops_task_failures_total[5m])) > 0', '{{code}}']],
         },
         {
-          title: 'Tasks given up',
-          description: 'Failed in all attempts, by kind.',
+          title: 'Failed tasks',
+          description: 'Tasks that failed in all their attempts, by kind.',
           type: 'timeseries',
           unit: 'short',
           thresholds: { warn: 1, bad: 5 },
           queries: [['sum by (kind) (increase(etcdops_tasks_total{result="dead"}[15m]))', '{{kind}}']],
         },
         {
-          title: 'Histories begun within a day',
-          description: 'gap: revisions are lost; fork: the cluster was restored or replaced.',
+          title: 'Gaps and diverged histories in the last day',
+          description:
+            '"gap" means that some revisions cannot be restored. "fork" means that the cluster was restored or replaced.',
           type: 'table',
           unit: 'dateTimeFromNow',
           queries: [
@@ -130,36 +133,36 @@ export const FLEET_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Failed proofs',
-          description: 'Clusters whose newest proof, of a chain or of an edge, failed.',
+          title: 'Failed verifications',
+          description: 'Clusters whose latest test restore or consistency check failed.',
           type: 'table',
           unit: 'dateTimeFromNow',
           queries: [
             [
               'max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="failed"}) * 1000 > max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="ok"}) * 1000',
-              'chain',
+              'test restore',
             ],
             [
               'max by (cluster) (etcdops_last_edge_timestamp_seconds{verdict="failed"}) * 1000 > max by (cluster) (etcdops_last_edge_timestamp_seconds{verdict="ok"}) * 1000',
-              'edge',
+              'consistency check',
             ],
           ],
         },
       ],
     },
     {
-      title: 'How much',
+      title: 'Throughput',
       panels: [
         {
-          title: 'Written by clusters',
-          description: 'Bytes of rows captured; the ten busiest.',
+          title: 'Changes captured',
+          description: 'The bytes of changes captured per second, for the ten busiest clusters.',
           type: 'timeseries',
           unit: 'Bps',
           queries: [['topk(10, sum by (cluster) (rate(etcdops_watcher_bytes_total[5m])))', '{{cluster}}']],
         },
         {
-          title: 'Written to the stores and read from them',
-          description: 'By operation; stores may charge for this traffic.',
+          title: 'Traffic to and from the stores',
+          description: 'The bytes transferred per second, by operation. Your provider may charge for this traffic.',
           type: 'timeseries',
           unit: 'Bps',
           queries: [

@@ -1,10 +1,10 @@
 import type { Dashboard } from './dashboard.ts';
 
-/** State of the processes, the queue, NATS and the stores. */
+/** This dashboard shows the state of the processes, the queue, NATS and the stores. */
 export const SERVICES_DASHBOARD: Dashboard = {
   uid: 'etcd-ops-services',
   title: 'etcd-ops: services',
-  description: 'Processes, queue, NATS and stores.',
+  description: 'The state of the etcd-ops processes, the task queue, NATS and the backup stores.',
   variables: [{ name: 'instance', label: 'Instance', metric: 'etcdops_build_info' }],
   rows: [
     {
@@ -12,14 +12,14 @@ export const SERVICES_DASHBOARD: Dashboard = {
       panels: [
         {
           title: 'Running processes',
-          description: 'Each process with its version.',
+          description: 'All etcd-ops processes and their versions.',
           type: 'table',
           unit: 'short',
           queries: [['sum by (instance, name, version, node) (etcdops_build_info{instance=~"$instance"})', '']],
         },
         {
           title: 'Connected to NATS',
-          description: 'Below 1, the process waits for NATS; no data is lost.',
+          description: 'A value of 0 means that the process is waiting to reconnect to NATS. No data is lost.',
           type: 'timeseries',
           unit: 'short',
           thresholds: { warn: 1, bad: 1, below: true },
@@ -29,14 +29,14 @@ export const SERVICES_DASHBOARD: Dashboard = {
         },
         {
           title: 'Memory',
-          description: 'Resident.',
+          description: 'The resident memory (RSS) of each process.',
           type: 'timeseries',
           unit: 'bytes',
           queries: [['process_resident_memory_bytes{instance=~"$instance"}', '{{instance}}']],
         },
         {
-          title: 'Processor',
-          description: 'Cores in use.',
+          title: 'CPU',
+          description: 'The number of CPU cores that each process uses.',
           type: 'timeseries',
           unit: 'short',
           queries: [['rate(process_cpu_seconds_total{instance=~"$instance"}[5m])', '{{instance}}']],
@@ -44,18 +44,19 @@ export const SERVICES_DASHBOARD: Dashboard = {
       ],
     },
     {
-      title: 'Work',
+      title: 'Tasks',
       panels: [
         {
           title: 'Tasks in the queue',
-          description: 'Waiting or running. A kind that only grows has no worker.',
+          description:
+            'Queued and running tasks, by kind. If a line only rises, no service is processing that kind of task.',
           type: 'timeseries',
           unit: 'short',
           queries: [['max by (kind) (etcdops_queue_tasks)', '{{kind}}']],
         },
         {
           title: 'Running tasks',
-          description: 'By kind, over all processes, and those that wait in a worker.',
+          description: 'Running tasks by kind, and tasks that a service has accepted but cannot start yet, by reason.',
           type: 'timeseries',
           unit: 'short',
           queries: [
@@ -65,7 +66,7 @@ export const SERVICES_DASHBOARD: Dashboard = {
         },
         {
           title: 'Duration of tasks',
-          description: '90th percentile.',
+          description: 'The 90th percentile of the duration, by kind of task.',
           type: 'timeseries',
           unit: 's',
           queries: [
@@ -76,15 +77,17 @@ export const SERVICES_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Clusters that each watcher owns',
-          description: 'Should be similar; when a watcher stops, the others take over its clusters.',
+          title: 'Clusters per watcher',
+          description:
+            'The numbers should be similar. When a watcher stops, its clusters fail over to the other watchers.',
           type: 'timeseries',
           unit: 'short',
           queries: [['sum by (instance) (etcdops_watcher_owned{instance=~"$instance"})', '{{instance}}']],
         },
         {
-          title: 'Spool',
-          description: 'Snapshots waiting for their upload, and the free space for more.',
+          title: 'Spool directory',
+          description:
+            'The disk space used by full snapshots that are not yet uploaded, and the remaining free disk space.',
           type: 'timeseries',
           unit: 'bytes',
           queries: [
@@ -94,7 +97,8 @@ export const SERVICES_DASHBOARD: Dashboard = {
         },
         {
           title: 'Notifications',
-          description: 'Sent by webhook or command, and dropped after all attempts.',
+          description:
+            'Notifications that were sent by webhook or command, and those that were dropped after all attempts failed.',
           type: 'timeseries',
           unit: 'short',
           queries: [['sum by (result) (increase(etcdops_notifications_total[1h]))', '{{result}}']],
@@ -106,7 +110,7 @@ export const SERVICES_DASHBOARD: Dashboard = {
       panels: [
         {
           title: 'Requests',
-          description: 'Operations per second; stores may charge for requests.',
+          description: 'Store operations per second. Your provider may charge for each request.',
           type: 'timeseries',
           unit: 'ops',
           queries: [
@@ -118,7 +122,7 @@ export const SERVICES_DASHBOARD: Dashboard = {
         },
         {
           title: 'Latency',
-          description: '90th percentile, including retries.',
+          description: 'The 90th percentile of the duration of store operations, including retries.',
           type: 'timeseries',
           unit: 's',
           queries: [
@@ -130,7 +134,7 @@ export const SERVICES_DASHBOARD: Dashboard = {
         },
         {
           title: 'Failures and retries',
-          description: 'Operations that failed after all retries, and single requests that were retried.',
+          description: 'Operations that failed after all retries, and individual requests that were retried.',
           type: 'timeseries',
           unit: 'short',
           thresholds: { warn: 1, bad: 5 },
@@ -141,13 +145,13 @@ export const SERVICES_DASHBOARD: Dashboard = {
             ],
             [
               'sum by (provider) (increase(etcdops_store_retries_total{instance=~"$instance"}[5m]))',
-              '{{provider}} again',
+              '{{provider}} retried',
             ],
           ],
         },
         {
-          title: 'Bytes',
-          description: 'Written and read.',
+          title: 'Traffic',
+          description: 'The bytes uploaded and downloaded per second.',
           type: 'timeseries',
           unit: 'Bps',
           queries: [
