@@ -44,7 +44,7 @@ export const FLAG_FAMILIES: readonly FlagFamily[] = [
   {
     section: 'schedule',
     flags: '--etcd-keep-history <duration>, --etcd-keep-revisions <revisions>',
-    text: "compact etcd's history once it is backed up, keeping this period or this many of the latest revisions (by default, compaction is left to etcd or Kubernetes)",
+    text: "compact etcd's history once it is backed up, keeping this period or this many of the latest revisions (all: etcd or Kubernetes compacts)",
   },
   {
     section: 'encryption',
