@@ -14,7 +14,7 @@ import { TASKS, type EtcdTask } from './resources/etcd-task.ts';
 import { servedNamespaces } from './settings.ts';
 import { runTasks } from './tasks/run-tasks.ts';
 
-/** Does the work of the leading replica until the signal is aborted. All that it must remember is in the API server and in NATS. */
+/** Runs the control loops of the leader until the signal is aborted. All persistent state is in the API server and in NATS. */
 export async function lead(
   given: Pick<Operator, 'api' | 'context' | 'settings' | 'certificate' | 'signal'>,
 ): Promise<void> {
@@ -35,7 +35,7 @@ export async function lead(
   };
   const running: Promise<void>[] = [];
   try {
-    // Nothing is removed before the lists are complete.
+    // The caches are filled first, so that nothing is removed because of an incomplete list.
     await Promise.all([operator.stores.start(), operator.backups.start(), operator.tasks.start()]);
     await retry(() => clusters.refresh(), {
       signal,

@@ -8,7 +8,7 @@ import type { EtcdStore } from './resources/etcd-store.ts';
 import type { EtcdTask } from './resources/etcd-task.ts';
 import type { OperatorSettings } from './settings.ts';
 
-/** What the parts of the leading replica share. */
+/** The state that the control loops of the leader share. */
 export interface Operator {
   api: KubernetesApi;
   context: ServiceContext;

@@ -8,12 +8,12 @@ import { settingsWithHost, type OperatorSettings } from './settings.ts';
 
 /** `etcd-ops service operator`. Never returns. */
 export async function runOperator(): Promise<never> {
-  // By default V8 lets the heap grow fourfold between two collections, and each check of a large fleet leaves megabytes behind.
+  // By default, V8 lets the heap grow fourfold between garbage collections, and each poll of a large fleet produces megabytes of garbage.
   setFlagsFromString('--heap-growing-percent=25');
   return await runMain({ name: 'operator', settings: settingsWithHost, create: createOperatorService });
 }
 
-/** Every replica serves backups to the Jobs of restores; the one that holds the Lease also follows the resources. */
+/** Creates the operator service. Every replica serves backups to the Jobs of restores. The leader also reconciles the custom resources. */
 function createOperatorService(context: ServiceContext, settings: OperatorSettings): Service {
   let state: 'starting' | 'standing by' | 'leading' = 'starting';
   return {
@@ -35,7 +35,7 @@ function createOperatorService(context: ServiceContext, settings: OperatorSettin
     health: () => ({
       live: true,
       ready: state !== 'starting' && context.bus.connected,
-      detail: context.bus.connected ? state : 'NATS is away',
+      detail: context.bus.connected ? state : 'NATS is unreachable',
     }),
   };
 }

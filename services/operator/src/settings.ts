@@ -4,43 +4,43 @@ import { z } from 'zod';
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
 const READERS =
-  'Service accounts in that namespace that may read the Secrets for etcd, for stores, and those with private keys or for writing.';
+  "The service accounts in the operator's namespace that may read each kind of Secret: etcd credentials, store credentials, and private keys or credentials for writing to etcd.";
 
 /** The operator's own settings. */
 export const operatorSettings = z.object({
   operatorNamespace: z.string().min(1).max(63).describe('The namespace in which the services run.'),
   operatorServedNamespaces: listSetting().describe(
-    'The namespaces whose resources it serves, beside that one. Empty: all.',
+    'The namespaces whose resources the operator watches, in addition to its own. If empty, it watches all namespaces.',
   ),
   operatorEtcdReaders: listSetting().describe(READERS),
   operatorStoreReaders: listSetting().describe(READERS),
   operatorRestorers: listSetting().describe(READERS),
   operatorOutsideEndpoints: booleanSetting({ default: true }).describe(
-    'Whether a backup may name addresses and outside hosts. If not, it can name only Services of its own namespace.',
+    'Whether an EtcdBackup may use IP addresses and external hosts as endpoints. If not, it can use only Services in its own namespace.',
   ),
   operatorPreset: z
     .enum(PRESET_NAMES)
     .default('none')
-    .describe('The retention of new repositories whose EtcdBackup names none.'),
+    .describe('The retention policy of new repositories whose EtcdBackup sets none.'),
   operatorImage: z.string().min(1).describe('The image of the Jobs that restore a StatefulSet.'),
   operatorUrl: z
     .url({ protocol: /^https$/ })
-    .describe('Where these Jobs reach the operator, which serves them their backups.'),
+    .describe('The address at which restore Jobs download backups from the operator.'),
   operatorPort: integerSetting({ min: 1, max: 65_535, default: 9443 }).describe(
-    'The port on which it does that, at the address of ETCD_OPS_HTTP_HOST.',
+    'The port on which the operator serves backups to restore Jobs, at the address of ETCD_OPS_HTTP_HOST.',
   ),
   operatorEventBytesMax: integerSetting({ min: 1024 * 1024, max: 2 ** 40, default: 256 * 1024 * 1024 }).describe(
-    'Bytes of events that may wait in NATS for each backup. JetStream reserves them.',
+    'The maximum size in bytes of the backlog in NATS for each EtcdBackup. JetStream reserves this space.',
   ),
   // The kubelet evicts a pod that exceeds the limit of its emptyDir, which the pod cannot see. The manifests of 0.5 allow 64 MiB.
   operatorScratchBytesMax: integerSetting({ min: 0, max: 2 ** 40, default: 48 * 1024 * 1024 }).describe(
-    'The largest full snapshot that it unpacks in TMPDIR to check the passwords of a restore.',
+    'The size of the largest full snapshot that the operator unpacks in TMPDIR to check the passwords of a restore.',
   ),
   operatorLeaseSeconds: integerSetting({ min: 2, max: 600, default: 15 }).describe(
-    'Time after the last sign of life of the leading replica before another one takes over.',
+    'How long after the leader last renewed its Lease another replica takes over.',
   ),
   operatorStatusPeriodMs: integerSetting({ min: 100, max: 3_600_000, default: 15_000 }).describe(
-    'Shortest time between two updates of the figures in the status of a backup. Conditions do not wait for it.',
+    'The minimum time between two updates of the numbers in the status of an EtcdBackup. Changed conditions are written without this delay.',
   ),
 });
 

@@ -196,7 +196,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       ),
     );
     expect((await chart.untilPhase('rival/etcdtasks/by-default', 'Failed')).message).toContain('named rival_<name>');
-    await chart.until('rival/etcdtasks/by-identity', ({ message = '' }) => message.includes('identity of the pods'));
+    await chart.until('rival/etcdtasks/by-identity', ({ message = '' }) => message.includes('may use podIdentity'));
     await chart.untilReady('rival/etcdbackups/their-store', 'StoreUnavailable');
     await chart.untilReady('rival/etcdbackups/their-secret', 'SecretMissing');
     await chart.untilReady('rival/etcdbackups/their-service', 'EndpointNotAllowed');
@@ -229,7 +229,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       'unknown field',
     );
     await expect(create('EtcdTask', { backupName: 'a', snapshot: {}, prove: {} })).rejects.toThrow(
-      'name exactly one of',
+      'set exactly one of',
     );
     await expect(create('EtcdTask', { restore: { statefulSetName: 'etcd' } })).rejects.toThrow('in backupName');
     await expect(create('EtcdBackup', { etcd, schedule: 'daily' })).rejects.toThrow('write five or six cron fields');
@@ -543,7 +543,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       task('regret', { restore: { ...restore, keepPassword: true } }),
     );
     expect((await chart.untilPhase(taskAt('locked'), 'AwaitingApproval')).message).toMatch(
-      /another password.*keepPassword.*If you approve/,
+      /differs from the Secret.*keepPassword.*If you approve/,
     );
     await chart.kubectl('shop', 'delete', 'etcdtask', 'locked');
     expect((await chart.approve(taskAt('regret'))).plan).toMatchObject({
@@ -559,7 +559,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     expect(readdirSync(node.dataDirOf('etcd-0')).filter((name) => name.startsWith('restore-'))).toEqual([]);
     await node.startMembers();
     const events = async () => JSON.stringify(await chart.kubernetes.call('GET', '/api/v1/namespaces/shop/events'));
-    await eventually(async () => (await events()).includes('unchanged, and all members serve again'), WAIT);
+    await eventually(async () => (await events()).includes('unchanged, and all members are serving again'), WAIT);
     expect(await node.get('/shop/price')).toBe('45');
     await expectHealthyBackup(chart, 'shop', await node.put('/shop/stock', '5'));
   });
@@ -605,7 +605,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       chart.clients.kubectl('-n', namespace, 'patch', resource, '--type=merge', `-p=${JSON.stringify({ spec })}`);
     await patch(OWN_NAMESPACE, 'etcdstore/shared', { bucket: 'other' });
     expect(JSON.stringify(await chart.untilReady(BACKUP, 'StoreChanged'))).toMatch(
-      /new-store=s3:..other.*stays in force/,
+      /new-store=s3:..other.*stays in effect/,
     );
     await patch(OWN_NAMESPACE, 'etcdstore/shared', { bucket: 'backups' });
     await patch('shop', 'etcdbackup/etcd', { suspend: true });

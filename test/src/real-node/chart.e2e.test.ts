@@ -140,7 +140,7 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
     expect(await node.shell(reach, { variables: { PORT: '10250', WAIT_MS: '2000' } })).toBe('dropped\n');
 
     const refused = await platform.untilReady('rival/etcdbackups/theirs', 'EndpointNotAllowed');
-    expect(JSON.stringify(refused)).not.toContain('stays in force');
+    expect(JSON.stringify(refused)).not.toContain('stays in effect');
   });
 
   test('reaches names with a final dot over TLS', async () => {

@@ -163,7 +163,7 @@ describe(`two tenants of ${DATABASE_MB} MB in the ${PROFILE} profile`, OPTIONS, 
     const podId = async () => (await platform.podsOf(tight.namespace, 'app=etcd'))[0]!.metadata.uid;
     const before = await podId();
     expect((await tight.run({ restore: SET }, 'Failed')).message).toMatch(
-      /not enough room.*removeOldData.*has not stopped etcd/,
+      /not enough disk space.*removeOldData.*has not stopped etcd/,
     );
     await tight.run({ removeOldData: SET });
     expect(await podId()).toBe(before);

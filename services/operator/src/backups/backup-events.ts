@@ -7,8 +7,8 @@ const STARTUP_REASONS = ['Starting', 'FirstBackup'];
 const NORMAL_REASONS = ['Current', 'Suspended', 'Restoring', 'ReplacingMember', 'Proven'];
 
 /**
- * Returns the Kubernetes Events for a status update of an EtcdBackup: one for each change of Ready and Proven, and a warning for each new
- * problem. A replica that has just begun to lead knows the earlier problems only by the text of the status.
+ * Returns the Kubernetes Events for a status update of an EtcdBackup: one for each change of the conditions Ready and Proven, and a warning
+ * for each new problem. A replica that has just become the leader can find the earlier problems only in the text of the status.
  */
 export function backupEvents(
   {

@@ -21,17 +21,20 @@ import { backupStatus } from './backup-status.ts';
 import { judgeBackup, type BackupFacts, type BackupProblem } from './judge-backup.ts';
 import { findRepair } from './running-repair.ts';
 
-/** A check reads the state of the whole fleet: every second, and every ten seconds for a thousand backups. */
+/** The operator polls the state of the whole fleet every second. The interval grows to ten seconds for a thousand backups. */
 const POLL_MS_MIN = 1_000;
 const POLL_MS_EACH = 10;
-/** Statuses stay while restorers are away for less than this, as during an update. */
+/** Statuses are left unchanged while the restorers are unreachable for less than this time, for example during an upgrade. */
 const SILENCE_MS_MAX = 30_000;
-/** Maximum age of a listing of the store, which gives the restorable range of revisions. Retention moves the start of that range. */
+/**
+ * Maximum age of a cached listing of the store. The listing gives the restorable range of revisions, whose start moves as retention deletes
+ * backups.
+ */
 const LIST_AGE_MS_MAX = 10 * 60_000;
-/** A range that grows is listed as often as its status is written, but the whole fleet at most four times a second. */
+/** Limits the whole fleet to four listings a second. Within that limit, a growing range is listed each time its status is written. */
 const LIST_MS_EACH = 250;
 const LISTS_MAX = 2;
-/** An unchanged status is confirmed every minute, but the whole fleet confirms at most one a second. */
+/** An unchanged status is written again every minute to show that it is current. The whole fleet makes at most one such write a second. */
 const CONFIRM_MS_MIN = 60_000;
 const CONFIRM_MS_EACH = 1_000;
 
@@ -41,11 +44,11 @@ interface Observed {
   storedUntilMs?: number | undefined;
   /** The last listing of the store. `mark` is its cache key, which changes with the spec, the last full snapshot and the timeline. */
   listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };
-  /** The mark of a listing that waits, runs or is being retried. */
+  /** The cache key of the listing that is queued, running or being retried. */
   listing?: string | undefined;
   /** These are the problems in the last status that this replica wrote. */
   problems?: BackupProblem[] | undefined;
-  /** The time of the full after which a proof was asked for. */
+  /** The time of the full snapshot after which a test restore was last requested. */
   proofAskedFor?: string | undefined;
 }
 
@@ -54,7 +57,7 @@ export class BackupObserver {
   readonly #operator: Operator;
   readonly #registrar: BackupRegistrar;
   readonly #lists: WorkQueue;
-  /** By cluster. */
+  /** The latest observations, by cluster name. */
   #observed = new Map<string, Observed>();
   #answeredAtMs: number;
   #problem: string | undefined;
@@ -69,7 +72,7 @@ export class BackupObserver {
     this.#lists = new WorkQueue({ of: 'repository', concurrencyMax: LISTS_MAX, logger: context.logger, signal, work });
   }
 
-  /** Returns the cluster of a backup if its present spec is in force and the restorers know it. */
+  /** Returns the cluster of an EtcdBackup if its current spec is in effect and the restorers have loaded it. */
   servedCluster(backup: EtcdBackup): ClusterSpec | undefined {
     const name = clusterOfBackup(backup.metadata);
     const isServed = this.#registrar.acceptanceOf(backup)?.reason === 'Registered' && this.#observed.has(name);
@@ -158,7 +161,10 @@ export class BackupObserver {
     });
   }
 
-  /** Returns undefined if the resource has had this status written recently, or if too little is known to replace the one that it has. */
+  /**
+   * Returns the status to write. Returns undefined if the same status was written recently, or if too little is known to replace the
+   * current status.
+   */
   #statusOf(backup: EtcdBackup): { status: BackupStatus; facts: BackupFacts } | undefined {
     const accepted = this.#registrar.acceptanceOf(backup);
     if (accepted === undefined || (accepted.status === 'True' && !this.#hasPolled)) return undefined;
@@ -190,7 +196,7 @@ export class BackupObserver {
     const status = backupStatus(backup, facts, nowMs);
     const { observedAt = '', ...before } = backup.status ?? {};
     const isRecent = nowMs - Date.parse(observedAt) < Math.max(CONFIRM_MS_MIN, this.#observed.size * CONFIRM_MS_EACH);
-    // After a change of the leader, the listing is on its way.
+    // A replica that has just become the leader may still be waiting for its first listing.
     const isListAwaited = observed?.listing !== undefined && listed === undefined && before.restorable !== undefined;
     return isListAwaited || (isRecent && isDeepStrictEqual(status, before))
       ? undefined
@@ -225,8 +231,8 @@ export class BackupObserver {
   }
 
   /**
-   * Requests a proof after each full until one has proven a revision. The scheduled proof may be a day away, and the first full has nothing
-   * to be compared with.
+   * Requests a test restore after each full snapshot until some revision has been verified. The scheduled test restore may not run for a
+   * day, and the first full snapshot has nothing to be compared with.
    */
   #askForFirstProof({ spec }: EtcdBackup, observed: Observed): void {
     const { cluster, last, proven } = observed.line;
@@ -242,7 +248,8 @@ export class BackupObserver {
 
 /** Summarises the parts of a status that `kubectl wait` can wait for. */
 function outline(status: BackupStatus | undefined): string {
-  // Healthy counts only when False. Otherwise each change from Unknown to True after a start would cost an urgent write.
+  // The condition Healthy is included only when it is False. Otherwise each change from Unknown to True after a start would cause an urgent
+  // write.
   const conditions = (status?.conditions ?? [])
     .filter((one) => one.type !== 'Healthy' || one.status === 'False')
     .map((one) => `${one.type} ${one.status} ${one.reason}`);

@@ -18,10 +18,13 @@ import { allows, storeIdentity, storeNameOf } from './store-of.ts';
 import { openUnregisteredStore } from './unregistered-store.ts';
 
 const CONCURRENCY_MAX = 8;
-/** Secrets are not watched, so each EtcdBackup is resynced after this time. A large fleet is resynced at three per second. */
+/** Secrets are not watched, so each EtcdBackup is resynced after this time. A large fleet resyncs three EtcdBackups per second. */
 const RESYNC_MS_MIN = 30_000;
 const RESYNC_MS_PER_BACKUP = 333;
-/** A Secret that is applied with its backup may come a moment later, and one of cert-manager some seconds later. */
+/**
+ * The first delay before a missing Secret is looked up again. A Secret may be created just after its EtcdBackup, or some seconds later by
+ * cert-manager.
+ */
 const SECRET_WAIT_MS_MIN = 500;
 const STORE_TIMEOUT_MS = 10_000;
 
@@ -29,7 +32,7 @@ const STORE_TIMEOUT_MS = 10_000;
 export interface Acceptance extends Finding {
   uid: string;
   generation: number | undefined;
-  /** When the finding was first made. */
+  /** When this result was first reached. */
   sinceMs: number;
   /** When this replica changed the cluster's spec; absent if it did not. */
   changedAtMs?: number | undefined;
@@ -65,7 +68,7 @@ export class BackupRegistrar {
       work,
     });
     backups.followSpecs(({ metadata }) => queue.add(keyOf(metadata)));
-    // An annotation makes no new generation.
+    // Changing an annotation does not increase `metadata.generation`, so every update is followed.
     backups.follow((backup) => {
       const isAwaited = this.acceptanceOf(backup)?.reason === 'StoreChanged';
       if (isAwaited && backup.metadata.annotations?.[NEW_STORE] !== undefined) queue.add(keyOf(backup.metadata));
@@ -79,7 +82,7 @@ export class BackupRegistrar {
         }
       }
     });
-    // Finds resources that were deleted while no replica led, and clusters that a command has changed.
+    // Finds resources that were deleted while no replica was the leader, and clusters that a command has changed.
     const unsubscribe = context.clusters.subscribe(({ kind, spec }) => {
       const name = backupOfCluster(spec);
       if (name !== undefined && (kind !== 'added' || backups.get(name) === undefined)) queue.add(keyOf(name));
@@ -103,7 +106,7 @@ export class BackupRegistrar {
         this.#recordAcceptance(backup, {
           status: 'True',
           reason: 'Suspended',
-          message: 'The services leave this etcd alone.',
+          message: 'The services do not connect to this etcd.',
         });
         return undefined;
       }
@@ -119,14 +122,14 @@ export class BackupRegistrar {
       return resyncMs;
     } catch (error) {
       if (!(error instanceof ConditionError)) {
-        // A passing failure does not put a registered spec in doubt.
+        // A temporary failure does not change the condition of a spec that is already registered.
         if (this.acceptanceOf(backup)?.status !== 'True') {
           this.#recordAcceptance(backup, { status: 'Unknown', reason: 'Retrying', message: describeThrown(error) });
         }
         throw error;
       }
       const isKept = await this.#keepOrUnregister(backup, error);
-      const message = isKept ? `${error.message} The last accepted spec stays in force.` : error.message;
+      const message = isKept ? `${error.message} The last accepted spec stays in effect.` : error.message;
       const { sinceMs } = this.#recordAcceptance(backup, { status: 'False', reason: error.reason, message });
       const waitedMs = monotonicMs(context.clock) - sinceMs;
       return error.reason === 'SecretMissing'
@@ -189,7 +192,7 @@ export class BackupRegistrar {
     return { ...settings, hasNamespace };
   }
 
-  /** Returns whether the spec was written. @throws ConditionError */
+  /** Registers the spec in NATS, and returns whether it had to be written. @throws ConditionError */
   async #register(spec: ClusterSpec): Promise<boolean> {
     const { bus } = this.#operator.context;
     const { name, eventBytesMax: bytesMax } = spec;
@@ -198,12 +201,12 @@ export class BackupRegistrar {
     if (stored !== undefined && backupOfCluster(stored.value) === undefined) {
       throw new ConditionError(
         'NameTaken',
-        `The fleet has a cluster ${name} that no EtcdBackup declares. Choose another name.`,
+        `The fleet already has a cluster named ${name}, which was not created by an EtcdBackup. Choose another name.`,
       );
     }
     const isChanged = !isDeepStrictEqual(stored?.value, spec);
     if (isChanged) {
-      // Permissions and stream exist before a service finds the spec; the old permissions go after it.
+      // The permissions and the event stream are created before a service can see the new spec. The old permissions are removed afterwards.
       const coming = `${name} next`;
       try {
         await this.#grants.set(coming, spec);
@@ -243,8 +246,8 @@ export class BackupRegistrar {
   }
 
   /**
-   * Removes the cluster from the fleet. An uploader then stores the last changes and removes the event stream. A backup that is declared
-   * again resumes from its repository. Only `delete` leaves that repository to a fenced writer.
+   * Removes the cluster from the fleet. An uploader then uploads the last changes and removes the event stream. An EtcdBackup that is
+   * created again resumes from its repository. Only `delete` releases the repository, so that a fenced daemon or fleet can take it over.
    */
   async #unregister(name: string, how: 'delete' | 'suspend'): Promise<void> {
     const specs = clusterSpecs(this.#operator.context.bus);
@@ -266,10 +269,12 @@ function checkStore({ metadata: { namespace, name, annotations }, status }: Etcd
   const consent = annotateCommand({ namespace, name }, NEW_STORE, place);
   throw new ConditionError(
     'StoreChanged',
-    `The backups are in ${before}, and the store now means ${place}. Undo the change, or run ${consent} to go on there and leave them behind.`,
+    `The existing backups are in ${before}, but the store now points to ${place}. Undo the change, or run ${consent} to continue in the new location without the existing backups.`,
   );
 }
 
 function changedMeanwhile(name: string): EtcdOpsError {
-  return new EtcdOpsError('CLUSTER_SPEC_CHANGED', { message: `The cluster ${name} was changed by another writer` });
+  return new EtcdOpsError('CLUSTER_SPEC_CHANGED', {
+    message: `The spec of the cluster ${name} was changed by another process`,
+  });
 }

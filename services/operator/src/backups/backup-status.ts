@@ -6,7 +6,7 @@ import type { BackupStatus, EtcdBackup } from '../resources/etcd-backup.ts';
 import { judgeBackup, type BackupFacts } from './judge-backup.ts';
 
 /**
- * Builds the `status` of an EtcdBackup. Unknown figures are left out. In `facts`, `accepted` is the result of reconciling the spec, `line`
+ * Builds the `status` of an EtcdBackup. Unknown values are left out. In `facts`, `accepted` is the result of reconciling the spec, `line`
  * is the services' report on the cluster, and `listed` is the last listing of its store.
  */
 export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: number): BackupStatus {
@@ -32,8 +32,8 @@ export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: numb
 }
 
 /**
- * Returns the location for `status.store`. Changing a recorded location needs a confirming annotation. So it is recorded only once it holds
- * a backup, and a typo can be corrected freely before that.
+ * Returns the location for `status.store`. Changing a recorded location must be confirmed with an annotation. The location is therefore
+ * recorded only once it contains a backup, so that a typo can be corrected freely until then.
  */
 function storeOf({ status }: EtcdBackup, { accepted, listed }: BackupFacts): string | undefined {
   return (listed?.isCurrent === true && listed.range !== undefined ? accepted.store : undefined) ?? status?.store;
@@ -46,21 +46,26 @@ function proofOf(line: ClusterReport | undefined): Finding {
     return {
       status: 'True',
       reason: 'Proven',
-      message: `A restore gives the state that etcd had, up to revision ${revision}.`,
+      message: `A test restore matched etcd up to revision ${revision}.`,
     };
   }
   if (verdict === undefined) {
-    const message = isProofUnknown(line) ? 'It is unknown whether a proof has been made.' : 'No proof has been made.';
+    const message = isProofUnknown(line)
+      ? 'It is unknown whether a test restore has run.'
+      : 'No test restore has run yet.';
     return { status: 'Unknown', reason: 'NoProof', message };
   }
   return {
     status: 'Unknown',
     reason: 'Inconclusive',
-    message: `The last proof found no fault, and proved nothing: ${problem}`,
+    message: `The last test restore found no damage, but could not be compared with etcd: ${problem}`,
   };
 }
 
-/** Takes the restorable range from a listing of the repository. The stored position may follow a gap whose full is not reported yet. */
+/**
+ * Takes the restorable range from a listing of the repository. The uploader's position is not used, because it may lie after a gap whose
+ * full snapshot is not reported yet.
+ */
 function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable'] {
   if (listed?.range === undefined || line === undefined) return undefined;
   const { timeline, from, to, fromTime, toTime } = listed.range;

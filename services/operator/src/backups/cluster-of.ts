@@ -11,7 +11,7 @@ import { resolveEndpoints, type EndpointRules } from './endpoints-of.ts';
 import { ConditionError } from './refusal.ts';
 import { storeSpecOf } from './store-of.ts';
 
-/** The label of a cluster that has the uid of its EtcdStore. */
+/** The cluster label whose value is the uid of the cluster's EtcdStore. */
 export const STORE_LABEL = `${GROUP}/store`;
 const WEEK_MS = 7 * 86_400_000;
 
@@ -30,7 +30,7 @@ export interface Declaration {
   backup: EtcdBackup;
   store: EtcdStore;
   settings: EndpointRules & Pick<OperatorSettings, 'operatorEventBytesMax'>;
-  /** Returns the keys that have a value in a Secret of the backup's namespace; undefined if there is none. */
+  /** Returns the non-empty keys of a Secret in the EtcdBackup's namespace, or undefined if the Secret does not exist. */
   keysOf: (secretName: string) => Promise<readonly string[] | undefined>;
 }
 
@@ -67,7 +67,7 @@ export async function resolveCluster(declaration: Declaration): Promise<ClusterS
     labels: { [NAMESPACE_LABEL]: backup.metadata.namespace, [STORE_LABEL]: store.metadata.uid },
     managedBy: 'operator',
   };
-  // The schema tells an absent field from an undefined one.
+  // The JSON round trip drops undefined fields, which the schema treats differently from absent fields.
   const { data: spec, error } = clusterSpecSchema.safeParse(JSON.parse(JSON.stringify(written)));
   const problems =
     spec === undefined
@@ -104,7 +104,7 @@ export async function resolveTls(declaration: DeclaredSecrets): Promise<object |
   const keys = secretName === undefined ? [] : await readSecretKeys(secretName, declaration);
   const defaultReference = (key: string, isThere = keys.includes(key)) =>
     isThere && secretName !== undefined ? { secretName, key } : undefined;
-  // Half a pair is a mistake, and is reported as the missing key.
+  // A certificate without its key, or a key without its certificate, is reported as a missing key of the Secret.
   const hasPair = keys.includes('tls.crt') || keys.includes('tls.key');
   if (secretName !== undefined && !hasPair && !keys.includes('ca.crt')) {
     throw new ConditionError(

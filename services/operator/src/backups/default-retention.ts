@@ -11,8 +11,8 @@ interface Known {
 }
 
 /**
- * Gives a spec without a retention of its own that of `preset=recommended`, if its repository is new or has it already.
- * The repository decides, because a resource that looks new may continue old backups.
+ * Applies the retention policy of `preset=recommended` to a spec that sets none, if its repository is new or already uses that policy. The
+ * repository is checked because a newly created EtcdBackup may continue old backups.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function withRecommendedRetention(spec: ClusterSpec, known: Known): Promise<ClusterSpec> {

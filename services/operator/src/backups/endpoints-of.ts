@@ -8,18 +8,18 @@ export interface EndpointRules extends Pick<OperatorSettings, 'operatorNamespace
   hasNamespace: (name: string) => Promise<boolean>;
 }
 
-/** `<service>.<namespace>.svc`, also with a pod before it and the domain of the cluster after it. */
+/** Matches `<service>.<namespace>.svc`, optionally with a pod name before it and the cluster domain after it. */
 const IN_CLUSTER = /\.([^.]+)(?=\.(?:svc|pod)(?:\.|$))/g;
 const SERVICE = /\.svc(?:\.cluster\.local\.?)?$/;
 /**
- * Most DNS labels in a host that a pod's search domains can turn into a Service's name. The longest form is
+ * The largest number of DNS labels in a host name that a pod's search domains can complete to the name of a Service. The longest form is
  * `<port>.<protocol>.<service>.<namespace>` ("Kubernetes DNS-Based Service Discovery", 1.1.0).
  */
 const COMPLETED_LABELS_MAX = 4;
 
 /**
- * Resolves and checks the endpoints of an EtcdBackup. The services run in another namespace, and may reach hosts that the resource's author
- * must not.
+ * Resolves and checks the endpoints of an EtcdBackup. The check is needed because the services run in another namespace, and can reach
+ * hosts that are forbidden to the author of the resource.
  * @throws ConditionError
  */
 export async function resolveEndpoints(
@@ -42,7 +42,7 @@ export async function resolveEndpoints(
   return urls;
 }
 
-/** Refuses URLs that a backup of this namespace may not name. @throws ConditionError */
+/** Rejects URLs that an EtcdBackup in this namespace is not allowed to use. @throws ConditionError */
 export async function checkEndpoints(urls: readonly string[], namespace: string, rules: EndpointRules): Promise<void> {
   if (namespace === rules.operatorNamespace) return;
   for (const url of urls) await checkHost(new URL(url).hostname, namespace, rules);
@@ -60,7 +60,7 @@ async function checkHost(host: string, namespace: string, rules: EndpointRules):
   const isAddress = isIP(host.replaceAll(/[[\]]/g, '')) !== 0 || host === 'localhost';
   const labels = host.split('.');
   const last = labels.at(-1)!;
-  const remedy = `Write <service>.${namespace}.svc, or end an outside name with a dot.`;
+  const remedy = `Write <service>.${namespace}.svc, or end an external host name with a dot.`;
   if (!isAddress && labels.length <= 2) throw refuse(`would be looked up from another namespace. ${remedy}`);
   const mayBeCompleted = !isAddress && !isService && last !== '' && labels.length <= COMPLETED_LABELS_MAX;
   if (mayBeCompleted && last !== namespace && (await rules.hasNamespace(last))) {
@@ -68,7 +68,7 @@ async function checkHost(host: string, namespace: string, rules: EndpointRules):
   }
   if (!rules.operatorOutsideEndpoints && !isService) {
     throw refuse(
-      `is not a Service of this namespace, and this installation allows no others. Write <service>.${namespace}.svc.`,
+      `is not a Service in this namespace, and this installation allows no other endpoints. Write <service>.${namespace}.svc.`,
     );
   }
 }

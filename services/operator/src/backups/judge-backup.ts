@@ -14,24 +14,26 @@ import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import { describeForKubectl } from './remedies.ts';
 import { explains, type Repair } from './running-repair.ts';
 
-/** What the operator knows of a backup. */
+/** The information from which the conditions of an EtcdBackup are derived. */
 export interface BackupFacts {
   /** The condition Accepted, which says whether the services run with the resource's spec. */
   accepted: Finding & { changedAtMs?: number | undefined; store?: string | undefined };
   /** The cluster's status report. It is absent if the restorers do not know the cluster, or do not answer. */
   line?: ClusterReport | undefined;
-  /** Why the restorers give no answer. */
+  /** Why the restorers do not respond. */
   fleetProblem?: string | undefined;
   /** The newest range of restorable revisions in the store. `isCurrent` is true if no full snapshot was stored since the listing. */
   listed?: { range: ListAnswer['ranges'][number] | undefined; isCurrent: boolean; problem?: string } | undefined;
-  /** Every change before this time is known to be stored. */
+  /** All changes before this time are known to be uploaded. */
   storedUntilMs?: number | undefined;
   /** The EtcdTask that has stopped members on purpose, if any. The problems that it causes are not reported. */
   repair?: Repair | undefined;
   operatorNamespace: string;
 }
 
-/** The status of the condition Ready for each state of a cluster. What does not keep backups from being current leaves it true. */
+/**
+ * The status of the condition Ready for each state of a cluster. Ready stays True in every state in which the backups are still current.
+ */
 const READY: Record<ClusterState, Finding['status']> = {
   'no-quorum': 'False',
   corrupt: 'False',
@@ -52,7 +54,7 @@ const READY: Record<ClusterState, Finding['status']> = {
 };
 
 export interface BackupProblem {
-  /** It is the same for as long as the problem lasts. */
+  /** Identifies the problem, and stays the same for as long as the problem lasts. */
   key: string;
   reason: string;
   message: string;
@@ -67,8 +69,8 @@ interface Judgement {
 
 /**
  * Derives an EtcdBackup's conditions Ready (backups are current) and Healthy (there is no problem at all), and its warnings. It does no
- * I/O. The input is what `etcd-ops status` shows: a list of problems, and invariants such as `chain`, which hold, are broken or are
- * unknown.
+ * I/O. The input is what `etcd-ops status` shows: a list of problems, and health checks (invariants) such as `chain`, each of which is
+ * true, false or unknown.
  */
 export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: number): Judgement {
   const { line, listed, repair, operatorNamespace } = facts;
@@ -80,7 +82,7 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
   const context = { backup, members: line.capture?.etcd?.members ?? [], operatorNamespace };
   const { invariants, problems: all } = judgeCluster({ report: line }, { nowMs });
   const { state } = clusterState(all, line, nowMs);
-  // A position is recorded a moment before the first full.
+  // The uploader records its position shortly before the first full snapshot is complete.
   const isNew =
     line.last['full'] === undefined &&
     listed?.range === undefined &&
@@ -135,9 +137,9 @@ function obstacleOf({ accepted, fleetProblem, operatorNamespace }: BackupFacts):
 }
 
 /**
- * Derives the condition Ready from the cluster's state, and then from two invariants of the repository. `chain`: the store has a full
- * snapshot and unbroken deltas after it. `history`: the backups end near this etcd's current revision. A problem `obscures` an invariant if
- * it keeps that from being confirmed.
+ * Derives the condition Ready from the cluster's state, and then from two health checks of the repository. `chain`: the store has a full
+ * snapshot and unbroken deltas after it. `history`: the backups end near this etcd's current revision. A problem `obscures` a check if it
+ * prevents the check from being evaluated.
  */
 function verdictOf(
   state: ClusterState,
@@ -145,7 +147,7 @@ function verdictOf(
   invariants: Invariants,
 ): Omit<Finding, 'message'> {
   const ofState = state === 'fine' ? 'Current' : reasonOf(state);
-  // Whatever is unknown about the members, a capture that has stopped leaves the backups behind.
+  // If capture has stopped, the backups are not current, even if the state of the members is unknown.
   const status = problems.some(({ id }) => id === 'not-captured') ? 'False' : READY[state];
   if (status !== 'True') {
     return { status, reason: ofState };
@@ -174,7 +176,7 @@ function missingEvidence(
 ): Finding | undefined {
   const isReported = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);
   if (schedules.deltaPeriodMs > 0 && !(isReported && capture.watching)) {
-    return starting(capture?.waitsFor ?? 'Capture has not begun with this spec yet.');
+    return starting(capture?.waitsFor ?? 'Capturing changes has not started with this spec yet.');
   }
   if (listed?.problem !== undefined) {
     return { status: 'Unknown', reason: 'StoreUnreadable', message: listed.problem };
@@ -183,16 +185,24 @@ function missingEvidence(
     return starting('The store is being listed.');
   }
   if (listed.range === undefined) {
-    return { status: 'False', reason: 'NothingRestorable', message: 'The store holds no full of this backup.' };
+    return {
+      status: 'False',
+      reason: 'NothingRestorable',
+      message: 'The store contains no full snapshot for this EtcdBackup.',
+    };
   }
-  // Only a reading of the new timeline shows whether it began with a loss.
+  // Whether a new timeline began with a data loss is known only after that timeline has been read from the store.
   const isUnread = (repository?.restorable?.timeline ?? 1) < (capture?.timeline ?? durable?.timeline ?? 1);
   return isUnread ? starting('The history of etcd has changed, and is being compared with the backups.') : undefined;
 }
 
 function healthWithoutProblems(invariants: Invariants): Finding {
   if (isWell(invariants)) {
-    return { status: 'True', reason: 'Healthy', message: 'etcd serves, and its newest state can be restored.' };
+    return {
+      status: 'True',
+      reason: 'Healthy',
+      message: 'etcd is serving requests, and its latest state can be restored.',
+    };
   }
   const unknown = (['chain', 'history', 'etcd'] as const).filter((id) => invariants[id] !== 'yes');
   const message = unknown.map((id) => `It is not known whether ${INVARIANT_TEXTS[id].en}.`).join(' ');
@@ -213,8 +223,8 @@ function reasonOf(id: string): string {
 }
 
 /**
- * Returns a key for a problem that changes whenever its alert would be sent again. The rule's `per` names the fact that tells two problems
- * of one kind apart. Its `extent` names the fact that shows a problem spreading, such as `members`.
+ * Returns a key for a problem that changes whenever its alert would be sent again. In the problem's rule, `per` names the field that
+ * distinguishes two problems of one kind. `extent` names the field that shows how far a problem has spread, such as `members`.
  */
 function keyOf(problem: HealthProblem): string {
   const { per = '', extent = '' } = ruleOf(problem);

@@ -19,7 +19,7 @@ type Problem<Id> = Extract<HealthProblem, { id: Id }>;
 
 const POD = /^([a-z0-9][-a-z0-9]*)-\d+$/;
 
-/** Returns the sentence that `status` shows for a problem, and a remedy for which kubectl is enough. */
+/** Returns the sentence that `status` shows for a problem, followed by advice that needs only kubectl. */
 export function describeForKubectl(problem: HealthProblem, context: RemedyContext): string {
   const { backup, members } = context;
   const isOnHosts =
@@ -27,7 +27,7 @@ export function describeForKubectl(problem: HealthProblem, context: RemedyContex
     members.length > 0 &&
     members.every((member) => podOf(member) === undefined);
   const { message, command } = describeProblem(problem, { language: 'en' });
-  // Kubernetes can neither start nor replace a member outside of it.
+  // Kubernetes cannot start or replace an etcd member that runs outside the Kubernetes cluster.
   if (isOnHosts && problem.id in ETCD_PROBLEMS && command[2] !== 'space') {
     return problemInOneLine(problem, { language: 'en', cluster: backup.status?.cluster });
   }
@@ -43,7 +43,7 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
   const { metadata } = backup;
   const kubectl = (words: string): string => `\`kubectl -n ${metadata.namespace} ${words}\``;
   const edit = kubectl(`edit etcdbackup ${metadata.name}`);
-  const pods = `Look at the pods: ${kubectl('get pods -o wide')}.`;
+  const pods = `Check the pods: ${kubectl('get pods -o wide')}.`;
   const snapshot = taskCommand(metadata, { snapshot: {} });
   const failure = 'failure' in problem.facts ? problem.facts.failure : undefined;
   if (failure?.code === 'REPOSITORY_IN_USE') return remedyOfRival(failure, backup);
@@ -54,26 +54,26 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     case 'deletion':
       return remedyOfDeletion(problem, command, context);
     case 'more-deletions':
-      return `They show here once the others are undone or accepted. See whether a task for that awaits its approval: ${kubectl('get etcdtasks')}.`;
+      return `These deletions appear here once the listed ones are undone or accepted. Check whether a task is waiting for approval: ${kubectl('get etcdtasks')}.`;
     case 'key-wrong':
     case 'nothing-proven':
-      return `Name the private key in encryption.identity: ${edit}.`;
+      return `Set the private key in encryption.identity: ${edit}.`;
     case 'other-cluster':
     case 'majority-elsewhere':
-      return `If that was not meant, correct the spec: ${edit}.`;
+      return `If this was not intended, correct the spec: ${edit}.`;
     case 'settings-weakened': {
       const { heldUntil } = problem.facts;
       const confirmation =
-        heldUntil && ` If it was, confirm it: ${annotateCommand(metadata, CONFIRM_RETENTION, heldUntil)}.`;
-      return `If that was not meant, correct the spec: ${edit}.${confirmation ?? ''}`;
+        heldUntil && ` If it was intended, confirm it: ${annotateCommand(metadata, CONFIRM_RETENTION, heldUntil)}.`;
+      return `If this was not intended, correct the spec: ${edit}.${confirmation ?? ''}`;
     }
     case 'certificate-expires':
-      return `Renew it in its Secret: ${kubectl('get secrets')}.`;
+      return `Renew the certificate in its Secret: ${kubectl('get secrets')}.`;
     case 'first-backup':
-      return `Wait for it: ${kubectl(`wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=10m`)}.`;
+      return `Wait for the first backup: ${kubectl(`wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=10m`)}.`;
     case 'gap':
     case 'backups-lost':
-      return `This warning ends by itself. See what can be restored: ${kubectl('get etcdbackups')}.`;
+      return `This warning clears automatically. See what can be restored: ${kubectl('get etcdbackups')}.`;
     case 'no-backup':
     case 'damaged':
     case 'newest-not-restorable':
@@ -84,22 +84,22 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
   const advises = (...beginnings: string[]): boolean => beginnings.some((words) => command.join(' ').startsWith(words));
   if (advises('recover member', 'members promote')) {
     const podName = podOf(members.find(({ name }) => name === command[2]) ?? { name: command[2] ?? '' }) ?? 'POD';
-    return `Look at its pod: ${kubectl(`describe pod ${podName}`)}. If it cannot join with its data, replace the member: ${taskCommand(metadata, { replaceMember: { podName } })}.`;
+    return `Check the member's pod: ${kubectl(`describe pod ${podName}`)}. If the member cannot rejoin with its data, replace it: ${taskCommand(metadata, { replaceMember: { podName } })}.`;
   }
   if (advises('recover quorum')) {
     return `${pods} If most volumes are lost, restore all members: ${restoreCommand(context)}.`;
   }
   if (advises('recover space')) {
-    return `Set maintenance.compaction and an early maintenance.defrag.schedule, which also ends the alarm: ${edit}.`;
+    return `Set maintenance.compaction, and set maintenance.defrag.schedule to run soon. Defragmentation also clears the alarm: ${edit}.`;
   }
   if (advises('members')) {
     return pods;
   }
   if (advises('snapshot')) {
-    return `If this lasts, take a full snapshot: ${snapshot}.`;
+    return `If the problem persists, take a full snapshot: ${snapshot}.`;
   }
   if (advises('verify')) {
-    return `Prove the backups: ${taskCommand(metadata, { prove: {} })}.`;
+    return `Run a test restore: ${taskCommand(metadata, { prove: {} })}.`;
   }
   const say = resourceSurface();
   const first =
@@ -108,24 +108,27 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
   const next = failure?.code.startsWith('ETCD_')
     ? `${pods} To correct the address or the credentials: ${edit}.`
     : failure?.code.startsWith('STORE_')
-      ? `Look at the store: \`kubectl -n ${store.namespace ?? metadata.namespace} describe etcdstore ${store.name}\`.`
+      ? `Check the store: \`kubectl -n ${store.namespace ?? metadata.namespace} describe etcdstore ${store.name}\`.`
       : `Read the logs of the services: \`kubectl -n ${operatorNamespace} logs -l app.kubernetes.io/name=etcd-ops --all-containers --prefix\`.`;
   return `${first} ${next}`.trim();
 }
 
-/** Until a fence is set, it is not known whether the other writer still runs. */
+/**
+ * Returns the advice for a repository that another daemon or fleet writes to. Until this backup is fenced, it is unknown whether the other
+ * one still runs.
+ */
 function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): string {
   const rehearsal =
-    'A rehearsal needs no such EtcdBackup: name the repository in restore.source of its EtcdTask. To back up a second etcd, give its EtcdBackup another metadata.name or spec.store.';
+    'A recovery drill does not need this EtcdBackup: set the repository in restore.source of the EtcdTask instead. To back up a second etcd, give its EtcdBackup a different metadata.name or spec.store.';
   if (facts['fence'] === undefined) {
     const wait = `kubectl -n ${metadata.namespace} wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=5m`;
-    return `If the other writer is gone already, these backups begin by themselves: \`${wait}\`. ${rehearsal}`;
+    return `If the other daemon or fleet has already stopped, these backups start automatically: \`${wait}\`. ${rehearsal}`;
   }
   const order = annotateCommand(metadata, TAKE_OVER, String(facts['fence']));
-  const move = `delete its EtcdBackup, and this one takes over within minutes. If the other was stopped in another way, give the order: ${order}.`;
+  const move = `delete its EtcdBackup, and this EtcdBackup takes over within minutes. If the other backup was stopped in a different way, confirm the takeover: ${order}.`;
   return facts['side'] === 'displaced'
-    ? `This etcd was backed up here first, and the other one has displaced it. If the other is a copy, ${move}`
-    : `The two have different histories, so this one stays out even while the other pauses. ${rehearsal} To replace the other etcd, ${move}`;
+    ? `This etcd was backed up to the repository first, but another etcd has taken the repository over. If the other etcd is a copy, ${move}`
+    : `The two etcd clusters have diverged histories, so this EtcdBackup stays fenced even while the other backup is paused. ${rehearsal} To replace the other etcd, ${move}`;
 }
 
 function remedyOfLoss(
@@ -133,7 +136,7 @@ function remedyOfLoss(
   context: RemedyContext,
 ): string {
   const to = before && { timeline: before.timeline, revision: before.revision };
-  return `To restore the state before: ${restoreCommand(context, to)}.${acceptance(pin, context)}`;
+  return `To restore the state before the loss: ${restoreCommand(context, to)}.${acceptance(pin, context)}`;
 }
 
 function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly string[], context: RemedyContext): string {
@@ -155,13 +158,13 @@ function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly stri
   const keep =
     endangered.length === 0
       ? ''
-      : `First keep its volumes, in the Kubernetes of this etcd: \`${keepCommands(endangered).map(shellLine).join('; ')}\`. `;
-  return `${keep}To undo it: ${taskCommand(context.backup.metadata, work)}.${acceptance(facts.pin, context)}`;
+      : `First protect the volumes from deletion, in the Kubernetes cluster that uses this etcd: \`${keepCommands(endangered).map(shellLine).join('; ')}\`. `;
+  return `${keep}To undo the deletion: ${taskCommand(context.backup.metadata, work)}.${acceptance(facts.pin, context)}`;
 }
 
-/** Returns the advice for a loss that was intended. Releasing the pin that keeps the earlier state ends the alarm. */
+/** Returns the advice for a loss that was intended. The alarm is cleared by releasing the pin that protects the earlier state. */
 function acceptance(pin: string | undefined, { backup }: RemedyContext): string {
-  return pin === undefined ? '' : ` If it was meant: ${taskCommand(backup.metadata, { unpin: { pin } })}.`;
+  return pin === undefined ? '' : ` If this was intended: ${taskCommand(backup.metadata, { unpin: { pin } })}.`;
 }
 
 /**
@@ -174,7 +177,7 @@ function restoreCommand({ backup, members }: RemedyContext, to?: { timeline: num
   return taskCommand(backup.metadata, { restore: { statefulSetName, to } });
 }
 
-/** A member of a StatefulSet is reached at `<pod>.<service>`, or else is named like its pod. */
+/** Returns the pod of a StatefulSet's member: the first label of a peer URL such as `<pod>.<service>`, or else the member's name. */
 function podOf({ name, peerUrl = '' }: { name: string; peerUrl?: string }): string | undefined {
   return [URL.parse(peerUrl)?.hostname.split('.')[0] ?? '', name].find((word) => POD.test(word));
 }

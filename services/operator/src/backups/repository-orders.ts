@@ -12,8 +12,8 @@ import { openUnregisteredStore } from './unregistered-store.ts';
 const CONCURRENCY_MAX = 2;
 
 /**
- * Writes the orders of EtcdBackups that no spec carries into their repositories: the confirmation of a shorter
- * retention, and the deletion of a suspended backup, which no watcher is there to record.
+ * Records in the repositories two requests that are not part of a cluster spec: the confirmation of a shorter retention policy, and the
+ * deletion of a suspended EtcdBackup. A suspended backup has no watcher that could record its deletion.
  */
 export async function runRepositoryOrders(operator: Operator): Promise<void> {
   const { backups, context, signal } = operator;
@@ -48,7 +48,10 @@ function confirmationOf(backup: EtcdBackup | undefined): string | undefined {
   return backup?.metadata.annotations?.[CONFIRM_RETENTION]?.trim();
 }
 
-/** The annotation names the end of one hold, so it confirms no later cut. */
+/**
+ * Confirms a pending retention change. The annotation contains the time at which that change takes effect, so it cannot confirm a later
+ * change.
+ */
 async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise<undefined> {
   const { context, signal } = operator;
   const untilMs = Date.parse(confirmationOf(backup) ?? '');
@@ -60,7 +63,7 @@ async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise
   const confirmed = standing.filter(({ until }) => Date.parse(until) === untilMs);
   if (confirmed.length === 0) return;
   await endHeldRetentions(store, cluster, confirmed);
-  // The restorers would otherwise keep the warning until their next reading.
+  // Refreshes the restorers, which would otherwise show the warning until they next read the repository.
   await askFleetPage(context.ops, { after: undefined, confirm: cluster });
 }
 

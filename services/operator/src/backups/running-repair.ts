@@ -10,9 +10,9 @@ const REPORT_MS = 60_000;
 export interface Repair {
   reason: 'Restoring' | 'ReplacingMember';
   message: string;
-  /** The names of the members that it stops. */
+  /** The names of the members that the task stops. */
   members: string[];
-  /** When it has succeeded; undefined while it runs. */
+  /** When the task succeeded, or undefined while it runs. */
   endedMs: number | undefined;
 }
 
@@ -21,7 +21,7 @@ export function explains({ reason, members, endedMs = Infinity }: Repair, proble
   if (Date.parse(problem.since ?? '') > endedMs) {
     return false;
   }
-  // A member that has not started may go by its id.
+  // A member that has not started yet may be reported by its id instead of its name.
   const isOwn = (name: string): boolean => members.includes(name) || /^[0-9a-f]{12,16}$/.test(name);
   return (
     reason === 'Restoring' ||
@@ -51,8 +51,8 @@ export function findRepair(
       return [];
     }
     const { podName } = spec.replaceMember ?? {};
-    const work = podName === undefined ? 'restores this etcd' : `replaces ${podName}`;
-    const state = isOver ? 'has succeeded, and the services catch up' : work;
+    const work = podName === undefined ? 'is restoring this etcd' : `is replacing ${podName}`;
+    const state = isOver ? 'has succeeded, and the services are catching up' : work;
     const message = `The task ${name} ${state}: \`kubectl -n ${metadata.namespace} get etcdtask ${name} -o wide\`.`;
     return [
       {

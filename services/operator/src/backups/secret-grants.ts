@@ -10,9 +10,9 @@ import { RBAC, SecretAccess } from './secret-access.ts';
 const USE_LABEL = `${GROUP}/secrets-for`;
 /** What a Secret is for: connecting to etcd, signing in to the object store, or decrypting backups (`identity`, a private age key). */
 const USES = ['etcd', 'store', 'identity'] as const satisfies readonly SecretUse[];
-/** Resync period. The Roles are in tenants' namespaces, where they may be edited or deleted. */
+/** Resync period of the Roles. They are in tenants' namespaces, where they may be edited or deleted. */
 const COMPARE_MS = 60_000;
-/** An object of the chart. It owns the Roles, so Kubernetes removes them when the chart is uninstalled. */
+/** The ClusterRole of the chart that owns the Roles, so that Kubernetes removes them when the chart is uninstalled. */
 const OWNER_PATH = `/apis/${RBAC}/v1/clusterroles/etcd-ops-installation`;
 
 interface RoleOrBinding {
@@ -27,16 +27,17 @@ interface Grant {
   needs: Map<string, string[]>;
   /** The Role's Secret names, joined by commas. Undefined if there is no Role, and empty if it must be written again. */
   secrets?: string | undefined;
-  /** The same for the RoleBinding's service accounts. */
+  /** The RoleBinding's service accounts, in the same form as `secrets`. */
   accounts?: string | undefined;
   writing: Promise<void>;
 }
 
 /**
- * Gives each service the right to read exactly the Secrets that registered clusters need it for: a Role with `resourceNames` for each
- * namespace and use. The services have no other right in the API server.
+ * Gives each service permission to read exactly the Secrets that it needs for the registered clusters. There is one Role with
+ * `resourceNames` for each namespace and use. The services have no other permissions in the API server.
  *
- * A holder is a user of Secrets, such as a cluster. A place is the key of one Role, `<namespace>/<use>`, such as `team-a/etcd`.
+ * In this class, a `holder` is anything that needs Secrets, such as a cluster. A `place` is the key of one Role, `<namespace>/<use>`, such
+ * as `team-a/etcd`.
  */
 export class SecretGrants {
   readonly #operator: Operator;
@@ -53,7 +54,7 @@ export class SecretGrants {
     }
   }
 
-  /** Sets what `holder` needs, and resolves when the Roles say so. Without a spec, it needs nothing. */
+  /** Sets the Secrets that `holder` needs, and resolves when the Roles are updated. Without a spec, the holder needs no Secrets. */
   async set(holder: string, spec: ClusterSpec | undefined): Promise<void> {
     await this.#compared.promise;
     await Promise.all(this.#recordNeeds(holder, spec).map((place) => this.#write(place)));
@@ -66,14 +67,14 @@ export class SecretGrants {
     const compare = async (): Promise<void> => {
       await this.#refreshFromApiServer().catch(warn);
       this.#compared.resolve();
-      // One namespace that refuses must not keep the others from being corrected.
+      // An error in one namespace must not prevent the Roles in other namespaces from being corrected.
       for (const place of [...this.#grants.keys()]) if (!signal.aborted) await this.#write(place).catch(warn);
     };
     await repeatEvery(compare, { everyMs: COMPARE_MS, atOnce: true, signal, clock: context.clock });
     this.#compared.resolve();
   }
 
-  /** Records which Secrets the holder needs now. Returns its old and new places, whose Roles may have to change. */
+  /** Records which Secrets the holder needs. Returns the keys of its old and new Roles, which may have to be updated. */
   #recordNeeds(holder: string, spec: ClusterSpec | undefined): string[] {
     const before = this.#placesByHolder.get(holder) ?? [];
     for (const place of before) this.#grantAt(place).needs.delete(holder);
@@ -116,7 +117,7 @@ export class SecretGrants {
     const known = new Map([...this.#grants].map(([place, { writing }]) => [place, writing]));
     const [roles, bindings] = [await list('roles'), await list('rolebindings')];
     for (const place of new Set([...known.keys(), ...roles.keys(), ...bindings.keys()])) {
-      // What was written during the listing is newer than the list.
+      // A Role that was written during the listing is newer than the listed version.
       if (this.#grants.get(place)?.writing !== known.get(place)) continue;
       const [grant, role, binding] = [this.#grantAt(place), roles.get(place), bindings.get(place)];
       grant.secrets = role && (this.#isOwned(role) ? (role.rules?.[0]?.resourceNames ?? []).join() : '');
@@ -125,7 +126,7 @@ export class SecretGrants {
     }
   }
 
-  /** Checks the owner reference. Objects of earlier versions lack it, and are written again. */
+  /** Checks the owner reference. Objects that earlier versions created have none, and are written again. */
   #isOwned({ metadata: { ownerReferences = [] } }: RoleOrBinding): boolean {
     return this.#owner === undefined || ownerReferences.some(({ uid }) => uid === this.#owner?.uid);
   }
@@ -165,7 +166,7 @@ export class SecretGrants {
   }
 }
 
-/** Ignores a 403 response. A served namespace may have been deleted, and an installation without the chart has no owner. */
+/** Ignores a 403 response. A watched namespace may have been deleted, and an installation without the chart has no owning ClusterRole. */
 function unlessForbidden(error: unknown): undefined {
   if (isKubernetesError(error, 403)) return undefined;
   throw error;

@@ -21,10 +21,13 @@ const RECHECK_PERIOD_MS = 5 * 60_000;
 /** A failed check is retried after half the time for which it has been failing. */
 const RETRY_MS_MIN = 2_000;
 const TIMEOUT_MS = 10_000;
-/** No repository has this name, so the answer is empty in a bucket of any size. */
+/** The folder that the check lists. No repository has this name, so the listing is empty however large the bucket is. */
 const PROBED_FOLDER = 'etcd-ops.probe/';
 
-/** Keeps the condition Ready of each store: whether it can be listed with its credentials. Nothing is written to a store. */
+/**
+ * Maintains the condition Ready of each EtcdStore, which says whether the bucket can be listed with its credentials. Nothing is written to
+ * a store.
+ */
 export async function runStoreChecks(operator: Operator): Promise<void> {
   const { stores, statuses, events, context, signal } = operator;
   const work = async (key: string): Promise<number | undefined> => {

@@ -30,7 +30,7 @@ export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNam
   if (name === undefined && namespace !== ownNamespace) {
     throw new ConditionError(
       'IdentityNotAllowed',
-      `Only stores in the namespace ${ownNamespace} may use the identity of the pods, because it opens the backups of others. Name a Secret.`,
+      `Only an EtcdStore in the namespace ${ownNamespace} may use podIdentity, because that identity can read the backups of other namespaces. Use a Secret instead.`,
     );
   }
   const signIn = name === undefined ? {} : { credentials: { directory: secretPath({ namespace, name }) } };
@@ -42,7 +42,9 @@ export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNam
   );
 }
 
-/** Returns where a store keeps its repositories, such as `s3://backups/etcd`. The credentials and the region are no part of that. */
+/**
+ * Returns the location of a store's repositories, such as `s3://backups/etcd`. The location includes neither credentials nor the region.
+ */
 export function storeIdentity(store: ClusterSpec['store']): string {
   const { endpoint, account } = store as { endpoint?: string; account?: string };
   const server = account ?? endpoint?.replace(/^https?:\/\//, '').replace(/\/$/, '');

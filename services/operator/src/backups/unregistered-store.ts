@@ -1,7 +1,10 @@
 import type { ObjectStore, StoreSpec } from '@etcd-ops/core';
 import { withLocalCredentials, type ServiceContext } from '@etcd-ops/service-kit';
 
-/** The files of a Secret to which no registered cluster refers would otherwise go while they are in use. */
+/**
+ * Keeps the local files of a Secret for an hour. If no registered cluster refers to the Secret, they would otherwise be deleted while in
+ * use.
+ */
 export const UNREGISTERED_SECRET = { keepMs: 3_600_000 };
 
 /** Opens a store that may belong to no registered cluster. */

@@ -1,6 +1,6 @@
 import { shellLine } from '@etcd-ops/texts';
 
-/** Returns the quoted command that gives an EtcdBackup an order. */
+/** Returns the kubectl command, in backquotes, that sets a confirming annotation on an EtcdBackup. */
 export function annotateCommand(
   { namespace, name }: { namespace: string; name: string },
   key: string,

@@ -5,7 +5,7 @@ import { oneLine } from '@etcd-ops/texts';
 import type { Condition } from '../resources/fields.ts';
 import { failureOn, resourceSurface, withoutCommands } from './field-names.ts';
 
-/** The limit leaves room for several problems with their commands. */
+/** Maximum length of a condition's message. It is long enough for several problems with their commands. */
 const MESSAGE_LENGTH_MAX = 6_000;
 const SEE_BACKUP = '`kubectl describe etcdbackups` in this namespace shows what can be restored, and what to repair.';
 
@@ -47,8 +47,8 @@ export function timeOf(time: number | string): string {
 }
 
 /**
- * Describes a failure without the advice that needs our command.
- * @param ofTask The surface of a task, whose reader is sent to the backup instead. Readers of a backup or a store come from there.
+ * Describes a failure, and leaves out any advice that needs the `etcd-ops` command.
+ * @param ofTask Set for the message of an EtcdTask, which then refers the reader to the status of the EtcdBackup.
  */
 export function describeFailure(failure: Failure, ofTask?: Surface): string {
   const { code, message, remedy = '' } = failureOn(ofTask ?? resourceSurface(), failure);

@@ -4,7 +4,7 @@ import type { Condition, Resource } from '../resources/fields.ts';
 import type { LoopTools } from './loop-tools.ts';
 
 const PAUSE_MS = 200;
-/** Events are hints: beyond this, the oldest are dropped. */
+/** Maximum number of queued Events. Events are only informational, so the oldest are dropped beyond this limit. */
 const WAITING_MAX = 500;
 const MESSAGE_LENGTH_MAX = 1_000;
 
@@ -44,7 +44,7 @@ export class EventRecorder {
     if (this.#waiting.push({ namespace, event }) > WAITING_MAX) this.#waiting.shift();
   }
 
-  /** Records a condition that has another status or reason than before. */
+  /** Records an Event if the status or the reason of a condition has changed. */
   recordChange(
     resource: Resource<unknown, unknown>,
     before: Condition | undefined,

@@ -1,7 +1,7 @@
 import type { Failure } from '@etcd-ops/bus';
 import { ERROR_CODES, type ErrorCode, EtcdOpsError, PLAIN_SURFACE, type Surface } from '@etcd-ops/core';
 
-/** The flags that messages of the services name, with the fields that stand for them in a resource. */
+/** Maps the flags that the services' messages mention to the corresponding fields of a resource. */
 const FIELDS: Readonly<Record<string, string>> = {
   bucket: "the EtcdStore's bucket",
   'store-endpoint': "the EtcdStore's endpoint",
@@ -50,11 +50,11 @@ const MOMENT_FIELDS: Readonly<Record<string, string>> = {
   'before-delete-prefix': 'beforeDeletePrefix',
 };
 
-const SET_TLS = 'Set etcd.tls with its CA, and write no http:// in etcd.endpoints.';
+const SET_TLS = 'Set etcd.tls with the CA of etcd, and remove http:// from etcd.endpoints.';
 
 /**
- * Writes options as the fields of the resources. One that has no field stays a flag.
- * @param moment The field of a task that holds its moment, such as `restore.to`.
+ * Renders the options in a message as fields of the custom resources. An option without a field is rendered as a flag.
+ * @param moment The field of a task that holds its point in time, such as `restore.to`.
  */
 export function resourceSurface(moment?: string): Surface {
   return {
@@ -75,7 +75,10 @@ export function failureOn(say: Surface, failure: Failure): Failure {
   return { ...failure, message, ...(failure.remedy !== undefined && { remedy }) };
 }
 
-/** Leaves out the sentences of a remedy that need our command, which has neither the Secrets nor the store of a resource. */
+/**
+ * Removes the sentences of a remedy that suggest an `etcd-ops` command, because that command has no access to a resource's Secrets or
+ * store.
+ */
 export function withoutCommands(remedy: string): string {
   return remedy
     .split(/(?<=[.;]) /)

@@ -7,7 +7,7 @@ import type { LoopTools } from './loop-tools.ts';
 const NAME = 'etcd-ops-operator';
 /** Attempts to take or renew the Lease within its duration. */
 const ATTEMPTS = 6;
-/** A leader that could not renew stops after this part of the duration, well before another one may begin. */
+/** A leader that cannot renew the Lease stops after this fraction of its duration, well before another replica can take over. */
 const STOP_SHARE = 2 / 3;
 
 interface Lease {
@@ -18,9 +18,9 @@ interface Lease {
 type LeadershipOptions = Omit<LoopTools, 'signal'> & { namespace: string; seconds: number };
 
 /**
- * Elects one replica by a Lease; the client library has no election. As in client-go, a Lease has run out when it has not changed for its
- * duration by the observer's own clock, so clocks need not agree. An old leader may still finish a request: whatever must happen once is
- * also guarded by the `resourceVersion` of its task.
+ * Implements leader election with a Lease, because the client library has none. As in client-go, a Lease has expired when it has not
+ * changed for its duration, measured by the observer's own clock. Clocks therefore need not agree. A former leader may still finish a
+ * request, so anything that must happen only once is also guarded by the `resourceVersion` of its task.
  */
 export class Leadership {
   readonly #options: LeadershipOptions;
@@ -33,7 +33,7 @@ export class Leadership {
     this.#collection = `/apis/coordination.k8s.io/v1/namespaces/${options.namespace}/leases`;
   }
 
-  /** Calls `lead` for each term of this replica, with a signal that ends the term. */
+  /** Calls `lead` each time this replica becomes the leader, with a signal that is aborted when it loses the leadership. */
   async run(lead: (term: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
     const { logger, clock, seconds } = this.#options;
     while (!signal.aborted) {
@@ -80,7 +80,7 @@ export class Leadership {
   /** Acquires or renews the Lease. `held`: this replica has it. `taken`: another replica has it. `unknown`: the request failed. */
   async #claim(): Promise<'held' | 'taken' | 'unknown'> {
     const { api, logger, seconds } = this.#options;
-    // The field has microseconds.
+    // The field `renewTime` requires microsecond precision.
     const renewTime = new Date().toISOString().replace('Z', '000Z');
     const spec = { holderIdentity: this.#identity, leaseDurationSeconds: seconds, renewTime };
     try {
@@ -104,7 +104,7 @@ export class Leadership {
     return performance.now() - this.#seen.atMs < leaseDurationSeconds * 1000;
   }
 
-  /** Lets the other replica begin at once. If this fails, the Lease runs out. */
+  /** Releases the Lease, so that another replica can take over at once. If this fails, the Lease expires. */
   async #release(): Promise<void> {
     const { api } = this.#options;
     const path = `${this.#collection}/${NAME}`;

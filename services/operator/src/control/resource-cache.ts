@@ -6,7 +6,7 @@ import type { LoopTools } from './loop-tools.ts';
 
 const RESTART_MS = 2_000;
 
-/** All resources of a kind in the namespaces that are served, kept current by watches. */
+/** A cache of all resources of one kind in the watched namespaces, kept current by watches. */
 export class ResourceCache<One extends Resource<unknown, unknown>> {
   readonly #kind: Kind;
   readonly #tools: LoopTools;
@@ -41,7 +41,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
     // The informer stops at every error.
     const restart = (error: unknown): void => {
       if (signal.aborted) return;
-      // A namespace that was deleted has taken the operator's rights with it, and must not hold up the others.
+      // The operator loses its permissions in a namespace when the namespace is deleted. That must not block the other namespaces.
       if (namespace !== undefined && isKubernetesError(error, 403)) listed.resolve();
       logger.warn({ kind: this.#kind.kind, namespace, error }, 'Reopening the watch on a kind of resources');
       void clock.sleep(RESTART_MS, signal).then(begin, () => undefined);
@@ -70,7 +70,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
     return [...this.#informers.values()].flatMap((informer) => informer.list(namespace));
   }
 
-  /** Reports each resource that is there, then each that is added, changed or deleted. */
+  /** Calls the listener for each existing resource, and then for each resource that is added, changed or deleted. */
   follow(listener: (resource: One) => void): void {
     this.list().forEach((one) => listener(one));
     for (const informer of this.#informers.values()) informer.on('change', listener);

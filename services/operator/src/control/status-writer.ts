@@ -30,8 +30,8 @@ export class StatusWriter {
   }
 
   /**
-   * Writes a status when its turn has come. `statusNow` is called then, and returns undefined if nothing is to write any more. A resource
-   * that is already waiting keeps its place. After a failure, the caller finds the old status and offers it again.
+   * Queues a status update. `statusNow` is called just before the write, and returns undefined if no update is needed any more. A resource
+   * that is already queued keeps its position. A failed write is not retried here: the caller sees the old status and queues it again.
    */
   offer<Status>(
     kind: Kind,
@@ -48,7 +48,8 @@ export class StatusWriter {
         const { api } = this.#tools;
         const path = `${pathOf(kind, metadata)}/status`;
         await api.apply(path, object).catch(async (error: unknown) => {
-          // The definitions of an earlier version lack some fields. An apply is refused for them, and a replacement drops them.
+          // The CRDs of an earlier version are missing some fields. Server-side apply rejects such fields, whereas a replace request drops
+          // them.
           if (!isKubernetesError(error) || !error.message.includes('field not declared in schema')) throw error;
           const now = await api.get<Resource<unknown, Status>>(path);
           if (now?.metadata.uid === uid) await api.replace(path, { ...now, status });
@@ -68,8 +69,8 @@ export class StatusWriter {
   }
 
   /**
-   * Writes the status of a task, if that is unchanged since it was read. Returns the new version.
-   * @throws KubernetesError 409 if it has changed; EtcdOpsError CANCELLED
+   * Writes the status of a task, unless the task has changed since it was read. Returns the new version of the task.
+   * @throws KubernetesError 409 if the task has changed; EtcdOpsError CANCELLED
    */
   replace<One extends Resource<unknown, unknown>>(kind: Kind, resource: One): Promise<One> {
     const { api, signal } = this.#tools;
@@ -84,7 +85,7 @@ export class StatusWriter {
   async run(): Promise<void> {
     const { clock, signal } = this.#tools;
     for (let turn = 0; !signal.aborted; turn++) {
-      // Every fourth turn begins at the other end, so that busy tasks do not freeze all other statuses.
+      // Tasks get the lowest priority in every fourth write, so that busy tasks do not block all other status updates.
       const order = turn % 4 === 3 ? (['condition', 'figures', 'task'] as const) : URGENCIES;
       const queue = order.map((urgency) => this.#waiting[urgency]).find(({ size }) => size > 0);
       const [key, first] = queue?.entries().next().value ?? [];

@@ -7,11 +7,14 @@ export interface WorkQueueOptions extends Pick<LoopTools, 'logger' | 'signal'> {
   /** The log uses this word for the kind of thing that the keys name. */
   of: string;
   concurrencyMax: number;
-  /** Returns the time after which the key is due again, if it is. A failure is retried after growing pauses. */
+  /** Processes a key. Returns the delay until the key is due again, or undefined if it is not. A failure is retried with backoff. */
   work: (key: string) => Promise<number | undefined>;
 }
 
-/** Works on keys in the order in which they were added. A key waits once, however often it is added, and is never worked on twice at a time. */
+/**
+ * Processes keys in the order in which they were added. A key is queued only once, however often it is added, and is never processed
+ * concurrently.
+ */
 export class WorkQueue {
   readonly #options: WorkQueueOptions;
   readonly #waiting = new Set<string>();
@@ -25,11 +28,11 @@ export class WorkQueue {
 
   add(key: string): void {
     this.#waiting.add(key);
-    // Later, because an informer reports a deletion before its cache shows it.
+    // Processing is deferred, because an informer reports a deletion before its cache shows it.
     queueMicrotask(() => this.#next());
   }
 
-  /** Resolves after the signal, when all work has ended. */
+  /** Resolves when the signal has been aborted and all running work has ended. */
   async ended(): Promise<void> {
     await whenAborted(this.#options.signal);
     await Promise.all(this.#running.values());

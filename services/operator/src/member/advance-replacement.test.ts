@@ -207,7 +207,7 @@ test.for<[Partial<ModelMember>[], RegExp]>([
   [[{}, {}, {}], /m3 is healthy/],
   [[{}, {}, { state: 'hidden' }], /it runs/],
   [[{}, LOST, LOST], /needs a quorum.*"restore":\{"statefulSetName":"etcd"/],
-  [[{}, LOST, {}], /not known to keep a quorum/],
+  [[{}, LOST, {}], /might not keep a quorum/],
   [[{}, {}], /etcd-3 is not among them/],
 ])('there is no plan for the members %j', async ([members, why]) => {
   using etcd = new ModelEtcd(members);
@@ -258,8 +258,8 @@ test.for([
 });
 
 test.for([
-  [0, 'Succeeded', ALL_CALLS, /votes again/],
-  [1, 'Failed', ['full'], /not enough room.*delete pvc\/data-etcd-3 pod\/etcd-3.*Nothing was changed/],
+  [0, 'Succeeded', ALL_CALLS, /is a voting member again/],
+  [1, 'Failed', ['full'], /not enough disk space.*delete pvc\/data-etcd-3 pod\/etcd-3.*Nothing was changed/],
 ] as const)(
   'with a volume that lacks %i bytes for the copy, the task has %s',
   async ([lacking, phase, calls, message]) => {

@@ -29,11 +29,11 @@ const STEPS: Partial<Record<NonNullable<TaskStatus['step']>, { advance: Advance;
 /**
  * Reconciles a `replaceMember` task with the logic of `etcd-ops recover member`, and returns the delay until the next reconciliation.
  *
- * Save takes a full snapshot, and checks the room. Stop holds the pod: it deletes the pod, and a finalizer keeps it from being recreated.
- * Add replaces the member in etcd's member list. Swap moves its old data aside. Check releases the pod, and waits until the member votes.
+ * Save takes a full snapshot, and checks the free disk space. Stop deletes the pod, and a finalizer keeps the pod from being recreated. Add
+ * replaces the member in etcd's member list. Swap moves its old data aside. Check removes the finalizer, and waits until the member votes.
  *
  * The pod is stopped before the member list changes, so that neither its start script nor its preStop hook interferes. After a failure,
- * Undo releases the pod, and another task can continue from the member list.
+ * Undo removes the finalizer, and another task can continue from the member list.
  */
 export async function advanceReplacement(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending', step = 'Save' } = run.status;
@@ -47,7 +47,7 @@ export async function advanceReplacement(run: TaskRun): Promise<number | undefin
     await release(run);
     return await run.finish(
       'Failed',
-      `${run.status.failure} The pod is released, and the member is not known to serve. Another task continues the replacement.`,
+      `${run.status.failure} The pod may start again, but it is unknown whether the member works. Create another task to continue the replacement.`,
     );
   }
   const { advance, minutesMax } = STEPS[step]!;
@@ -73,7 +73,7 @@ export async function advanceReplacement(run: TaskRun): Promise<number | undefin
       isEtcdOpsError(error, 'PROOF_FAILED') ||
       isEtcdOpsError(error, 'NOTHING_TO_DO');
     if (!isFinal && stepMs(run) <= minutesMax * 60_000) {
-      await run.save({ message: `Retrying after: ${why}` });
+      await run.save({ message: `Retrying after an error: ${why}` });
       return RETRY_MS;
     }
     await new VolumeJobs(run).removeStep('measure');
@@ -98,13 +98,13 @@ async function save(run: TaskRun): Promise<number | undefined> {
   if (result === undefined || reports === undefined) {
     return POLL_MS;
   }
-  // The member may be back by now, or another one lost.
+  // The plan is made again, because the member may have recovered or another member may have failed since the approval.
   const [approved, plan] = [run.status.plan!, await planReplacement(run)];
   const actions = approved.steps === undefined ? (['changes'] as const) : (['steps', 'alsoRemoved'] as const);
   const fields = ['statefulSetUid', 'members', ...actions] as const;
   if (!fields.every((field) => isDeepStrictEqual(plan[field], approved[field]))) {
     await new VolumeJobs(run).removeStep('measure');
-    return await run.propose(plan, 'The members have changed since the approved plan was made, so this is a new one. ');
+    return await run.propose(plan, 'The members have changed since the plan was approved, so this is a new plan. ');
   }
   // A member that has already joined needs only a promotion, or an alarm disarmed.
   if (!plan.steps!.includes('start')) {
@@ -113,7 +113,10 @@ async function save(run: TaskRun): Promise<number | undefined> {
   await refuseBeforeStop(run, reports, { bytes: plan.databaseBytes ?? 0 });
   const { pod } = memberOf(run);
   const force = `kubectl -n ${run.task.metadata.namespace} delete pod ${pod} --force`;
-  return await goTo(run, 'Stop', { result, message: `Stopping ${pod}. If its node is off for certain: \`${force}\`.` });
+  return await goTo(run, 'Stop', {
+    result,
+    message: `Stopping ${pod}. If you are certain that its node is powered off, run \`${force}\`.`,
+  });
 }
 
 async function stop(run: TaskRun): Promise<number> {
@@ -122,7 +125,7 @@ async function stop(run: TaskRun): Promise<number> {
   if (await holdPod(run)) {
     return await goTo(run, 'Add', { message: 'Replacing the member in the member list.' });
   }
-  // Only a pod that exists can be held.
+  // The pod is created if it is missing, because only an existing pod can get the finalizer.
   await new MemberPods(run.operator.api, set, [memberOf(run)]).start(set.spec.replicas);
   return POLL_MS;
 }
@@ -139,7 +142,7 @@ async function add(run: TaskRun): Promise<number> {
   }
   await applyRecovery(run, recovery);
   const { cluster, listed } = await observeMember(run, member);
-  // An id that has voted must never start with an empty log.
+  // A member id that has already voted must never start with an empty raft log.
   if (listed?.state !== 'unstarted') {
     throw new TaskWaits('The member list does not show the new member.');
   }
@@ -157,7 +160,7 @@ async function swap(run: TaskRun): Promise<number> {
     throw new TaskFailure(describeFailedJob(run, failed));
   }
   if (heldUp?.isRefused === true) {
-    throw new TaskFailure(`${heldUp.why} replaceMember.jobs sets the resources and the placement of the Job.`);
+    throw new TaskFailure(`${heldUp.why} Use replaceMember.jobs to set the resources and scheduling of the Job.`);
   }
   if (done === 1) {
     return await goTo(run, 'Check', { message: 'Waiting for the member.' });
@@ -193,13 +196,16 @@ async function check(run: TaskRun): Promise<number | undefined> {
     await applyRecovery(run, recovery);
     return 0;
   } catch (error) {
-    // The action finds nothing to do only for a healthy voter whose hash is that of the majority.
+    // `recover member` reports NOTHING_TO_DO only for a healthy voting member whose hash matches the majority.
     if (!isEtcdOpsError(error, 'NOTHING_TO_DO')) {
       throw error;
     }
   }
   const votes = `${cluster.votes.healthy} of ${set.spec.replicas} members serve`;
-  return await run.finish('Succeeded', `${member.name} votes again, and has the data of the others. ${votes}.`);
+  return await run.finish(
+    'Succeeded',
+    `${member.name} is a voting member again, and its data matches the other members. ${votes}.`,
+  );
 }
 
 async function release(run: TaskRun): Promise<void> {

@@ -20,7 +20,8 @@ export async function holdPod(run: TaskRun): Promise<boolean> {
   }
   const { finalizers = [], deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
   if (deletionTimestamp !== undefined) {
-    // The kubelet ends the grace period when the containers are gone. A deleted pod takes no finalizer, so its successor is held instead.
+    // The kubelet sets the grace period to 0 when the containers have ended. A finalizer cannot be added to a pod that is already deleted,
+    // so in that case it is added to the recreated pod.
     return finalizers.includes(HOLD) && deletionGracePeriodSeconds === 0;
   }
   if (!finalizers.includes(HOLD)) {

@@ -9,7 +9,7 @@ import {
 import type { PlannedMember } from '../resources/etcd-task.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 
-/** One reconciliation waits this long for a learner to catch up. The next one goes on. */
+/** How long one reconciliation waits for a learner to catch up. The next reconciliation continues to wait. */
 const CATCH_UP_MS = 30_000;
 
 /** Interrupts `recover member` at the step where the member must be started. A later call resumes from etcd's member list. */
@@ -24,7 +24,7 @@ export async function observeMember(run: TaskRun, { peerUrls }: PlannedMember) {
 
 /**
  * Plans what `recover member` would do now.
- * @param isDown The pod shows that its etcd does not serve. That counts only where the other members do not contradict it.
+ * @param isDown The pod's status shows that its etcd is down. This is used only if the other members do not report otherwise.
  */
 export async function planRecovery(
   run: TaskRun,

@@ -28,7 +28,9 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   }
   const restore = taskCommand({ ...task.metadata, name: task.spec.backupName }, { restore: { statefulSetName } });
   if (members.length === 1) {
-    throw new TaskFailure(`${podName} has no other member to copy from. Restore it from the backups: ${restore}.`);
+    throw new TaskFailure(
+      `${podName} has no other member to copy the data from. Restore it from the backups: ${restore}.`,
+    );
   }
   const { cluster, listed } = await observeMember(run, member);
   if (cluster.quorum.value !== 'yes') {
@@ -41,14 +43,14 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const ownUrls = members.flatMap(({ peerUrls }) => peerUrls);
   if (!others.some(({ peerUrls }) => peerUrls.some((url) => ownUrls.includes(url)))) {
     throw new TaskFailure(
-      `The etcd of the backup ${task.spec.backupName} lists no other pod of ${statefulSetName} as a member. Check backupName, or name the peer URL in replaceMember.peerUrl.`,
+      `The etcd of the backup ${task.spec.backupName} lists no other pod of ${statefulSetName} as a member. Check backupName, or set the peer URL in replaceMember.peerUrl.`,
     );
   }
   const asVoter = joinsAsVoter(run, set);
   const voters = others.filter(({ isLearner }) => !isLearner).length + 1;
   if ((asVoter || listed?.isLearner === false) && others.filter(hasVote).length < votesNeeded(voters)) {
     throw new TaskFailure(
-      `The other members are not known to keep a quorum while ${podName} is stopped. Repair them first, or restore all members: ${restore}.`,
+      `The other members might not keep a quorum while ${podName} is stopped. Repair them first, or restore all members: ${restore}.`,
     );
   }
   const isReady = (await findPod(run))?.status?.conditions?.some(
@@ -57,7 +59,7 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const recovery = await planRecovery(run, member, { isDown: isReady !== true, asVoter });
   await requireClaims(run, member);
   const trouble = await new MemberPods(operator.api, set, [member]).trouble();
-  // Whichever member leads by then sends its whole file, with the free pages.
+  // The leader sends its whole database file, including free pages, and any of the other members may be the leader by then.
   const sizes = others.flatMap(({ status }) => status?.dbBytes ?? []);
   const databaseBytes = sizes.length === 0 ? undefined : Math.max(...sizes);
   const database = databaseBytes === undefined ? undefined : { bytes: databaseBytes };
@@ -65,7 +67,7 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const warnings = [...(trouble === undefined ? [] : [trouble]), ...room.warnings];
   return {
     summary:
-      `Replaces the member of ${podName}: ${recovery.why.en}. It copies the data of the others, which keep serving. ${room.sentence}`.trim(),
+      `Replaces the member of ${podName}: ${recovery.why.en}. The new member copies its data from the other members, which keep serving. ${room.sentence}`.trim(),
     changes: describeChanges(recovery, member),
     warnings: warnings.length === 0 ? undefined : warnings,
     databaseBytes,
@@ -83,16 +85,16 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
 
 /**
  * Returns whether the member must join as a voter instead of a learner. Bitnami's older start scripts may run `member update`
- * (etcd_initialize in libetcd.sh). Most releases of etcd then list a learner as a voter, although it has no vote and can no longer get one.
- * So such a pod joins as those scripts would add it.
+ * (etcd_initialize in libetcd.sh). Most releases of etcd then list a learner as a voter, although it has no vote and can no longer be
+ * promoted. A pod with those scripts therefore joins as a voter, as the scripts themselves would add it.
  */
 export function joinsAsVoter({ task }: TaskRun, set: StatefulSet): boolean {
   return etcdContainer(set, task.spec.replaceMember!).env?.some(({ name }) => name === 'ETCD_ON_K8S') === true;
 }
 
 /**
- * Returns whether the approved plan removes all the other members that a recovery would. A plan of 0.6, or under its CRDs, records that only
- * as the lines that the user has approved.
+ * Returns whether the approved plan includes every other member that the recovery would remove. A plan made by version 0.6, or stored under
+ * its CRDs, lists those members only in the text lines of `changes`.
  */
 export function approvesRemovals({ alsoRemoved, changes = [] }: TaskPlan, recovery: MemberRecoveryPlan): boolean {
   return alsoRemoved === undefined

@@ -24,7 +24,7 @@ test('only the approved folders of each member are removed, beside the running e
       `delete ${SECOND.name} of etcd-0 (20 MB)`,
       `delete ${SECOND.name} of etcd-2 (20 MB)`,
     ],
-    warnings: [expect.stringContaining(`${FIRST.name} of etcd-2 stays`)],
+    warnings: [expect.stringContaining(`${FIRST.name} of etcd-2 is kept`)],
   });
   await cluster.reconcile();
   expect([cluster.task.status?.phase, cluster.jobs.size]).toEqual(['AwaitingApproval', 0]);
@@ -66,7 +66,7 @@ test('a folder that the pods name is not planned', async () => {
 
 test.for([
   [reportLine({}), 'Succeeded', 'The volumes have no old data.'],
-  [undefined, 'Failed', 'It is not known what etcd-1 may hold.'],
+  [undefined, 'Failed', 'The old data of etcd-1 could not be listed.'],
   [reportLine({}, { oldData: [FIRST], hasData: false }), 'AwaitingApproval', 'etcd-1 has no other data'],
   [reportLine({}, { oldData: [FIRST], unlisted: 2 }), 'AwaitingApproval', 'etcd-1 has 2 more folders'],
 ] as const)('the task says what it knows of a volume in case %#', async ([line, phase, words]) => {

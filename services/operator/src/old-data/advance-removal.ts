@@ -11,13 +11,16 @@ import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 import { describeObstacle, planRemoval } from './plan-removal.ts';
 
 const POLL_MS = 1_000;
-/** No outage lasts longer for this task, so its Jobs get more time than those that a restore can do without. */
+/**
+ * Timeouts for the Jobs of this task. They are longer than those of a restore's optional Jobs, because waiting here does not extend an
+ * outage.
+ */
 const PATIENCE = { heldUpMs: 120_000, idleMs: 300_000 };
 
 /**
- * Reconciles a `removeOldData` task, and returns the delay until the next reconciliation. Jobs beside the members list the folders for the
- * plan, and remove them after its approval. Neither happens while another task writes to this etcd. It needs neither etcd nor the backups,
- * because a full volume may have stopped both.
+ * Reconciles a `removeOldData` task, and returns the delay until the next reconciliation. Jobs on the members' volumes list the folders for
+ * the plan, and remove them after the approval. No Job runs while another task writes to this etcd. The task needs neither etcd nor the
+ * backups, because a full volume may have stopped both.
  */
 export async function advanceRemoval(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending' } = run.status;
@@ -61,12 +64,13 @@ async function propose(run: TaskRun): Promise<number | undefined> {
 
 async function remove(run: TaskRun): Promise<number | undefined> {
   const { members = [], folders = [], wasStopped } = run.status.plan ?? {};
-  const giveUp = (why: string) => new TaskFailure(`${why} Another task shows which old data is left.`);
+  const giveUp = (why: string) => new TaskFailure(`${why} Create another task to see which old data is left.`);
   if (run.cancellation !== undefined) throw giveUp(run.cancellation);
   const set = await sameStatefulSet(run);
   const now = membersWithVolumes(set, { ...run.task.spec.removeOldData!, replicas: members.length });
   const isNamed = folders.some(({ name }) => JSON.stringify(set.spec.template.spec).includes(name));
-  // Only a Job that has read a volume beside etcd shows that both have the same SELinux label.
+  // etcd must not have been started since the plan. Only a Job that has read a volume while etcd was running shows that both use the same
+  // SELinux label.
   const hasStarted = wasStopped === true && set.spec.replicas !== 0;
   if (isNamed || hasStarted || !isDeepStrictEqual(now, members)) {
     throw giveUp('The StatefulSet has changed since the plan.');
@@ -90,7 +94,7 @@ async function remove(run: TaskRun): Promise<number | undefined> {
   );
 }
 
-/** @throws TaskWaits while a member's pod has its volume to itself. */
+/** Returns the nodes on which the Jobs must run. @throws TaskWaits while a member's pod has exclusive access to its volume. */
 async function nodesOf(run: TaskRun, set: StatefulSet, members: readonly PlannedMember[]): Promise<JobNodes> {
   const pods = await new MemberPods(run.operator.api, set, members).existing();
   const nodes = new Map<string, string | undefined>();

@@ -3,7 +3,10 @@ import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
 import type { StatefulSet } from '../restore/stateful-set.ts';
 import type { JobsState } from '../restore/volume-jobs.ts';
 
-/** Plans a `removeOldData` task from what its Jobs have found. The plan names each folder, so a later one is never removed. */
+/**
+ * Plans a `removeOldData` task from what its Jobs have found. The plan lists each folder, so a folder that is created later is never
+ * removed.
+ */
 export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: JobsState) {
   const template = JSON.stringify(set.spec.template.spec);
   const warnings: string[] = [];
@@ -15,19 +18,20 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
     unlisted,
   } of jobs.reports) {
     for (const { name, bytes, isNeeded = template.includes(name) } of oldData) {
-      if (isNeeded) warnings.push(`${name} of ${pod} stays, because etcd or an unfinished restore needs it.`);
+      if (isNeeded) warnings.push(`${name} of ${pod} is kept, because etcd or an unfinished restore needs it.`);
       else folders.push({ pod, name, bytes });
     }
     if (!hasData && oldData.length > 0) warnings.push(`${pod} has no other data than these folders.`);
     if (unlisted > 0) warnings.push(`${pod} has ${unlisted} more folders, which need another task.`);
   }
   const unread = members.map(({ pod }) => pod).filter((pod) => !jobs.reports.some(({ member }) => member.pod === pod));
-  if (unread.length > 0) warnings.push(`It is not known what ${unread.join(', ')} may hold. ${describeObstacle(jobs)}`);
+  if (unread.length > 0)
+    warnings.push(`The old data of ${unread.join(', ')} could not be listed. ${describeObstacle(jobs)}`);
   const names = [...new Set(folders.map(({ name }) => name))];
   const size = formatBytes(folders.reduce((sum, { bytes }) => sum + bytes, 0));
   const what = names.length === 1 ? names[0] : `${names.length} folders of old data`;
   return {
-    summary: `Deletes ${what} from the volumes of ${set.metadata.name} for good, which frees ${size}. etcd is not stopped.${warnings.length === 0 ? '' : ` ${warnings.at(-1)}`}`,
+    summary: `Permanently deletes ${what} from the volumes of ${set.metadata.name}, which frees ${size}. etcd is not stopped.${warnings.length === 0 ? '' : ` ${warnings.at(-1)}`}`,
     changes: folders.map(({ pod, name, bytes }) => `delete ${name} of ${pod} (${formatBytes(bytes)})`),
     warnings: warnings.length === 0 ? undefined : warnings,
     statefulSetUid: set.metadata.uid,
@@ -37,11 +41,11 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
   } satisfies Omit<TaskPlan, 'id'>;
 }
 
-/** Says why not all Jobs of the task have completed, and what helps. */
+/** Explains why some Jobs of the task have not completed, and what the user can do. */
 export function describeObstacle({ failed, heldUp }: JobsState): string {
   const why =
     failed === undefined
       ? (heldUp?.why ?? 'No Job has reported in time.')
       : `The Job ${failed.name} failed: ${failed.why}`;
-  return `${why} removeOldData.jobs sets the resources of the Jobs. If they cannot use a volume beside etcd, scale the StatefulSet to 0 first.`;
+  return `${why} Use removeOldData.jobs to set the resources of the Jobs. If the Jobs cannot mount a volume while etcd uses it, scale the StatefulSet to 0 first.`;
 }

@@ -4,8 +4,8 @@ import { STORES } from './etcd-store.ts';
 import { TASKS } from './etcd-task.ts';
 import { GROUP, rules, VERSION, type Kind } from './fields.ts';
 
-/** With its namespace, the name must fit into that of a repository, and into a label. */
-const SHORT_NAME = rules(['size(self.metadata.name) <= 63', 'the name has at most 63 characters']);
+/** Limits the length of a resource's name. The name must fit into a label and, together with the namespace, into a repository name. */
+const SHORT_NAME = rules(['size(self.metadata.name) <= 63', 'the name must have at most 63 characters']);
 
 /** Returns the CustomResourceDefinitions by the names of their files. */
 export function resourceDefinitions(): Record<string, object> {
@@ -22,8 +22,8 @@ function definitionOf({ kind, plural, description, spec, status, columns, laterC
       apiVersion: { type: 'string' },
       kind: { type: 'string' },
       metadata: { type: 'object' },
-      spec: structuralSchema(spec.describe('What is asked for.')),
-      status: structuralSchema(status.describe('What the operator has observed.')),
+      spec: structuralSchema(spec.describe('The desired state.')),
+      status: structuralSchema(status.describe('The state that the operator has observed.')),
     },
     ...SHORT_NAME,
   };
@@ -56,11 +56,11 @@ function structuralSchema(schema: z.ZodType): object {
     target: 'openapi-3.0',
     io: 'input',
     override: ({ jsonSchema }) => {
-      // The API server knows the format, and zod's pattern for it fills a screen.
+      // The API server validates the format itself, so zod's very long pattern is left out.
       if (jsonSchema.format === 'date-time') delete jsonSchema.pattern;
       // `textMatching` has turned the pattern into a CEL rule.
       if ('x-kubernetes-validations' in jsonSchema) delete jsonSchema.pattern;
-      // The API server drops an empty map. The file would then differ from the stored definition, which Helm 4 takes for a conflict.
+      // The API server drops an empty map. The file would then differ from the stored definition, which Helm 4 reports as a conflict.
       if (Object.keys(jsonSchema.properties ?? {}).length === 0) delete jsonSchema.properties;
       if (jsonSchema.type === 'integer') jsonSchema.format = 'int64';
     },

@@ -25,9 +25,14 @@ import {
 
 /** This annotation allows backups to move away from `status.store`. Its value is the new location. */
 export const NEW_STORE = `${GROUP}/new-store`;
-/** This annotation lets a fenced backup take its repository from another history. Its value is the id of the fence. */
+/**
+ * This annotation lets a fenced EtcdBackup take over its repository from a cluster with a diverged history. Its value is the id of the
+ * fence.
+ */
 export const TAKE_OVER = `${GROUP}/take-over`;
-/** This annotation confirms a shorter retention. Its value is the time until which the longer one is held. */
+/**
+ * This annotation confirms a pending retention change. Its value is the time at which the change would take effect without confirmation.
+ */
 export const CONFIRM_RETENTION = `${GROUP}/confirm-retention`;
 
 const scheduleSchema = textMatching(
@@ -38,7 +43,7 @@ const scheduleSchema = textMatching(
 
 const userSchema = z.object({
   username: z.string().min(1).max(256).default('root').describe('The name of the user in etcd.'),
-  password: secretValueSchema('password').describe('Where the password of that user is kept.'),
+  password: secretValueSchema('password').describe('The Secret key that contains the password of the user.'),
 });
 
 const tlsSchema = z
@@ -46,20 +51,24 @@ const tlsSchema = z
     secretName: secretNameSchema
       .optional()
       .describe(
-        'A Secret as cert-manager writes it: `ca.crt`, and `tls.crt` with `tls.key`. Absent keys are not used.',
+        'A Secret in the format of cert-manager: `ca.crt`, and `tls.crt` with `tls.key`. Keys that are missing from the Secret are not used.',
       ),
-    ca: secretValueSchema('ca.crt').optional().describe('The CA of the servers, if it is kept elsewhere.'),
-    cert: secretValueSchema('tls.crt').optional().describe('The client certificate, if it is kept elsewhere.'),
-    key: secretValueSchema('tls.key').optional().describe('The key of that certificate.'),
+    ca: secretValueSchema('ca.crt')
+      .optional()
+      .describe('The CA certificate of the etcd servers, if it is not in the Secret `secretName`.'),
+    cert: secretValueSchema('tls.crt')
+      .optional()
+      .describe('The client certificate, if it is not in the Secret `secretName`.'),
+    key: secretValueSchema('tls.key').optional().describe('The private key of the client certificate.'),
   })
-  .meta(rules(['has(self.cert) == has(self.key)', 'cert and key belong together']));
+  .meta(rules(['cert and key must be set together', 'cert and key belong together']));
 
 export const etcdSchema = z
   .object({
     service: z
       .object({
         name: labelSchema.describe('The name of the Service.'),
-        port: z.int().min(1).max(65_535).default(2379).describe('Its port for clients.'),
+        port: z.int().min(1).max(65_535).default(2379).describe('The client port of the Service.'),
       })
       .optional()
       .describe('The Service of etcd in this namespace. It is reached as `<name>.<namespace>.svc`.'),
@@ -75,27 +84,29 @@ export const etcdSchema = z
       .max(16)
       .optional()
       .describe('Addresses of the members: host:port or http(s)://host:port.'),
-    tls: tlsSchema.optional().describe('Turns TLS on. Without any field, the public authorities are trusted.'),
-    auth: userSchema.optional().describe('A user who may read all keys.'),
+    tls: tlsSchema
+      .optional()
+      .describe('Enables TLS. If this object is empty, the public certificate authorities are trusted.'),
+    auth: userSchema.optional().describe('An etcd user with permission to read all keys.'),
     maintenanceAuth: userSchema
       .optional()
       .describe('A user with the role `root`, for snapshots, maintenance and tasks. Default: `auth`.'),
   })
-  .meta(rules([`${countOf('service', 'endpoints')} == 1`, 'name either service or endpoints']));
+  .meta(rules([`${countOf('service', 'endpoints')} == 1`, 'set either service or endpoints']));
 
 const keepSchema = (what: string) => z.int().min(0).max(1_000_000).optional().describe(what);
 
 const retentionSchema = z.object({
   pointInTimeWindow: durationSchema
     .optional()
-    .describe('Every revision younger than this, such as 7d, stays restorable.'),
-  keepWithin: durationSchema.optional().describe('Keeps every full younger than this, such as 4w.'),
-  keepLast: keepSchema('Keeps this number of the newest fulls.'),
-  keepHourly: keepSchema('Keeps the last full of this number of hours.'),
-  keepDaily: keepSchema('Keeps the last full of this number of days.'),
-  keepWeekly: keepSchema('Keeps the last full of this number of weeks.'),
-  keepMonthly: keepSchema('Keeps the last full of this number of months.'),
-  keepYearly: keepSchema('Keeps the last full of this number of years.'),
+    .describe('Keeps every revision of this period restorable, for example 7d.'),
+  keepWithin: durationSchema.optional().describe('Keeps every full snapshot of this period, for example 4w.'),
+  keepLast: keepSchema('The number of most recent full snapshots to keep.'),
+  keepHourly: keepSchema('The number of hours for which the last full snapshot of each hour is kept.'),
+  keepDaily: keepSchema('The number of days for which the last full snapshot of each day is kept.'),
+  keepWeekly: keepSchema('The number of weeks for which the last full snapshot of each week is kept.'),
+  keepMonthly: keepSchema('The number of months for which the last full snapshot of each month is kept.'),
+  keepYearly: keepSchema('The number of years for which the last full snapshot of each year is kept.'),
 });
 
 const maintenanceSchema = z.object({
@@ -103,20 +114,20 @@ const maintenanceSchema = z.object({
     .object({
       schedule: scheduleSchema
         .default(SPEC_DEFAULTS['defrag.schedule'])
-        .describe('When, in cron fields or as @weekly.'),
+        .describe('When to defragment, as a cron expression or a shortcut such as @weekly.'),
     })
     .optional()
-    .describe('Defragments one member after the other. Absent: never.'),
+    .describe('Defragments the members one at a time. Default: never.'),
   compaction: z
     .object({
-      keep: durationSchema.optional().describe('etcd keeps the history of this time, such as 1h.'),
+      keep: durationSchema.optional().describe('The period of history that etcd keeps, for example 1h.'),
       keepRevisions: revisionSchema
         .optional()
-        .describe('etcd keeps this number of revisions. With `keep`, the longer counts.'),
+        .describe('The number of revisions that etcd keeps. If `keep` is also set, the longer history is kept.'),
     })
-    .meta(rules([`${countOf('keep', 'keepRevisions')} > 0`, 'name keep or keepRevisions']))
+    .meta(rules([`${countOf('keep', 'keepRevisions')} > 0`, 'set keep or keepRevisions']))
     .optional()
-    .describe('Compacts history that is older and already in the store. Absent: never.'),
+    .describe('Compacts the older history of etcd once it has been backed up. Default: never.'),
 });
 
 export const storeNameSchema = z.object({
@@ -129,39 +140,54 @@ const specSchema = z.object({
   store: storeNameSchema
     .optional()
     .describe(
-      `The EtcdStore. Default: the one named \`default\` in the operator's namespace. Once backups exist, a change needs the annotation ${NEW_STORE}.`,
+      `The EtcdStore for the backups. Default: the EtcdStore \`default\` in the operator's namespace. Once backups exist, a change must be confirmed with the annotation ${NEW_STORE}.`,
     ),
   suspend: z
     .boolean()
     .optional()
-    .describe('Stops backups, maintenance, retention and tasks until it is unset. What is stored stays.'),
+    .describe('Pauses backups, maintenance, retention and tasks while it is true. Existing backups are kept.'),
   schedule: scheduleSchema
     .default('@daily')
-    .describe('When full snapshots are taken, in cron fields or as @daily. The first one is taken at once.'),
+    .describe(
+      'When to take full snapshots, as a cron expression or a shortcut such as @daily. The first full snapshot is taken immediately.',
+    ),
   deltaPeriod: durationSchema
     .default(SPEC_DEFAULTS['snapshots.deltaPeriodMs'])
-    .describe('How often changes are stored; `0s` stores only fulls.'),
+    .describe(
+      'How often changes are uploaded as a delta (an incremental backup). With `0s`, only full snapshots are taken.',
+    ),
   timezone: z.string().min(1).max(64).default('UTC').describe('The time zone of schedules and retention.'),
-  compression: z.enum(['none', 'gzip', 'zstd']).default('zstd').describe('How fulls and deltas are compressed.'),
+  compression: z
+    .enum(['none', 'gzip', 'zstd'])
+    .default('zstd')
+    .describe('How full snapshots and deltas are compressed.'),
   retention: retentionSchema
     .optional()
     .describe(
-      'Default: every revision since the oldest of 240 fulls, and that of a week at least. With `preset=recommended` in the chart, a new repository keeps 7 fulls and every revision of a week.',
+      'The retention policy. Default: keeps 240 full snapshots and every revision since the oldest of them, and at least one week of revisions. With `preset=recommended` in the chart, a new repository keeps 7 full snapshots and one week of revisions.',
     ),
-  maintenance: maintenanceSchema.optional().describe('What keeps the database of etcd small. Default: nothing.'),
+  maintenance: maintenanceSchema
+    .optional()
+    .describe('Compaction and defragmentation, which keep the database of etcd small. Default: neither runs.'),
   proof: z
     .object({
-      enabled: z.boolean().default(true).describe('Whether proofs run by themselves.'),
-      schedule: scheduleSchema.optional().describe('When, in cron fields or as @daily. Default: at 03:17.'),
+      enabled: z.boolean().default(true).describe('Whether test restores run automatically.'),
+      schedule: scheduleSchema
+        .optional()
+        .describe(
+          'When to run test restores, as a cron expression or a shortcut such as @daily. Default: daily at 03:17.',
+        ),
     })
     .optional()
-    .describe('When a restore is rehearsed and compared with etcd. Default: daily, and after the first fulls.'),
+    .describe(
+      'Scheduled test restores, whose result is compared with etcd. Default: daily, and after the first full snapshots.',
+    ),
   encryption: z
     .object({
       recipients: recipientsSchema.optional().describe('Public age keys, in addition to those of the store.'),
       identity: secretValueSchema('identity')
         .optional()
-        .describe('A private age key, with which proofs and tasks open the backups.'),
+        .describe('The private age key with which test restores and tasks decrypt the backups.'),
     })
     .optional()
     .describe('Encrypts the backups before they leave the pods.'),
@@ -172,13 +198,15 @@ const statusSchema = z.object({
   observedAt: timeSchema
     .optional()
     .describe(
-      'When the operator last confirmed this status. It does so every minute, and less often for over 60 backups.',
+      'When the operator last confirmed this status. This happens every minute, or less often if there are more than 60 EtcdBackups.',
     ),
-  store: z.string().optional().describe('The place that holds the backups. Absent: none was made yet.'),
+  store: z.string().optional().describe('The location of the backups. Absent until the first backup exists.'),
   cluster: z.string().optional().describe('The name of the repository, for `--cluster-name` and `restore.source`.'),
   restorable: z
     .object({
-      timeline: revisionSchema.describe('The timeline of the range. A new one begins when the history of etcd breaks.'),
+      timeline: revisionSchema.describe(
+        'The timeline of the range. A new timeline begins when the history of etcd diverges, for example after a restore.',
+      ),
       fromRevision: countSchema.describe('The oldest revision.'),
       toRevision: countSchema.describe('The newest revision.'),
       fromTime: timeSchema.optional().describe('The time of the oldest revision.'),
@@ -186,16 +214,20 @@ const statusSchema = z.object({
     })
     .optional()
     .describe('The newest range in which every revision can be restored.'),
-  provenRevision: countSchema.optional().describe('Up to here, a restore gave the hash that etcd had.'),
-  provenAt: timeSchema.optional().describe('When the last proof ended.'),
-  lag: z.string().optional().describe('The age of the oldest change that may not be stored. Absent: unknown.'),
-  lagRevisions: countSchema.optional().describe('Revisions of etcd that are not stored. Absent: unknown.'),
-  recoveryTime: z.string().optional().describe('How long the last rehearsed restore took. Absent: none was made.'),
-  lastFullAt: timeSchema.optional().describe('When the last full snapshot was stored.'),
+  provenRevision: countSchema
+    .optional()
+    .describe('The revision up to which a test restore matched the hash recorded from etcd.'),
+  provenAt: timeSchema.optional().describe('When the last test restore ended.'),
+  lag: z.string().optional().describe('The age of the oldest change that may not be uploaded yet. Absent if unknown.'),
+  lagRevisions: countSchema
+    .optional()
+    .describe('The number of revisions that are not uploaded yet. Absent if unknown.'),
+  recoveryTime: z.string().optional().describe('How long the last test restore took. Absent if none has run.'),
+  lastFullAt: timeSchema.optional().describe('When the last full snapshot was uploaded.'),
   conditions: conditionsSchema
     .optional()
     .describe(
-      'Accepted: this spec is in force. Ready: backups are current. Proven: the last proof succeeded. Healthy: neither etcd nor its backups have a problem.',
+      'Accepted: this spec is in effect. Ready: backups are current. Proven: the last test restore succeeded. Healthy: neither etcd nor its backups have a problem.',
     ),
 });
 
@@ -206,7 +238,8 @@ export type EtcdBackup = Resource<z.infer<typeof specSchema>, BackupStatus>;
 export const BACKUPS: Kind = {
   kind: 'EtcdBackup',
   plural: 'etcdbackups',
-  description: 'The continuous backup of one etcd. Deleting this resource ends it, and deletes no backup.',
+  description:
+    'The continuous backup of one etcd cluster. Deleting this resource stops the backup, and keeps the existing backups.',
   spec: specSchema,
   status: statusSchema,
   columns: [
@@ -223,7 +256,7 @@ export const BACKUPS: Kind = {
   ],
   laterColumns: [
     conditionColumn('Healthy', 'Healthy', 'status'),
-    // kubectl would show a date as an age, which no task takes as its moment.
+    // The column is a string, because kubectl would show a date as an age, which cannot be used as the point in time of a task.
     { name: 'From-Time', type: 'string', jsonPath: '.status.restorable.fromTime' },
     { name: 'To-Time', type: 'string', jsonPath: '.status.restorable.toTime' },
   ],

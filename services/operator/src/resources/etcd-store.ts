@@ -17,7 +17,7 @@ import {
 
 const specSchema = z
   .object({
-    provider: z.enum(REMOTE_PROVIDER_NAMES).describe('The kind of store.'),
+    provider: z.enum(REMOTE_PROVIDER_NAMES).describe('The object storage provider.'),
     bucket: textMatching(
       /^[A-Za-z0-9][A-Za-z0-9._-]+$/,
       255,
@@ -26,7 +26,7 @@ const specSchema = z
     prefix: textMatching(
       /^[A-Za-z0-9_=-][A-Za-z0-9._=-]*(\/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*\/?$/,
       512,
-      'write folders such as etcd/prod, of letters, digits and . _ = -, and begin none with a dot or a slash',
+      'write a path such as etcd/prod, using letters, digits and . _ = -; no folder may begin with a dot or a slash',
     )
       .optional()
       .describe('The folder in the bucket that contains the repositories.'),
@@ -36,24 +36,37 @@ const specSchema = z
       'write host:port or http(s)://host:port, without credentials',
     )
       .optional()
-      .describe("host:port or http(s)://host:port. Default: the provider's own."),
+      .describe(
+        "The address of the store, as host:port or http(s)://host:port. Default: the provider's standard endpoint.",
+      ),
     region: textMatching(/^[A-Za-z0-9-]{1,64}$/, 64, 'write a region such as eu-central-1')
       .optional()
       .describe('The region of the bucket.'),
     account: textMatching(/^[a-z0-9]{3,24}$/, 24, 'write 3 to 24 lower-case letters and digits')
       .optional()
-      .describe('ABS: the storage account. Default: that of the credentials.'),
+      .describe('For ABS only: the storage account. Default: the account in the credentials.'),
     forcePathStyle: z
       .boolean()
       .optional()
-      .describe('S3: name the bucket in the path and not in the host. Default: found out by a request.'),
+      .describe(
+        'For S3 only: puts the bucket name in the URL path instead of the host name. Default: detected automatically.',
+      ),
     sse: z
       .object({
-        mode: z.enum(['AES256', 'KMS']).describe("AES256: the store's own keys. KMS: its key service."),
-        kmsKeyId: z.string().min(1).max(2048).optional().describe("The key for KMS. Default: the provider's own."),
+        mode: z
+          .enum(['AES256', 'KMS'])
+          .describe("AES256 uses keys that the store manages. KMS uses the provider's key management service."),
+        kmsKeyId: z
+          .string()
+          .min(1)
+          .max(2048)
+          .optional()
+          .describe("The id of the KMS key. Default: the provider's default key."),
       })
       .optional()
-      .describe('Asks the store to encrypt objects at rest, with its own keys or its key service.'),
+      .describe(
+        'Enables server-side encryption of the objects at rest, with keys that the store manages or with a KMS key.',
+      ),
     credentials: z
       .object({
         secretName: secretNameSchema.optional(),
@@ -62,10 +75,14 @@ const specSchema = z
           .optional()
           .describe("Use the cloud identity of the services' pods. Only for stores in the operator's namespace."),
       })
-      .meta(rules([`${countOf('secretName', 'podIdentity')} == 1`, 'name either secretName or podIdentity']))
-      .describe('How the services sign in to the store.'),
+      .meta(rules([`${countOf('secretName', 'podIdentity')} == 1`, 'set either secretName or podIdentity']))
+      .describe('How the services authenticate to the store.'),
     encryption: z
-      .object({ recipients: recipientsSchema.describe('Public age keys. Each of them can open every backup.') })
+      .object({
+        recipients: recipientsSchema.describe(
+          'The public age keys to which backups are encrypted. Any one of their private keys can decrypt every backup.',
+        ),
+      })
       .optional()
       .describe('Encrypts all backups in this store before they leave the pods.'),
     allowedNamespaces: z
@@ -76,14 +93,16 @@ const specSchema = z
   })
   .meta(
     rules(
-      ["!has(self.forcePathStyle) || self.provider == 'S3'", 'forcePathStyle is a setting of S3'],
-      ["!has(self.account) || self.provider == 'ABS'", 'account is a setting of ABS'],
+      ['forcePathStyle is allowed only with the provider S3', 'forcePathStyle is a setting of S3'],
+      ['account is allowed only with the provider ABS', 'account is a setting of ABS'],
     ),
   );
 
 const statusSchema = z.object({
   observedGeneration: generationSchema,
-  observedAt: timeSchema.optional().describe('When the store was last checked, which is done every five minutes.'),
+  observedAt: timeSchema
+    .optional()
+    .describe('When the store was last checked. The operator checks it every five minutes.'),
   conditions: conditionsSchema.optional().describe('Ready: the operator could list the store with its credentials.'),
 });
 
@@ -94,7 +113,7 @@ export type EtcdStore = Resource<z.infer<typeof specSchema>, StoreStatus>;
 export const STORES: Kind = {
   kind: 'EtcdStore',
   plural: 'etcdstores',
-  description: 'A bucket for backups of etcd. Deleting this resource deletes no backup.',
+  description: 'A bucket for etcd backups. Deleting this resource keeps the backups in the bucket.',
   spec: specSchema,
   status: statusSchema,
   columns: [

@@ -17,7 +17,7 @@ import {
 } from './fields.ts';
 import { plannedSourceSchema, sourceShape } from './restore-source.ts';
 
-/** The annotation that approves a plan by its id. It is no field of the spec, so that the whole spec is immutable. */
+/** The annotation that approves a plan by its id. The approval is not a field of the spec, so that the whole spec can be immutable. */
 export const APPROVAL = `${GROUP}/approve`;
 
 export const TASK_TYPES = [
@@ -45,18 +45,24 @@ const pinIdSchema = textMatching(
 const MOMENTS = ['revision', 'time', 'beforeDelete', 'beforeDeletePrefix', 'pin'];
 const momentSchema = z
   .object({
-    revision: revisionSchema.optional().describe('This revision of etcd.'),
-    time: timeSchema.optional().describe('The last revision that is certain to be no later.'),
-    beforeDelete: keySchema.optional().describe('The last revision before the newest deletion of this key.'),
-    beforeDeletePrefix: keySchema.optional().describe('The same for keys with this prefix.'),
+    revision: revisionSchema.optional().describe('Selects this etcd revision.'),
+    time: timeSchema
+      .optional()
+      .describe('Selects the last revision that is known to have been written at or before this time.'),
+    beforeDelete: keySchema
+      .optional()
+      .describe('Selects the last revision before the most recent deletion of this key.'),
+    beforeDeletePrefix: keySchema
+      .optional()
+      .describe('Selects the last revision before the most recent deletion of keys with this prefix.'),
     pin: pinIdSchema
       .optional()
-      .describe('The revision of this pin, by its name, its id or the last eight digits of that.'),
-    timeline: revisionSchema.optional().describe('The timeline of the moment. Default: the newest one.'),
+      .describe('Selects the revision of a pin, given by its name, its id or the last eight digits of its id.'),
+    timeline: revisionSchema.optional().describe('The timeline of the point in time. Default: the newest timeline.'),
   })
   .meta(
     rules(
-      [`${countOf(...MOMENTS)} <= 1`, `name only one of ${MOMENTS.join(', ')}`],
+      [`${countOf(...MOMENTS)} <= 1`, `set only one of ${MOMENTS.join(', ')}`],
       ['!has(self.pin) || !has(self.timeline)', 'a pin has its own timeline; leave timeline out'],
     ),
   );
@@ -74,7 +80,7 @@ const selectionShape = {
 const SELECTING = ['keys', 'prefix', 'namespaces', 'kinds', 'names', 'selector'];
 const SELECT = 'select keys, a prefix, namespaces, kinds or names';
 
-// A task writes only to the etcd of its own backup, so it has no option that leads to another cluster.
+// A task writes only to the etcd of its own EtcdBackup, so the options that target another cluster are left out.
 const { kubeTarget: _kubeTarget, allowOtherCluster: _undeleteElsewhere, ...undeleteOptions } = undeleteOptionsShape;
 const { allowOtherCluster: _rollBackElsewhere, ...rollbackOptions } = rollbackOptionsShape;
 
@@ -95,7 +101,11 @@ const undeleteSchema = z
     ...selectionShape,
     deletion: deletionsShape.deletion,
     since: timeSchema.optional().describe(deletionsShape.since.description!),
-    from: momentSchema.optional().describe('Default: just before the newest deletion of what is selected.'),
+    from: momentSchema
+      .optional()
+      .describe(
+        'The point in time from which keys are restored. Default: just before the most recent deletion of the selected keys.',
+      ),
     ...undeleteOptions,
     accept: acceptSchema,
   })
@@ -104,37 +114,56 @@ const undeleteSchema = z
 const rollbackSchema = z
   .object({
     ...selectionShape,
-    release: z.string().min(1).max(253).optional().describe('Selects a Helm release of the one namespace.'),
-    to: momentSchema.describe('The moment to go back to.'),
+    release: z
+      .string()
+      .min(1)
+      .max(253)
+      .optional()
+      .describe('Selects a Helm release. Exactly one namespace must be selected.'),
+    to: momentSchema.describe('The point in time to roll back to.'),
     ...rollbackOptions,
     accept: acceptSchema,
   })
   .meta(
     rules(
       [`${countOf(...SELECTING)} > 0`, SELECT],
-      [MOMENTS.map((field) => `has(self.to.${field})`).join(' || '), 'name the moment in to'],
+      [MOMENTS.map((field) => `has(self.to.${field})`).join(' || '), 'set the point in time in the field to'],
     ),
   );
 
 const textsSchema = z.record(z.string(), z.string());
-/** The API server checks these when the Job is created, which is before etcd is stopped. */
+/** A pod field that is passed through unchecked. The API server validates it when the Job is created, which is before etcd is stopped. */
 const podFieldSchema = z.object({}).meta({ 'x-kubernetes-preserve-unknown-fields': true });
 const amountsSchema = z.record(z.string(), z.unknown().meta({ 'x-kubernetes-int-or-string': true }));
 
 const jobsSchema = z.object({
   resources: z
     .object({
-      requests: amountsSchema.optional().describe('What each Job reserves, such as `cpu: 100m`.'),
-      limits: amountsSchema.optional().describe('What each Job may use, such as `memory: 1Gi`.'),
+      requests: amountsSchema.optional().describe('The resource requests of each Job, such as `cpu: 100m`.'),
+      limits: amountsSchema.optional().describe('The resource limits of each Job, such as `memory: 1Gi`.'),
     })
     .optional()
-    .describe('Replaces the default, which requests 100m of CPU and 128Mi, and is limited to 2 CPUs and 1Gi.'),
-  nodeSelector: textsSchema.optional().describe("As in a pod. Default: that of etcd's pods."),
-  tolerations: z.array(podFieldSchema).max(100).optional().describe("As in a pod. Default: those of etcd's pods."),
-  affinity: podFieldSchema.optional().describe("As in a pod. Default: the node affinity of etcd's pods."),
-  priorityClassName: objectNameSchema.optional().describe("As in a pod. Default: that of etcd's pods."),
-  podLabels: textsSchema.optional().describe('Further labels, such as those that a network policy selects.'),
-  podAnnotations: textsSchema.optional().describe('Annotations, such as one that keeps a sidecar out.'),
+    .describe('The resources of each Job. Default: requests of 100m CPU and 128Mi, and limits of 2 CPUs and 1Gi.'),
+  nodeSelector: textsSchema
+    .optional()
+    .describe("The node selector of the Jobs' pods. Default: the same as for etcd's pods."),
+  tolerations: z
+    .array(podFieldSchema)
+    .max(100)
+    .optional()
+    .describe("The tolerations of the Jobs' pods. Default: the same as for etcd's pods."),
+  affinity: podFieldSchema
+    .optional()
+    .describe("The affinity of the Jobs' pods. Default: the node affinity of etcd's pods."),
+  priorityClassName: objectNameSchema
+    .optional()
+    .describe("The priority class of the Jobs' pods. Default: the same as for etcd's pods."),
+  podLabels: textsSchema
+    .optional()
+    .describe("Additional labels for the Jobs' pods, such as labels that a network policy selects."),
+  podAnnotations: textsSchema
+    .optional()
+    .describe("Annotations for the Jobs' pods, for example to disable sidecar injection."),
 });
 
 const restoreSchema = z.object({
@@ -143,38 +172,48 @@ const restoreSchema = z.object({
   to: momentSchema
     .optional()
     .describe(
-      'Default: the newest state, or the lost one while the EtcdBackup reports that etcd started without its data.',
+      'The point in time to restore. Default: the latest state. While the EtcdBackup reports that etcd started without its data, the default is the state before that loss.',
     ),
   allowOtherCluster: z
     .boolean()
     .optional()
-    .describe('Replaces the data of the StatefulSet although it is not the etcd that the backup is taken from.'),
+    .describe(
+      'Allows replacing the data of a StatefulSet that is not the etcd cluster from which the backup is taken.',
+    ),
   keepPassword: z
     .boolean()
     .optional()
     .describe(
-      'true: the users that the EtcdBackup or restore.etcd names keep the passwords of its Secrets. false: they get those of the restored state. Default: the same, and the summary of the plan warns if they differ.',
+      'If true, the users named in the EtcdBackup or in restore.etcd keep the passwords from their Secrets. If false, they get the passwords of the restored state. Default: like false, but the summary of the plan warns if the passwords differ.',
     ),
-  jobs: jobsSchema.optional().describe('The resources and the placement of the Jobs that write the volumes.'),
+  jobs: jobsSchema.optional().describe('The resources and scheduling of the Jobs that write to the volumes.'),
   replicas: z
     .int()
     .min(1)
     .max(9)
     .optional()
-    .describe('The number of members. Default: the replicas of the StatefulSet, or at 0 its `--initial-cluster`.'),
-  container: labelSchema.optional().describe('Default: the only container, or the one named `etcd`.'),
+    .describe(
+      'The number of members. Default: the replicas of the StatefulSet or, if it is scaled to 0, the members in its `--initial-cluster`.',
+    ),
+  container: labelSchema
+    .optional()
+    .describe('The container that runs etcd. Default: the only container, or the container named `etcd`.'),
   dataDir: textMatching(/^\//, 1024, 'write an absolute path')
     .optional()
-    .describe("etcd's data directory in its container. Default: from its flags or variables."),
+    .describe("etcd's data directory in its container. Default: read from etcd's flags or environment variables."),
   memberName: z
     .string()
     .min(1)
     .max(253)
     .optional()
-    .describe('The name of a member; `{pod}` is that of its pod. Default: from its flags or variables.'),
+    .describe(
+      "The name of each member, where `{pod}` stands for the name of its pod. Default: read from etcd's flags or environment variables.",
+    ),
   peerUrl: textMatching(/^https?:\/\/[^\s,=]+$/, 1024, 'write one URL such as https://{pod}.etcd:2380')
     .optional()
-    .describe('Where the other members reach a member, with `{pod}`. Default: from its flags or variables.'),
+    .describe(
+      "The peer URL of each member, where `{pod}` stands for the name of its pod. Default: read from etcd's flags or environment variables.",
+    ),
 });
 
 const volumeOptionsSchema = restoreSchema.pick({
@@ -205,12 +244,14 @@ const removeOldDataSchema = z.object({
     .min(1)
     .max(40)
     .optional()
-    .describe('Only the folders with these names. Default: all that restores and replacements have left.'),
+    .describe(
+      'Removes only the folders with these names. Default: all folders that restores and member replacements have left behind.',
+    ),
   replicas: restoreSchema.shape.replicas,
   ...volumeOptionsSchema.shape,
 });
 
-/** As for the same fields of a Job. */
+/** The largest number of seconds, which is the same as for these fields in a Job. */
 const SECONDS_MAX = 2 ** 31 - 1;
 
 const specSchema = z
@@ -218,7 +259,7 @@ const specSchema = z
     backupName: objectNameSchema
       .optional()
       .describe(
-        'The EtcdBackup in this namespace. With restore.source or removeOldData, it is that of the StatefulSet, and is left out if there is none.',
+        'The name of an EtcdBackup in this namespace. With restore.source or removeOldData, name the EtcdBackup of the StatefulSet itself, or omit this field if it has none.',
       ),
     snapshot: z.object({}).optional().describe('Takes a full snapshot now.'),
     pin: z
@@ -228,27 +269,31 @@ const specSchema = z
           .min(1)
           .max(63)
           .optional()
-          .describe('A word by which other tasks and commands name this moment.'),
-        reason: z.string().min(1).max(500).describe('For those who find the pin later.'),
-        at: momentSchema.optional().describe('Default: the present.'),
+          .describe('A name by which other tasks and commands can refer to this point in time.'),
+        reason: z.string().min(1).max(500).describe('Why the pin was created, for anyone who finds it later.'),
+        at: momentSchema.optional().describe('The point in time to pin. Default: now.'),
         until: timeSchema.optional().describe('When the pin expires. Default: never.'),
       })
       .optional()
-      .describe('Keeps a moment, whatever the retention says.'),
+      .describe('Keeps a point in time restorable, regardless of the retention policy.'),
     prove: z
-      .object({ all: z.boolean().optional().describe('Proves all backups, and not only the newest chains.') })
+      .object({ all: z.boolean().optional().describe('Tests all backups instead of only the newest backup chains.') })
       .optional()
-      .describe('Rebuilds what a restore would build, and compares it with the hashes of etcd.'),
+      .describe('Runs a test restore, and compares the result with the hashes recorded from etcd.'),
     undelete: undeleteSchema.optional().describe('Writes deleted keys back into the running etcd.'),
-    rollback: rollbackSchema.optional().describe('Makes a part of the running etcd equal to a past moment.'),
+    rollback: rollbackSchema.optional().describe('Rolls selected keys of the running etcd back to a point in time.'),
     restore: restoreSchema.optional().describe('Stops a StatefulSet, and replaces the data of all its members.'),
     replaceMember: replaceMemberSchema
       .optional()
-      .describe('Lets one lost or damaged member join again with the data of the others, which keep serving.'),
+      .describe(
+        'Replaces one lost or damaged member. The new member copies its data from the other members, which keep serving.',
+      ),
     unpin: z
-      .object({ pin: pinIdSchema.describe('The pin that the status of the EtcdBackup names.') })
+      .object({ pin: pinIdSchema.describe('The pin that is shown in the status of the EtcdBackup.') })
       .optional()
-      .describe('Accepts a loss or a deletion: releases the pin of the state before it, which ends its alarm.'),
+      .describe(
+        'Accepts a data loss or a deletion. This releases the pin that protects the earlier state, and clears the alarm.',
+      ),
     removeOldData: removeOldDataSchema
       .optional()
       .describe(
@@ -260,28 +305,30 @@ const specSchema = z
       .max(SECONDS_MAX)
       .optional()
       .describe(
-        'The task fails this long after its creation, also while it waits for an approval. A write that has begun is completed. Default: never.',
+        'The task fails this many seconds after its creation, even if it is still waiting for approval. A write that has already begun is completed. Default: no deadline.',
       ),
     ttlSecondsAfterFinished: z
       .int()
       .min(0)
       .max(SECONDS_MAX)
       .optional()
-      .describe('The task is deleted this long after its end. Its pins and backups stay. Default: never.'),
+      .describe(
+        'The task is deleted this many seconds after it has finished. Its pins and backups are kept. Default: never.',
+      ),
   })
   .meta(
     rules(
       [
         `${countOf(...TASK_TYPES)} == 1`,
-        `name exactly one of ${TASK_TYPES.join(', ')}; one without fields is written as snapshot: {}`,
+        `set exactly one of ${TASK_TYPES.join(', ')}; write a type without fields as snapshot: {}`,
       ],
       [
         'has(self.backupName) || has(self.removeOldData) || (has(self.restore) && has(self.restore.source))',
-        'name the EtcdBackup in backupName; only removeOldData and a restore with a source need none',
+        'set backupName to an EtcdBackup; it is optional only for removeOldData and for a restore with a source',
       ],
       [
         '!has(self.backupName) || !has(self.restore) || !has(self.restore.etcd)',
-        'the EtcdBackup in backupName says how etcd is reached; leave restore.etcd out',
+        'omit restore.etcd, because the EtcdBackup in backupName defines how to connect to etcd',
       ],
       ['self == oldSelf', 'a task cannot be changed; create another one'],
     ),
@@ -289,17 +336,17 @@ const specSchema = z
 
 const placeSchema = z.object({
   path: z.string().describe("The directory in etcd's container."),
-  claim: z.string().describe('The PersistentVolumeClaim that holds it.'),
+  claim: z.string().describe('The PersistentVolumeClaim that contains the directory.'),
   mountPath: z.string().describe("Where etcd's container mounts that claim."),
-  subPath: z.string().optional().describe('The folder of the volume that is mounted there.'),
+  subPath: z.string().optional().describe('The folder of the volume that is mounted at mountPath.'),
 });
 
 const memberSchema = z.object({
   pod: z.string().describe('The pod that runs the member.'),
   name: z.string().describe('The name of the member in etcd.'),
-  peerUrls: z.array(z.string()).describe('Where the other members reach it.'),
-  data: placeSchema.describe('Its data directory.'),
-  wal: placeSchema.optional().describe('The directory of its log, if that is apart.'),
+  peerUrls: z.array(z.string()).describe('The peer URLs of the member.'),
+  data: placeSchema.describe('The data directory of the member.'),
+  wal: placeSchema.optional().describe('The WAL directory of the member, if it is separate from the data directory.'),
 });
 export type PlannedMember = z.infer<typeof memberSchema>;
 export type VolumePlace = z.infer<typeof placeSchema>;
@@ -307,10 +354,15 @@ export type VolumePlace = z.infer<typeof placeSchema>;
 const planSchema = z.object({
   id: z.string().describe(`The value of the annotation ${APPROVAL} that approves this plan.`),
   summary: z.string().describe('The plan in a few sentences.'),
-  timeline: revisionSchema.optional().describe('The timeline of the moment.'),
+  timeline: revisionSchema.optional().describe('The timeline of the target revision.'),
   revision: countSchema.optional().describe('The revision that the task goes back to.'),
-  source: plannedSourceSchema.optional().describe('The repository of restore.source. The approval holds only for it.'),
-  changes: z.array(z.string()).optional().describe('What will be done; of keys, the first 50. Never a value.'),
+  source: plannedSourceSchema
+    .optional()
+    .describe('The repository of restore.source. The approval is valid only for this repository.'),
+  changes: z
+    .array(z.string())
+    .optional()
+    .describe('The changes that the task will make. At most 50 keys are listed, and values are never shown.'),
   warnings: z.array(z.string()).optional().describe('What to consider before the approval.'),
   pauseFirst: z.array(z.string()).optional().describe('What must be paused before the approval.'),
   confirmation: z.string().optional().describe('Identifies the plan for the restorer.'),
@@ -318,17 +370,23 @@ const planSchema = z.object({
     .enum(['SameCluster', 'OtherCluster', 'Unknown'])
     .optional()
     .describe('Whether the StatefulSet is the etcd that the backup is taken from.'),
-  statefulSetUid: z.string().optional().describe('Identifies the StatefulSet that was planned for.'),
-  wasStopped: z.boolean().optional().describe('Whether it was scaled to 0 before the task.'),
-  clusterToken: z.string().optional().describe('The token from which the ids of the restored cluster are made.'),
+  statefulSetUid: z.string().optional().describe('The uid of the StatefulSet for which the plan was made.'),
+  wasStopped: z.boolean().optional().describe('Whether the StatefulSet was scaled to 0 before the task.'),
+  clusterToken: z
+    .string()
+    .optional()
+    .describe('The initial cluster token, from which the ids of the restored cluster are derived.'),
   members: z.array(memberSchema).optional().describe('The members that are restored or replaced.'),
   keptPasswords: z.array(z.string()).optional().describe('The users who keep the passwords of the Secrets.'),
-  locksOut: z.boolean().optional().describe('Whether the restored state has other passwords than the Secrets.'),
+  locksOut: z
+    .boolean()
+    .optional()
+    .describe('Whether the passwords in the restored state differ from the passwords in the Secrets.'),
   findings: z
     .array(
       z.object({
-        id: z.string().describe('Such as encryptionKeysMissing.'),
-        message: z.string().describe('Its entry in warnings.'),
+        id: z.string().describe('The id of the warning, such as encryptionKeysMissing.'),
+        message: z.string().describe('The text of the warning, as it appears in warnings.'),
       }),
     )
     .optional()
@@ -336,28 +394,28 @@ const planSchema = z.object({
   v2Keys: z
     .array(z.string())
     .optional()
-    .describe('The first names of the v2 API, which a restore drops. Empty if they are unknown.'),
+    .describe("The first key names in etcd's v2 store, which a restore drops. Empty if the names are unknown."),
   steps: z.array(z.string()).optional().describe('The steps of a replacement, such as remove, add, start and promote.'),
   alsoRemoved: z.array(z.string()).optional().describe('Other lost members that a replacement removes.'),
-  databaseBytes: countSchema.optional().describe('The expected size of the new database. Absent: unknown.'),
+  databaseBytes: countSchema.optional().describe('The expected size of the new database. Absent if unknown.'),
   volumes: z
     .array(
       z.object({
         claim: z.string().describe('The PersistentVolumeClaim.'),
         neededBytes: countSchema
           .optional()
-          .describe("The free space for the new data and etcd's log. Absent: unknown."),
-        capacityBytes: countSchema.optional().describe('The size that the claim reports. Absent: unknown.'),
+          .describe("The free disk space needed for the new data and etcd's WAL. Absent if unknown."),
+        capacityBytes: countSchema.optional().describe('The capacity that the claim reports. Absent if unknown.'),
       }),
     )
     .optional()
-    .describe('The room that a restore or a replacement needs beside the old data.'),
+    .describe('The free disk space that a restore or a replacement needs in addition to the old data.'),
   folders: z
     .array(
       z.object({
         pod: z.string().describe('The pod whose volumes hold the folder.'),
-        name: z.string().describe('Its name in the data directory, and in that of the log.'),
-        bytes: countSchema.describe('The space that it takes.'),
+        name: z.string().describe('The name of the folder in the data directory and in the WAL directory.'),
+        bytes: countSchema.describe('The disk space that the folder uses.'),
       }),
     )
     .optional()
@@ -368,41 +426,45 @@ export type TaskPlan = z.infer<typeof planSchema>;
 export const RESTORE_STEPS = ['Probe', 'Save', 'Stop', 'Fill', 'Swap', 'Start', 'Check', 'Undo'] as const;
 
 const statusSchema = z.object({
-  type: z.enum(TASK_TYPES).optional().describe('Which kind of task the spec names.'),
+  type: z.enum(TASK_TYPES).optional().describe('The type of the task, as set in the spec.'),
   phase: z
     .enum(['Pending', 'AwaitingApproval', 'Running', 'Succeeded', 'Failed'])
     .optional()
-    .describe('How far the task is.'),
-  message: z.string().optional().describe('What it does or waits for, or how it ended.'),
-  plan: planSchema.optional().describe('What a task that writes will do when it is approved.'),
+    .describe('The phase of the task.'),
+  message: z.string().optional().describe('What the task is doing or waiting for, or how it ended.'),
+  plan: planSchema.optional().describe('The changes that the task will make once it is approved.'),
   step: z
     .enum([...RESTORE_STEPS, 'Add'])
     .optional()
-    .describe('The step of a restore or a replacement. It continues here after an interruption.'),
-  stepStartedAt: timeSchema.optional().describe('When that step began.'),
-  failure: z.string().optional().describe('Why a restore or a replacement is being given up.'),
-  progress: z.string().optional().describe('How much of the present step is done.'),
-  raisedRevision: revisionSchema.optional().describe('The revision with which the restored etcd starts.'),
+    .describe(
+      'The current step of a restore or a replacement. After an interruption, the task continues with this step.',
+    ),
+  stepStartedAt: timeSchema.optional().describe('When the current step began.'),
+  failure: z.string().optional().describe('Why a restore or a replacement is being aborted.'),
+  progress: z.string().optional().describe('The progress of the current step.'),
+  raisedRevision: revisionSchema.optional().describe('The bumped revision with which the restored etcd starts.'),
   joining: z
     .object({
-      memberId: z.string().describe('Its id, in hexadecimal.'),
+      memberId: z.string().describe('The id of the member, in hexadecimal.'),
       clusterId: z.string().describe('The id of its cluster.'),
     })
     .optional()
     .describe('The member that a replacement has added.'),
   result: z
     .object({
-      timeline: revisionSchema.optional().describe('The timeline of that revision.'),
-      revision: countSchema.optional().describe('The revision that was stored, pinned, proven or restored.'),
+      timeline: revisionSchema.optional().describe('The timeline of the revision.'),
+      revision: countSchema.optional().describe('The revision that was backed up, pinned, verified or restored.'),
       pin: z.string().optional().describe('The id of the pin that the task made.'),
       keys: countSchema.optional().describe('The number of keys that were written or deleted.'),
-      freeBytes: countSchema.optional().describe('What the fullest restored volume has left once etcd has started.'),
+      freeBytes: countSchema
+        .optional()
+        .describe('The free disk space on the fullest restored volume after etcd has started.'),
     })
     .optional()
-    .describe('What the task has made.'),
+    .describe('The result of the task.'),
   startedAt: timeSchema.optional().describe('When the work began, after any approval.'),
   finishedAt: timeSchema.optional().describe('When the task ended.'),
-  conditions: conditionsSchema.optional().describe('Planned, Complete and Failed.'),
+  conditions: conditionsSchema.optional().describe('The conditions Planned, Complete and Failed.'),
 });
 
 export type TaskStatus = z.infer<typeof statusSchema>;
@@ -423,7 +485,8 @@ export function volumeOptionsOf({ restore, replaceMember, removeOldData }: TaskS
 export const TASKS: Kind = {
   kind: 'EtcdTask',
   plural: 'etcdtasks',
-  description: 'Something that is done once with an EtcdBackup. A task that writes to etcd waits for an approval.',
+  description:
+    'A one-time operation on an EtcdBackup, such as a snapshot or a restore. A task that writes to etcd waits for approval.',
   spec: specSchema,
   status: statusSchema,
   columns: [

@@ -14,7 +14,10 @@ export function countOf(...fields: readonly string[]): string {
   return `(${fields.map((field) => `(has(self.${field}) ? 1 : 0)`).join(' + ')})`;
 }
 
-/** A text that matches a pattern. The pattern becomes a rule, because the API server would answer a mismatch with the bare expression. */
+/**
+ * A string that must match a pattern. The pattern becomes a CEL rule with a message, because the API server would otherwise report only the
+ * regular expression.
+ */
 export function textMatching(pattern: RegExp, lengthMax: number, message: string) {
   return z
     .string()
@@ -42,7 +45,7 @@ const secretKeySchema = textMatching(
   'write a key of letters, digits, dashes, underscores and dots',
 );
 
-/** A reference has no namespace: a resource can use only the Secrets beside it. */
+/** The name of a Secret. It has no namespace, because a resource can use only the Secrets in its own namespace. */
 export const secretNameSchema = objectNameSchema.describe('A Secret in the namespace of this resource.');
 
 export function secretValueSchema(usualKey: string) {
@@ -62,7 +65,9 @@ export const timeSchema = z.iso.datetime({ offset: true });
 export const countSchema = z.int().min(0);
 export const revisionSchema = z.int().min(1);
 
-export const generationSchema = countSchema.optional().describe('The generation of the spec that this describes.');
+export const generationSchema = countSchema
+  .optional()
+  .describe('The generation of the spec that this status describes.');
 
 export const recipientsSchema = z
   .array(textMatching(/^age1[0-9a-z]+$/, 4096, 'write a public age key, which begins with age1'))
@@ -70,10 +75,10 @@ export const recipientsSchema = z
   .max(10);
 
 const conditionSchema = z.object({
-  type: z.string().describe('What the condition is about.'),
-  status: z.enum(['True', 'False', 'Unknown']).describe('Whether it holds.'),
-  reason: z.string().describe('The cause in one word, for programs.'),
-  message: z.string().describe('The cause, for people.'),
+  type: z.string().describe('The type of the condition.'),
+  status: z.enum(['True', 'False', 'Unknown']).describe('Whether the condition is met.'),
+  reason: z.string().describe('A machine-readable reason for the status, in one word.'),
+  message: z.string().describe('A human-readable explanation of the status.'),
   lastTransitionTime: timeSchema.describe('When the status last changed.'),
   observedGeneration: generationSchema,
 });
@@ -111,7 +116,7 @@ export interface Column {
   name: string;
   type: 'string' | 'integer' | 'date';
   jsonPath: string;
-  /** 1: only with `-o wide`. */
+  /** With priority 1, kubectl shows the column only with `-o wide`. */
   priority?: 1;
 }
 
@@ -123,7 +128,7 @@ export interface Kind {
   spec: z.ZodType;
   status: z.ZodType;
   columns: readonly Column[];
-  /** These follow the age and the wide columns, because scripts count the columns of earlier releases. */
+  /** Columns that come after the age and the wide columns, because scripts rely on the column positions of earlier releases. */
   laterColumns?: readonly Column[];
 }
 
@@ -134,7 +139,7 @@ export function conditionColumn(name: string, type: string, field: 'status' | 'r
 /** The column that shows the age of a status. While the operator is down, the other columns keep their last values. */
 export const OBSERVED_COLUMN: Column = { name: 'Observed', type: 'date', jsonPath: '.status.observedAt' };
 
-/** Path of a collection in one namespace, or without one in all. */
+/** Returns the API path of a collection in one namespace, or in all namespaces if none is given. */
 export function collectionPath(apiVersion: string, plural: string, namespace: string | undefined): string {
   return `/apis/${apiVersion}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${plural}`;
 }

@@ -11,22 +11,26 @@ export const sourceShape = {
         .min(1)
         .max(200)
         .describe(
-          'Its name: `<namespace>_<name>` of the EtcdBackup that wrote it, or the `--cluster-name` of a daemon.',
+          'The name of the repository: `<namespace>_<name>` of the EtcdBackup that wrote it, or the `--cluster-name` of a daemon.',
         ),
       store: storeNameSchema
         .optional()
         .describe(
-          "The EtcdStore that holds it. One of another namespace opens only the repositories of this namespace. Default: the one named `default` in the operator's namespace.",
+          "The EtcdStore that contains the repository. An EtcdStore in another namespace gives access only to the repositories of this namespace. Default: the EtcdStore `default` in the operator's namespace.",
         ),
       identity: secretValueSchema('identity')
         .optional()
-        .describe('The private age key of encrypted backups. Default: that of the EtcdBackup in backupName.'),
+        .describe('The private age key for encrypted backups. Default: the key of the EtcdBackup in backupName.'),
     })
     .optional()
-    .describe('The repository to restore from, which is only read. Default: that of the EtcdBackup.'),
+    .describe(
+      'The repository to restore from. The task never writes to it. Default: the repository of the EtcdBackup.',
+    ),
   etcd: z
     .object({
-      service: etcdSchema.shape.service.describe('A Service that selects its pods. Default: the pods themselves.'),
+      service: etcdSchema.shape.service.describe(
+        'A Service that selects the pods of the restored etcd. Default: the task connects to the pods directly.',
+      ),
       tls: etcdSchema.shape.tls,
       auth: etcdSchema.shape.auth.describe('A user of the restored state with the role `root`.'),
     })
@@ -35,9 +39,9 @@ export const sourceShape = {
 };
 
 export const plannedSourceSchema = z.object({
-  store: z.string().describe('The place that holds it.'),
-  repository: z.string().describe('Its name.'),
+  store: z.string().describe('The location of the store that contains the repository.'),
+  repository: z.string().describe('The name of the repository.'),
   clusterId: z.string().describe('The id of the etcd that the restored state was taken from.'),
-  newestRevision: countSchema.describe('The revision at which its backups ended when the plan was made.'),
-  newestTime: timeSchema.optional().describe('The time of that revision. Absent: unknown.'),
+  newestRevision: countSchema.describe('The newest revision in the repository when the plan was made.'),
+  newestTime: timeSchema.optional().describe('The time of the newest revision. Absent if unknown.'),
 });

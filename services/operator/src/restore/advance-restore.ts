@@ -36,11 +36,14 @@ type Step = (typeof RESTORE_STEPS)[number];
 
 const POLL_MS = 1_000;
 const PIN_MS = 30 * 86_400_000;
-/** A pod on a node that is gone never ends by itself. */
+/** Timeout for stopping the members. A pod on a lost node never terminates by itself. */
 const STOP_MS_MAX = 10 * 60_000;
-/** The limit is as long as that of `verify --boot`, because etcd reads all rows before it serves. */
+/**
+ * Timeout for the check of the restored etcd. It is as long as that of `verify --boot`, because etcd reads all rows before it serves
+ * requests.
+ */
 const CHECK_MS_MAX = 30 * 60_000;
-/** Members that cannot be reached from here may only be starting. */
+/** How long to wait for members that the operator cannot reach, because they may still be starting. */
 const UNREACHED_MS_MAX = 30_000;
 const SWAP_AGAIN_MS = 15_000;
 /** Time for a Job's pod to be scheduled, get its volumes and pull its image. */
@@ -49,10 +52,10 @@ const JOB_START_MS_MAX = 5 * 60_000;
 const START_MS_MAX = 60_000;
 /** Time for the old members to serve again. Bitnami's chart runs its first readiness probe after a minute. */
 const RETURN_MS_MAX = 150_000;
-const PROBING = 'Trying whether the Jobs run and reach the backups.';
-const FILLING = 'etcd is stopped. Filling the volumes.';
+const PROBING = 'Checking that the Jobs can run and read the backups.';
+const FILLING = 'etcd is stopped. Restoring the data to the volumes.';
 const NOT_STOPPED = 'This task has not stopped etcd, and its data is unchanged.';
-const JOBS_REMEDY = 'restore.jobs sets the resources and the placement of the Jobs.';
+const JOBS_REMEDY = 'Use restore.jobs to set the resources and scheduling of the Jobs.';
 
 const STEPS: Record<Step, Advance> = {
   Probe: probe,
@@ -68,12 +71,12 @@ const STEPS: Record<Step, Advance> = {
 /**
  * Reconciles a `restore` task, and returns the delay until the next reconciliation. The current step is recorded in the task's status.
  *
- * Probe tests that Jobs can run and read the backups. Save checks the room, and pins the target revision against retention. Stop scales the
- * StatefulSet to 0. Fill restores each volume beside its old data, and Swap moves the restored data into place. Start and Check bring etcd
- * back.
+ * Probe tests that Jobs can run and read the backups. Save checks the free disk space, and pins the target revision so that retention keeps
+ * it. Stop scales the StatefulSet to 0. Fill restores each volume next to its old data, and Swap moves the restored data into place. Start
+ * and Check bring etcd back.
  *
- * A failure or cancellation in Stop or Fill leads to Undo, which removes the new data and starts the old etcd again. From Swap on,
- * the restore is always completed.
+ * A failure or cancellation in Stop or Fill leads to Undo, which removes the new data and starts the old etcd again. From Swap on, the
+ * restore is always completed.
  */
 export async function advanceRestore(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending' } = run.status;
@@ -107,7 +110,7 @@ async function begin(run: TaskRun): Promise<number | undefined> {
   const ofSource = hasSource(run) ? await findApprovedState(run) : undefined;
   if (hasSource(run) && ofSource === undefined) return await planAgain(run, 'The source');
   if (run.task.spec.restore!.keepPassword === true) {
-    // The backup may name other users since the plan.
+    // The users in the EtcdBackup may have changed since the plan was made.
     const { timeline = 1, revision = 1 } = run.status.plan ?? {};
     const { full } = ofSource ?? (await planMoment(run, { timeline, revision }));
     const { lockout, isRefused } = await checkPasswords(run, full);
@@ -120,26 +123,26 @@ async function begin(run: TaskRun): Promise<number | undefined> {
   return 0;
 }
 
-/** Finds out what would keep the Jobs from running, or the members from coming back, while etcd still serves. */
+/** Checks, while etcd is still running, that the Jobs can run and that the members' pods can be recreated. */
 async function probe(run: TaskRun): Promise<number> {
   const set = await findStatefulSet(run);
-  // For another StatefulSet than the planned one, the next step makes a new plan.
+  // If the StatefulSet was replaced since the plan was made, the next step makes a new plan.
   if (set !== undefined && set.metadata.uid === run.status.plan?.statefulSetUid) {
     const refusal = set.spec.replicas === 0 ? undefined : await podsOf(run, set).refusal();
     if (refusal !== undefined) {
       throw new TaskFailure(
-        `The pods of ${set.metadata.name} could not be created again: ${refusal} Correct the StatefulSet, or scale it to 0 yourself to restore it nevertheless.`,
+        `The pods of ${set.metadata.name} could not be created again: ${refusal} Correct the StatefulSet, or scale it to 0 yourself to restore it anyway.`,
       );
     }
     const jobs = await new VolumeJobs(run).ensure('probe', set);
     if (jobs.heldUp?.isRefused === true) throw new TaskFailure(`${jobs.heldUp.why} ${JOBS_REMEDY}`);
     if (!(await areDone(run, jobs, PROBING))) return POLL_MS;
   }
-  const then = hasSource(run) ? 'checking the source' : 'pinning the moment';
+  const then = hasSource(run) ? 'pinning the point in time' : 'pinning the moment';
   return await goTo(run, 'Save', { message: `Measuring the volumes, and ${then}.` });
 }
 
-/** Shows how far the Jobs of a step are, and what holds them up. @throws TaskFailure */
+/** Shows the progress of a step's Jobs and what blocks them. Returns whether all have completed. @throws TaskFailure */
 async function areDone(run: TaskRun, jobs: JobsState, doing: string): Promise<boolean> {
   const { done, isRunning, failed, heldUp } = jobs;
   if (failed !== undefined) throw new TaskFailure(describeFailedJob(run, failed));
@@ -175,7 +178,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
 
 async function planAgain(run: TaskRun, what: string): Promise<undefined> {
   await new VolumeJobs(run).removeStep('measure');
-  const why = `${what} has changed since the approved plan was made, so this is a new one. `;
+  const why = `${what} has changed since the plan was approved, so this is a new plan. `;
   return await run.propose(await planRestore(run), why);
 }
 
@@ -184,8 +187,8 @@ function hasSource({ task }: TaskRun): boolean {
 }
 
 /**
- * Checks again whether the StatefulSet runs another cluster. The EtcdBackup may have changed since the plan, and plans of 0.3 did not
- * check.
+ * Checks again whether the StatefulSet runs another cluster. The EtcdBackup may have changed since the plan was made, and version 0.3 did
+ * not check this in its plans.
  */
 async function isUnplannedOther(run: TaskRun, set: StatefulSet): Promise<boolean> {
   const { target, members = [] } = run.status.plan ?? {};
@@ -203,7 +206,8 @@ async function stop(run: TaskRun): Promise<number> {
     await run.showProgress(`Stop: ${pods.length} left`);
     return POLL_MS;
   }
-  // Only now is the highest revision known that clients may have seen. All members must get the same one, so it is recorded.
+  // The highest revision that clients may have seen is known only once etcd has stopped. The bumped revision is recorded, because all
+  // members must get the same value.
   const raisedRevision = await (hasSource(run) ? raiseAboveBoth : raiseAboveBackup)(run);
   const last = savesReplacedState(run) ? await pinLastState(run) : undefined;
   return await goTo(run, 'Fill', {
@@ -217,7 +221,7 @@ async function raiseAboveBackup(run: TaskRun): Promise<number> {
   await storeWaitingChanges(run);
   const { timeline = 1, revision = 1 } = run.status.plan ?? {};
   const { bumped } = await planMoment(run, { timeline, revision, safeBump: true });
-  if (bumped === undefined) throw new TaskFailure('The restorer named no raised revision.');
+  if (bumped === undefined) throw new TaskFailure('The restorer did not return a bumped revision.');
   return bumped.revision;
 }
 
@@ -233,7 +237,7 @@ async function fill(run: TaskRun): Promise<number> {
   const set = await sameStatefulSet(run);
   if (set.spec.replicas !== 0 || (await podsOf(run, set).existing()).length > 0) {
     throw new TaskFailure(
-      `Something scaled ${set.metadata.name} up during the restore. Pause what manages it, and create another task.`,
+      `${set.metadata.name} was scaled up during the restore. Pause the controller that manages it, and create another task.`,
     );
   }
   const jobs = await new VolumeJobs(run).ensure('fill', set);
@@ -251,19 +255,21 @@ async function swap(run: TaskRun): Promise<number | undefined> {
   }
   const pods = await podsOf(run, set).stop();
   if (pods.length > 0) {
-    throw new TaskWaits(`Something started ${pods.join(', ')} during the restore. Pause what manages the StatefulSet.`);
+    throw new TaskWaits(
+      `${pods.join(', ')} started during the restore. Pause the controller that manages the StatefulSet.`,
+    );
   }
   const jobs = new VolumeJobs(run);
-  // A quota that had room for the probe has room for one Job of each member.
+  // The Fill Jobs are deleted first. The step Probe showed only that the namespace's quota allows one Job per member.
   await jobs.removeStep('fill');
   const { done, failed, heldUp } = await jobs.ensure('swap', set);
   if (done === memberCount(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
   const progress = `Swap: ${done}/${memberCount(run)}`;
-  const state = `etcd stays stopped until all members have the restored data, which ${done} of ${memberCount(run)} have.`;
+  const state = `etcd stays stopped until all members have the restored data. So far, ${done} of ${memberCount(run)} have it.`;
   if (failed !== undefined) {
     await run.save({
       progress,
-      message: `${state} The Job ${failed.name} is repeated after: ${failed.why} ${describeOldData(run)}`,
+      message: `${state} The Job ${failed.name} is retried after an error: ${failed.why} ${describeOldData(run)}`,
     });
     await jobs.remove(failed.name);
     return SWAP_AGAIN_MS;
@@ -282,7 +288,7 @@ async function start(run: TaskRun): Promise<number | undefined> {
     );
   }
   const missing = await podsOf(run, set).start();
-  // A cancelled task, too, leaves no member behind that the controller would not start.
+  // Even a cancelled task creates all pods, because the StatefulSet controller might never create the remaining ones.
   if (missing !== undefined && stepMs(run) < START_MS_MAX) {
     await run.showProgress('Start', `Starting the members. ${missing}`);
     return POLL_MS;
@@ -349,7 +355,7 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
 }
 
 async function undo(run: TaskRun): Promise<number | undefined> {
-  // The raised revision is recorded for as long as a volume may hold data with it.
+  // The bumped revision stays in the status for as long as a volume may contain data with that revision.
   if (run.status.raisedRevision !== undefined) {
     const left = await discardFills(run);
     if (left === undefined) return POLL_MS;
@@ -361,7 +367,7 @@ async function undo(run: TaskRun): Promise<number | undefined> {
   const end = (state: string) => run.finish('Failed', `${failure} ${state}`);
   const unchecked = (why: string) => end(`No data was replaced, and the members were not checked. ${why}`);
   if (set === undefined || set.metadata.uid !== plan?.statefulSetUid) {
-    return await unchecked('Their StatefulSet is gone.');
+    return await unchecked('The StatefulSet was deleted.');
   }
   if (plan.wasStopped === true) {
     return await end('The data of etcd is unchanged, and the StatefulSet was stopped before the task.');
@@ -374,7 +380,7 @@ async function undo(run: TaskRun): Promise<number | undefined> {
   const { state, why } = missing === undefined ? await examineOldMembers(run, set) : { state: 'wait', why: missing };
   if (state !== 'wait') {
     return await (state === 'serve'
-      ? end('The data of etcd is unchanged, and all members serve again.')
+      ? end('The data of etcd is unchanged, and all members are serving again.')
       : unchecked(why));
   }
   if (stepMs(run) >= (missing === undefined ? RETURN_MS_MAX : START_MS_MAX)) {
@@ -399,14 +405,17 @@ function describeUndo(run: TaskRun): string {
     last === undefined
       ? ''
       : `create a restore with to: { pin: ${last} }${hasSource(run) ? ' and no source' : ''}, or `;
-  return `${describeOldData(run)} To go back, ${byPin}stop all members and move the content of that folder up in place of the restored files.`;
+  return `${describeOldData(run)} To undo the restore, ${byPin}stop all members and replace the restored files with the content of that folder.`;
 }
 
 function memberCount({ status }: TaskRun): number {
   return status.plan?.members?.length ?? 0;
 }
 
-/** Returns undefined if the repository belongs to another cluster. Reading its backups needs no pin. */
+/**
+ * Pins a revision for this task. Returns undefined if another cluster writes to the repository, in which case the backups are read without
+ * a pin.
+ */
 async function pin(
   run: TaskRun,
   purpose: string,

@@ -4,7 +4,13 @@ import { judgePasswords, plannedLockout } from './check-passwords.ts';
 
 test.for<[PasswordMatch, keep: boolean | undefined, kept: string, isRefused: boolean, warning: RegExp]>([
   ['same', undefined, '', false, /^$/],
-  ['other', undefined, '', false, /another password for root.*keepPassword: COMMAND.*If you approve/],
+  [
+    'other',
+    undefined,
+    '',
+    false,
+    /password of root in the restored state differs from the Secret.*keepPassword: COMMAND.*If you approve/,
+  ],
   ['other', true, 'reader,root', false, /^$/],
   ['other', false, '', false, /locked out/],
   ['absent', true, 'reader', true, /no user root/],

@@ -18,7 +18,7 @@ export interface PasswordCheck {
   lockout?: string | undefined;
   /** The task asks to keep a password that cannot be kept. Otherwise the approval decides, because the Secret can still be changed. */
   isRefused?: boolean;
-  /** The state has all these users, but another password for one of them. */
+  /** The restored state has all these users, but at least one of them has a different password. */
   locksOut?: boolean;
   warnings: string[];
 }
@@ -51,19 +51,23 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
     if (error instanceof TaskWaits || (isEtcdOpsError(error) && error.retriable) || run.operator.signal.aborted) {
       throw error;
     }
-    // The restore may get around a damaged full, and needs no room in this pod.
+    // This error does not fail the task. The restore may be able to avoid a damaged full snapshot, and it needs no disk space in the
+    // operator's pod.
     const kept = keepPassword === true ? [...new Set(names)] : [];
-    return { kept, warnings: [`The passwords of this state were not checked. ${describeThrown(error, run.surface)}`] };
+    return {
+      kept,
+      warnings: [`The passwords in the restored state were not checked. ${describeThrown(error, run.surface)}`],
+    };
   }
 }
 
 /** Returns advice for members that are not ready, if their password may be the cause. */
 export function plannedLockout({ locksOut, warnings, keptPasswords }: Partial<TaskPlan> = {}): string {
-  const remedy = 'the old one there, or replace this task by one with restore.keepPassword: true.';
-  if (locksOut === true) return ` The plan found another password than that of the Secret. Put ${remedy}`;
-  // A plan lacks the field if 0.6 made it, or if the CRDs are still those of 0.6.
+  const remedy = 'the old password in the Secret, or replace this task with one that sets restore.keepPassword: true.';
+  if (locksOut === true) return ` The plan found that the restored password differs from the Secret. Put ${remedy}`;
+  // `locksOut` is missing if version 0.6 made the plan, or if the CRDs are still those of 0.6.
   const isUnknown = locksOut === undefined && warnings !== undefined && keptPasswords === undefined;
-  return isUnknown ? ` If the plan found another password than that of the Secret, put ${remedy}` : '';
+  return isUnknown ? ` If the plan found that the restored password differs from the Secret, put ${remedy}` : '';
 }
 
 /**
@@ -78,13 +82,16 @@ export function judgePasswords(
   namedIn = 'the EtcdBackup',
 ): PasswordCheck {
   if (matches === undefined) {
-    return { kept: [], warnings: ['Authentication is off in this state, so etcd will answer without a password.'] };
+    return {
+      kept: [],
+      warnings: ['Authentication is disabled in the restored state, so etcd will accept requests without a password.'],
+    };
   }
   const usersWith = (...wanted: PasswordMatch[]): string[] =>
     [...matches].flatMap(([name, match]) => (wanted.includes(match) ? name : []));
   const kept = keepPassword === true ? usersWith('same', 'other', 'unknown') : [];
   const left = (match: PasswordMatch): string[] => usersWith(match).filter((name) => !kept.includes(name));
-  const warnings = left('unknown').map((name) => `The password of ${name} in this state was not checked.`);
+  const warnings = left('unknown').map((name) => `The password of ${name} in the restored state was not checked.`);
   const [absent, other] = [left('absent').join(' and '), left('other').join(' and ')];
   if (absent === '' && other === '') {
     return { kept, warnings };
@@ -92,12 +99,12 @@ export function judgePasswords(
   const [cause, remedy] =
     absent === ''
       ? [
-          `This state has another password for ${other} than the Secret, so probes and clients that use the Secret would be locked out.`,
+          `The password of ${other} in the restored state differs from the Secret, so probes and clients that use the Secret would be locked out.`,
           `To keep the password of the Secret, set restore.keepPassword: ${keeping}.`,
         ]
       : [
-          `This state has no user ${absent} with a password.`,
-          `Name one of its users in ${namedIn}, or choose a later moment.`,
+          `The restored state has no user ${absent} with a password.`,
+          `Set one of its users in ${namedIn}, or choose a later point in time.`,
         ];
   const locksOut = absent === '';
   if (keepPassword === false) {
@@ -105,7 +112,7 @@ export function judgePasswords(
   }
   const isRefused = keepPassword === true;
   const outcome = isRefused
-    ? 'As it is, the task would fail at its approval.'
+    ? 'Without that change, the task will fail when it is approved.'
     : 'If you approve this task instead, correct the credentials while etcd is stopped.';
   const lockout = `${cause} ${remedy}`;
   return { kept, lockout, locksOut, isRefused, warnings: [`${lockout} ${outcome}`, ...warnings] };

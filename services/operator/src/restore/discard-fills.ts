@@ -8,12 +8,12 @@ import { removalCommand } from './volume-room.ts';
 
 /** A deleted pod has 30 seconds to end, unless its node is gone. */
 const FILL_END_MS_MAX = 45_000;
-/** This also ends the retries after errors, such as those of an admission webhook that is down. */
+/** Timeout for removing the restored data. It also limits the retries after errors, for example while an admission webhook is down. */
 const DISCARD_MS_MAX = 180_000;
 
 /**
- * Removes the new data of a restore that is given up, because the old etcd needs that room for its start. etcd is down meanwhile, so this
- * does not wait long. Returns undefined while it is under way, and then the sentences about what may be left.
+ * Removes the new data of an aborted restore, because the old etcd needs that disk space to start. etcd is down in the meantime, so the
+ * timeouts are short. Returns undefined while the removal runs, and then messages about any data that may be left.
  */
 export async function discardFills(run: TaskRun): Promise<string[] | undefined> {
   const { statefulSetUid, members = [] } = run.status.plan ?? {};

@@ -6,16 +6,16 @@ export interface Pod {
   ordinal: number;
 }
 
-/** A setting that is given, but only known when the pod runs: from a Secret, the pod's address, or a script. */
+/** Marks a setting whose value is known only when the pod runs, because it comes from a Secret, the pod's address or a script. */
 export const UNRESOLVED = Symbol('unresolved');
 export type Setting = string | typeof UNRESOLVED | undefined;
 
-/** A word of a shell: quoted parts, substitutions and plain letters. */
+/** Matches one shell word, which consists of quoted parts, substitutions and plain characters. */
 const WORD = String.raw`(?:"[^"]*"|'[^']*'|\$\([^)]*\)|\$\{[^}]*\}|[^\s;&|\\"'])+`;
 const ASSIGNMENT = new RegExp(String.raw`(?:^|[\s;])([A-Za-z_]\w*)=(${WORD})`, 'g');
 const SHELL = /(?:^|\/)(?:sh|bash|ash|dash)$/;
 
-/** Reads the settings that etcd gets in one pod, from the flags and `ETCD_` variables of its container, also inside `sh -c`. */
+/** Reads etcd's settings in one pod from the flags and `ETCD_` environment variables of its container, including those inside `sh -c`. */
 export class EtcdFlags {
   readonly #variables = new Map<string, string>();
   readonly #words: string[];
@@ -42,13 +42,13 @@ export class EtcdFlags {
     const assigned = new Map<string, string>();
     for (const [, name = '', word = ''] of this.#script.matchAll(ASSIGNMENT)) {
       const value = this.#expandAsShell(word);
-      // Which branch of a script runs is not known.
+      // A variable that the script sets to different values stays unresolved, because it is unknown which branch of the script runs.
       assigned.set(name, (assigned.get(name) ?? value) === value ? value : `$(${name})`);
       this.#variables.set(name, assigned.get(name)!);
     }
   }
 
-  /** etcd ignores all flags and variables when it has a file of settings. */
+  /** Whether etcd uses a configuration file, in which case it ignores all flags and environment variables. */
   get hasConfigFile(): boolean {
     return this.#flagOrVariable('config-file') !== undefined;
   }
@@ -57,7 +57,7 @@ export class EtcdFlags {
     return this.hasConfigFile ? undefined : this.#flagOrVariable(flag);
   }
 
-  /** Returns whether a switch may be on. Go takes its value only after `=`. */
+  /** Returns whether a boolean flag may be true. Go accepts the value of a boolean flag only after `=`. */
   isOn(flag: string): boolean {
     const [found, value = 'true'] =
       new RegExp(String.raw`--${flag}(?:=["']?(\S*)|(?![\w-]))`).exec(this.#script ?? this.#words.join(' ')) ?? [];
@@ -65,7 +65,7 @@ export class EtcdFlags {
     return setting === UNRESOLVED || !/^[0f]/i.test(setting);
   }
 
-  /** Replaces `$(NAME)` by earlier variables; an unknown one stays, as in Kubernetes. */
+  /** Expands `$(NAME)` with the environment variables defined earlier. An unknown name is left as it is, as in Kubernetes. */
   expandAsKubelet(text: string): string {
     return text.replaceAll(/\$\$|\$\((\w+)\)/g, (whole, name?: string) =>
       name === undefined ? '$' : (this.#variables.get(name) ?? whole),
@@ -80,7 +80,7 @@ export class EtcdFlags {
     return value === '' ? undefined : value;
   }
 
-  /** Go takes one dash or two, and the value after `=` or as the next word. */
+  /** Finds the values of a flag. Go accepts one dash or two, and the value either after `=` or as the next word. */
   #inWords(flag: string): string[] {
     return this.#words.flatMap((word, index) => {
       const [, name, value] = /^--?([^=]+)(?:=(.*))?$/s.exec(word) ?? [];

@@ -30,7 +30,7 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
   const isOwn = target !== 'OtherCluster';
   const restore =
     isOwn &&
-    `If that lasts, restore all members: ${taskCommand(backup, { restore: { statefulSetName: set.metadata.name } })}.`;
+    `If the problem persists, restore all members: ${taskCommand(backup, { restore: { statefulSetName: set.metadata.name } })}.`;
   try {
     const cluster = isOwn
       ? run.cluster()
@@ -42,7 +42,7 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
       await readMembers(await context.etcd.accessOf(cluster), { hash: 'never', signal }),
     );
     if (quorum.value !== 'yes') {
-      return waits('No quorum answers.', restore, trouble);
+      return waits('Too few members respond to form a quorum.', restore, trouble);
     }
     const voting = members.filter(
       ({ state, isLearner, isConnected }) =>
@@ -57,7 +57,7 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
     );
     const podName = missing[0]?.pod ?? '';
     return waits(
-      `The cluster serves without ${missing.map(({ pod }) => pod).join(', ')}.`,
+      `The cluster is running without ${missing.map(({ pod }) => pod).join(', ')}.`,
       isOwn && `Replace each missing member: ${taskCommand(backup, { replaceMember: { podName } })}.`,
       trouble,
     );

@@ -4,8 +4,9 @@ const MIB = 2 ** 20;
 const USUAL_MEMORY_BYTES = 1_024 * MIB;
 
 /**
- * Returns the default resources of a Job that restores `databaseBytes`. To drop history, it holds all live keys, which
- * take less than their database, and less than in etcd. etcd's own limit also passes the namespace's LimitRange.
+ * Returns the default resources of a Job that restores a database of `databaseBytes`. To drop history, the Job keeps all live keys in
+ * memory. They need less than the size of the database, and less than etcd itself needs. etcd's own memory limit is also known to satisfy
+ * the namespace's LimitRange.
  */
 export function jobResources(etcd: Pick<Container, 'resources'>, databaseBytes = 0) {
   const bytes = Math.min(databaseBytes, bytesOfQuantity(etcd.resources?.limits?.memory) ?? Infinity);

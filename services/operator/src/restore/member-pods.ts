@@ -36,7 +36,7 @@ export class MemberPods {
     return pods.map(({ metadata }) => metadata.name);
   }
 
-  /** Takes the next step in starting the members. Returns why one has no pod; undefined when all have one. */
+  /** Takes the next step in starting the members. Returns why a member has no pod, or undefined when all members have one. */
   async start(replicas = this.#names.length): Promise<string | undefined> {
     const mayAct = await this.#scale(replicas);
     const pods = (await this.existing()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
@@ -52,15 +52,18 @@ export class MemberPods {
   async trouble(): Promise<string | undefined> {
     for (const pod of await this.existing()) {
       const why = (await whyPodWaits(this.#api, pod)) ?? (isStarting(pod) ? 'Its containers are starting.' : undefined);
-      if (why !== undefined) return `The pod ${pod.metadata.name} waits: ${why}`;
+      if (why !== undefined) return `The pod ${pod.metadata.name} is not ready: ${why}`;
     }
     return undefined;
   }
 
-  /** Returns why the API server would refuse the members' pods. Rules that are newer than the running pods apply only to their successors. */
+  /**
+   * Returns why the API server would reject the members' pods. An admission rule that is newer than the running pods affects only recreated
+   * pods.
+   */
   async refusal(): Promise<string | undefined> {
     const why = await this.#create(this.#names[0]!, '?dryRun=All');
-    // The running pods still count, and give their share back when they stop.
+    // An exhausted quota is ignored, because the running pods still count against it and free their share when they stop.
     return why !== undefined && isQuotaUsedUp(why) ? undefined : why;
   }
 
@@ -68,7 +71,10 @@ export class MemberPods {
     return corePath(this.#set.metadata.namespace, 'pods');
   }
 
-  /** Returns whether pods may be created or deleted beside the controller. Until it has seen the number of replicas, it would undo that. */
+  /**
+   * Scales the StatefulSet. Returns whether its controller has seen the new size, because until then it would undo any creation or deletion
+   * of pods.
+   */
   async #scale(replicas: number): Promise<boolean> {
     const { metadata, spec, status } = this.#set;
     if (spec.replicas === replicas) return isOrdered(this.#set) && status?.observedGeneration === metadata.generation;
@@ -76,7 +82,9 @@ export class MemberPods {
     return false;
   }
 
-  /** Returns the refusal, if there is one. Admission comes before the check for an existing name. */
+  /**
+   * Creates a pod, and returns the reason if the API server rejects it. Admission rules are checked before the check for an existing name.
+   */
   async #create(name: string, query = ''): Promise<string | undefined> {
     try {
       await this.#api.create(this.#path + query, memberPod(this.#set, name));
@@ -96,7 +104,10 @@ export function isOrdered({ spec }: StatefulSet): boolean {
   return spec.podManagementPolicy !== 'Parallel';
 }
 
-/** Returns the pod that the controller would create, and so keeps (`newStatefulSetPod` in Kubernetes' stateful_set_utils.go). */
+/**
+ * Returns the same pod that the StatefulSet controller would create, so that the controller keeps it (`newStatefulSetPod` in Kubernetes'
+ * stateful_set_utils.go).
+ */
 function memberPod({ metadata: owner, spec, status }: StatefulSet, name: string): object {
   const { labels, annotations, finalizers } = spec.template.metadata ?? {};
   const claims = (spec.volumeClaimTemplates ?? []).map(({ metadata }) => ({

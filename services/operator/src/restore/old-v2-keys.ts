@@ -4,7 +4,7 @@ import { v2Warning } from '@etcd-ops/actions/restore';
 import type { TaskPlan } from '../resources/etcd-task.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 
-/** Asks an etcd with --enable-v2 for its keys. Returns undefined if it has none, and no names if it cannot be asked. */
+/** Lists the v2 keys of an etcd that runs with --enable-v2. Returns undefined if it has none, and an empty list if they cannot be read. */
 export async function findV2Keys(run: TaskRun, target: TaskPlan['target']): Promise<string[] | undefined> {
   if (target !== 'SameCluster') return [];
   const { endpoints, tls } = await run.operator.context.etcd.accessOf(run.cluster());
@@ -12,7 +12,7 @@ export async function findV2Keys(run: TaskRun, target: TaskPlan['target']): Prom
   return names?.length === 0 ? undefined : (names ?? []);
 }
 
-/** Says how to save those keys from the first member's volume, where a restore has moved them into the folder `aside`. */
+/** Explains how to save the v2 keys from the first member's volume, where a restore has moved them into the folder `aside`. */
 export function describeV2Keys({ v2Keys, members }: Pick<TaskPlan, 'v2Keys' | 'members'>, aside = ''): string[] {
   if (v2Keys === undefined) return [];
   const { data, wal } = members![0]!;

@@ -72,7 +72,7 @@ test.for<[string, Partial<Container>]>([
 
 test('the task names what a file of settings hides', () => {
   const set = setOf({ args: ['--config-file=/etc/etcd.yaml', ...PLAIN.args], env: [POD] }, { ordinals: { start: 4 } });
-  expect(() => plan(set)).toThrow('Name it in restore.peerUrl');
+  expect(() => plan(set)).toThrow('Set it in restore.peerUrl');
   const { members, warnings } = plan(set, {
     dataDir: '/var/lib/etcd/new',
     peerUrl: 'https://{pod}.peers:2380',
@@ -105,7 +105,7 @@ test('a log on a volume of its own is found', () => {
 });
 
 test.for<[string, StatefulSet, object?]>([
-  ['has 2 replicas, and the task names 1', setOf(PLAIN), { replicas: 1 }],
+  ['has 2 replicas, but the task specifies 1', setOf(PLAIN), { replicas: 1 }],
   ['a --wal-dir that cannot be read', setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=$(NODE)'] })],
   ['Name the container', setOf({ ...PLAIN, name: 'other' })],
   ['a --wal-dir that cannot be read', setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=wal'] })],
@@ -127,12 +127,12 @@ test.for<[string, StatefulSet, object?]>([
   ['is not on a PersistentVolumeClaim', setOf(PLAIN, { volumeClaimTemplates: [] })],
   ['is not on a PersistentVolumeClaim', setOf({ ...PLAIN, args: [...PLAIN.args, '--data-dir=/var/lib/etcd2'] })],
   [
-    'Name it in restore.peerUrl',
+    'Set it in restore.peerUrl',
     setOf({ ...PLAIN, env: [{ name: 'POD', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }] }),
   ],
   ['the same name or peer URL', setOf({ ...PLAIN, env: [{ name: 'POD', value: 'etcd' }] })],
   [
-    'Name it in restore.dataDir',
+    'Set it in restore.dataDir',
     setOf({
       command: [
         'sh',

@@ -14,7 +14,7 @@ const LONE_PEER_URL = 'http://localhost:2380';
 
 /** Bitnami's chart has such a hook. */
 const PRE_STOP_WARNING =
-  'etcd has a preStop hook. If that removes a member from the cluster, the old etcd cannot start again after a restore that is given up.';
+  'etcd has a preStop hook. If the hook removes the member from the cluster, the old etcd cannot start again after an aborted restore.';
 
 export interface PlannedMembers {
   members: PlannedMember[];
@@ -24,7 +24,7 @@ export interface PlannedMembers {
 }
 
 /**
- * Finds out from a StatefulSet how each member is named and reached, and where its data lies. What it cannot read, the task must name.
+ * Reads the name, peer URLs and data directory of each member from a StatefulSet. The task must set any value that cannot be read.
  * @throws TaskFailure
  */
 export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers {
@@ -46,13 +46,14 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
     );
   }
   if (replicas === 0) {
-    throw new TaskFailure(`${name} is scaled to 0. Name the number of its members in restore.replicas.`);
+    throw new TaskFailure(`${name} is scaled to 0. Set the number of its members in restore.replicas.`);
   }
   if (running !== 0 && running !== replicas) {
-    throw new TaskFailure(`${name} has ${running} replicas, and the task names ${replicas}.`);
+    throw new TaskFailure(`${name} has ${running} replicas, but the task specifies ${replicas}.`);
   }
   const members = runningMembers(set, restore, replicas);
-  // Bitnami's start script then deletes the data directory of each member that finds no quorum (etcd_initialize in libetcd.sh).
+  // With this setting, Bitnami's start script deletes the data directory of each member that finds no quorum (etcd_initialize in
+  // libetcd.sh).
   if (/^(?:1|yes|true)$/i.test(known(flags.get('disaster-recovery')) ?? '')) {
     throw new TaskFailure(
       `With ETCD_DISASTER_RECOVERY, ${name} would replace the restored data by a snapshot of its own. Set disasterRecovery.enabled=false in its chart first.`,
@@ -65,14 +66,16 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
     servesV2: flags.isOn('enable-v2'),
     warnings: [
       ...(hasUnreadSettings
-        ? ['etcd has settings in a file or in envFrom, which were not read. Check the members of this plan.']
+        ? [
+            'etcd has settings in a configuration file or in envFrom, which the operator did not read. Check the members in this plan.',
+          ]
         : []),
       ...(container.lifecycle?.preStop === undefined ? [] : [PRE_STOP_WARNING]),
     ],
   };
 }
 
-/** Returns the member of each pod, without the checks that only the stop of all pods needs. @throws TaskFailure */
+/** Returns the member of each pod. It skips the checks that are needed only before all pods are stopped. @throws TaskFailure */
 export function runningMembers(
   set: StatefulSet,
   options: VolumeOptions,
@@ -97,7 +100,7 @@ export function membersWithVolumes(set: StatefulSet, given: NonNullable<TaskSpec
   const { replicas = set.spec.replicas === 0 ? initialSize(flags) : set.spec.replicas } = options;
   if (replicas === 0) {
     throw new TaskFailure(
-      `${set.metadata.name} is scaled to 0. Name the number of its members in removeOldData.replicas.`,
+      `${set.metadata.name} is scaled to 0. Set the number of its members in removeOldData.replicas.`,
     );
   }
   return runningMembers(set, options, replicas);
@@ -150,9 +153,9 @@ function memberOf(pod: Pod, flags: EtcdFlags, surroundings: MemberContext): Plan
   const named = (template: string | undefined) => template?.replaceAll('{pod}', pod.name);
   const unknown = (what: string, field: string) =>
     new TaskFailure(
-      `The ${what} of ${pod.name} cannot be read from the StatefulSet. Name it in ${taskFieldName(options)}.${field}.`,
+      `The ${what} of ${pod.name} cannot be read from the StatefulSet. Set it in ${taskFieldName(options)}.${field}.`,
     );
-  // etcd takes its identity from the data directory and announces its name anew, so a wrong name does no harm.
+  // A wrong name does no harm, because etcd takes its identity from the data directory and publishes its name again at each start.
   const name = named(options.memberName) ?? known(flags.get('name')) ?? pod.name;
   const listed = known(flags.get('initial-cluster'))
     ?.split(',')
@@ -196,7 +199,7 @@ function volumePlace(
   const claim = isTemplate ? `${mount?.name}-${pod.name}` : isAlone ? own : undefined;
   if (mount === undefined || claim === undefined) {
     throw new TaskFailure(
-      `${path} of ${pod.name} is not on a PersistentVolumeClaim of its own, so no Job can fill it.`,
+      `${path} of ${pod.name} is not on a PersistentVolumeClaim of its own, so a Job cannot write to it.`,
     );
   }
   const subPath = mount.subPathExpr === undefined ? mount.subPath : flags.expandAsKubelet(mount.subPathExpr);
@@ -216,7 +219,7 @@ function checkDistinct(members: readonly PlannedMember[], field: string): void {
   try {
     parseInitialCluster(initialClusterOf(members));
   } catch (error) {
-    throw new TaskFailure(`${describeError(error)}. Name the peer URL in ${field}.peerUrl.`);
+    throw new TaskFailure(`${describeError(error)}. Set the peer URL in ${field}.peerUrl.`);
   }
 }
 

@@ -19,7 +19,7 @@ import { claimsOf } from './volume-claims.ts';
 import { planRoom } from './volume-room.ts';
 
 const NOT_PINNED =
-  'Another cluster writes the repository of the EtcdBackup, so this task pins nothing there. The present data stays only on the volumes.';
+  'Another cluster writes to the repository of the EtcdBackup, so this task creates no pin there. The current data will remain only on the volumes.';
 
 export async function findStatefulSet({ task, operator }: TaskRun): Promise<StatefulSet | undefined> {
   return await operator.api.get(statefulSetPath(task.metadata.namespace, statefulSetNameOf(task.spec)!));
@@ -42,7 +42,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const { identityFile } = restoredRepository(run);
   if (source === undefined && run.cluster().encryption !== undefined && identityFile === undefined) {
     throw new TaskWaits(
-      `The backups are encrypted. Name a private key in encryption.identity of the EtcdBackup ${task.spec.backupName}.`,
+      `The backups are encrypted. Set a private key in encryption.identity of the EtcdBackup ${task.spec.backupName}.`,
     );
   }
   const set = await findStatefulSet(run);
@@ -75,7 +75,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   } = chosen.answer;
   if (database?.overQuota === 'live-keys') {
     throw new TaskFailure(
-      `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore it by command.`,
+      `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore this revision with the etcd-ops command instead.`,
     );
   }
   const { kept, lockout, locksOut = false, warnings: passwordWarnings } = await checkPasswords(run, chosen.answer.full);
@@ -101,12 +101,12 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
       ? `${sentence} All later changes are undone`
       : `${chosen.source.sentence} ${sentence} All keys and users are replaced`;
   return {
-    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${effect}, and etcd is down meanwhile.${ofBackups} ${room.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
+    summary: `Replaces the data of ${name} with revision ${revision} of timeline ${timeline}${reached}. ${effect}, and etcd is down during the restore.${ofBackups} ${room.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
     timeline,
     revision,
     source: chosen.source?.facts,
     changes: [
-      'try whether the Jobs run and reach the backups',
+      'check that the Jobs can run and read the backups',
       `scale ${name} to 0`,
       ...members.map(
         ({ name: member, peerUrls, data }) =>
@@ -114,8 +114,8 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
       ),
       ...kept.map((user) => `give ${user} the password of the Secret`),
       'move the old data aside on each volume',
-      `scale ${name} to ${members.length}, with a raised revision`,
-      'read, write, and compare the members',
+      `scale ${name} to ${members.length}, with a bumped revision`,
+      'test reads and writes, and compare the members',
     ],
     warnings: warnings.length === 0 ? undefined : warnings,
     pauseFirst: owners.length === 0 ? undefined : owners,
@@ -143,11 +143,11 @@ async function planTarget(run: TaskRun, found: Target) {
   const { name } = found.set.metadata;
   const target = await judgeTarget(found, endpoints, run.reportedMembers());
   if (target === 'SameCluster') {
-    return { target, sentence: `It is the etcd of the backup ${backupName}.`, warnings: [] };
+    return { target, sentence: `The StatefulSet is the etcd of the backup ${backupName}.`, warnings: [] };
   }
   const source = `the etcd of the backup ${backupName}, which is at ${endpoints.join(', ')}`;
   if (target === 'Unknown') {
-    const sentence = `It is not known whether it is the etcd of the backup ${backupName}.`;
+    const sentence = `It is unknown whether the StatefulSet is the etcd of the backup ${backupName}.`;
     return { target, sentence, warnings: [`Make sure that ${name} is ${source}.`] };
   }
   if (restore?.allowOtherCluster !== true) {
@@ -156,14 +156,14 @@ async function planTarget(run: TaskRun, found: Target) {
     );
   }
   const warnings = [
-    `${name} is not ${source}. It gets the keys, users and passwords of that etcd. Its own state is not pinned, and its clients must be restarted.`,
+    `${name} is not ${source}. ${name} will get the keys, users and passwords of that etcd. Its current state is not pinned, and its clients must be restarted.`,
   ];
   if (await lacksCertificates(run, found)) {
     warnings.push(
-      `${name} uses TLS, and no EtcdBackup names its certificates. The check fails unless those of the backup ${backupName} fit it.`,
+      `${name} uses TLS, and no EtcdBackup specifies its certificates. The final check will fail unless it accepts the certificates of the backup ${backupName}.`,
     );
   }
-  return { target, sentence: `It is NOT the etcd of the backup ${backupName}.`, warnings };
+  return { target, sentence: `The StatefulSet is NOT the etcd of the backup ${backupName}.`, warnings };
 }
 
 /** Warns if members could not resolve each other, because a pod has no DNS record until it is ready without `publishNotReadyAddresses`. */
@@ -180,7 +180,7 @@ async function peerWarnings(
   const service = await operator.api.get<Service>(`${corePath(set.metadata.namespace, 'services')}/${serviceName}`);
   if (service?.spec.publishNotReadyAddresses === true) return [];
   return [
-    `Members find each other only when they are ready. If their readiness probe needs a quorum, they will not come back: set publishNotReadyAddresses on the Service ${serviceName} first.`,
+    `The members can resolve each other's names only when they are ready. If their readiness probe needs a quorum, they will never become ready: set publishNotReadyAddresses on the Service ${serviceName} first.`,
   ];
 }
 
@@ -200,7 +200,7 @@ async function planFromBackup(run: TaskRun): Promise<PlannedState> {
     const { store } = run.operator.backups.get({ ...metadata, name: spec.backupName! })?.spec ?? {};
     const former = JSON.stringify({ repository: `${metadata.namespace}_OLD-NAME`, store });
     throw new TaskFailure(
-      `${describeThrown(error, run.surface)} If this EtcdBackup had another name or store then, name that repository in restore.source, as in ${former}.`,
+      `${describeThrown(error, run.surface)} If this EtcdBackup had a different name or store at that time, set the old repository in restore.source, as in ${former}.`,
     );
   }
 }

@@ -13,7 +13,7 @@ interface Event {
   lastTimestamp?: string | null;
 }
 
-/** Returns the newest warning about an object. A controller that cannot create a pod says why only there. */
+/** Returns the newest warning Event of an object. A controller reports only in Events why it cannot create a pod. */
 export async function lastWarning(api: KubernetesApi, { namespace, uid }: Metadata): Promise<string | undefined> {
   const selector = encodeURIComponent(`involvedObject.uid=${uid},type=Warning`);
   const events = await api.list<Event>(`${corePath(namespace, 'events')}?fieldSelector=${selector}`);
@@ -33,7 +33,7 @@ export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }:
   const logs = `Its log: \`kubectl -n ${metadata.namespace} logs ${metadata.name} -c ${name}\`.`;
   const ended = state?.terminated ?? (reason === 'CrashLoopBackOff' ? lastState?.terminated : undefined);
   if (ended !== undefined) {
-    const end = `the container ${name} ended with exit code ${ended.exitCode} (${ended.reason}).`;
+    const end = `the container ${name} exited with code ${ended.exitCode} (${ended.reason}).`;
     return `${reason ?? 'Terminated'}: ${end} ${logs}`;
   }
   if (reason !== undefined && !STARTING.has(reason)) return asSentence(message ? `${reason}: ${message}` : reason);
@@ -45,7 +45,10 @@ export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }:
   return name && `${(await lastWarning(api, metadata)) ?? `The container ${name} is not ready yet.`} ${logs}`;
 }
 
-/** True for a refusal by an admission rule that waiting does not cure. A quota that is used up may get room again. */
+/**
+ * Returns whether an admission rule has rejected a request permanently. An exhausted quota is not permanent, because other pods may free
+ * it.
+ */
 export function isRefusedForGood(message: string): boolean {
   return /is forbidden|denied the request|denied request|is invalid/.test(message) && !isQuotaUsedUp(message);
 }

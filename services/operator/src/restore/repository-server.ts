@@ -20,15 +20,15 @@ import { accessSecretName } from './volume-jobs.ts';
 type ServerOptions = Pick<Operator, 'api' | 'context' | 'settings' | 'signal'>;
 
 const TLS_SECRET = 'etcd-ops-operator-tls';
-/** Jobs trust this one certificate. Deleting its Secret and restarting the operator replaces it. */
+/** The validity of the only certificate that Jobs trust. To replace the certificate, delete its Secret and restart the operator. */
 const CERTIFICATE_MS = 20 * 365 * 86_400_000;
 /** How long an accepted token is cached. A Job reads thousands of deltas, and each check costs two requests to the API server. */
 const ADMITTED_MS = 5_000;
 const ROUTE = /^\/([a-z0-9][-a-z0-9]*)\/([a-z0-9][-.a-z0-9]*)\/(list|stat|object)$/;
 
 /**
- * Serves the Jobs of a restore the objects of their repository, read-only and as they are stored. The Jobs run in a tenant's namespace, so
- * they cannot have the credentials of a store that holds the backups of others. `served-store.ts` is the client.
+ * Serves the objects of a repository to the Jobs of a restore, read-only and exactly as they are stored. The Jobs run in a tenant's
+ * namespace, so they must not get the credentials of a store that contains other tenants' backups. `served-store.ts` is the client.
  */
 export async function serveRepositories(options: ServerOptions): Promise<AsyncDisposable & { certificate: string }> {
   const { context, settings, signal } = options;
@@ -96,7 +96,10 @@ function createTokenCheck(options: ServerOptions): Admit {
   };
 }
 
-/** The right to read a source is checked again, because its EtcdStore may have changed since the approval. */
+/**
+ * Returns the repository that a task's Jobs may read. Access to a source is checked again, because its EtcdStore may have changed since the
+ * approval.
+ */
 async function servedRepository(task: EtcdTask, options: ServerOptions): Promise<Repository | undefined> {
   const { backupName: name = '', restore } = task.spec;
   if (restore?.source === undefined) {

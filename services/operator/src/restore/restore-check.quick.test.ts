@@ -13,7 +13,7 @@ test('a restore fails if etcd comes back without the raised revision', skipFor(m
   expect(cluster.task.status).toMatchObject({
     phase: 'Failed',
     message: expect.stringMatching(
-      /did not start from the restored data.*To go back, create a restore with to: \{ pin/,
+      /did not start from the restored data.*To undo the restore, create a restore with to: \{ pin/,
     ),
   });
 });

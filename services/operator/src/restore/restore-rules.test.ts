@@ -260,6 +260,6 @@ test('a backup that another cluster keeps out of its repository restores without
   expect([step, result?.['pin'], plan?.warnings]).toEqual([
     'Fill',
     undefined,
-    [expect.stringContaining('pins nothing')],
+    [expect.stringContaining('creates no pin')],
   ]);
 });

@@ -76,7 +76,7 @@ const ROWS: Record<string, Row> = {
   'a pod crashes': {
     event: (scene) => (podOf(scene).status = { containerStatuses: [{ state: { waiting: { reason: 'Crash' } } }] }),
     phases: WAITS,
-    message: /etcd-1 waits: Crash/,
+    message: /etcd-1 is not ready: Crash/,
   },
   'no probe passes, so the Service leads nowhere': {
     event: (scene) => {
@@ -85,7 +85,7 @@ const ROWS: Record<string, Row> = {
       podOf(scene).status = { phase: 'Running', containerStatuses: [{ name: 'etcd', ready: false }] };
     },
     phases: WAITS,
-    message: /etcd-1 waits: Readiness probe failed: authentication failed.*kubectl -n shop logs etcd-1 -c etcd/,
+    message: /etcd-1 is not ready: Readiness probe failed: authentication failed.*kubectl -n shop logs etcd-1 -c etcd/,
   },
   'an unknown endpoint leads to other members': {
     event: (scene) => (planOf(scene).target = 'Unknown'),
@@ -145,7 +145,7 @@ test.for(Object.entries(ROWS))('a restore is judged by what it finds when %s', a
 });
 
 test.for<[Partial<ModelMember>[], RegExp]>([
-  [[{}, {}, {}], /unchanged, and all members serve again/],
+  [[{}, {}, {}], /unchanged, and all members are serving again/],
   [[{}, {}], /not all members are back.*without etcd-2.*"podName":"etcd-2"/],
   [[{}, { state: 'lost' }, { state: 'lost' }], /not all members are back.*"restore"/],
 ])('a cancelled restore reports the members %j', async ([members, message]) => {

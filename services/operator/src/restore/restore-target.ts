@@ -3,9 +3,12 @@ import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
 import { corePath, type Pod, type Service, type StatefulSet } from './stateful-set.ts';
 
-/** `[<pod>.]<service>.<namespace>`, as it stands before `.svc`, or as a resolver completes it. */
+/**
+ * Matches `[<pod>.]<service>.<namespace>`, which is either the part of a host name before `.svc` or a short name that DNS search domains
+ * complete.
+ */
 const SERVICE_HOST = /^(?:([^.]+)\.)?([^.]+)\.([^.]+)$/;
-/** Every lone etcd may have one of these as its peer URL. */
+/** Matches loopback addresses. They identify no cluster, because any single-member etcd may use one in its peer URL. */
 const LOOPBACK = /^(?:localhost|127\.0\.0\.1|\[::1\]|0\.0\.0\.0)$/;
 
 /** The StatefulSet of a restore, with the pods that it has now. */
@@ -42,7 +45,7 @@ export async function judgeTarget(
   return byPeers === false && !isNamed ? 'Unknown' : 'SameCluster';
 }
 
-/** True if an endpoint leads to a member, false if all lead elsewhere, and undefined if that is not known. */
+/** Returns true if an endpoint points to a member, false if all endpoints point elsewhere, and undefined if that is unknown. */
 export async function leadTo(target: Target, endpoints: readonly string[]): Promise<boolean | undefined> {
   const answers = await Promise.all(endpoints.map((endpoint) => leadsTo(target, hostOf(endpoint))));
   if (answers.includes(true)) return true;
@@ -56,7 +59,7 @@ async function leadsTo({ api, set, members, pods }: Target, host: string): Promi
   if (namespace !== set.metadata.namespace) return rest === undefined || namespace === undefined ? undefined : false;
   if (pod !== undefined) return members.some((member) => member.pod === pod);
   const { selector } = (await api.get<Service>(`${corePath(namespace, 'services')}/${service}`))?.spec ?? {};
-  // Without a selector, a Service leads wherever its endpoints were pointed.
+  // A Service without a selector has manually managed endpoints, which may point anywhere.
   if (selector === undefined) return undefined;
   const selects = (labels: Record<string, string> | undefined): boolean =>
     Object.entries(selector).every(([key, value]) => labels?.[key] === value);

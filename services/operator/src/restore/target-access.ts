@@ -26,7 +26,7 @@ export async function lacksCertificates(run: TaskRun, target: Target): Promise<b
   return usesTls(run, target) && (await ownCluster(run, target)) === undefined;
 }
 
-/** Returns the cluster of an EtcdBackup that leads to this StatefulSet. */
+/** Returns the cluster of the EtcdBackup whose endpoints point to this StatefulSet. */
 export async function ownCluster({ operator }: TaskRun, target: Target): Promise<ClusterSpec | undefined> {
   for (const { metadata } of operator.backups.list(target.set.metadata.namespace)) {
     const cluster = operator.context.clusters.get(clusterOfBackup(metadata));

@@ -16,7 +16,7 @@ export async function capacityOf(run: TaskRun, claim: string): Promise<number | 
   return bytesOfQuantity((await fetchClaim(run, claim))?.status?.capacity?.storage);
 }
 
-/** Returns whether a Job can mount the volumes of a member beside its pod, on the same node. */
+/** Returns whether a Job on the same node can mount a member's volumes while the member's pod is running. */
 export async function admitsSecondPod(run: TaskRun, member: PlannedMember): Promise<boolean> {
   const claims = await Promise.all(claimsOf(member).map((claim) => fetchClaim(run, claim)));
   return !claims.some((claim) => claim?.spec?.accessModes?.includes('ReadWriteOncePod'));

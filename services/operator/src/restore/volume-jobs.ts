@@ -31,11 +31,14 @@ const JOB_SECONDS_MAX = {
   remove: 600,
 };
 const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3, discard: 1, measure: 1, remove: 1 };
-/** A task reports it if these Jobs are refused, and goes on. */
+/** The steps whose Jobs are optional. If the API server rejects such a Job, the task reports that and continues. */
 const DISPENSABLE: ReadonlySet<Step> = new Set(['discard', 'measure', 'remove']);
-/** How long an urgent task waits for such Jobs: while one is known to be held up, and at most. */
+/** How long an urgent task waits for optional Jobs: `heldUpMs` while a Job is known to be blocked, and `idleMs` at most. */
 const PATIENCE = { heldUpMs: 30_000, idleMs: 120_000 };
-/** A task that is given up before its plan removes no Jobs, whose pods would keep their claims from being deleted. */
+/**
+ * The measuring Jobs expire, because a task that is aborted before its plan exists removes no Jobs. Their pods would block the deletion of
+ * the claims.
+ */
 const MEASURE_TTL_SECONDS = 3_600;
 const REPORT_FILE = '/tmp/report';
 
@@ -46,7 +49,7 @@ interface Job {
 
 export type MemberReport = VolumeReport & { member: PlannedMember; node: string | undefined };
 
-/** The pods of the members that get a Job. Each has the node on which it holds its volumes, if it does. */
+/** Maps the pod of each member that gets a Job to the node on which its volumes are mounted, or to undefined if they are not mounted. */
 export type JobNodes = ReadonlyMap<string, string | undefined>;
 
 export interface JobsState {
@@ -56,13 +59,13 @@ export interface JobsState {
   reports: MemberReport[];
   /** Number of Jobs that have completed. */
   done: number;
-  /** When the last of those ended; 0 if none has. */
+  /** When the last completed Job ended, or 0 if none has completed. */
   doneAtMs: number;
   /** Whether the container of a Job runs. */
   isRunning: boolean;
-  /** The first Job that has failed for good. */
+  /** The first Job that has failed permanently. */
   failed?: { name: string; why: string; member: PlannedMember; lacksRoom: boolean };
-  /** Why the first Job that is known to be held up has no running pod. `isRefused`: waiting will not help. */
+  /** Why the first blocked Job has no running pod. `isRefused` is true if waiting will not help. */
   heldUp?: { why: string; isRefused: boolean };
 }
 
@@ -76,7 +79,7 @@ export function restoreId(run: TaskRun): string {
   return run.tag(`restore ${run.status.plan?.id}`);
 }
 
-/** Returns for how long no Job of the present step has completed. Under a quota, they may run one after the other. */
+/** Returns the time since a Job of the current step last completed. Under a resource quota, the Jobs may run one after the other. */
 export function idleMs(run: TaskRun, { doneAtMs }: JobsState): number {
   return Math.min(stepMs(run), run.operator.context.clock.now() - doneAtMs);
 }
@@ -100,7 +103,7 @@ export class VolumeJobs {
     this.#namespace = run.task.metadata.namespace;
   }
 
-  /** Creates the Jobs of a step that do not exist, and returns how far they are. */
+  /** Creates the missing Jobs of a step, and returns the progress of all its Jobs. */
   async ensure(step: Step, set: StatefulSet, nodes?: JobNodes): Promise<JobsState> {
     const { api } = this.#run.operator;
     if (readsBackups(step)) await this.#ensureAccess();
@@ -117,7 +120,7 @@ export class VolumeJobs {
         const place = { member, node: nodes?.get(member.pod) };
         jobs.set(member, job ?? (await api.create<Job>(this.#jobs, this.#jobOf(name, step, place, set))));
       } catch (error) {
-        // The Jobs of the step before may still count against the quota.
+        // The Jobs of the previous step may still count against the quota.
         if (!isKubernetesError(error, 400, 403, 422) || !(isQuotaUsedUp(error.message) || DISPENSABLE.has(step))) {
           throw error;
         }
@@ -149,7 +152,7 @@ export class VolumeJobs {
       state.open++;
       if (pods.some(({ status }) => status?.phase === 'Running')) state.isRunning = true;
       else if (pending !== undefined) {
-        reportBlocked(`The pod ${pending.metadata.name} waits`, await whyPodWaits(api, pending));
+        reportBlocked(`The pod ${pending.metadata.name} is pending`, await whyPodWaits(api, pending));
       } else if (pods.length === 0) reportBlocked(`The Job ${name} has no pod`, await lastWarning(api, metadata));
     }
     return state;
@@ -251,7 +254,7 @@ export class VolumeJobs {
       image: operator.settings.operatorImage,
       args: ['service', 'volume-job'],
       env: Object.entries(settings).flatMap(([key, value]) =>
-        // The kubelet would replace `$(NAME)`.
+        // Dollar signs are escaped, because the kubelet would expand `$(NAME)`.
         value === undefined ? [] : { name: environmentName(key), value: String(value).replaceAll('$', '$$$$') },
       ),
       workingDir: '/tmp',
@@ -311,7 +314,7 @@ export class VolumeJobs {
       jobTimeline: timeline,
       jobRevision: revision,
       jobBumpRevision: (status.raisedRevision ?? revision) - revision,
-      // The start of the step is recorded, so all members get the same term.
+      // The raft term is derived from the recorded start of the step, so all members get the same term.
       jobRaftTerm: raisedTerm(Date.parse(status.stepStartedAt ?? this.#run.now())),
       jobMember: member.name,
       jobInitialCluster: initialClusterOf(this.#members),
@@ -320,7 +323,10 @@ export class VolumeJobs {
   }
 }
 
-/** A ReadWriteOnce volume admits further pods on its node. Unlike `nodeName`, an affinity puts no pod on a node that is lost. */
+/**
+ * Returns an affinity to one node, where a ReadWriteOnce volume can be mounted by additional pods. Unlike `nodeName`, an affinity does not
+ * assign a pod to a lost node.
+ */
 function affinityTo(node: string): object {
   const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] }];
   return { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
@@ -330,17 +336,18 @@ function readsBackups(step: Step): boolean {
   return step === 'probe' || step === 'fill';
 }
 
-/** Returns the end of the log of the last of these pods. One that the kernel has killed has only a reason, such as OOMKilled. */
+/** Returns the end of the log of the last of these pods. A pod that the kernel has killed has only a reason, such as OOMKilled. */
 function lastLine(pods: readonly Pod[]): string | undefined {
   const { message, reason } =
     pods.flatMap(({ status }) => status?.containerStatuses?.[0]?.state?.terminated ?? []).at(-1) ?? {};
-  if (reason === 'OOMKilled') return 'It ran out of memory. Raise the limit in restore.jobs.resources';
+  if (reason === 'OOMKilled') return 'The Job ran out of memory. Raise the limit in restore.jobs.resources';
   return message?.trim().split('\n').at(-1) ?? reason;
 }
 
 /**
- * The Job runs as etcd does, so that etcd can use its files. Without a user in the StatefulSet, etcd has that of its image, which is not
- * known here: the Job is then root, and gives the files to the owner of the old ones.
+ * Returns a security context with etcd's user, so that etcd can use the files that the Job writes. If the StatefulSet sets no user, etcd
+ * runs as the user of its image, which the operator cannot see. The Job then runs as root, and gives the new files the same owner as the
+ * old files.
  */
 function securityOf(
   { runAsUser, runAsNonRoot }: { runAsUser?: number; runAsNonRoot?: boolean },
@@ -349,7 +356,7 @@ function securityOf(
   const isRoot = runAsUser === 0 || (runAsUser === undefined && runAsNonRoot !== true);
   return {
     ...etcdSecurity,
-    // The image names its user, and a kubelet cannot tell by a name that it is not root.
+    // The uid is set explicitly, because the image specifies its user by name, and a kubelet cannot verify that a named user is not root.
     runAsUser: isRoot ? 0 : (runAsUser ?? 1000),
     privileged: false,
     allowPrivilegeEscalation: false,
@@ -359,12 +366,12 @@ function securityOf(
 }
 
 /**
- * With `none`, empty folders stand in for the claims, so the Job runs on any node. With `read`, the kubelet gives the files no new SELinux
- * label, which would lock a running etcd out (`makeMounts` in kubelet_pods.go).
+ * How a Job mounts the claims. With `none`, empty directories replace the claims, so the Job can run on any node. With `read`, the kubelet
+ * does not give the files a new SELinux label, which would lock a running etcd out (`makeMounts` in kubelet_pods.go).
  */
 type ClaimAccess = 'none' | 'read' | 'write';
 
-/** The volumes of a Job's pod. Claims are mounted at paths of our own, because etcd's may hide files of our image. */
+/** The volumes of a Job's pod. Claims are not mounted at etcd's own paths, because those may hide files of the etcd-ops image. */
 class Mounts {
   readonly volumes: object[] = [];
   readonly mounts: object[] = [];
@@ -381,7 +388,7 @@ class Mounts {
     return mountPath;
   }
 
-  /** Returns the path of the place in the Job's container. */
+  /** Mounts the claim of a directory, and returns the path of that directory in the Job's container. */
   ofClaim(purpose: string, { path, claim, mountPath: inEtcd, subPath }: VolumePlace): string {
     const name = this.#volumeOfClaim.get(claim) ?? purpose;
     const mode = this.#access === 'read' && { readOnly: true };

@@ -51,7 +51,7 @@ test.for<[string, storage: string, nodes: string, leastBytes: number, releasedBy
   });
   expect((await runTo(fitting!, 'Check')).step).toBe('Check');
   const { message } = await runTo(short!, 'Check');
-  expect(message).toMatch(/not enough room on data-etcd-0.*edit pvc.*has not stopped etcd/);
+  expect(message).toMatch(/not enough disk space on data-etcd-0.*edit pvc.*has not stopped etcd/);
   expect(message).not.toContain('removeOldData');
   expect([short!.set.metadata.generation, short!.jobs.size, fitting!.jobs.size]).toEqual([1, 0, 0]);
 });

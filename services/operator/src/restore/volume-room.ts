@@ -1,7 +1,7 @@
 /**
- * Room on etcd's volumes, for a restore or a replacement. The plan compares the need with each claim's capacity, which is nominal, and so
- * only warns. Only measured space refuses: beside the running members before they stop, and again when the volumes are filled. A volume
- * that cannot be measured refuses nothing.
+ * Checks the free disk space on etcd's volumes for a restore or a replacement. The plan compares the required space with each claim's
+ * capacity, but only warns, because that capacity is nominal. A task fails only if the measured free space is too small. It is measured
+ * before the members stop, and again when the volumes are restored. A volume that cannot be measured does not fail the task.
  */
 import { WAL_FILE_BYTES } from '@etcd-ops/core';
 import { formatBytes } from '@etcd-ops/texts';
@@ -14,10 +14,12 @@ import type { StatefulSet } from './stateful-set.ts';
 import { admitsSecondPod, capacityOf, claimsOf } from './volume-claims.ts';
 import { isSettled, VolumeJobs, type JobsState, type MemberReport } from './volume-jobs.ts';
 
-/** etcd keeps at least five files of its log (`--max-wals`), and starts with one. */
+/** How much the WAL grows after a start. etcd starts with one WAL file, and keeps at least five (`--max-wals`). */
 const LOG_GROWTH_BYTES = 4 * WAL_FILE_BYTES;
 
-/** Returns the parts of a plan that show the need beside the capacity. `database` is undefined if its size is unknown. */
+/**
+ * Returns the parts of a plan that show the required space and the capacity of each volume. `database` is undefined if its size is unknown.
+ */
 export async function planRoom(run: TaskRun, members: readonly PlannedMember[], database: NewDatabase | undefined) {
   const directories = members.flatMap(({ data, wal }) => directoriesOf(data, wal));
   const volumes = await Promise.all(
@@ -30,7 +32,7 @@ export async function planRoom(run: TaskRun, members: readonly PlannedMember[], 
   const alike = Map.groupBy(volumes, ({ neededBytes, capacityBytes }) => {
     const need = neededBytes === undefined ? 'an unknown amount' : formatBytes(neededBytes);
     const capacity = capacityBytes === undefined ? 'unknown' : formatBytes(capacityBytes);
-    return `needs ${need} of free space beside the old data, and its capacity is ${capacity}.`;
+    return `needs ${need} of free space in addition to the old data, and its capacity is ${capacity}.`;
   });
   const sentences = [...alike].map(([sizes, group]) => {
     const names = group.map(({ claim }) => claim).join(', ');
@@ -39,7 +41,10 @@ export async function planRoom(run: TaskRun, members: readonly PlannedMember[], 
   });
   const warnings = volumes
     .filter(({ neededBytes = 0, capacityBytes = Infinity }) => neededBytes > capacityBytes)
-    .map(({ claim }) => `The claim ${claim} is too small. The task will fail, unless its disk is larger than it says.`);
+    .map(
+      ({ claim }) =>
+        `The claim ${claim} is too small. The task will fail, unless the disk is larger than the claim reports.`,
+    );
   return { volumes, sentence: sentences.join(' '), warnings };
 }
 
@@ -57,7 +62,9 @@ export async function measureBesideMembers(run: TaskRun, set: StatefulSet): Prom
   return isSettled(run, jobs) ? jobs.reports : undefined;
 }
 
-/** @throws TaskFailure if a disk that was measured beside its running member cannot take that database. */
+/**
+ * Checks the disk space that was measured while the members were running. @throws TaskFailure if the new database does not fit on a disk.
+ */
 export async function refuseBeforeStop(
   run: TaskRun,
   reports: readonly MemberReport[],
@@ -66,31 +73,33 @@ export async function refuseBeforeStop(
   for (const { claims, neededBytes, freeBytes, releasedBytes } of await disksOf(run, reports, database)) {
     if (freeBytes + releasedBytes >= neededBytes) continue;
     const sizes = `the new data and etcd's log need ${formatBytes(neededBytes)}, and ${formatBytes(freeBytes + releasedBytes)} would be free`;
-    // The size of a database that is written anew is known only afterwards.
+    // The size of a database that the restore rewrites is known only afterwards.
     const doubt =
       database.unpackedBytes === undefined
         ? ''
-        : ' The need is an estimate: to try nevertheless, scale the StatefulSet to 0 first.';
+        : ' The required space is an estimate. To try anyway, scale the StatefulSet to 0 first.';
     throw new TaskFailure(
-      `There is not enough room on ${claims.join(', ')}: ${sizes}. ${adviseRoom(run, claims, reports)}${doubt}`,
+      `There is not enough disk space on ${claims.join(', ')}: ${sizes}. ${adviseRoom(run, claims, reports)}${doubt}`,
     );
   }
 }
 
 /**
- * Returns the least space that a filled volume has left once etcd has started, or undefined if none is known.
- * @throws TaskFailure if members share a disk that cannot take all their logs. Each Job has checked only its own.
+ * Returns the free space that the fullest restored volume will have once etcd has started, or undefined if that is unknown.
+ * @throws TaskFailure if members share a disk that is too small for all their WALs. Each Job has checked only its own member.
  */
 export async function roomAfterStart(run: TaskRun, reports: readonly MemberReport[]): Promise<number | undefined> {
   const left = (await disksOf(run, reports, WRITTEN)).map(({ claims, neededBytes, freeBytes }) => {
     if (freeBytes >= neededBytes) return freeBytes - neededBytes;
-    const sizes = `etcd would need ${formatBytes(neededBytes)} more, and find ${formatBytes(freeBytes)} free`;
-    throw new TaskFailure(`There is not enough room on ${claims.join(', ')}: ${sizes}. ${adviseRoom(run, claims)}`);
+    const sizes = `etcd would need ${formatBytes(neededBytes)} more, but only ${formatBytes(freeBytes)} would be free`;
+    throw new TaskFailure(
+      `There is not enough disk space on ${claims.join(', ')}: ${sizes}. ${adviseRoom(run, claims)}`,
+    );
   });
   return left.length === 0 ? undefined : Math.min(...left);
 }
 
-/** Warns after a restore that has left too little room for etcd's log to reach its usual size. */
+/** Warns after a restore that has left too little disk space for etcd's WAL to reach its usual size. */
 export function describeTightRoom(run: TaskRun): string[] {
   const { freeBytes = Infinity } = run.status.result ?? {};
   if (freeBytes >= LOG_GROWTH_BYTES) return [];
@@ -107,7 +116,7 @@ export function describeFailedJob(
   return `The Job ${name} failed: ${why}${lacksRoom ? ` ${adviseRoom(run, claimsOf(member))}` : ''}`;
 }
 
-/** Returns the command for a task that lists and removes the old data on the volumes of this one. */
+/** Returns the command that creates a `removeOldData` task for the volumes of this task. */
 export function removalCommand({ task: { metadata, spec }, status: { plan } }: TaskRun): string {
   const { jobs, container, dataDir, memberName, peerUrl } = volumeOptionsOf(spec);
   const replicas = plan?.wasStopped === true ? plan.members?.length : undefined;
@@ -123,7 +132,7 @@ export function removalCommand({ task: { metadata, spec }, status: { plan } }: T
   return taskCommand({ ...metadata, name: spec.backupName }, { removeOldData });
 }
 
-/** Without `reports`, it is not known whether there is old data. */
+/** Returns advice on freeing disk space. Without `reports`, it is unknown whether the volumes contain old data. */
 function adviseRoom(run: TaskRun, claims: readonly string[], reports?: readonly MemberReport[]): string {
   const { metadata, spec } = run.task;
   const kubectl = `kubectl -n ${metadata.namespace}`;
@@ -133,7 +142,7 @@ function adviseRoom(run: TaskRun, claims: readonly string[], reports?: readonly 
     .reduce((sum, { bytes }) => sum + bytes, 0);
   const podName = spec.replaceMember?.podName;
   return [
-    `Give that disk more room, or enlarge the claim if its storage class allows that: \`${kubectl} edit pvc ${claims.join(' ')}\`.`,
+    `Free up space on that disk, or enlarge the claim if its storage class allows that: \`${kubectl} edit pvc ${claims.join(' ')}\`.`,
     oldBytes !== 0 &&
       `Or remove ${oldBytes === undefined ? 'any data' : `the ${formatBytes(oldBytes)}`} that earlier tasks have left there: ${removalCommand(run)}.`,
     podName !== undefined &&
@@ -146,14 +155,14 @@ function adviseRoom(run: TaskRun, claims: readonly string[], reports?: readonly 
     .join(' ');
 }
 
-/** Sums up the need for each measured disk. The local volumes of several members may lie on one. */
+/** Adds up the required space for each measured disk. The local volumes of several members may share one disk. */
 async function disksOf(run: TaskRun, reports: readonly MemberReport[], database: NewDatabase) {
   const measured = [];
   for (const { member, node, atMs, directories } of reports) {
     for (const [index, { place, content }] of directoriesOf(member.data, member.wal).entries()) {
       const { disk, freeBytes, totalBytes, releasedBytes } = directories[index]!;
       if (freeBytes === undefined) continue;
-      // Volumes with a quota of their own have one device, too. Only a disk that exceeds its claim can be shared.
+      // Volumes with separate quotas may also report the same device. A disk counts as shared only if it is larger than the claim.
       const mayBeShared = totalBytes > ((await capacityOf(run, place.claim)) ?? Infinity);
       const key = mayBeShared ? `${node} ${disk}` : place.claim;
       measured.push({ key, claim: place.claim, content, atMs, freeBytes, releasedBytes });

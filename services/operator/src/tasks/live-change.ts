@@ -44,20 +44,20 @@ export interface LiveChange {
 }
 
 /**
- * Reconciles an `undelete` or `rollback` task. Plans, waits for the approval, and writes. The restorer writes only the approved plan: when
- * etcd has changed, a new one is shown.
+ * Reconciles an `undelete` or `rollback` task: makes a plan, waits for the approval, and writes the keys. The restorer writes only the
+ * approved plan. If etcd has changed in the meantime, the task shows a new plan.
  */
 export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promise<undefined> {
   const { phase = 'Pending' } = run.status;
   // With a large database, the plan takes minutes.
-  if (run.status.phase === undefined) await run.save({ message: 'Reading the backups for a plan.' });
+  if (run.status.phase === undefined) await run.save({ message: 'Reading the backups to make a plan.' });
   if (phase === 'Pending') return await plan(run, change, '');
   if (phase === 'Running') {
     if (await finishIfRecorded(run, change)) return undefined;
     if (run.cancellation !== undefined) {
       return await run.finish(
         'Failed',
-        `${run.cancellation} Some keys may have been written. Another task shows which are left.`,
+        `${run.cancellation} Some keys may have been written. Create another task to see which keys are left.`,
       );
     }
   } else {
@@ -72,7 +72,7 @@ export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promi
   } catch (error) {
     if (!isPlanOutdated(error)) throw error;
     if (await finishIfRecorded(run, change)) return undefined;
-    return await plan(run, change, 'etcd has changed since the approved plan was made, so this is a new one. ', error);
+    return await plan(run, change, 'etcd has changed since the plan was approved, so this is a new plan. ', error);
   }
   return await finishWritten(run, answer, answer.failure && describeThrown(answer.failure, run.surface));
 }
@@ -87,7 +87,10 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   if (changes.length === 0) {
     if (failure !== undefined) return await run.finish('Failed', describeThrown(failure, run.surface));
     const held = leftOut.flatMap(({ key, reason }) => (reason === 'held' ? key : []));
-    const kept = held.length === 0 ? '' : ` Other live leases keep ${shortened(held).join(', ')}.`;
+    const kept =
+      held.length === 0
+        ? ''
+        : ` These keys are attached to other active leases and were not changed: ${shortened(held).join(', ')}.`;
     return await run.finish('Succeeded', `Nothing is left to write for revision ${revision}.${kept}`, {
       timeline,
       revision,
@@ -99,7 +102,7 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   const notes = [...warnings, ...missing.map(({ key, reason }) => `left out (${reason}): ${key}`)];
   return await run.propose(
     {
-      summary: `Keys to ${counts.join(', ')}, as at revision ${revision}.`,
+      summary: `Keys to ${counts.join(', ')}, to match revision ${revision}.`,
       timeline,
       revision,
       changes: shortened(changes.map(({ action, key }) => `${action} ${key}`)),
@@ -129,7 +132,7 @@ async function ask(run: TaskRun, change: LiveChange, approved: string | undefine
 }
 
 /**
- * Finishes the task if its result is already recorded. A restorer goes on writing when the operator ends, and records the outcome in the
+ * Finishes the task if its result is already recorded. A restorer continues writing when the operator stops, and records the outcome in the
  * audit trail.
  */
 async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boolean> {
@@ -142,7 +145,7 @@ async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boo
   await finishWritten(
     run,
     outcome,
-    missing === 0 ? undefined : `${missing} keys are not as they were. Another task shows which.`,
+    missing === 0 ? undefined : `${missing} keys were not restored. Create another task to see which keys.`,
   );
   return true;
 }
@@ -154,7 +157,7 @@ async function finishWritten(
 ): Promise<undefined> {
   const result: TaskStatus['result'] = { timeline, revision, keys: written, pin: undo?.pin };
   const undoing = undo === undefined ? '' : ` A rollback to revision ${undo.revision} undoes this.`;
-  const outcome = failure ?? `They are as at revision ${revision}.`;
+  const outcome = failure ?? `The keys match revision ${revision}.`;
   return await run.finish(
     failure === undefined ? 'Succeeded' : 'Failed',
     `Keys written: ${written}. ${outcome}${undoing}`,

@@ -3,7 +3,7 @@ import { findPin, isEtcdOpsError, readRetentionRecords, type PinRecord, sentWarn
 import type { Moment } from '../resources/etcd-task.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
 
-/** A restorer searches up to a minute for the moment before a deletion. */
+/** Timeout of a plan request. A restorer may search for up to a minute for the revision before a deletion. */
 const PLAN_TIMEOUT_MS = 65_000;
 const FLUSH_MS_MAX = 20_000;
 const PINS_NAMED_MAX = 10;
@@ -20,8 +20,8 @@ export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment 
 }
 
 /**
- * Finds a pin, which protects a revision from retention, by its name, its id or the last part of that.
- * @throws TaskFailure that names the newest pins.
+ * Finds a pin, which protects a revision from retention, by its name, its id or the last digits of its id.
+ * @throws TaskFailure with a list of the newest pins.
  */
 export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord> {
   const { context, signal } = run.operator;
@@ -30,7 +30,7 @@ export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord>
   return requirePin(pins, wanted, `The EtcdBackup ${run.task.spec.backupName}`);
 }
 
-/** Does the same among pins that are already read. `owner` begins the sentence of the failure. */
+/** Works like `fetchPin` for pins that are already loaded. `owner` is the subject of the error message. */
 export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, owner: string): PinRecord {
   const records = pins.map(({ record }) => record);
   const found = findPin(pins, wanted);
@@ -54,8 +54,9 @@ export async function planDespiteLoss(
 }
 
 /**
- * Plans the restore of a task. Without `restore.to`, that is the newest state. But a StatefulSet that has lost its volumes starts an empty
- * etcd at once. While that loss is open, the lost state is planned, and approving the plan with its warning is the choice of the timeline.
+ * Plans the restore of a task. Without `restore.to`, the latest state is restored. However, a StatefulSet that has lost its volumes
+ * immediately starts an empty etcd. Until that loss is resolved, the state before the loss is planned instead, with a warning. Approving
+ * that plan confirms the choice of the timeline.
  */
 export async function planWantedState<Plan>(
   to: Moment | undefined,
@@ -64,10 +65,10 @@ export async function planWantedState<Plan>(
   try {
     return { planned: await plan(to ?? {}), warnings: [] };
   } catch (error) {
-    // If two clusters dispute the repository, only the user knows which is the real one.
+    // If two clusters with diverged histories write to the repository, only the user can decide which cluster is the right one.
     if (to !== undefined || !isEtcdOpsError(error, 'LOSS_OPEN') || error.facts['rival'] !== undefined) throw error;
     const { timeline, revision, newest } = error.facts;
-    const warning = `After revision ${Number(revision)} of timeline ${Number(timeline)}, etcd started without its data. This is the state before that. For the newest one, set to.timeline to ${Number(newest)}.`;
+    const warning = `After revision ${Number(revision)} of timeline ${Number(timeline)}, etcd started without its data. This plan restores the state before that loss. To restore the latest state instead, set to.timeline to ${Number(newest)}.`;
     return { planned: await plan({ timeline: Number(timeline) }), warnings: [warning] };
   }
 }
@@ -80,7 +81,8 @@ export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'clust
 }
 
 /**
- * Flushes the captured changes from NATS to the store. Returns false on a timeout, after which the task uses what is stored and says so.
+ * Uploads the backlog from NATS to the store. Returns false after a timeout, in which case the task uses the existing backups and shows a
+ * warning.
  */
 export async function storeWaitingChanges(run: TaskRun): Promise<boolean> {
   const { context, signal } = run.operator;
@@ -91,4 +93,4 @@ export async function storeWaitingChanges(run: TaskRun): Promise<boolean> {
 }
 
 export const NOT_THE_PRESENT =
-  'The newest changes could not be stored first, so the newest moment may not be the present.';
+  'The most recent changes could not be uploaded first, so the latest backup may be older than the current state of etcd.';

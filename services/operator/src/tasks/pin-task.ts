@@ -3,7 +3,7 @@ import { momentFields, NOT_THE_PRESENT, planDespiteLoss, storeWaitingChanges } f
 import type { TaskRun } from './task-run.ts';
 
 interface Pin {
-  /** Tells the pins of one task apart. */
+  /** Distinguishes the pins of one task. */
   purpose: string;
   name?: string | undefined;
   reason: string;
@@ -23,7 +23,7 @@ export async function pinOnce(run: TaskRun, { purpose, until, ...pin }: Pin): Pr
   return await callApi(run.operator.context.ops, 'pin', request, { answer: pinAnswerSchema });
 }
 
-/** Reconciles a `pin` task: resolves its moment to a revision, and pins that. */
+/** Reconciles a `pin` task: resolves its point in time to a revision, and pins that revision. */
 export async function advancePin(run: TaskRun): Promise<undefined> {
   const { name, reason, at, until } = run.task.spec.pin!;
   const isCurrent = (await storeWaitingChanges(run)) || at !== undefined;

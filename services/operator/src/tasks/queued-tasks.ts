@@ -23,7 +23,7 @@ const proofSchema = z.object({
   findings: z.array(z.object({ what: z.string(), why: z.string() })),
 });
 
-/** Reconciles a `snapshot` task. Returns the delay until the next poll while the full is being taken. */
+/** Reconciles a `snapshot` task. Returns the delay until the next poll while the full snapshot is being taken. */
 export async function advanceSnapshot(run: TaskRun): Promise<number | undefined> {
   const full = await takeFull(run);
   return full === undefined
@@ -31,7 +31,7 @@ export async function advanceSnapshot(run: TaskRun): Promise<number | undefined>
     : await run.finish('Succeeded', `A full snapshot of revision ${full.revision} is stored.`, full);
 }
 
-/** Orders the full snapshot of a task once. Returns undefined until it is stored. */
+/** Requests the full snapshot of a task once. Returns undefined until the snapshot is uploaded. */
 export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema> | undefined> {
   const job = await submitAndPoll(run, 'Taking a full snapshot.', async (request) => {
     const { outcome } = await callApi(run.operator.context.ops, 'snapshot', request, { answer: snapshotAnswerSchema });
@@ -40,7 +40,7 @@ export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema>
   if (job === undefined) return undefined;
   const { timeline, revision } = fullSchema.parse(job.summary ?? {});
   if (revision === undefined) {
-    throw new TaskFailure('The uploader ended without storing a full snapshot; its log says why.');
+    throw new TaskFailure('The uploader finished without uploading a full snapshot. See its log for the reason.');
   }
   return { timeline, revision };
 }
@@ -48,7 +48,7 @@ export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema>
 /** Reconciles a `prove` task: requests a verification of the backups, and reports its verdict. */
 export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   const scope = run.task.spec.prove?.all === true ? { all: true } : {};
-  const job = await submitAndPoll(run, 'Proving the backups.', async (request) => {
+  const job = await submitAndPoll(run, 'Running a test restore.', async (request) => {
     await storeWaitingChanges(run);
     await callApi(run.operator.context.ops, 'verify', { ...request, ...scope }, { answer: verifyAnswerSchema });
   });
@@ -56,29 +56,30 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   const { verdict, proofs, findings } = proofSchema.parse(job.summary);
   const problems = findings.map(({ what, why }) => `${what}: ${why}`).join('; ');
   if (verdict !== 'sound') throw new TaskFailure(`The verdict is "${verdict}". ${problems}`);
-  if (proofs.length === 0) throw new TaskFailure('There is no chain that could be rebuilt.');
-  // The key of a full begins with its cluster and timeline. The revisions of an earlier timeline mean other states.
+  if (proofs.length === 0) throw new TaskFailure('There is no backup chain to test.');
+  // The object key of a full snapshot begins with its cluster and timeline. Earlier timelines are ignored, because their revisions refer to
+  // different states.
   const present = dirname(proofs.at(-1)!.full ?? '');
   const revision = proofs.findLast(
     ({ full = '', verdict: own }) => own === 'ok' && dirname(full) === present,
   )?.provenTo;
   const proven =
     revision === undefined
-      ? 'No revision is proven yet.'
-      : `A restore gives the state that etcd had, up to revision ${revision}.`;
+      ? 'No revision has been compared with etcd yet.'
+      : `A test restore matched etcd up to revision ${revision}.`;
   const open = proofs.at(-1)?.problem;
   return await run.finish(
     'Succeeded',
-    `The backups are sound. ${proven}${open === undefined ? '' : ` The newest chain: ${open}.`}`,
+    `The backups are intact. ${proven}${open === undefined ? '' : ` The newest chain: ${open}.`}`,
     { revision },
   );
 }
 
-/** Says what a job that has not ended does or waits for. */
+/** Describes what an unfinished job is doing or waiting for. */
 export function describeJob(job: Pick<JobAnswer, 'waitingFor' | 'failure'> | undefined, doing: string): string {
   const { waitingFor, failure } = job ?? {};
   if (waitingFor === undefined) {
-    return failure === undefined ? doing : `Retrying after: ${describeFailure(failure, resourceSurface())}`;
+    return failure === undefined ? doing : `Retrying after an error: ${describeFailure(failure, resourceSurface())}`;
   }
   const { since, reason, message } = waitingFor;
   const waits = `Waiting since ${timeOf(since)} (${reason}): ${message.replace(/\.?$/, '.')}`;
@@ -94,7 +95,10 @@ async function fetchJob({ operator }: TaskRun, id: string): Promise<JobAnswer | 
   }
 }
 
-/** Sends a request under the uid of the task, so that restorers do it once however often they get it. Returns its job when that is done. */
+/**
+ * Sends a request with the task's uid as its id, so that the restorers run it only once even if it is sent again. Returns the job once it
+ * has finished.
+ */
 async function submitAndPoll(
   run: TaskRun,
   message: string,
@@ -107,7 +111,7 @@ async function submitAndPoll(
   }
   if (job === undefined || job.state === 'unknown') await send({ cluster: run.cluster().name, id });
   const why = job?.failure === undefined ? undefined : describeFailure(job.failure, run.surface);
-  if (job?.state === 'failed') throw new TaskFailure(why ?? 'The task was given up.');
+  if (job?.state === 'failed') throw new TaskFailure(why ?? 'The services stopped retrying the task.');
   if (job?.state === 'done') return job;
   if (run.status.phase !== 'Running') await run.begin({ message });
   else await run.save({ message: describeJob(job, message) });

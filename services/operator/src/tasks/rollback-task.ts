@@ -15,8 +15,8 @@ export const ROLLBACK: LiveChange = {
       ? planRollback(request, context)
       : applyRollback({ request, confirmation: approved }, context));
     const { changes, leftOut, written, undo, confirm = [] } = result;
-    // Some deletions need explicit consent. Such a change has a `guard` word, `confirm` lists these words, and `allowDelete` must name
-    // each.
+    // Some deletions need explicit confirmation. Each of them has a `guard` word. `confirm` lists these words, and `allowDelete` must
+    // contain all of them.
     const unconfirmed = confirm.filter((word) => allowDelete?.includes(word) !== true);
     const guarded = changes
       .filter(({ guard }) => guard !== undefined && unconfirmed.includes(guard))

@@ -33,7 +33,7 @@ const CONCURRENCY_MAX = 16;
 /** A waiting task is requeued after a tenth of its age. */
 const WAIT_MS_MIN = 1_000;
 const WAIT_MS_MAX = 15_000;
-/** A timer of Node.js fires at once for more than 24 days. */
+/** The longest timer. A Node.js timer fires immediately if its delay is more than about 24 days. */
 const TIMER_MS_MAX = 86_400_000;
 
 const ADVANCE: Record<TaskType, Advance> = {
@@ -49,14 +49,15 @@ const ADVANCE: Record<TaskType, Advance> = {
 };
 
 /**
- * Reconciles each EtcdTask until it has finished. A finished task without a time to live stays: GitOps would create a removed one again.
+ * Reconciles each EtcdTask until it has finished. A finished task without a time to live is kept, because a GitOps tool would recreate a
+ * deleted task.
  */
 export async function runTasks(
   operator: Operator,
   observer: Pick<BackupObserver, 'servedCluster' | 'reportedMembers' | 'isRefusedWriter'>,
 ): Promise<void> {
   const { api, tasks, backups, context, signal } = operator;
-  /** Tasks that took their turn to write, by key: the cache shows a new phase only a moment later. */
+  /** The tasks that hold a write lock, by key. They are tracked here because the cache shows a new phase only after a delay. */
   const writing = new Map<string, EtcdTask>();
   const savedAt = new Map<string, { ms: number }>();
 
@@ -65,7 +66,7 @@ export async function runTasks(
     const backup = backups.get({ namespace, name });
     if (backup === undefined) throw new TaskWaits(`There is no EtcdBackup ${name} in this namespace.`);
     if (backup.spec.suspend === true) {
-      throw new TaskWaits(`The EtcdBackup ${name} is suspended. Unset its field suspend.`);
+      throw new TaskWaits(`The EtcdBackup ${name} is suspended. Remove suspend from its spec.`);
     }
     const cluster = observer.servedCluster(backup);
     if (cluster !== undefined) return cluster;
@@ -86,7 +87,7 @@ export async function runTasks(
   };
 
   const work = async (key: string): Promise<number | undefined> => {
-    // The task is read from the API server, because the informer's cache may lack its last step.
+    // The task is read from the API server, because the informer's cache may not show its latest step yet.
     const task = await api.get<EtcdTask>(pathOf(TASKS, splitResourceKey(key)));
     let run: TaskRun | undefined;
     try {
@@ -123,7 +124,10 @@ export async function runTasks(
     signal,
     work,
   });
-  /** The last seen uid, approval and deletion of each task. Only their change or a lost status enqueues it, not each status update. */
+  /**
+   * The last seen uid, approval and deletion time of each task. A task is queued only when these change or its status is lost, and not on
+   * every status update.
+   */
   const seen = new Map<string, string>();
   const enqueueIfChanged = (task: EtcdTask): void => {
     const { uid, annotations, deletionTimestamp, finalizers = [] } = task.metadata;
@@ -190,11 +194,11 @@ function reportOtherApproval(run: TaskRun): void {
   const { task, status, operator } = run;
   const given = task.metadata.annotations?.[APPROVAL];
   if (status.phase !== 'AwaitingApproval' || given === undefined || run.isApproved) return;
-  const message = `The annotation ${APPROVAL} is "${given}", and the plan is ${status.plan?.id}. Nothing is started.`;
+  const message = `The annotation ${APPROVAL} is "${given}", but the id of the plan is ${status.plan?.id}. The task was not started.`;
   operator.events.record(task, { reason: 'NotApproved', message, isWarning: true });
 }
 
-/** Shows a failure in the status. Rethrows one that may pass, so that the step is retried. */
+/** Shows a failure in the status. A temporary failure is rethrown, so that the step is retried. */
 async function handleFailure(error: unknown, run: TaskRun): Promise<number | undefined> {
   if (run.operator.signal.aborted || isKubernetesError(error, 409)) throw error;
   const isBeforeFirstFull = isEtcdOpsError(error, 'NO_BACKUP') && run.status.phase !== 'Running';
@@ -203,7 +207,7 @@ async function handleFailure(error: unknown, run: TaskRun): Promise<number | und
     const ageMs = run.operator.context.clock.now() - Date.parse(run.task.metadata.creationTimestamp ?? '');
     return Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, ageMs / 10));
   }
-  // A restore or a replacement that has begun ends by its own steps only.
+  // A restore or a replacement that has started is never failed here, because its own steps must clean up.
   const isHolding = run.status.phase === 'Running' && run.status.step !== undefined;
   if (!isHolding && error instanceof TaskFailure) return await run.finish('Failed', error.message);
   if (!isHolding && isEtcdOpsError(error) && !error.retriable) {
@@ -211,8 +215,8 @@ async function handleFailure(error: unknown, run: TaskRun): Promise<number | und
   }
   const isOutdated = isKubernetesError(error, 422) && error.message.includes('status.step');
   const why = isOutdated
-    ? 'The definition of EtcdTask is of an earlier version. Apply the CRDs of the chart.'
+    ? 'The CRD of EtcdTask is from an earlier version. Apply the CRDs of the chart.'
     : describeThrown(error, run.surface);
-  await run.save({ message: `Retrying after: ${why}` });
+  await run.save({ message: `Retrying after an error: ${why}` });
   throw error;
 }

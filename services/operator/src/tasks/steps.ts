@@ -7,7 +7,7 @@ export async function goTo(run: TaskRun, step: NonNullable<TaskStatus['step']>, 
   return 0;
 }
 
-/** Returns the age of the present step. */
+/** Returns the time since the current step began. */
 export function stepMs({ status, operator }: TaskRun): number {
   return operator.context.clock.now() - Date.parse(status.stepStartedAt ?? '');
 }

@@ -17,9 +17,12 @@ import {
 import { GROUP, pathOf } from '../resources/fields.ts';
 import { withTypedZone } from './typed-zone.ts';
 
-/** Keeps a task from vanishing while it has stopped a StatefulSet or one of its pods. */
+/** The finalizer that keeps a task from being deleted while it has stopped a StatefulSet or one of its pods. */
 export const FINALIZER = `${GROUP}/restore`;
-/** A second record of a task's end, for when its status is lost: tools that restore or copy resources keep annotations, and drop statuses. */
+/**
+ * The annotation that records a task's outcome in case its status is lost. Tools that restore or copy resources keep annotations, but drop
+ * statuses.
+ */
 const OUTCOME = `${GROUP}/outcome`;
 /** A change of the progress alone is written at most this often. */
 const PROGRESS_MS = 2_000;
@@ -32,12 +35,12 @@ const MOMENT_FIELDS: Partial<Record<TaskType, string>> = {
   restore: 'restore.to',
 };
 
-/** A task cannot be done, and trying again would not help. */
+/** A permanent failure of a task, which a retry would not fix. */
 export class TaskFailure extends Error {
   override readonly name = 'TaskFailure';
 }
 
-/** A task waits for something that others must provide. */
+/** Signals that a task must wait for something outside its control, such as a missing Secret. */
 export class TaskWaits extends Error {
   override readonly name = 'TaskWaits';
 }
@@ -53,7 +56,7 @@ export function isFinished({ status }: EtcdTask): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
 
-/** Returns when a task is given up, or once it has ended, when it is deleted. Undefined: never. */
+/** Returns the deadline of an unfinished task, or the time at which a finished task is deleted. Returns undefined if there is none. */
 export function dueMs(task: EtcdTask): number | undefined {
   const { metadata, spec, status } = task;
   const [from = '', seconds] = isFinished(task)
@@ -62,7 +65,7 @@ export function dueMs(task: EtcdTask): number | undefined {
   return seconds === undefined ? undefined : Date.parse(from) + seconds * 1000;
 }
 
-/** Returns the end that the annotation records, unless it was copied from a task with another name or spec. */
+/** Returns the outcome in the annotation, unless the annotation was copied from a task with a different name or spec. */
 export function recordedOutcome(task: EtcdTask): 'Succeeded' | 'Failed' | undefined {
   return (['Succeeded', 'Failed'] as const).find(
     (phase) => task.metadata.annotations?.[OUTCOME] === outcomeText(task, phase),
@@ -84,11 +87,11 @@ export interface TaskSurroundings {
   cluster: () => ClusterSpec;
   /** The members of the backup's etcd as they were last seen; empty if they are not known. */
   reportedMembers: () => EtcdFacts['members'];
-  /** Whether the backup was last seen waiting, because another cluster writes its repository. */
+  /** Whether the EtcdBackup was last reported as blocked because another cluster writes to its repository. */
   isRefusedWriter: () => boolean;
   /**
-   * Takes the write lock on the task's etcd.
-   * @throws TaskWaits while another task writes to the same etcd. Otherwise this one does, until it stops running.
+   * Takes the write lock on the task's etcd, and holds it until the task stops running.
+   * @throws TaskWaits while another task writes to the same etcd.
    */
   takeTurn: () => void;
   /** When the status of this task was last written, by the monotonic clock. */
@@ -96,8 +99,8 @@ export interface TaskSurroundings {
 }
 
 /**
- * One reconciliation of a task. Its status is its only memory: each step is recorded before it has an effect, by a write that fails if the task has
- * changed since it was read. So a step may be repeated after an interruption, but never an earlier one.
+ * One reconciliation of a task. All state of a task is in its status. Each step is recorded before it has any effect, with a write that
+ * fails if the task has changed since it was read. So after an interruption the current step may be repeated, but never an earlier step.
  */
 export class TaskRun {
   readonly operator: Operator;
@@ -129,7 +132,7 @@ export class TaskRun {
     return this.#task.status ?? {};
   }
 
-  /** Says why an unfinished task must end as soon as that is safe; undefined while it may go on. */
+  /** The reason why an unfinished task must stop as soon as that is safe, or undefined if it may continue. */
   get cancellation(): string | undefined {
     const { metadata, spec } = this.#task;
     if (metadata.deletionTimestamp !== undefined) return 'The task was deleted.';
@@ -154,8 +157,8 @@ export class TaskRun {
   }
 
   /**
-   * Shows a plan and waits for its approval. No id comes twice, not even for an equal plan: an approval that is left in a manifest, or on a
-   * task whose status was lost, starts nothing.
+   * Shows a plan and waits for its approval. Every plan gets a new id, even if an identical plan was shown before. So an old approval that
+   * remains in a manifest, or on a task whose status was lost, starts nothing.
    */
   async propose(plan: Omit<TaskPlan, 'id'>, why = ''): Promise<undefined> {
     const { namespace, name, uid, resourceVersion } = this.#task.metadata;

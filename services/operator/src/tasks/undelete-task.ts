@@ -30,16 +30,17 @@ export function requestOfTask(spec: Omit<NonNullable<TaskSpec['undelete']>, 'fro
   });
 }
 
-/** Returns why no plan can be written in this etcd, whatever is approved. */
+/** Returns the reason why no plan can be applied to this etcd, even with an approval. */
 export function obstacleOf({ otherCluster }: { otherCluster?: { backups: string; live: string } }): string | undefined {
   return (
-    otherCluster && `The backups are of the cluster ${otherCluster.backups}, and this etcd is ${otherCluster.live}.`
+    otherCluster &&
+    `The backups belong to the cluster ${otherCluster.backups}, but this etcd is the cluster ${otherCluster.live}.`
   );
 }
 
 /**
- * Lists what a plan does before its other changes: it keeps PersistentVolumes whose disks are about to be deleted (`endangered`), binds the
- * others again, and cancels deletions that are still pending.
+ * Lists the first steps of a plan: protecting PersistentVolumes whose disks are about to be deleted (`endangered`), binding the other
+ * PersistentVolumes again, and cancelling deletions that are still pending.
  */
 export function volumeChanges({
   volumes = [],
@@ -58,7 +59,10 @@ export function needWarnings(result: Parameters<typeof summarizeNeeds>[0] & Volu
   const { terminating = [], holders = [], missingReferences = [] } = summarizeNeeds(result);
   return [
     ...terminating.map((name) => `the namespace ${name} is still being deleted`),
-    ...holders.map(({ name, finalizers }) => `${name} holds its namespace with the finalizer ${finalizers.join(', ')}`),
+    ...holders.map(
+      ({ name, finalizers }) =>
+        `${name} blocks the deletion of its namespace with the finalizer ${finalizers.join(', ')}`,
+    ),
     ...missingReferences.map((name) => `${name} is needed, but does not exist`),
     ...[...pauseSteps(result), ...oldDiskSteps(result, []), ...policySteps(result)].map(({ text, commands }) =>
       `${text.en} ${shellSequence(commands.map(shellLine), ' ')}`.trim(),

@@ -14,9 +14,11 @@ export async function advanceUnpin(run: TaskRun): Promise<undefined> {
   if (phase === 'Pending') {
     const { id, timeline, revision, endedBy, deletion } = await fetchPin(run, pin);
     if (endedBy === undefined && deletion === undefined) {
-      throw new TaskFailure(`The pin ${id} belongs to no loss and no deletion, so a task does not release it.`);
+      throw new TaskFailure(
+        `The pin ${id} was not created for a data loss or a deletion, so a task cannot release it.`,
+      );
     }
-    const summary = `Releases the pin ${id}, which ends its alarm. Retention may then remove revision ${revision} of timeline ${timeline}.`;
+    const summary = `Releases the pin ${id}, which clears its alarm. The retention policy may then delete revision ${revision} of timeline ${timeline}.`;
     return await run.propose({ summary, timeline, revision });
   }
   if (phase === 'AwaitingApproval' && !run.isApproved) {
@@ -30,7 +32,7 @@ export async function advanceUnpin(run: TaskRun): Promise<undefined> {
       { answer: pinAnswerSchema },
     );
   } catch (error) {
-    // An interrupted attempt may have released it.
+    // An earlier, interrupted attempt may already have released the pin.
     if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) {
       throw error;
     }

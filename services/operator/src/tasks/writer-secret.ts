@@ -6,15 +6,15 @@ import { OWN_LABELS, type Operator } from '../operator.ts';
 import { ownerReference } from '../resources/fields.ts';
 import { TaskWaits, type TaskRun } from './task-run.ts';
 
-/** The API server learns of a new Role a moment after it has stored it. */
+/** Retries for a new Role, which takes effect shortly after the API server has stored it. */
 const RBAC_RETRY = { deadlineMs: 5_000, delayMsMax: 500 };
 
-/** Clusters whose Secret is in use: two tasks that plan at once would take it from each other. */
+/** The clusters whose Secret is in use. Two tasks that plan at the same time would otherwise overwrite or delete each other's Secret. */
 const CLUSTERS_IN_USE = new Set<string>();
 
 /**
- * Lets the restorers write to the etcd of a task while `use` runs, and not before or after. They get endpoints and credentials from a
- * Secret and not from NATS, so that nobody with access to NATS alone can have the credentials sent elsewhere.
+ * Lets the restorers write to the etcd of a task only while `use` runs. They read the endpoints and credentials from a Secret instead of
+ * NATS, so that access to NATS is not enough to redirect the credentials to another host.
  */
 export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<Result>): Promise<Result> {
   const { operator, task } = run;
@@ -43,7 +43,7 @@ export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<
   }
 }
 
-/** Removes what a replica that was killed has left. */
+/** Removes the Secret and its permissions that a killed replica has left behind. */
 export async function removeWriterSecret(run: TaskRun): Promise<void> {
   if (CLUSTERS_IN_USE.has(run.cluster().name)) return;
   const { operator, task } = run;

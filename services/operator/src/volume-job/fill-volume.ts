@@ -5,7 +5,7 @@ import { type JobSettings, inPlaceTarget } from './job-settings.ts';
 import { requireVolumeRoom } from './measure-volume.ts';
 import { WRITTEN } from './needed-room.ts';
 
-/** Restores one member beside its old data, which it does not touch. It may run again at any time before the swap. */
+/** Restores one member next to its old data, which stays untouched. It is safe to run again at any time before the step Swap. */
 export async function fillVolume(settings: JobSettings, store: ObjectStore, signal: AbortSignal): Promise<void> {
   if (isFilled(inPlaceTarget(settings))) {
     return;
@@ -20,7 +20,7 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
       token: settings.jobClusterToken,
       raftTerm: settings.jobRaftTerm || undefined,
     };
-    // The approved plan has the warnings, and etcd is down meanwhile.
+    // The check of encryption keys is skipped, because the approved plan already has its warnings and etcd is down during this step.
     await applyClusterRestore({ ...planned, keyEvidence: { kind: 'none' } }, place, { signal });
     await requireVolumeRoom(inPlaceTarget(settings), WRITTEN);
   });

@@ -8,16 +8,16 @@ const count = integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 0 
 /** The environment of a Job that restores or replaces the data on a member's volume. Only the operator sets it. */
 export const jobSettings = z.object({
   /**
-   * `probe` tests that the backups can be read. `fill` restores the member beside its old data, and `swap` moves the result into place.
-   * `join` prepares the volume of a replaced member. `discard` takes back a fill. `measure` reports the room and the old data, and `remove`
-   * deletes old data.
+   * `probe` tests that the backups can be read. `fill` restores the member next to its old data, and `swap` moves the result into place.
+   * `join` prepares the volume of a replaced member. `discard` removes what `fill` wrote. `measure` reports the free disk space and the old
+   * data, and `remove` deletes old data.
    */
   jobStep: z.enum(['probe', 'fill', 'swap', 'join', 'discard', 'measure', 'remove']),
   /** Names the folders of this restore on the volume. */
   jobId: z.string().regex(/^[0-9a-f]{8}$/),
   jobDataDir: z.string(),
   jobWalDir: z.string().optional(),
-  /** Gets the last line, because the kubelet passes on the log only after a failure. */
+  /** The file to which the Job writes its last log line, because the kubelet reports the log itself only after a failure. */
   jobReportFile: z.string().optional(),
   /** The folders for `measure` and `remove`, with commas between them. */
   jobFolders: z.string().optional(),
@@ -28,10 +28,10 @@ export const jobSettings = z.object({
   jobClusterId: text,
   // The rest is for `probe` and `fill`.
   jobSourceUrl: text,
-  /** Has `token` and `ca.crt` for that URL. */
+  /** The directory with the files `token` and `ca.crt` for `jobSourceUrl`. */
   jobAccessDir: text,
   jobIdentityFile: z.string().optional(),
-  /** Has the `passwordHashes` of the restore as JSON. */
+  /** A JSON file with the `passwordHashes` of the restore. */
   jobPasswordsFile: z.string().optional(),
   jobCluster: text,
   jobTimeline: count,

@@ -5,7 +5,9 @@ import { writeJoiningMember } from '@etcd-ops/core';
 import { inPlaceTarget, type JobSettings } from './job-settings.ts';
 import { requireVolumeRoom } from './measure-volume.ts';
 
-/** Moves the data of a replaced member aside, and gives the volume the identity of its successor. It may run again at any time. */
+/**
+ * Moves the data of a replaced member aside, and writes the identity of the new member to the volume. It is safe to run again at any time.
+ */
 export async function joinVolume(settings: JobSettings): Promise<void> {
   const place = inPlaceTarget(settings);
   const { jobMemberId, jobClusterId } = settings;

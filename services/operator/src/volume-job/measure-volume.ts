@@ -10,12 +10,15 @@ import type { VolumeReport } from './volume-report.ts';
 /** The kubelet keeps 4,096 bytes of a termination message. */
 const LISTED_MAX = 40;
 
-/** A volume cannot take the new data, or etcd could not start on it. */
+/** A volume has too little free space for the new data, or for etcd to start. */
 export class LackOfRoom extends Error {
   override readonly name = 'LackOfRoom';
 }
 
-/** Reports the room and the old data of a member, or only the named folders. It writes nothing, so etcd may run meanwhile. */
+/**
+ * Reports the free disk space and the old data of a member, optionally only for the named folders. It writes nothing, so etcd may keep
+ * running.
+ */
 export async function measureVolume(member: InPlace, names?: readonly string[]): Promise<VolumeReport> {
   const oldData = (await findOldData(member, names)).map(({ name, paths, isNeeded }) => ({
     name,
@@ -23,7 +26,8 @@ export async function measureVolume(member: InPlace, names?: readonly string[]):
     isNeeded: isNeeded || undefined,
   }));
   const directories = (await readDisks(member)).map(({ place, content, disk, freeBytes, totalBytes }) => {
-    // An etcd that stops removes the file that it has allocated ahead (file_pipeline.go), and a fill removes abandoned ones.
+    // These files count as free space: etcd removes its preallocated WAL file when it stops (file_pipeline.go), and `fill` removes
+    // abandoned files.
     const ahead = pathsIn(content === 'wal' ? place : join(place, 'member', 'wal'), /^[01]\.tmp$/);
     const releasedBytes = bytesOf([...ahead, ...pathsIn(place, STAGED)]);
     return { disk, freeBytes: freeBytes === Infinity ? undefined : freeBytes, totalBytes, releasedBytes };
@@ -37,12 +41,14 @@ export async function measureVolume(member: InPlace, names?: readonly string[]):
   };
 }
 
-/** @throws LackOfRoom unless each disk of the member has room for that database, and for the start of etcd. */
+/** @throws LackOfRoom unless each disk of the member has enough free space for the new database and for etcd to start. */
 export async function requireVolumeRoom(member: InPlace, database: NewDatabase): Promise<void> {
   for (const onDisk of Map.groupBy(await readDisks(member), ({ disk }) => disk).values()) {
     const [needed, { freeBytes }] = [neededRoom(onDisk, database), onDisk[0]!];
     if (freeBytes < needed) {
-      throw new LackOfRoom(`etcd would need ${formatBytes(needed)} more, and find ${formatBytes(freeBytes)} free`);
+      throw new LackOfRoom(
+        `etcd would need ${formatBytes(needed)} more, but only ${formatBytes(freeBytes)} would be free`,
+      );
     }
   }
 }

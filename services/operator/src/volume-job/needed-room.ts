@@ -3,22 +3,22 @@ import { WAL_START_BYTES } from '@etcd-ops/core';
 /** bbolt extends its file in steps of this size (DefaultAllocSize), and the first writes of a restored etcd take one. */
 const GROWTH_BYTES = 16 * 1024 * 1024;
 
-/** The database that a member has yet to get. */
+/** The size of the database that will be written to a member's volume. */
 export interface NewDatabase {
   bytes: number;
-  /** A full that is unpacked beside it, and is gone before etcd starts. */
+  /** The size of a full snapshot that is temporarily unpacked next to the database, and removed before etcd starts. */
   unpackedBytes?: number | undefined;
 }
 
-/** After the database is written, only etcd's start needs more room. */
+/** Stands for a database that is already written, so that only etcd's start needs more disk space. */
 export const WRITTEN: NewDatabase = { bytes: 0 };
 
 /** What a directory holds: a member's database, its log, or both. */
 export type Content = 'data' | 'wal' | 'both';
 
 /**
- * Returns the free space that these directories need on one disk. As for every restore, the disk's reserve does not apply
- * (disk-reserve.ts), so this is the least with which etcd starts and takes writes.
+ * Returns the free space that these directories need on one disk. This is the minimum with which etcd starts and accepts writes. As in
+ * every restore, no reserved disk space (disk-reserve.ts) is added.
  */
 export function neededRoom(
   directories: readonly { content: Content }[],

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { ASIDE, asideName, STAGED, type InPlace } from '@etcd-ops/actions/restore';
 import { EtcdOpsError, findLockHolder } from '@etcd-ops/core';
 
-/** A folder that a restore or a replacement has left: the data that it replaced, or new data that it gave up. */
+/** A folder that a restore or a replacement has left behind. It contains either the replaced data or the new data of an aborted restore. */
 interface OldData {
   name: string;
-  /** A separate directory of the log has a folder of the same name. */
+  /** The paths of the folder. A separate WAL directory has a folder with the same name. */
   paths: string[];
-  /** etcd uses it, or it belongs to a swap that has not ended. */
+  /** Whether etcd uses the folder, or an unfinished Swap step needs it. */
   isNeeded: boolean;
 }
 
-/** Finds all such folders of a member, or the named ones. */
+/** Finds all of a member's folders with old data, or only the named folders. */
 export async function findOldData(
   { dataDir, walDir = dataDir }: InPlace,
   names?: readonly string[],
@@ -30,7 +30,7 @@ export async function findOldData(
   const found: OldData[] = [];
   for (const [name, entries] of Map.groupBy(folders, (entry) => entry.name)) {
     if (names?.includes(name) === false) continue;
-    // A user may have gone back to old data by a link, or by etcd's flags.
+    // A user may have switched back to the old data with a symbolic link or with etcd's flags.
     const isUsed =
       linked.includes(name) || (await findLockHolder([join(dataDir, name, 'member', 'snap', 'db')])) !== undefined;
     const paths = entries.map(({ parentPath }) => join(parentPath, name));
@@ -49,7 +49,7 @@ export async function removeOldData(place: InPlace, names: readonly string[]): P
   for (const path of ordered.flatMap(({ paths }) => paths)) await rm(path, { recursive: true });
 }
 
-/** A missing directory is empty. One that cannot be read is an error. */
+/** Lists a directory. A missing directory counts as empty, but an unreadable directory is an error. */
 export function entriesOf(directory: string): Dirent[] {
   const isThere = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true;
   return isThere ? readdirSync(directory, { withFileTypes: true }) : [];

@@ -19,7 +19,7 @@ export async function runVolumeJob(): Promise<never> {
   exitProcess(exitCode);
 }
 
-/** Runs the step that the environment names. The operator takes the exit code 0 as proof that it is done. */
+/** Runs the step that the environment variables specify. The operator treats exit code 0 as confirmation that the step is done. */
 export async function runJob(
   environment: ReturnType<typeof processEnvironment>,
   openStore: typeof openServedStore,
@@ -28,7 +28,7 @@ export async function runJob(
   try {
     const settings = loadServiceConfig(environment, jobSettings);
     const lastLine = await runStep(settings, openStore, signal);
-    // The step is done even if the node has no room for its report.
+    // The step counts as done even if the node has no disk space for its report.
     if (settings.jobReportFile !== undefined) await writeFile(settings.jobReportFile, lastLine).catch(() => undefined);
     return { exitCode: 0, lastLine };
   } catch (thrown) {
@@ -39,7 +39,7 @@ export async function runJob(
   }
 }
 
-/** Gives all failures for lack of room the words by which the operator knows them. */
+/** Converts every out-of-space failure into an error with the text `NO_ROOM`, by which the operator recognises it. */
 function asLackOfRoom(error: unknown): EtcdOpsError | undefined {
   if (!(error instanceof Error)) return undefined;
   const why =

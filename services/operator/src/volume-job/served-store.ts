@@ -38,7 +38,7 @@ export async function openServedStore(
 ): Promise<ObjectStore> {
   const { deadlineMs, silenceMs } = TIMEOUTS[step];
   const [token, ca] = await Promise.all(['token', 'ca.crt'].map((name) => readFile(join(accessDir, name), 'utf8')));
-  // Only the operator's own certificate is trusted, so the name in it says nothing more.
+  // The host name is not checked, because only the operator's own certificate is trusted.
   const agent = new Agent({ keepAlive: true, ca, checkServerIdentity: () => undefined });
 
   const send = async (call: string, query: Query, signal: AbortSignal | undefined): Promise<IncomingMessage> => {
@@ -77,7 +77,7 @@ export async function openServedStore(
   const textOf = (call: string, query: Query, signal?: AbortSignal) =>
     retried(async () => await text(await send(call, query, signal)), signal);
 
-  /** Goes on from the byte at which a connection broke. */
+  /** Streams an object. After a broken connection, it resumes at the last byte received. */
   async function* stream(key: string, { offset = 0, length, signal }: ReadOptions = {}): AsyncGenerator<Buffer> {
     const start = offset >= 0 ? offset : Math.max(0, (await sizeOf(key)) + offset);
     let done = 0;

@@ -4,27 +4,30 @@ const reportSchema = z.object({
   atMs: z.number(),
   /** Whether the data directory has the folder `member`. */
   hasData: z.boolean(),
-  /** These have the order of `directoriesOf`. */
+  /** The member's directories, in the order of `directoriesOf`. */
   directories: z.array(
     z.object({
-      /** It is the same for all directories of a node that share their free space. */
+      /** Identifies the disk. It is the same for all directories on a node that share their free space. */
       disk: z.string(),
       /** It is absent if the file system reports no size. */
       freeBytes: z.number().optional(),
       totalBytes: z.number(),
-      /** This much becomes free before a restore writes. */
+      /** The bytes that will be freed before a restore writes its data. */
       releasedBytes: z.number(),
     }),
   ),
   oldData: z.array(z.object({ name: z.string(), bytes: z.number(), isNeeded: z.literal(true).optional() })),
-  /** The number of further folders, for which the report has no room. */
+  /** The number of additional folders that did not fit into the report. */
   unlisted: z.number(),
 });
 
 /** What a Job has seen on the volumes of its member. It reaches the operator as the termination message of its pod. */
 export type VolumeReport = z.infer<typeof reportSchema>;
 
-/** These words in the last line of a Job say that another attempt would be in vain. */
+/**
+ * The text in a Job's last log line that means that a retry is useless. The operator matches it, also in Jobs that an earlier version
+ * created.
+ */
 export const NO_ROOM = 'There is not enough room on the volume';
 
 /** Reads the report at the end of a Job's last line. The Jobs of 0.8 wrote none. */

@@ -1,4 +1,5 @@
-// Plans a restore from `restore.source`. The restorers are not asked: they know only registered clusters, and hold the fleet's keys.
+// Plans a restore from `restore.source`. The operator does this itself, because the restorers know only registered clusters and would use
+// the fleet's keys.
 import {
   describeChosen,
   forecastRestore,
@@ -31,24 +32,24 @@ const REPOSITORIES_NAMED_MAX = 10;
 /** The state that a restore goes back to. */
 export interface PlannedState {
   answer: PlanAnswer;
-  /** What to know about the choice of the moment. */
+  /** Warnings about how the point in time was chosen. */
   warnings: string[];
   source?: {
     facts: NonNullable<TaskPlan['source']>;
     sentence: string;
-    /** It is undefined for a full that does not record it. */
+    /** Whether authentication is enabled in this state. It is undefined if the full snapshot does not record that. */
     authEnabled: boolean | undefined;
   };
 }
 
 type Listed = Awaited<ReturnType<typeof listSource>>;
 
-/** Resolves the task's moment in its source, and checks that the key opens it. @throws TaskWaits, TaskFailure */
+/** Resolves the task's point in time in its source, and checks that the private key decrypts the backups. @throws TaskWaits, TaskFailure */
 export async function planFromSource(run: TaskRun): Promise<PlannedState> {
   try {
     return await planListed(run, await listSource(run));
   } catch (error) {
-    // The usual remedies of these name an EtcdBackup.
+    // These errors get their own advice, because their usual advice refers to an EtcdBackup.
     if (isEtcdOpsError(error, 'SECRET_UNREADABLE')) throw new TaskWaits(`${error.message}.`);
     if (!isEtcdOpsError(error, 'IDENTITY_MISSING')) throw error;
     throw new TaskFailure(`${error.message}. Name a Secret with its private key in restore.source.identity.`);
@@ -79,15 +80,15 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
     warnings: chosen.warnings,
     source: {
       facts: { store: place, repository, clusterId: full.manifest.clusterId, newestRevision, newestTime },
-      sentence: `It comes from the repository ${repository} in ${place}, which this task only reads. The backups there end at revision ${newestRevision} of ${age}.`,
+      sentence: `The data comes from the repository ${repository} in ${place}, which this task only reads. The backups there end at revision ${newestRevision} of ${age}.`,
       authEnabled: full.manifest.authEnabled,
     },
   };
 }
 
 /**
- * Finds the approved state in the source again, where no pin keeps it. Returns undefined if the EtcdStore now means another place, or
- * that place holds another cluster.
+ * Looks up the approved state in the source again, because no pin protects it there. Returns undefined if the EtcdStore points to a
+ * different location than in the plan, or if that location contains another cluster.
  */
 export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | undefined> {
   const { source, timeline = 1, revision = 1 } = run.status.plan ?? {};
@@ -95,7 +96,7 @@ export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | unde
   if (listed.place !== source?.store) return undefined;
   await using planned = await planIn(run, listed, { to: { kind: 'revision', timeline, revision }, safeBump: true });
   if (planned.plan.full.manifest.clusterId !== source.clusterId) return undefined;
-  // The approved plan already has the warnings about the keys of Kubernetes.
+  // The approved plan already has the warnings about the encryption keys of Kubernetes.
   return await describePlan(run, { ...planned, keyEvidence: { kind: 'none' } });
 }
 
@@ -158,7 +159,9 @@ function wantedMoment({ revision, time, beforeDelete, beforeDeletePrefix, timeli
   return { kind: 'latest', ...on };
 }
 
-/** Names the repositories that the task could read. Its credentials may be limited to one folder, and then show none. */
+/**
+ * Lists the repositories that the task could read, for an error message. The list is empty if the credentials are limited to one folder.
+ */
 async function nameRepositories({ task, operator }: TaskRun, store: ObjectStore): Promise<string> {
   const declared = operator.stores.get(sourceStoreName(task, operator));
   const folders = await listFolders(store, '', { signal: operator.signal }).catch(() => []);
@@ -167,5 +170,5 @@ async function nameRepositories({ task, operator }: TaskRun, store: ObjectStore)
     .filter((name) => declared !== undefined && mayRead(task.metadata.namespace, name, declared, operator));
   return names.length === 0
     ? " Check restore.source.repository, and the EtcdStore's prefix."
-    : ` It has these folders: ${names.toSorted().slice(0, REPOSITORIES_NAMED_MAX).join(', ')}.`;
+    : ` The store has these folders: ${names.toSorted().slice(0, REPOSITORIES_NAMED_MAX).join(', ')}.`;
 }

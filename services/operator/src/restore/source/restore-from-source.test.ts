@@ -122,7 +122,7 @@ test.for([100, 10 ** 12])(
 
 test.for([
   ['production', 0, 'WRITES'],
-  ['staging', 1, 'pins the present state'],
+  ['staging', 1, 'pins the current state'],
 ] as const)('a backup of the same name in the bucket %s gets %i pins', async ([bucket, pins, sentence]) => {
   const scene = new Scene('etcd');
   scene.own = { name: 'test', bucket };
@@ -157,16 +157,16 @@ test.for(Object.keys(CHANGES))('an approval does not hold for %s', async (change
     scene.task.metadata.resourceVersion = '2';
     CHANGES[change]!(scene);
     const status = await scene.until(step === 'Stop' ? 'Undo' : 'AwaitingApproval');
-    expect(status.message).toMatch(/^The source (?:has changed|is no longer)/);
+    expect(status.message).toMatch(/^The source has changed/);
     expect([status.plan?.id === plan?.id, scene.set.spec.replicas]).toEqual(step === 'Stop' ? [true, 0] : [false, 3]);
   }
 });
 
 test.for<[string, () => Scene]>([
-  ['It has these folders: test.', () => new Scene(undefined, { source: { repository: 'typo' } })],
+  ['The store has these folders: test.', () => new Scene(undefined, { source: { repository: 'typo' } })],
   ['The repository test has no pin typo', () => new Scene(undefined, { to: { pin: 'typo' } })],
   [
-    'Name one in restore.etcd.auth',
+    'Set one of these users in restore.etcd.auth',
     () => Object.assign(new Scene(), { store: faultyStore(REPOSITORIES.withUsers.store) }),
   ],
   ['"backupName":"main"', () => Object.assign(new Scene(), { own: { name: 'shop_main', bucket: 'production' } })],
@@ -200,7 +200,7 @@ test('a backup that is declared after the approval keeps etcd from being replace
   const scene = new Scene();
   await scene.until('Probe');
   scene.own = { name: 'shop_main', bucket: 'staging' };
-  expect((await scene.until('Stop')).message).toMatch(/Name it in backupName.*has not stopped etcd/);
+  expect((await scene.until('Stop')).message).toMatch(/Set it in backupName.*has not stopped etcd/);
 });
 
 test.for([

@@ -52,7 +52,7 @@ test('a store that is not shared looks like a missing one', () => {
 
 test("the pods' identity opens the backups of others only for the operator's namespace", () => {
   const credentials = { podIdentity: true } as const;
-  expect(() => admit('bank_etcd', storeIn('shop', { credentials }))).toThrow('identity of the pods');
+  expect(() => admit('bank_etcd', storeIn('shop', { credentials }))).toThrow('may use podIdentity');
   expect(() => admit('bank_etcd', storeIn('ops', { credentials }))).toThrow('named shop_<name>');
   expect(admit('shop_old', storeIn('ops', { credentials })).name).toBe('shop_old');
   expect(admit('bank_etcd', storeIn('ops', { credentials }), 'ops').name).toBe('bank_etcd');

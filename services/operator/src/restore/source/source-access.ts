@@ -10,7 +10,7 @@ import { keyOf, objectNameSchema } from '../../resources/fields.ts';
 import { TaskFailure, TaskWaits } from '../../tasks/task-run.ts';
 import { openUnregisteredStore } from '../../backups/unregistered-store.ts';
 
-/** A repository, and the key that opens its backups. */
+/** A repository, and the private key that decrypts its backups. */
 export type Repository = Pick<ClusterSpec, 'name' | 'store'> & { identityFile?: string | undefined };
 
 type Fleet = Pick<Operator, 'context' | 'settings'>;
@@ -28,13 +28,13 @@ export function admitSource(task: EtcdTask, store: EtcdStore | undefined, fleet:
   const { namespace } = task.metadata;
   const { repository: name } = task.spec.restore!.source!;
   const shown = `The EtcdStore ${keyOf(sourceStoreName(task, fleet))}`;
-  // No refusal tells whether a store or a repository of others exists.
+  // The error messages do not reveal whether another tenant's store or repository exists.
   if (store === undefined || !allows(store, namespace)) {
     throw new TaskWaits(`${shown} does not exist, or does not allow the namespace ${namespace}.`);
   }
   if (!mayRead(namespace, name, store, fleet)) {
     throw new TaskFailure(
-      `${shown} belongs to another namespace, so it opens only the repositories of this namespace's EtcdBackups, which are named ${namespace}_<name>. To read ${name}, create an EtcdStore in ${namespace} with a key that may read it, and name that in restore.source.store.`,
+      `${shown} belongs to another namespace, so it gives access only to the repositories of this namespace's EtcdBackups, which are named ${namespace}_<name>. To read ${name}, create an EtcdStore in ${namespace} with credentials that can read it, and set that EtcdStore in restore.source.store.`,
     );
   }
   try {
@@ -44,12 +44,15 @@ export function admitSource(task: EtcdTask, store: EtcdStore | undefined, fleet:
   }
 }
 
-/** A namespace can read the credentials of its own stores anyway. A shared store gives it what its EtcdBackups could reach. */
+/**
+ * Returns whether a namespace may read a repository. It may read everything in its own stores, whose credentials it has anyway. In a shared
+ * store, it may read only what its own EtcdBackups could reach.
+ */
 export function mayRead(namespace: string, repository: string, store: EtcdStore, { context }: Fleet): boolean {
   if (store.metadata.namespace === namespace) return true;
   const name = repository.slice(namespace.length + 1);
   if (repository !== clusterOfBackup({ namespace, name }) || !objectNameSchema.safeParse(name).success) return false;
-  // A cluster of the fleet's own file may have such a name, too.
+  // A cluster from the fleet's configuration file may also have a name of the form `<namespace>_<name>`.
   const registered = context.clusters.get(repository);
   return registered === undefined || backupOfCluster(registered) !== undefined;
 }

@@ -1,4 +1,5 @@
-// The StatefulSet of a restore from a source. It has an EtcdBackup of its own, which saves the replaced state, or none.
+// Handles the target StatefulSet of a restore from `restore.source`. If the StatefulSet has its own EtcdBackup, that backup saves the state
+// that is replaced.
 import { callApi, listAnswerSchema } from '@etcd-ops/bus';
 import { isEtcdOpsError, placeOfObject } from '@etcd-ops/core';
 import { backupOfCluster } from '@etcd-ops/service-kit';
@@ -14,7 +15,7 @@ import { restoredRepository } from './restored-repository.ts';
 import type { Repository } from './source-access.ts';
 import { serviceEndpoint, taskCredentials } from './task-credentials.ts';
 
-const NOT_SAVED = 'Its present data stays only on its volumes, and its clients must be restarted.';
+const NOT_SAVED = 'Its current data will remain only on its volumes, and its clients must be restarted.';
 
 interface PlannedTarget {
   target: NonNullable<TaskPlan['target']>;
@@ -22,7 +23,10 @@ interface PlannedTarget {
   warnings: string[];
 }
 
-/** Says what becomes of the replaced state. @throws TaskWaits, TaskFailure if it could be saved, but would not be. */
+/**
+ * Describes what happens to the state that is replaced. @throws TaskWaits, TaskFailure if the task would not save a state that could be
+ * saved.
+ */
 export async function planSourceTarget(run: TaskRun, found: Target): Promise<PlannedTarget> {
   const { backupName } = run.task.spec;
   if (backupName === undefined) return await planWithoutBackup(run, found);
@@ -44,11 +48,15 @@ export async function planSourceTarget(run: TaskRun, found: Target): Promise<Pla
   } catch (error) {
     if (!isEtcdOpsError(error, 'NO_BACKUP')) {
       throw new TaskWaits(
-        `The EtcdBackup ${backupName} cannot save the present state. To restore without that, suspend it, and create a task without backupName. ${describeThrown(error)}`,
+        `The EtcdBackup ${backupName} cannot save the current state. To restore without saving it, suspend the EtcdBackup, and create a task without backupName. ${describeThrown(error)}`,
       );
     }
   }
-  return { target, sentence: `The backup ${backupName} pins the present state first, and then goes on.`, warnings };
+  return {
+    target,
+    sentence: `The backup ${backupName} pins the current state first, and continues after the restore.`,
+    warnings,
+  };
 }
 
 async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTarget> {
@@ -59,12 +67,12 @@ async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTa
   const backup = own && backupOfCluster(own)?.name;
   if (own !== undefined && !isSource(run, own)) {
     throw new TaskFailure(
-      `${name} has the EtcdBackup ${backup}. Name it in backupName, so that the present state is saved first: ${taskCommand({ ...metadata, name: backup }, { restore })}. If its store is lost, suspend it instead.`,
+      `${name} has the EtcdBackup ${backup}. Set it in backupName, so that the current state is saved first: ${taskCommand({ ...metadata, name: backup }, { restore })}. If its store is lost, suspend the EtcdBackup instead.`,
     );
   }
   if (etcd?.tls === undefined && usesTls(run, found)) {
     throw new TaskFailure(
-      `${name} uses TLS. Name the certificates for the check of the restored etcd in restore.etcd.tls.`,
+      `${name} uses TLS. Set the certificates for the check of the restored etcd in restore.etcd.tls.`,
     );
   }
   await serviceEndpoint(run, found);
@@ -76,7 +84,7 @@ async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTa
 }
 
 function describeWriter(backup: string): string {
-  return `The EtcdBackup ${backup} WRITES to a bucket and a repository of the same names: delete it if this is a rehearsal. It pins nothing for this task, so the present data stays only on the volumes.`;
+  return `The EtcdBackup ${backup} WRITES to a bucket and a repository with the same names as the source. Delete that EtcdBackup if this is a recovery drill. It pins nothing for this task, so the current data will remain only on the volumes.`;
 }
 
 /** Endpoints are not compared, because one server can have several names. */
@@ -93,26 +101,26 @@ export async function planSourceUsers(run: TaskRun, { source }: PlannedState): P
   if (source?.authEnabled !== true) return [];
   const { auth, maintenanceAuth, tls } = await taskCredentials(run);
   const { backupName } = run.task.spec;
-  const brought = `This state has authentication on, with the users, roles and passwords of ${source.facts.repository}.`;
+  const brought = `The restored state has authentication enabled, with the users, roles and passwords of ${source.facts.repository}.`;
   if ((auth ?? maintenanceAuth) !== undefined) return [brought];
   if (tls?.certFile !== undefined) return [`${brought} The client certificate must name one of these users.`];
   const keep = 'With restore.keepPassword: true, that user gets the password of your Secret.';
   throw backupName === undefined
-    ? new TaskFailure(`${brought} Name one in restore.etcd.auth. ${keep}`)
-    : new TaskWaits(`${brought} Name one in etcd.auth of the EtcdBackup ${backupName}. ${keep}`);
+    ? new TaskFailure(`${brought} Set one of these users in restore.etcd.auth. ${keep}`)
+    : new TaskWaits(`${brought} Set one of these users in etcd.auth of the EtcdBackup ${backupName}. ${keep}`);
 }
 
-/** Returns whether the task stores and pins the state that it replaces. */
+/** Returns whether the task backs up and pins the state that it replaces. */
 export function savesReplacedState(run: TaskRun): boolean {
   // The backups of another etcd do not hold that state.
   if (run.status.plan?.target === 'OtherCluster') return false;
   return run.task.spec.restore!.source === undefined || !isSource(run, run.cluster());
 }
 
-/** Returns a revision above all that the clients of the source and those of the stopped etcd may have seen. */
+/** Returns a revision that is higher than any revision that clients of the source or of the stopped etcd may have seen. */
 export async function raiseAboveBoth(run: TaskRun): Promise<number> {
   const state = await findApprovedState(run);
-  if (state === undefined) throw new TaskFailure('The source is no longer that of the approved plan.');
+  if (state === undefined) throw new TaskFailure('The source has changed since the plan was approved.');
   if (!savesReplacedState(run)) return state.bumped!.revision;
   await storeWaitingChanges(run);
   const own = await planDespiteLoss(run, { safeBump: true, allowOlder: true }).catch((error: unknown) => {

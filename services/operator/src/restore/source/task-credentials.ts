@@ -37,7 +37,7 @@ export async function taskCredentials(run: TaskRun): Promise<Pick<EtcdAccess, 't
   }
 }
 
-/** Returns the access to a restored StatefulSet that has no EtcdBackup. @throws TaskWaits */
+/** Returns the connection settings for a restored StatefulSet that has no EtcdBackup. @throws TaskWaits */
 export async function accessWithoutBackup(run: TaskRun, target: Target): Promise<EtcdAccess> {
   const service = await serviceEndpoint(run, target);
   const endpoints = service === undefined ? podEndpoints(run, target) : [service];
@@ -45,7 +45,10 @@ export async function accessWithoutBackup(run: TaskRun, target: Target): Promise
   return { endpoints, ...(await taskCredentials(run)) };
 }
 
-/** The check writes a key, so it takes no Service that may lead to another etcd, such as the one in production. @throws TaskWaits */
+/**
+ * Returns the endpoint of the task's Service. The final check writes a key, so a Service that may point to another etcd, such as
+ * production, is rejected. @throws TaskWaits
+ */
 export async function serviceEndpoint({ task }: TaskRun, target: Target): Promise<string | undefined> {
   const { service, tls } = task.spec.restore!.etcd ?? {};
   if (service === undefined) return undefined;
