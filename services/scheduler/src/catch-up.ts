@@ -5,7 +5,9 @@ import { retryTimeOf } from './decisions.ts';
 import type { RecurringJob } from './recurring-jobs.ts';
 import { createJitter } from './kind-ticks.ts';
 
-/** The interval of reconciling a job that is behind. It grows with the fleet, because an outage affects all clusters at once. */
+/**
+ * How often a job that is behind schedule is checked. The interval grows with the fleet, because an outage affects all clusters at once.
+ */
 const RECONCILE_MS = { min: 5_000, perCluster: 30, max: 30_000 };
 
 /** Catches up on the missed and failed tasks of one cluster. Its jobs share one timer, because a fleet has thousands of jobs. */
@@ -23,7 +25,7 @@ export class CatchUpLoop {
     return catchUp;
   }
 
-  /** @throws EtcdOpsError CANCELLED when the signal is aborted, which is the only end. */
+  /** Runs until the signal is aborted. @throws EtcdOpsError CANCELLED */
   async run(): Promise<never> {
     const { clock, signal, fleetSize } = this.#options;
     const reconcile = async (): Promise<void> => {
@@ -90,7 +92,7 @@ class CatchUp {
     const untilMs = await coveredUntilMs(last);
     if (untilMs === undefined) return 'behind';
     const tickMs = schedule.last(Math.max(this.#startMs, clock.now() - createJitter(kind, schedule, this.#options)()));
-    // `managedUntilMs` is when the spec last changed. Earlier ticks of the new schedule were never due.
+    // `managedUntilMs` is when the spec last changed. Scheduled times (ticks) before that change do not count as missed.
     const isMissed = tickMs !== undefined && tickMs > Math.max(untilMs, last === undefined ? 0 : managedUntilMs);
     if (!isMissed || (await hasWork?.()) === false) return 'up-to-date';
     await this.#dispatch({ tickMs });
@@ -116,7 +118,7 @@ class CatchUp {
   }
 }
 
-/** Returns a tick that all schedulers compute alike. It is later than the last finished one, because workers skip older ticks. */
+/** Returns a tick that is the same on all schedulers. It is later than the last finished tick, because workers skip older ticks. */
 function tickAfter({ finishedAt, tick }: LastDone): number {
   return Math.max(Date.parse(finishedAt), tick === undefined ? 0 : Date.parse(tick) + 1);
 }

@@ -2,7 +2,10 @@ import type { TaskResult } from '@etcd-ops/bus';
 import { chainIsTooLong, type ChainGrowth } from './decisions.ts';
 import { numberOf, recordOf } from './result-facts.ts';
 
-/** The prefix of the id of a task for an interim full. Results do not include their task, so only the id marks them as interim. */
+/**
+ * The prefix of the task id of an interim full snapshot, which is made only to shorten a long chain. A task result does not include its
+ * request, so only the id marks it as interim.
+ */
 export const INTERIM_TASK_NAME = 'interim';
 /** How many recent deltas are kept. Deltas that are stored while a merge builds a new base belong to the chain of that base. */
 const RECENT_MAX = 32;
@@ -16,19 +19,19 @@ interface StoredDeltas {
 
 /** The size of a cluster's newest chain: a full snapshot, called its base, and the deltas after it. */
 export interface Growth {
-  /** Id of the task of the newest full, interim or not. */
+  /** The id of the task that made the newest full snapshot, interim or not. */
   base: string;
-  /** The number of deltas since that full. */
+  /** The number of deltas since the base. */
   deltas: number;
   storedBytes: number;
   baseRevision: number;
-  /** Revision of the newest delta, or of the full when there is none. */
+  /** The revision of the newest delta, or of the base if there is no delta. */
   revision: number;
-  /** The sizes before compression since that full. They determine how long a restore takes. */
+  /** The uncompressed sizes of the base and its deltas. They determine how long a restore takes. */
   plain: ChainGrowth;
-  /** The stored sizes since the newest full that is not interim. */
+  /** The stored sizes since the newest full snapshot that is not interim. */
   stored: ChainGrowth;
-  /** A restorer was asked for an interim full of this chain, and made none. */
+  /** Whether a restorer was asked to merge this chain into an interim full snapshot, and did not make one. */
   isMergeRefused: boolean;
   recent: StoredDeltas[];
 }
@@ -38,10 +41,12 @@ export type DueBase =
   | { kind: 'merge'; cause: 'request'; isInterim: true };
 
 /**
- * Returns the task that gives a long chain a new base, if one is due.
- * - Once the uncompressed deltas outweigh the full, a restore takes twice as long, and an interim full is due. A restorer merges it from
- *   the backups. It is taken from etcd only if that is impossible, or has not happened before the deltas double again.
- * - Once the deltas outweigh the full in stored bytes too, an ordinary full is due, which lets retention remove older ones.
+ * Returns the task that gives a long chain a new full snapshot, if one is due.
+ * - Once the uncompressed deltas are larger than the full snapshot, a restore takes twice as long, and an interim full snapshot is due. A
+ *   restorer merges it from the backups. It is taken from etcd only if merging is impossible, or has not happened before the deltas double
+ *   again.
+ * - Once the stored deltas are also larger than the stored full snapshot, a regular full snapshot is due, which lets retention remove older
+ *   backups.
  */
 export function dueBase(
   { plain, stored, isMergeRefused }: Growth,
@@ -54,11 +59,11 @@ export function dueBase(
   return { kind: 'full', cause: 'delta-bytes', isInterim: true };
 }
 
-/** Growth of each cluster's chain since its newest full, counted from the history of finished tasks. */
+/** Tracks the growth of each cluster's chain since its newest full snapshot, from the history of finished tasks. */
 export class ChainGrowths {
   readonly #growths = new Map<string, Growth>();
 
-  /** Takes one entry of the task history. Entries MUST come in order; a repeated full only restarts the count. */
+  /** Processes one entry of the task history. Entries MUST come in order. A repeated full snapshot only restarts the count. */
   note(result: TaskResult): void {
     const { kind, ok, cluster, taskId, summary } = result;
     const growth = this.#growths.get(cluster);
@@ -71,12 +76,12 @@ export class ChainGrowths {
     } else if (kind === 'merge' && taskId.startsWith(`${INTERIM_TASK_NAME}-`)) {
       const base = recordOf(summary['base']);
       if (base['key'] === undefined) growth.isMergeRefused = true;
-      // The merged base is ignored if a newer full was stored meanwhile.
+      // The merged base is ignored if a newer full snapshot was uploaded in the meantime.
       else if (revisionIn(base) >= growth.baseRevision) this.#begin(result, base, true);
     }
   }
 
-  /** Returns undefined for a cluster without a full in the task history. */
+  /** Returns undefined for a cluster without a full snapshot in the task history. */
   of(cluster: string): Readonly<Growth> | undefined {
     return this.#growths.get(cluster);
   }
@@ -104,7 +109,8 @@ export class ChainGrowths {
       isMergeRefused: false,
       recent: [],
     };
-    // A full from etcd inherits no deltas, because it may begin a timeline. Higher revisions then belong to the old one.
+    // A full snapshot from etcd inherits no deltas, because it may begin a new timeline. Deltas with higher revisions then belong to the
+    // old timeline.
     const later = kind === 'merge' ? before?.recent.filter((deltas) => deltas.revision > revision) : [];
     for (const deltas of later ?? []) addDeltas(growth, deltas);
     this.#growths.set(cluster, growth);
@@ -123,7 +129,7 @@ function revisionIn(summary: Record<string, unknown>): number {
   return numberOf(summary['revision']) ?? 0;
 }
 
-/** Uploaders of 0.2 do not report the plain bytes of deltas. */
+/** Reads the sizes from a task's summary. Uploaders of version 0.2 do not report the uncompressed size of deltas. */
 function sizesIn(summary: Record<string, unknown>): { storedBytes: number; plainBytes: number } {
   const storedBytes = numberOf(summary['storedBytes'] ?? summary['bytes']) ?? 0;
   return { storedBytes, plainBytes: numberOf(summary['plainBytes']) ?? storedBytes };

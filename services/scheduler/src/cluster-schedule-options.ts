@@ -19,7 +19,7 @@ export interface ClusterScheduleOptions {
   clock: Clock;
   logger: Logger;
   signal: AbortSignal;
-  /** Clusters in the fleet now. */
+  /** Returns the current number of clusters in the fleet. */
   fleetSize: () => number;
   /** Counts lost connections to NATS, failed tasks of this cluster, and changes of its recipients. An increase triggers a catch-up. */
   disruptions: () => number;

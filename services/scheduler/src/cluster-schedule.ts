@@ -12,13 +12,13 @@ import { ticks } from './ticks.ts';
 /** Each cluster of the fleet adds this much to the poll interval of event streams. The interval never exceeds the delta period. */
 const POLL_SPACING_MS = 10;
 
-/** Requests the tasks of one cluster until the signal is aborted: fulls, deltas, proofs and maintenance. */
+/** Requests the tasks of one cluster until the signal is aborted: full snapshots, deltas, test restores and maintenance. */
 export async function runClusterSchedule(options: ClusterScheduleOptions): Promise<void> {
   const stop = new AbortController();
   const onAbort = (): void => stop.abort(options.signal.reason);
   options.signal.addEventListener('abort', onAbort, { once: true });
   if (options.signal.aborted) onAbort();
-  // Removes the ticks that an earlier spec had scheduled.
+  // Resets the metric of the next scheduled times, which may still show the schedule of an earlier spec.
   for (const kind of DISPATCHED_KINDS) options.gauges.nextTick.set({ cluster: options.spec.name, kind }, 0);
   const own = { ...options, signal: stop.signal };
   const catchUps = new CatchUpLoop(own);
@@ -79,7 +79,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
   const period = periodSchedule(deltaPeriodMs);
   // A delta task may fail after it has stored its rows. An idle cluster gets no further delta, so only a retry clears the failure.
   catchUps.add({ kind: 'delta', schedule: period });
-  // Computed for each check, because a fleet is registered cluster by cluster.
+  // The interval is computed for each poll, because the fleet grows as its clusters are registered.
   const pollMs = (): number =>
     partOfPeriod(deltaPeriodMs, Math.max(settings.schedulerBytesCheckMs, options.fleetSize() * POLL_SPACING_MS));
   const jitter = (): number =>
@@ -106,7 +106,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       const state = await port.streamState(spec.name);
       const cause = dueDelta(state, { periodIsOver: tickMs !== undefined, bytesMax: deltaBytesMax });
       const { headSequence: cutSequence } = state;
-      // Messages after the last request are new. Only if the head has not moved must the record be read.
+      // Messages after the last requested sequence are always new. The uploader's position must be read only if the stream has not grown.
       const hasMoved = requestedSequence !== undefined && cutSequence > requestedSequence;
       const isIdle = cause === undefined || (!hasMoved && (await port.isRecorded(spec.name, state)));
       if (failing) logger.info('The state of the event stream is readable again');
@@ -122,7 +122,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
         occasion: `sequence-${cutSequence}`,
         deadlineMs: 0,
       };
-      // The queue would drop a tick that it has seen before the clock was set back.
+      // The tick is not used as the id after the clock was set back, because the queue would drop it as a duplicate.
       await dispatcher.dispatch(
         { ...order, ...(isRepeatedTime ? { occasion: `again-${pollAtMs}` } : { tickMs }) },
         signal,

@@ -10,13 +10,13 @@ export interface StreamState {
   /** Bytes that the stream holds. */
   bytes: number;
   messages?: number;
-  /** At this size, capture waits. */
+  /** The size limit of the stream. Capture pauses when it is reached. */
   bytesMax?: number;
   /** When its newest message was stored. */
   storedAt?: string;
 }
 
-/** Returns why a delta is due, or undefined if none is. Only then does the caller check whether the stream has new events. */
+/** Returns why a delta is due, or undefined if none is. The caller checks the stream for new events only if a delta is due. */
 export function dueDelta(
   { headSequence, bytes }: StreamState,
   options: { periodIsOver: boolean; bytesMax: number },
@@ -34,15 +34,18 @@ export interface ChainGrowth {
 }
 
 /**
- * Returns whether a chain of deltas needs a new full. A long chain slows restores down, so a new base is needed. Both limits must be
- * exceeded, so that neither a small busy store nor a large calm one is copied again and again.
+ * Returns whether a chain of deltas needs a new full snapshot, because a long chain slows restores down. Both limits must be exceeded, so
+ * that neither a small busy cluster nor a large quiet cluster gets full snapshots too often.
  */
 export function chainIsTooLong(growth: ChainGrowth, limits: { deltaBytesMin: number; deltaRatio: number }): boolean {
   if (growth.fullBytes === undefined) return false;
   return growth.deltaBytes >= Math.max(limits.deltaBytesMin, growth.fullBytes * limits.deltaRatio);
 }
 
-/** Returns whether a full differs from the previous full plus its deltas. One further full then shows which of the two is wrong. */
+/**
+ * Returns whether a full snapshot differs from the previous full snapshot plus its deltas. One more full snapshot then shows which of the
+ * two is wrong.
+ */
 export function needsTiebreaker({ kind, ok, cause, summary }: TaskResult): boolean {
   if (kind !== 'full' || !ok || cause === 'proof') return false;
   const { edge } = summary;
@@ -63,18 +66,18 @@ const OUTAGES: ReadonlySet<unknown> = new Set<ErrorCode>([
   'BUS_UNREACHABLE',
 ]);
 
-/** Returns the pause before a task is ordered again, after `count` of them were given up in a row. */
+/** Returns the delay before a task is requested again, after `count` consecutive tasks have failed all their attempts. */
 function pauseAfterFailure({ summary }: Pick<LastDone, 'summary'>, count: number): number {
   const isOutage = OUTAGES.has(recordOf(summary['failure'])['code']);
   return backoffMs(count, { firstMs: FIRST_PAUSE_MS, maxMs: isOutage ? OUTAGE_PAUSE_MS_MAX : PAUSE_MS_MAX });
 }
 
-/** An upgrade replaces the schedulers and the workers together, and an old worker must not get the task. */
+/** The time allowed for a rollout. An upgrade replaces schedulers and workers together, and an old worker must not get the retried task. */
 const ROLLOUT_MS = 60_000;
 
 /**
- * Returns when a failed task is ordered again. Work beyond the limit of a pod fails alike until the database shrinks or
- * the limit is raised. The chart restarts the schedulers for a new limit, so `startMs` is then later than the failure.
+ * Returns when a failed task is requested again. A task that exceeds a pod's resource limit keeps failing until the database shrinks or the
+ * limit is raised. The chart restarts the schedulers when the limit changes, so `startMs` is then later than the failure.
  */
 export function retryTimeOf(failed: Pick<LastDone, 'summary' | 'finishedAt'>, count: number, startMs: number): number {
   const failedMs = Date.parse(failed.finishedAt);
@@ -91,9 +94,9 @@ export interface GcState {
 }
 
 /**
- * Returns whether a garbage collection would find work. It is due after each new full, which alone makes older objects obsolete, and every
- * `sweepEveryMs` for leftovers of interrupted uploads. Objects that the last run had to leave are retried after `retryAfterMs`. Otherwise a
- * reader that runs after every full would block their deletion for ever.
+ * Returns whether a garbage collection is due. It is due after each new full snapshot, because only a full snapshot makes older objects
+ * obsolete. It also runs every `sweepEveryMs`, to remove leftovers of interrupted uploads. Objects that the last run could not delete are
+ * retried after `retryAfterMs`. Otherwise a reader that runs after every full snapshot would block their deletion for ever.
  */
 export function gcIsDue(
   state: GcState,
@@ -113,12 +116,13 @@ export interface CopyState {
   lastCopy: LastDone | undefined;
 }
 
-/** Maximum difference between the clocks of hosts: an object stored this shortly before a copy may have missed its listing. */
+/** Maximum clock skew between hosts. An object that was uploaded less than this time before a copy may be missing from that copy. */
 const CLOCK_SKEW_MS = 30_000;
 
 /**
- * A destination is due when the cluster's store has changed since the last successful copy, and again after each failure, so that a
- * destination that was down catches up. What its retention had to leave is retried as in `gcIsDue`.
+ * Returns whether a copy to a secondary store is due. It is due when the primary store has changed since the last successful copy, and
+ * after each failure, so that a secondary store that was down catches up. Objects that its retention could not delete are retried as in
+ * `gcIsDue`.
  */
 export function copyIsDue(
   { lastFullMs, lastDeltaMs = 0, lastMergeMs = 0, lastCopy }: CopyState,
@@ -135,7 +139,7 @@ export function copyIsDue(
 }
 
 export interface MergeState {
-  /** When an object was last stored; undefined: never, as far as is known. */
+  /** When an object was last uploaded, or undefined if no upload is known. */
   lastStoredMs: number | undefined;
   lastMerge: LastDone | undefined;
 }
@@ -170,15 +174,19 @@ const routineGcSchema = z.object({
 });
 
 /**
- * Returns how long the objects that a collection has marked can wait, if no full is among them. Deltas that a merge has replaced expire all
- * the time, so each collection leaves work, and lists the whole repository. A pause that grows with its size keeps the cost constant.
+ * Returns how long the deletion of objects that a garbage collection has marked can wait, if none of them is a full snapshot. Merged deltas
+ * expire continuously, so every run leaves work for the next, and every run lists the whole repository. The delay grows with the size of
+ * the repository, which keeps the cost constant.
  */
 export function gcPauseMs({ summary }: Pick<LastDone, 'summary'>): number {
   const run = routineGcSchema.safeParse(summary).data;
   return run === undefined || 'full' in run.marked.byKind ? 0 : run.kept.count * GC_PAUSE_MS_PER_BACKUP;
 }
 
-/** Whether a collection had to leave objects: just marked, in their grace period, being read, or under a held retention. */
+/**
+ * Returns whether a garbage collection left objects for a later run: objects that were just marked, are in their grace period, are being
+ * read, or are protected by a pending retention change.
+ */
 export function leavesWork({ summary }: Pick<LastDone, 'summary'>): boolean {
   const { dryRun, marked, waiting, held, isRetentionHeld } = summary;
   if (isRetentionHeld === true) return true;

@@ -4,7 +4,7 @@ interface CopyProgress {
   /** Times of the oldest and newest object known to be stored, in milliseconds. */
   oldestMs: number;
   newestMs: number;
-  /** By destination: the tick of its newest successful copy, which covers everything stored before. */
+  /** For each copy destination, the scheduled time of its newest successful copy. That copy includes everything uploaded earlier. */
   copiedMs: Map<string, number>;
 }
 

@@ -9,7 +9,7 @@ import {
 import { tryParseJson } from '@etcd-ops/core';
 
 export interface HistoryHooks {
-  /** The history is read from its beginning again: discard what was derived from it. */
+  /** Called when the history is read again from its beginning. The caller must discard everything that it derived from the history. */
   onRestart: () => void;
   onResult: (result: TaskResult, isNewest: boolean) => void;
 }

@@ -32,7 +32,7 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   for (const { what } of alarmsOf(result)) metrics.deletion.set({ cluster, what }, atSeconds);
   const keys = kind === 'full' ? numberOf(summary['keys']) : undefined;
   if (keys !== undefined) metrics.keys.set({ cluster }, keys);
-  // The edge proof compares a new full snapshot with the previous one plus its deltas.
+  // `edge` is the verdict of the consistency check, which compares a new full snapshot with the previous one plus its deltas.
   const edge = PROOF_VERDICTS.find((one) => one === edgeVerdict(result));
   if (edge !== undefined) metrics.edge.set({ cluster, verdict: edge }, atSeconds);
   if (kind !== 'verify') return;

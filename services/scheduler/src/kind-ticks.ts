@@ -42,7 +42,7 @@ export function createJitter(kind: DispatchedKind, schedule: Schedule, options: 
   const next = schedule.next(clock.now());
   const after = next === undefined ? undefined : schedule.next(next);
   const periodMs = next === undefined || after === undefined ? Infinity : after - next;
-  // A `witness` task records etcd's HashKV for later verification. It is not urgent, so it is spread as far as its period allows.
+  // A `witness` task records etcd's HashKV for later verification. It is not urgent, so its jitter is limited only by its period.
   const jitterMsMax = kind === 'witness' ? periodMs : settings.schedulerJitterMsMax;
   return () => jitterMs(spec.name, { clusters: fleetSize(), jitterMsMax, periodMs });
 }

@@ -19,7 +19,7 @@ interface StoredFull {
 }
 
 interface ClusterLosses {
-  /** The jumps that wait for a full snapshot. */
+  /** The jumps that cannot be classified until the next full snapshot. */
   jumps: Jump[];
   newestFull?: StoredFull;
   /** The number of keys before most were lost, and the timeline that began with the loss, if one did. */
@@ -29,8 +29,8 @@ interface ClusterLosses {
 }
 
 /**
- * Sets the metrics behind the critical alerts for lost revisions and lost keys. They depend on several entries of the task history: only the
- * next full snapshot tells a gap from a restore, and a restore ends a loss.
+ * Sets the metrics behind the critical alerts for lost revisions and lost keys. They depend on several entries of the task history: only
+ * the next full snapshot distinguishes a gap from a restore, and a restore resolves a loss.
  */
 export class LossMetrics {
   readonly #clusters = new Map<string, ClusterLosses>();
@@ -79,7 +79,7 @@ export class LossMetrics {
       origins.some((one) => (one.source ?? one).timeline < later);
     const { lostKeys, replacedIn } = losses;
     const areKeysBack = lostKeys !== undefined && keys !== undefined && !areMostKeysLost(lostKeys, { keys });
-    // Clients may fill an empty etcd again, which brings none of its old keys back.
+    // A recovered key count is not enough, because clients may fill an empty etcd with new keys while the old keys stay lost.
     if (areKeysBack && (lostKeys.forkedTo === undefined || isRestoredFromBefore(lostKeys.forkedTo))) {
       losses.lostKeys = undefined;
       lost.set({ cluster, what: 'keys' }, 0);

@@ -22,7 +22,7 @@ export function createSchedulerMetrics(metrics: Metrics) {
     tasks: taskCounter(metrics),
     nextTick: metrics.gauge({
       name: 'next_tick_timestamp_seconds',
-      help: 'Next time of the schedule, before jitter; 0 without a schedule.',
+      help: 'Next scheduled time of the task, before jitter; 0 without a schedule.',
       labels: { ...labels, kind: DISPATCHED_KINDS },
     }),
     queued: metrics.gauge({
@@ -32,26 +32,26 @@ export function createSchedulerMetrics(metrics: Metrics) {
     }),
     destinationLag: metrics.gauge({
       name: 'destination_lag_seconds',
-      help: 'Lag of a destination behind the newest object in the main store; 0 when complete.',
+      help: 'How far a copy destination lags behind the newest object in the primary store; 0 when everything is copied.',
       labels: { ...labels, destination: 'destination' },
     }),
     ...historyMetrics(metrics),
     ...chainMetrics(metrics),
     problem: metrics.gauge({
       name: 'problem',
-      help: '1 for each problem that `status` shows. That of a whole daemon or fleet has no cluster.',
+      help: '1 for each problem that `status` shows. A problem of a whole daemon or fleet has no cluster.',
       labels: { ...labels, id: PROBLEM_IDS, severity: ['critical', 'warning'] },
       zeros: 'expected',
     }),
     invariant: metrics.gauge({
       name: 'invariant',
-      help: '1 while an invariant of a healthy cluster is true, and 0 while it is false. One that is not checked has no series.',
+      help: '1 while a health check of the cluster passes, and 0 while it fails. A check that was not evaluated has no series.',
       labels: { ...labels, id: INVARIANT_IDS },
       zeros: 'expected',
     }),
     notifications: metrics.counter({
       name: 'notifications_total',
-      help: 'Notifications delivered, or given up after all attempts.',
+      help: 'Notifications that were delivered, or dropped after all attempts failed.',
       labels: { result: ['told', 'dropped'] },
     }),
   };
@@ -60,7 +60,7 @@ export function createSchedulerMetrics(metrics: Metrics) {
 function taskCounter(metrics: Metrics) {
   const counter = metrics.counter({
     name: 'scheduler_tasks_total',
-    help: 'Dispatched tasks by outcome: busy means that the previous one still waits or runs, duplicate that another scheduler was first.',
+    help: 'Dispatched tasks by outcome. busy: the previous task is still queued or running. duplicate: another scheduler queued the task first.',
     labels: { cluster: 'cluster', kind: DISPATCHED_KINDS, outcome: ['accepted', 'busy', 'duplicate', 'failed'] },
     zeros: 'expected',
   });
@@ -68,19 +68,22 @@ function taskCounter(metrics: Metrics) {
   return counter;
 }
 
-/** The series that the repository also feeds (repository-metrics.ts) are absent until it was read, because 0 would mean "never". */
+/**
+ * Creates the metrics of the task history. Series that are also set from the repository (repository-metrics.ts) are absent until the
+ * repository has been read, because 0 would mean "never".
+ */
 function historyMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;
   const gauges = {
     success: metrics.gauge({
       name: 'last_success_timestamp_seconds',
-      help: 'Last successful task that changed something.',
+      help: 'Time of the last successful task that changed something.',
       labels: { ...labels, kind: DISPATCHED_KINDS },
       zeros: 'expected',
     }),
     failure: metrics.gauge({
       name: 'last_failure_timestamp_seconds',
-      help: 'Last task that was given up.',
+      help: 'Time of the last task that failed all its attempts.',
       labels: { ...labels, kind: DISPATCHED_KINDS },
     }),
     seconds: metrics.gauge({
@@ -91,53 +94,58 @@ function historyMetrics(metrics: Metrics) {
     }),
     bytes: metrics.gauge({
       name: 'last_bytes',
-      help: 'Bytes stored by the last task.',
+      help: 'Bytes uploaded by the last task.',
       labels: { ...labels, kind: STORED_KINDS },
       zeros: 'expected',
     }),
     revision: metrics.gauge({
       name: 'last_revision',
-      help: 'Newest revision stored by this kind.',
+      help: 'Newest revision uploaded by this kind of task.',
       labels: { ...labels, kind: STORED_KINDS },
       zeros: 'expected',
     }),
     started: metrics.gauge({
       name: 'last_start_timestamp_seconds',
-      help: 'Last start of a history: gap means that revisions are lost, fork that the cluster was restored or replaced.',
+      help: 'Time at which capture last started anew, by cause. gap: revisions were lost. fork: the cluster was restored or replaced.',
       labels: { ...labels, cause: START_CAUSES },
       zeros: 'expected',
     }),
     restored: metrics.gauge({
       name: 'timeline_restored',
-      help: '1 if the cluster of the newest timeline was restored from a snapshot, which explains its fork.',
+      help: '1 if the cluster of the newest timeline was restored from a snapshot, which explains its diverged history.',
       labels,
       zeros: 'expected',
     }),
     lost: metrics.gauge({
       name: 'last_loss_timestamp_seconds',
-      help: 'Last full that found most keys missing, or another cluster; 0 once a later full shows the recovery.',
+      help: 'Time of the last full snapshot that found most keys missing, or a different cluster; 0 once a later full snapshot shows the recovery.',
       labels: { ...labels, what: LOSSES },
     }),
     deletion: metrics.gauge({
       name: 'last_deletion_alarm_timestamp_seconds',
-      help: 'Last alarm for a deleted namespace, CRD (definition), or large share of a prefix or kind (keys).',
+      help: 'Time of the last alarm for the deletion of a namespace, a CRD (definition), or a large share of a prefix or kind (keys).',
       labels: { ...labels, what: ALARM_SUBJECTS },
     }),
-    keys: metrics.gauge({ name: 'last_keys', help: 'Live keys at the last full.', labels, zeros: 'expected' }),
+    keys: metrics.gauge({
+      name: 'last_keys',
+      help: 'Number of keys in the last full snapshot.',
+      labels,
+      zeros: 'expected',
+    }),
     proof: metrics.gauge({
       name: 'last_proof_timestamp_seconds',
-      help: 'Last proof of a chain, by verdict.',
+      help: 'Time of the last test restore of a chain, by verdict.',
       labels: { ...labels, verdict: PROOF_VERDICTS },
       zeros: 'expected',
     }),
     verify: metrics.gauge({
       name: 'last_verify_timestamp_seconds',
-      help: 'Last verification of the repository, by verdict.',
+      help: 'Time of the last verification of the repository, by verdict.',
       labels: { ...labels, verdict: VERIFY_VERDICTS },
     }),
     edge: metrics.gauge({
       name: 'last_edge_timestamp_seconds',
-      help: 'Last comparison of a full with the deltas before it, by verdict.',
+      help: 'Time of the last consistency check of a full snapshot against the preceding deltas, by verdict.',
       labels: { ...labels, verdict: PROOF_VERDICTS },
     }),
   };
@@ -152,18 +160,22 @@ function chainMetrics(metrics: Metrics) {
   return {
     chainDeltas: metrics.gauge({
       name: 'chain_deltas',
-      help: 'Deltas since the newest full, not counting merges.',
+      help: 'Deltas since the newest full snapshot, not counting merges.',
       labels,
     }),
     chainPlainBytes: metrics.gauge({
       name: 'chain_delta_plain_bytes',
-      help: 'Bytes of deltas since the newest full before compression.',
+      help: 'Uncompressed bytes of the deltas since the newest full snapshot.',
       labels,
     }),
-    chainBytes: metrics.gauge({ name: 'chain_delta_bytes', help: 'Bytes of deltas since the newest full.', labels }),
+    chainBytes: metrics.gauge({
+      name: 'chain_delta_bytes',
+      help: 'Bytes of the deltas since the newest full snapshot.',
+      labels,
+    }),
     chainRevisions: metrics.gauge({
       name: 'chain_delta_revisions',
-      help: 'Revisions in deltas since the newest full.',
+      help: 'Revisions in the deltas since the newest full snapshot.',
       labels,
     }),
     streamMessages: metrics.gauge({
@@ -178,7 +190,7 @@ function chainMetrics(metrics: Metrics) {
     }),
     streamLimit: metrics.gauge({
       name: 'events_stream_limit_bytes',
-      help: 'Maximum size of the event stream; when it is full, capture waits.',
+      help: 'Maximum size of the event stream. Capture pauses when the stream is full.',
       labels,
     }),
   };

@@ -1,8 +1,8 @@
 import { encryptionDigest, type ClusterSpec, type LastDone, type TaskResult } from '@etcd-ops/bus';
 
 /**
- * The same recipients count as a change only once in this time. Uploaders with different files of recipients would otherwise cause a full
- * after almost every delta.
+ * A switch to the same set of recipients counts as a change only once in this time. Uploaders with different recipient files would
+ * otherwise trigger a full snapshot after almost every delta.
  */
 const SAME_CHANGE_PAUSE_MS = 3_600_000;
 
@@ -11,7 +11,7 @@ interface Observed {
   /** The recipients of the newest full snapshot, sorted and joined by spaces. */
   ofChain?: string | undefined;
   changedAtMs: number;
-  /** The full that a change has outdated. */
+  /** The full snapshot that a change of recipients has made outdated. */
   outdated?: { changedAtMs: number; finishedAt: string };
   /** When each set of recipients last counted as a change. */
   countedAtMs: Map<string, number>;
@@ -19,8 +19,8 @@ interface Observed {
 
 /**
  * Detects a rotation of a cluster's recipients, the public age keys to which backups are encrypted. A new full snapshot is then due,
- * because restoring the old full with new deltas would need both private keys. The scheduler cannot read a file of recipients, so it learns
- * of a change there from the result of the next delta task.
+ * because restoring the old full snapshot with new deltas would need both private keys. The scheduler cannot read a recipient file, so it
+ * detects a change of that file from the result of the next delta task.
  */
 export class RecipientChanges {
   readonly #clusters = new Map<string, Observed>();
@@ -31,7 +31,7 @@ export class RecipientChanges {
     observed.specDigest = digest;
   }
 
-  /** Takes the entries of the task history in order. Returns whether this one shows a change. */
+  /** Processes one entry of the task history. Entries must come in order. Returns whether the entry shows a change of recipients. */
   noteResult(result: Pick<TaskResult, 'kind' | 'ok' | 'cluster' | 'summary' | 'finishedAt'>): boolean {
     const { kind, ok, cluster, summary, finishedAt } = result;
     if (!ok || (kind !== 'full' && kind !== 'delta')) return false;
@@ -51,13 +51,16 @@ export class RecipientChanges {
     return true;
   }
 
-  /** Whether a new full is due. Uploaders up to 0.5 record no digest, so only a change that was observed outdates their fulls. */
+  /**
+   * Returns whether a new full snapshot is due. Uploaders up to version 0.5 record no digest of the recipients, so their snapshots count as
+   * outdated only after an observed change.
+   */
   isOutdated(spec: ClusterSpec, { summary, finishedAt }: LastDone): boolean {
     const digest = summary['encryptionDigest'];
     if (digest !== undefined && digest !== encryptionDigest(spec)) return true;
     const observed = this.#of(spec.name);
     if (Date.parse(finishedAt) >= observed.changedAtMs) return false;
-    // A change causes only one full, even if the uploader's clock is behind and that full seems older than the change.
+    // A change triggers only one full snapshot, even if the uploader's clock is behind and that snapshot seems older than the change.
     if (observed.outdated?.changedAtMs !== observed.changedAtMs) {
       observed.outdated = { changedAtMs: observed.changedAtMs, finishedAt };
     }

@@ -23,9 +23,9 @@ export interface RecurringJob {
   onReadError?: (error: unknown) => void;
 }
 
-/** Minimum delay before a garbage collection retries what it had to leave, if the grace period is shorter. */
+/** Minimum delay before a garbage collection retries the objects that it could not delete. It applies if the grace period is shorter. */
 const GC_AGAIN_MS_MIN = 60_000;
-/** Time that a watcher gets to request the first full of a new cluster. */
+/** How long the scheduler waits for a watcher to request the first full snapshot of a new cluster. */
 const FIRST_FULL_MS = 20_000;
 
 /** Each factory returns a cluster's jobs of one kind, and throws CONFIG_INVALID for an invalid schedule. */
@@ -34,7 +34,7 @@ export const JOB_FACTORIES = [fulls, garbageCollections, proofs, merges, witness
 function fulls(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, port, clock, logger } = options;
   const startMs = monotonicMs(clock);
-  /** Returns whether backups are running although NATS has no record of a full, as after NATS has lost its data. */
+  /** Returns whether backups are running although NATS has no record of a full snapshot, for example after NATS has lost its data. */
   const isRecordLost = async (): Promise<boolean> =>
     monotonicMs(clock) - startMs >= FIRST_FULL_MS &&
     (spec.snapshots.deltaPeriodMs === 0 || (await port.lastDone('delta', spec.name))?.ok === true);
@@ -48,13 +48,19 @@ function fulls(options: ClusterScheduleOptions): RecurringJob[] {
   return [job];
 }
 
-/** Returns the end of the last success, or the newest tick that was done if that is later or a failure has followed. */
+/**
+ * Returns the time up to which a job's work is done: the end of its last successful task. The newest completed tick is used instead if it
+ * is later, or if a task has failed since.
+ */
 function doneUntilMs(last: LastDone | undefined): number | undefined {
   const times = [last?.tick, last?.ok === true ? last.finishedAt : undefined].filter((time) => time !== undefined);
   return times.length === 0 ? undefined : Math.max(...times.map((time) => Date.parse(time)));
 }
 
-/** For tasks that work on backups: before the first such task, only the ticks after a full count as missed. */
+/**
+ * Builds `coveredUntilMs` for tasks that work on existing backups. Until such a task has run once, only the ticks after a full snapshot
+ * count as missed.
+ */
 function sinceLastOrFull({ spec, port }: ClusterScheduleOptions): NonNullable<RecurringJob['coveredUntilMs']> {
   return async (last) => doneUntilMs(last ?? (await port.lastDone('full', spec.name)));
 }
@@ -89,7 +95,8 @@ function proofs(options: ClusterScheduleOptions): RecurringJob[] {
     schedule: parseSchedule(spec.proof.schedule, spec.timezone),
     async coveredUntilMs(last) {
       if (last?.tick !== undefined) {
-        // A scheduled proof covers the ticks that passed while it ran. A requested one may have been shallow.
+        // A scheduled test restore also covers the ticks that passed while it ran. A verification that a user requested does not, because
+        // it may have checked less.
         const isScheduled = last.taskId === `verify-${last.tick}` || isRepeatedTask(last.taskId);
         return isScheduled ? doneUntilMs(last) : Date.parse(last.tick);
       }
@@ -126,14 +133,14 @@ function merges(options: ClusterScheduleOptions): RecurringJob[] {
   return [job];
 }
 
-/** Returns the job that records HashKV witnesses. Its tasks also compact etcd's history, if that is configured. */
+/** Returns the job that records etcd's HashKV for later verification. Its tasks also compact etcd's history, if that is configured. */
 function witnesses(options: ClusterScheduleOptions): RecurringJob[] {
   const { proof, compaction } = options.spec;
   if (proof.witnesses === 'off' && compaction === undefined) return [];
   return [{ kind: 'witness', schedule: periodSchedule(proof.witnessPeriodMs) }];
 }
 
-/** Each destination has its own job, so that one that is down does not delay the others. */
+/** Returns one job for each copy destination, so that a destination that is down does not delay the others. */
 function copies(options: ClusterScheduleOptions): RecurringJob[] {
   const { destinations = [] } = options.spec;
   return destinations.map((destination) => copyJob(destination, options));
@@ -153,7 +160,7 @@ function copyJob(
         ...(['full', 'delta', 'merge'] as const).map((kind) => port.lastDone(kind, spec.name)),
         port.lastDone('copy', spec.name, destination),
       ]);
-      // Pins and keys change in the store without any task.
+      // An off-site copy is always due once backups exist, because pins and keys change in the store without any task.
       if (replica) return doneUntilMs(full) !== undefined || delta?.ok === true;
       const state = {
         lastFullMs: doneUntilMs(full),
@@ -166,7 +173,7 @@ function copyJob(
     },
     async coveredUntilMs(last) {
       const untilMs = await sinceLastOrFull(options)(last);
-      // The first copy to a replica does not wait for a tick.
+      // The first off-site copy starts without waiting for its schedule.
       return replica && last === undefined && untilMs !== undefined ? 0 : untilMs;
     },
     onReadError: (error) => logger.warn({ error, destination }, 'Could not determine whether a copy is due'),

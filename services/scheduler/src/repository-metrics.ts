@@ -3,8 +3,8 @@ import type { GaugeMetric, Labels, LabelsOf } from '@etcd-ops/service-kit';
 import { STORED_KINDS, type SchedulerMetrics } from './metrics.ts';
 
 /**
- * Completes the metrics of the last backups and test restores from the repository. The task history lacks what another host has done, and
- * all that preceded a loss of the state directory. It has new tasks sooner, so the later of the two times counts.
+ * Updates the metrics of the last backups and test restores from the repository. The task history does not include the work of other hosts,
+ * or anything before a loss of the state directory. However, new tasks appear in the history first, so the later of the two times is used.
  */
 export function noteLastStored(metrics: SchedulerMetrics, cluster: string, last: LastStored): void {
   for (const kind of STORED_KINDS) {
@@ -23,7 +23,7 @@ export function noteLastStored(metrics: SchedulerMetrics, cluster: string, last:
   if (last.isRestored !== undefined) metrics.restored.set({ cluster }, Number(last.isRestored));
 }
 
-/** Removes the series of `noteLastStored`. A standby has no other source for them, and must not keep those of an earlier reading. */
+/** Removes the series that `noteLastStored` sets. A standby has no other source for them, and must not keep outdated values. */
 export function forgetLastStored({ success, revision, bytes, keys, proof, started, restored }: SchedulerMetrics): void {
   for (const gauge of [success, revision, bytes, keys, proof, started, restored]) gauge.reset();
 }

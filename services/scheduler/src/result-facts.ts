@@ -32,20 +32,20 @@ export function startsOf({ kind, ok, summary }: TaskResult): StartFact[] {
   );
 }
 
-/** Deletions for which a delta task, or the catch-up of a full, raised an alarm. */
+/** Returns the deletions that raised an alarm in a delta task, or in the changes that were recovered from a full snapshot. */
 export function alarmsOf({ kind, ok, summary }: TaskResult): DeletionAlarm[] {
   if ((kind !== 'delta' && kind !== 'full') || !ok) return [];
   return recordsOf(summary['alarms']).flatMap((alarm) => deletionAlarmSchema.safeParse(alarm).data ?? []);
 }
 
 export interface LossFacts {
-  /** Set when more than half of the keys are gone: live keys in the previous full and in this one. */
+  /** Set when more than half of the keys are gone: the number of keys in the previous full snapshot and in this one. */
   keys?: { before: number; now: number };
   /** The old and the new cluster id, if the id has changed. */
   cluster?: { before: string; now: string };
 }
 
-/** Returns what the uploader found to be lost when it compared a full with the previous one. */
+/** Returns the data loss that the uploader found when it compared a full snapshot with the previous one. */
 export function lossOf({ kind, ok, summary }: TaskResult): LossFacts {
   if (kind !== 'full' || !ok) return {};
   const keys = recordOf(summary['lostKeys']);
@@ -63,7 +63,7 @@ export function restoresIn(summary: TaskResult['summary']): Origin[] {
   return originSchema().array().safeParse(summary['origins']).data ?? [];
 }
 
-/** The verdict of comparing a full with the deltas before it. */
+/** Returns the verdict of the consistency check, which compares a full snapshot with the deltas before it. */
 export function edgeVerdict({ kind, ok, summary }: TaskResult): unknown {
   return kind === 'full' && ok ? recordOf(summary['edge'])['verdict'] : undefined;
 }

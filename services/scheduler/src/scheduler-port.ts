@@ -15,7 +15,7 @@ import {
 import type { StreamState } from './decisions.ts';
 import type { SchedulerMetrics } from './metrics.ts';
 
-/** Everything that a scheduler reads and writes outside itself; tests replace the bus by their own. */
+/** The scheduler's interface to NATS, which tests replace with a fake. */
 export interface SchedulerPort {
   /** @throws EtcdOpsError of the bus. */
   dispatch(task: TaskInput, messageId: string): Promise<DispatchOutcome>;
@@ -48,8 +48,8 @@ export function busPort(bus: Bus): SchedulerPort {
       // Most clusters are idle, and an unchanged head needs no read.
       if (cached?.sequence === headSequence && cached.storedAt === storedAt) return true;
       const stored = await recorded.get(positionKey(cluster));
-      // Same sequence, other timestamp: NATS lost its last messages and reused the number. An unchanged position refers to the lost
-      // message.
+      // The same sequence with a different timestamp means that NATS lost its last messages and reused the number. If the uploader's
+      // position is unchanged, it still refers to the lost message.
       if (cached?.sequence === headSequence && cached.revision === stored?.revision) return false;
       // A server that lost the newest messages assigns their sequences again: its head may be below the recorded one.
       const isRecorded = stored?.value.sequence === headSequence;

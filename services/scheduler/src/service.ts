@@ -26,7 +26,10 @@ import { TickDispatcher } from './tick-dispatcher.ts';
 const NAME = 'scheduler';
 const CHAIN_DISPATCH_DEADLINE_MS = 60_000;
 
-/** Requests tasks when they are due. Any number of schedulers may run; each tick happens once. */
+/**
+ * Creates the scheduler, which requests tasks when they are due. Any number of schedulers may run, and each scheduled task is still queued
+ * only once.
+ */
 export function createSchedulerService(
   context: ServiceContext,
   settings: SchedulerSettings = schedulerSettings.parse({}),
@@ -40,7 +43,7 @@ class SchedulerService implements Service {
   readonly name = NAME;
   readonly #context: ServiceContext;
   readonly #settings: SchedulerSettings;
-  /** Number of tasks that were given up and of changes of recipients, by cluster. */
+  /** For each cluster, the number of tasks that failed all attempts plus the number of changes of recipients. */
   readonly #disruptions = new Map<string, number>();
   readonly #recipients = new RecipientChanges();
   readonly #monitoring: Monitoring;
@@ -66,7 +69,7 @@ class SchedulerService implements Service {
       }
     });
     const dispatcher = new TickDispatcher({ port, clock, logger, metrics });
-    /** Survives a change of the spec, so that the new schedule does not count the old one's ticks as missed. */
+    /** When each cluster's previous schedule stopped, so that after a change of the spec the earlier ticks do not count as missed. */
     const managedUntilMs = new Map<string, number>();
     const schedules = runClusterJobs({
       registry: clusters,
@@ -111,7 +114,7 @@ class SchedulerService implements Service {
 
   health(): ServiceHealth {
     const { bus, clusters } = this.#context;
-    const detail = bus.connected ? `${this.#state}, ${clusters.size} clusters` : 'NATS is away';
+    const detail = bus.connected ? `${this.#state}, ${clusters.size} clusters` : 'NATS is unreachable';
     return { live: this.#state !== 'stopped', ready: this.#state === 'running' && bus.connected, detail };
   }
 
@@ -121,7 +124,10 @@ class SchedulerService implements Service {
     await runMonitoring({ ...this.#context, logger }, { ...this.#monitoring, settings }, signal);
   }
 
-  /** Requests another full if the last one does not match the deltas before it, to find out which side is wrong. */
+  /**
+   * Requests another full snapshot if the last one does not match the deltas before it, to find out whether the snapshot or the deltas are
+   * wrong.
+   */
   #requestTiebreaker(result: TaskResult, dispatcher: TickDispatcher, signal: AbortSignal): void {
     const { cluster, taskId } = result;
     if (!needsTiebreaker(result) || this.#context.clusters.get(cluster) === undefined) return;
@@ -139,7 +145,7 @@ class SchedulerService implements Service {
     });
   }
 
-  /** Requests a full outside the schedule whenever a chain of deltas has grown too long. */
+  /** Requests an unscheduled full snapshot whenever a chain of deltas has grown too long. */
   async #watchChains(dispatcher: TickDispatcher, signal: AbortSignal): Promise<void> {
     const { bus, clock, clusters, metrics } = this.#context;
     const logger = this.#context.logger.child({ service: NAME });
@@ -161,7 +167,7 @@ class SchedulerService implements Service {
       const mayMerge = spec.merging.enabled && spec.snapshots.deltaPeriodMs > 0;
       const due = dueBase(growth, { ...limits, mayMerge });
       if (due === undefined) return;
-      // The base is part of the id: one task for each long chain, however many deltas and schedulers see it.
+      // The task id includes the chain's full snapshot, so each long chain gets only one task, however many schedulers notice it.
       const order = { ...due, cluster, occasion: `after-${growth.base}`, deadlineMs: CHAIN_DISPATCH_DEADLINE_MS };
       void dispatcher.dispatch(order, signal).catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) return;
@@ -185,7 +191,7 @@ class SchedulerService implements Service {
       losses.clear();
       isCaughtUp = false;
     };
-    // Replayed results trigger no task, because the long chains of the past have already been ended.
+    // Replayed results trigger no task, because the long chains in the past have already been followed by a full snapshot.
     const onResult = (result: TaskResult, isNewest: boolean): void => {
       growths.note(result);
       lags.note(result);

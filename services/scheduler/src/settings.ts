@@ -23,22 +23,23 @@ function jsonSetting<T extends z.ZodType>(schema: T) {
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
 const CHAIN =
-  'A new chain begins once the deltas since the last full have this many bytes before compression, and this percentage of the size of that full.';
+  "A new chain begins once the deltas since the last full snapshot exceed both this many uncompressed bytes and this percentage of the snapshot's size.";
 
 /**
- * Settings of this process; schedules, time zones and periods are in each cluster's spec. All schedulers of a fleet should have the same.
+ * The scheduler's settings, which should be the same on all schedulers of a fleet. Schedules, time zones and periods are in each cluster's
+ * spec.
  */
 export const schedulerSettings = z.object({
   schedulerJitterMsMax: integerSetting({ min: 0, max: 3_600_000, default: 60_000 }).describe(
-    'Spread of full snapshots, garbage collections and defragmentations of a fleet after their ticks.',
+    'The maximum delay (jitter) after the scheduled time of full snapshots, garbage collections and defragmentations, which spreads the load of a fleet.',
   ),
   schedulerChainBytesMin: integerSetting({ min: 1, max: Number.MAX_SAFE_INTEGER, default: 256 * MIB }).describe(CHAIN),
   schedulerChainPercent: integerSetting({ min: 1, max: 10_000, default: 100 }).describe(CHAIN),
   schedulerGcRestsEveryMs: integerSetting({ min: 60_000, max: 31 * 86_400_000, default: 6 * 3_600_000 }).describe(
-    'Interval of garbage collections without a new full, and of merges without a new delta.',
+    'How often garbage collection runs when there is no new full snapshot, and how often deltas are merged when there is no new delta.',
   ),
   schedulerBytesCheckMs: integerSetting({ min: 100, max: 60_000, default: 1_000 }).describe(
-    "Interval of checks for a cluster's stream that needs a delta before its period ends.",
+    "How often the scheduler checks whether a cluster's backlog is large enough to upload a delta before the delta period ends.",
   ),
   schedulerNotifications: jsonSetting(notificationsSchema).describe(
     'Where notifications go, as JSON: `{"webhook":{"urlFile":"/run/secrets/hook"}}`.',

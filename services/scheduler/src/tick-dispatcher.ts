@@ -21,18 +21,18 @@ export interface TaskOrder<K extends DispatchedKind> {
   destination?: string | undefined;
   /** For a delta task, the sequence in the event stream up to which it stores events. */
   cutSequence?: number;
-  /** It marks a full or a merge that was requested to shorten a long chain. */
+  /** Marks a full snapshot or a merge that was requested to shorten a long chain. */
   isInterim?: boolean;
   /** True if this task repeats one that failed all its attempts. */
   isRepeated?: boolean;
-  /** How long a failing bus is retried; a later tick makes this one obsolete. */
+  /** How long the dispatch is retried while NATS fails. The next scheduled task makes this task obsolete. */
   deadlineMs: number;
 }
 
-/** A scheduled proof covers the newest chain, and the previous chain, which it compares with the newest full. */
+/** A scheduled test restore covers the newest chain and the previous chain, which it compares with the newest full snapshot. */
 const SCHEDULED_PROOF = { depth: 'prove', scope: { kind: 'newest' } };
 
-/** Queues tasks, each request once, however many schedulers make it. */
+/** Queues each task once, however many schedulers request it. */
 export class TickDispatcher {
   readonly #port: SchedulerPort;
   readonly #clock: Clock;

@@ -3,19 +3,21 @@ import { dueTick, type Schedule } from '@etcd-ops/service-kit/schedules';
 
 /** Sleeps are split into pieces of this length, so that a changed clock is noticed. */
 const SLEEP_MS_MAX = 20_000;
-/** A clock that goes back further than this was set; its old ticks no longer delay new ones. */
+/**
+ * A backward clock step of more than this counts as a correction of the clock. Ticks from before the step then no longer delay new ticks.
+ */
 const CLOCK_STEP_MS = 120_000;
 
 export interface TicksOptions {
   clock: Clock;
   signal: AbortSignal;
-  /** Ticks at or before it are done. */
+  /** The time up to which ticks are already done. */
   afterMs: number;
-  /** Added to each tick. Read anew each time, because it depends on the size of the fleet. */
+  /** Returns the delay that is added to each tick. It is called each time, because it depends on the size of the fleet. */
   delayMs?: () => number;
   /** Ticks are repeated after any step back of the clock, for work that does no harm when it is done twice. */
   mayRepeat?: boolean;
-  /** Called when a tick is due, before it is given. */
+  /** Called when a tick is due, before it is yielded. */
   onDue?: () => void;
 }
 

@@ -186,7 +186,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     const { exitCode, stderr } = await run('notify', 'test', '--notify-url', hook, '--notify-format', 'dingtalk');
     expect([exitCode, stderr]).toEqual([
       12,
-      expect.stringContaining('DingTalk refuses the message with the code 310000'),
+      expect.stringContaining('DingTalk rejected the message with the code 310000'),
     ]);
   });
 });

@@ -291,6 +291,6 @@ test.for([
   first.draft.setSecret(key, 'alerts.example/token');
   await expect(chooseReceiver(first, store, HOST, undefined)).rejects.toMatchObject({
     code: 'CONFIG_INVALID',
-    message: `${flag} holds no URL of http or https`,
+    message: `${flag} contains no http or https URL`,
   });
 });

@@ -62,7 +62,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'recipients-changed': { recipients: ['age1x7k2m9q4w8e5r3t6'] },
   'backups-lost': { what: 'fulls' },
   'record-missing': {},
-  'alerts-undelivered': { channel: 'webhook', reason: 'The webhook answers 410' },
+  'alerts-undelivered': { channel: 'webhook', reason: 'The webhook returned HTTP 410' },
   'standby-differs': { host: 'cp2', settings: ['retention'] },
   'cluster-forgotten': { name: 'billing' },
   'apply-failed': {

@@ -8,7 +8,10 @@ import type { Notifications } from './notification-settings.ts';
 
 /** The schema allows this many events in a call. */
 export const EVENTS_MAX = 100;
-/** Further events are dropped for a channel. NATS delivers no more than 1,000 unacknowledged lines, and the other channels need some. */
+/**
+ * Maximum number of queued events per channel; more are dropped. NATS delivers at most 1,000 unacknowledged messages, and one channel must
+ * not use them all.
+ */
 export const QUEUED_EVENTS_MAX = 500;
 const RATE_LIMIT_PAUSE_MS_FIRST = 10_000;
 const RATE_LIMIT_PAUSE_MS_MAX = 400_000;
@@ -28,7 +31,7 @@ export interface DeliveryFailure {
   since: string;
   /** The cause of the last failure, without secrets. */
   reason: string;
-  /** The same call cannot succeed later, as after the status 410. */
+  /** Whether a retry cannot succeed, for example after HTTP status 410. */
   isPermanent: boolean;
 }
 
@@ -40,14 +43,14 @@ interface Batch {
 
 /**
  * Queues the notifications of one channel, and sends them in order, with at most one call per interval. A channel is the webhook or the
- * command. `deliver` is for one-time events, and retries them itself. `offer` is for alerts, which the caller offers again.
+ * command. `deliver` sends one-time events, and retries them itself. `offer` sends alerts, which the caller retries.
  */
 export class ChannelQueue {
   readonly #name: string;
   readonly #channel: Channel;
   readonly #options: QueueOptions;
   #tail: Promise<unknown> = Promise.resolve();
-  /** The last batch, which takes further events until its call begins. */
+  /** The last batch, to which events are added until it is sent. */
   #openBatch: Batch | undefined;
   #queuedEvents = 0;
   #lastCallMs = -Infinity;
@@ -73,7 +76,10 @@ export class ChannelQueue {
   /** Sends up to `EVENTS_MAX` events, and drops them after the last attempt. Returns whether the receiver accepted them. */
   deliver(events: readonly NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
     if (this.#queuedEvents + events.length > QUEUED_EVENTS_MAX) {
-      this.#logLoss(events, { attempt: 0, reason: `More than ${QUEUED_EVENTS_MAX} events wait for this channel` });
+      this.#logLoss(events, {
+        attempt: 0,
+        reason: `More than ${QUEUED_EVENTS_MAX} events are queued for this channel`,
+      });
       return Promise.resolve(false);
     }
     if (this.#openBatch?.signal !== signal || this.#openBatch.events.length + events.length > EVENTS_MAX) {
@@ -85,8 +91,8 @@ export class ChannelQueue {
   }
 
   /**
-   * Makes one attempt, for a caller that keeps its events until they are taken. Returns those that were taken.
-   * @param compose Returns the events when their turn has come, so that none is outdated by its wait.
+   * Makes one delivery attempt, and returns the events that the receiver accepted. The caller retries the rest.
+   * @param compose Builds the events just before they are sent, so that they cannot become outdated in the queue.
    */
   offer(compose: () => NotifiedEvent[], signal: AbortSignal): Promise<NotifiedEvent[]> {
     return this.#enqueue(signal, async () => {
@@ -100,7 +106,7 @@ export class ChannelQueue {
         const pauseMs =
           rateLimitPauseMs(error, attempt) ?? backoffMs(attempt, { firstMs: 2_000, maxMs: OFFER_PAUSE_MS_MAX });
         this.#pausedUntilMs = monotonicMs(this.#options.clock) + pauseMs;
-        // The attempts have no end, so ever fewer of them are logged.
+        // Retries continue indefinitely, so only the attempts 1, 2, 4, 8 and so on are logged.
         if (Number.isInteger(Math.log2(attempt))) this.#logRetry(events, { attempt, reason: describeError(error) });
         return [];
       }

@@ -12,16 +12,16 @@ export interface ChatFormat {
   /** Minimum interval between two messages, from the service's rate limit. */
   paceMs: number;
   textBytesMax: number;
-  /** Keeps the names of keys from becoming mentions or links. */
+  /** Escapes text, so that the chat does not interpret key names as mentions or links. */
   escape: (text: string) => string;
   request: (text: string, call: { url: URL; secret: string | undefined; nowMs: number }) => { url: URL; body: object };
   /** The fields of a response with status 200 that hold 0 or an error code. The list is empty if the HTTP status is enough. */
   codeFields: readonly string[];
-  /** Matches a response with status 200 that reports a failure in words. Its group is the true status. */
+  /** Matches a response that has status 200 but reports a failure in its body. The capture group is the real HTTP status. */
   failure?: RegExp;
-  /** Codes that mean too many messages. */
+  /** The error codes that mean that the rate limit was exceeded. */
   rateCodes: readonly number[];
-  /** Causes by code. The service's own text is never shown, because it may quote the address. */
+  /** Explanations by error code. The service's own error text is never shown, because it may contain the secret webhook URL. */
   causes: Readonly<Record<number, string>>;
 }
 
@@ -65,7 +65,8 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
       310_000: 'the signature, the keyword or the IP address does not match the settings of the robot',
     },
   },
-  // open.feishu.cn, custom bots: 100 messages a minute. The signature has the time and the secret as its key, and no message.
+  // open.feishu.cn, custom bots: 100 messages a minute. The signature is an HMAC of an empty message, with the timestamp and the secret as
+  // its key.
   feishu: {
     title: 'Feishu',
     hosts: /^open\.(?:feishu\.cn|larksuite\.com)$/,
@@ -86,7 +87,7 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
       19_001: 'the address of the bot is wrong',
       19_021: 'the signature is wrong, or the clock is off by more than an hour',
       19_022: 'the IP address is not allowed',
-      19_024: 'the message lacks the keyword of the bot',
+      19_024: 'the message does not contain the keyword of the bot',
     },
   },
   // developer.work.weixin.qq.com/document/path/91770: 20 messages a minute, of 2,048 bytes. The key in the address is the only secret.
@@ -132,7 +133,7 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
   },
 };
 
-/** Returns the format of a service's own host. */
+/** Returns the chat format for a URL, if its host belongs to a known chat service. */
 export function chatFormatOf({ hostname }: URL): ChatFormatName | undefined {
   return CHAT_FORMATS.find((name) => CHATS[name].hosts.test(hostname));
 }

@@ -2,14 +2,14 @@ import type { NotifiedEvent } from '@etcd-ops/bus';
 import { withCommandPrefix, type Language, commandPrefix } from '@etcd-ops/texts';
 import type { ChatFormat } from './chat-formats.ts';
 
-/** A chat is read by people: beyond this many messages, events are only counted. */
+/** Maximum number of chat messages per call. Further events are only counted, so that the chat stays readable. */
 const MESSAGES_MAX = 5;
 /** Every message has this prefix, because a bot can be configured to accept only messages with a keyword. */
 const PREFIX = '[etcd-ops] ';
-/** Room for the line that counts the rest. */
+/** The bytes reserved for the line that counts the omitted events. */
 const REST_BYTES = 120;
 
-/** Returns the texts of the messages for some events, each within the size that the service takes. Deletions come first. */
+/** Returns the chat messages for some events, each within the service's size limit. Deletions come first. */
 export function chatMessages(events: readonly NotifiedEvent[], format: ChatFormat, language: Language): string[] {
   const bytesMax = format.textBytesMax - REST_BYTES - Buffer.byteLength(commandPrefix());
   const ordered = events.toSorted(

@@ -39,7 +39,7 @@ async function run(
   const ended = Promise.withResolvers<void>();
   const child = spawn(program!, words, {
     stdio: ['pipe', 'ignore', 'ignore'],
-    // Our environment may hold keys of stores.
+    // The command gets only these environment variables, because the others may contain credentials of stores.
     env: { PATH, HOME, LANG },
     signal: AbortSignal.any([signal, responseTimeout(timeoutMs)]),
     killSignal: 'SIGKILL',
@@ -50,9 +50,9 @@ async function run(
   });
   child.on('close', (code, signalName) => {
     if (code === 0) ended.resolve();
-    else ended.reject(new DeliveryError(`The command ended with ${code ?? signalName}`, true));
+    else ended.reject(new DeliveryError(`The command exited with ${code ?? signalName}`, true));
   });
-  // A program that does not read its input is no failure.
+  // It is not an error if the program does not read its input.
   child.stdin.on('error', () => undefined);
   child.stdin.end(`${JSON.stringify(notification)}\n`);
   await ended.promise;

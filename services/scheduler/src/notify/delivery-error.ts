@@ -5,7 +5,7 @@ export class DeliveryError extends Error {
   override readonly name = 'DeliveryError';
   /** Whether the same call may succeed later. */
   readonly isTransient: boolean;
-  /** Set when the receiver refuses because of its rate limit: how long it asks to wait, 0 if it does not say. */
+  /** Set if the receiver's rate limit was exceeded: the delay that the receiver asks for, or 0 if it gives none. */
   readonly limitedMs: number | undefined;
 
   constructor(message: string, isTransient: boolean, limitedMs?: number) {
@@ -19,7 +19,7 @@ export class DeliveryError extends Error {
 export function reasonOf(error: unknown): string {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   if (cause instanceof Error && 'code' in cause && typeof cause.code === 'string') {
-    return UNKNOWN_ISSUER.test(cause.code) ? `${cause.code} (the system's trust store lacks its CA)` : cause.code;
+    return UNKNOWN_ISSUER.test(cause.code) ? `${cause.code} (the CA is not in the system's trust store)` : cause.code;
   }
   return cause instanceof Error ? cause.name : 'unknown';
 }

@@ -4,14 +4,14 @@ import type { Clock } from '@etcd-ops/service-kit';
 import { numberOf, restoresIn } from '../result-facts.ts';
 import type { LocalizedEvent } from './notified-events.ts';
 
-/** Without a full snapshot in this time, the jump is reported as a gap. */
+/** How long to wait for a full snapshot. If none arrives, a jump in the revisions is reported as a gap. */
 export const FULL_WAIT_MS = 600_000;
 const POLL_MS = 1_000;
 
 /**
- * Decides whether a jump in etcd's revisions is reported as lost revisions (`gap`) or as a restore (`fork`). To the watcher, a restore with
- * a revision bump looks like a compaction that it has missed. Only the next full snapshot tells them apart, so this waits for it. Its
- * `origins` list the restores that it shows: the restored `revision`, and `startsAt`, to which that was bumped.
+ * Decides whether a jump in etcd's revisions is reported as lost revisions (`gap`) or as a restore (`fork`). The watcher cannot distinguish
+ * a restore with a revision bump from a compaction that it has missed, so this waits for the next full snapshot. That snapshot's `origins`
+ * list the restores that it shows, each with the restored `revision` and the bumped revision `startsAt`.
  */
 export async function explainGap(
   event: LocalizedEvent,
@@ -56,7 +56,7 @@ function eventOfRestore(gap: LocalizedEvent, origin: Origin): LocalizedEvent {
           zh: `${source ? `时间线 ${source.timeline} 的` : ''} revision ${revision}${isLowerBound ? ' 或更新的状态' : ''}`,
         };
   const text = {
-    en: `The cluster ${cluster} was restored ${state.en}, and its revision was raised to ${startsAt}. The backups continue.`,
+    en: `The cluster ${cluster} was restored ${state.en}, and its revision was bumped to ${startsAt}. The backups continue.`,
     zh: `集群 ${cluster} 已恢复到${state.zh}，其 revision 被提升至 ${startsAt}。备份继续进行。`,
   };
   return { ...event, id: event.id.replace(/^gap/, 'fork'), what: 'fork', text };

@@ -36,8 +36,8 @@ test('the heartbeat is a GET every 30 s, and each series of failures is logged o
   for (; nowMs < 180_000; nowMs += 1_000) await heartbeat.beat(new AbortController().signal);
   expect(calls).toEqual(answers.map(() => 'GET /api/push/s3cret?status=up&ping='));
   expect(lines).toEqual([
-    expect.stringContaining('names no check'),
-    expect.stringContaining('answers 404'),
+    expect.stringContaining('has no check for the heartbeat URL'),
+    expect.stringContaining('returned HTTP 404'),
     expect.stringContaining('web page'),
   ]);
   expect(heartbeat.refusals).toEqual([]);

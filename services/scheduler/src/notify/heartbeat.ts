@@ -5,9 +5,9 @@ import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
 import { isWebPage, readAddress, readBodyStart } from './webhook.ts';
 
-/** A monitor that expects a call each minute gets two. */
+/** The heartbeat interval. It is short enough for a monitor that expects one call per minute. */
 const INTERVAL_MS = 30_000;
-/** These statuses suggest that the check was deleted. Its monitor would then raise no alarm when the calls stop. */
+/** These HTTP statuses suggest that the check was deleted from the monitor, which would then raise no alarm when the calls stop. */
 const PERMANENT_STATUSES = [401, 403, 404, 410];
 export const HEARTBEAT_CHANNEL = 'heartbeat';
 
@@ -20,7 +20,7 @@ interface HeartbeatOptions {
   logger: Logger;
 }
 
-/** Calls the address of a monitor that raises an alarm when the calls stop. */
+/** Regularly calls the URL of an external monitor (a dead man's switch), which raises an alarm when the calls stop. */
 export class Heartbeat {
   readonly #address: Address;
   readonly #options: HeartbeatOptions;
@@ -39,12 +39,12 @@ export class Heartbeat {
     return monotonicMs(this.#options.clock) >= this.#dueMs;
   }
 
-  /** It has one entry from a refused call until the next one that succeeds. */
+  /** Contains one entry after the monitor has rejected a call, and is empty again once a call succeeds. */
   get refusals(): RejectedCalls {
     return this.#refusals;
   }
 
-  /** Calls the address if that is due. Of a series of failures, the first is logged. */
+  /** Calls the URL if a heartbeat is due. Only the first of several consecutive failures is logged. */
   async beat(signal: AbortSignal): Promise<void> {
     const { clock, logger, timeoutMs } = this.#options;
     if (!this.isDue) return;
@@ -88,15 +88,16 @@ export async function callHeartbeat(
     response = await proxiedFetch(url, { signal: AbortSignal.any([stop, responseTimeout(timeoutMs)]) });
     answer = await readBodyStart(response);
   } catch (error) {
-    throw new DeliveryError(`The heartbeat address does not answer: ${reasonOf(error)}`, true);
+    throw new DeliveryError(`The heartbeat URL does not respond: ${reasonOf(error)}`, true);
   }
   if (!response.ok) {
     throw new DeliveryError(
-      `The heartbeat address answers ${response.status}`,
+      `The heartbeat URL returned HTTP ${response.status}`,
       !PERMANENT_STATUSES.includes(response.status),
     );
   }
   // Healthchecks answers 200 also for a UUID that it does not know (healthchecks.io/docs/http_api).
-  if (answer.startsWith('OK (not found)')) throw new DeliveryError('The heartbeat address names no check', false);
+  if (answer.startsWith('OK (not found)'))
+    throw new DeliveryError('The monitor has no check for the heartbeat URL', false);
   return { isPage: isWebPage(answer) };
 }

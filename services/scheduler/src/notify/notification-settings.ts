@@ -11,7 +11,7 @@ function hasOneAddress({ url, urlFile }: { url?: string; urlFile?: string }): bo
   return (url === undefined) !== (urlFile === undefined);
 }
 
-/** Where notifications go. Secrets (a webhook's address often is one) are read from files for each call. */
+/** The notification settings. Secrets, which often include the webhook URL, are read from files for each call. */
 export const notificationsSchema = z
   .strictObject({
     webhook: z
@@ -19,7 +19,7 @@ export const notificationsSchema = z
         ...addressShape,
         /** Lines of `Name: value`, such as `Authorization: Bearer ...`. */
         headersFile: pathSchema.exactOptional(),
-        /** Default: that of a chat service's own address, else json. */
+        /** The payload format. By default it is detected from the URL of a known chat service, and is otherwise json. */
         format: z.enum(['json', ...CHAT_FORMATS, 'pagerduty']).exactOptional(),
         /** Signs messages to DingTalk and Feishu, or holds the integration key of PagerDuty. */
         secretFile: pathSchema.exactOptional(),
@@ -28,7 +28,7 @@ export const notificationsSchema = z
       .exactOptional(),
     /** A program with its arguments. It gets the JSON on standard input, without a shell. */
     command: z.array(z.string().min(1).max(4_096)).min(1).max(64).exactOptional(),
-    /** It is called while the backups are current. */
+    /** A URL that is called regularly while the backups are current. */
     heartbeat: z.strictObject(addressShape).refine(hasOneAddress, ONE_ADDRESS).exactOptional(),
     /** Default: see `eventsWanted`. */
     on: z.array(z.enum(NOTIFIED_EVENTS)).min(1).exactOptional(),
@@ -49,7 +49,10 @@ export function hasReceiver({ webhook, command }: Notifications): boolean {
   return (webhook ?? command) !== undefined;
 }
 
-/** Returns the event kinds to send. Older JSON receivers do not know `deletion`, so by default they get an alarm as a problem. */
+/**
+ * Returns the event kinds to send. Older JSON receivers do not know the kind `deletion`, so by default they get a deletion alarm as a
+ * problem.
+ */
 export function eventsWanted({ on, webhook }: Notifications): NotifiedEventKind[] {
   const isChat = CHAT_FORMATS.some((name) => name === webhook?.format);
   return on ?? NOTIFIED_EVENTS.filter((kind) => isChat || kind !== 'deletion');

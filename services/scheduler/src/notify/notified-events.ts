@@ -24,7 +24,7 @@ import {
 import { alertKey } from '../problems/causes.ts';
 import { TEXT_LENGTH_MAX, renderProblem, type Wording } from './wording.ts';
 
-/** `text` says what has happened. Where that causes a problem, the words of the problem follow it. */
+/** An event with its text in both languages. If the event causes a problem, the description of the problem is appended to `text`. */
 export type LocalizedEvent = Omit<NotifiedEvent, 'text' | 'problem'> & { text: LocalizedText; problem?: HealthProblem };
 
 /** Returns the notification events for a task result. Their ids depend only on the result, so a redelivery gives the same ones. */
@@ -40,8 +40,8 @@ function describeResult(result: TaskResult): LocalizedEvent[] {
     // The first failure was reported, and the scheduler repeats the task until it succeeds.
     if (isRepeatedTask(taskId)) return [];
     const text = {
-      en: `The task ${taskKind} of ${cluster} was given up after ${attempt} attempts.`,
-      zh: `${cluster} 的 ${taskKind} 任务在尝试 ${attempt} 次后被放弃。`,
+      en: `The ${taskKind} task of ${cluster} failed after ${attempt} attempts.`,
+      zh: `${cluster} 的 ${taskKind} 任务在尝试 ${attempt} 次后失败。`,
     };
     const event = { ...base, id: `failure/${cluster}/${taskId}`, what: 'failure' as const, text };
     if (failure === undefined) return [event];
@@ -75,8 +75,8 @@ export function eventsOfDead(
     at: letter.deadAt,
     ...(cluster === undefined ? {} : { cluster }),
     text: {
-      en: `A task on ${letter.subject} could not be read and was put aside: ${letter.cause.message}`,
-      zh: `${letter.subject} 上的一个任务无法读取，已被搁置：${letter.cause.message}`,
+      en: `A task on ${letter.subject} could not be read and was skipped: ${letter.cause.message}`,
+      zh: `${letter.subject} 上的一个任务无法读取，已被跳过：${letter.cause.message}`,
     },
     failure: letter.cause,
   };
@@ -94,7 +94,7 @@ function eventOfAlarm(deletion: DeletionAlarm, base: Base): LocalizedEvent {
   const { id, at, timeline, isLastOfHour = false } = deletion;
   const { en, zh } = heading(cluster, at);
   const last = {
-    en: `${en} The limit of alarms for an hour is reached: see \`etcd-ops deleted\` for further ones.`,
+    en: `${en} The hourly limit of alarms has been reached. Run \`etcd-ops deleted\` to see further deletions.`,
     zh: `${zh}本小时的告警数已达上限，之后的删除请查看 \`etcd-ops deleted\`。`,
   };
   return {
@@ -132,16 +132,16 @@ function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact
   }
   if (cause !== 'fork') return [];
   const text = {
-    en: `The cluster ${cluster} does not continue from what was captured up to revision ${after}: it was restored or replaced, and timeline ${timeline} begins at revision ${revision}`,
-    zh: `集群 ${cluster} 与已捕获至 revision ${after} 的历史不连续：它已被恢复或替换，时间线 ${timeline} 从 revision ${revision} 开始`,
+    en: `The history of the cluster ${cluster} has diverged from the changes captured up to revision ${after}, so the cluster was restored or replaced. Timeline ${timeline} begins at revision ${revision}`,
+    zh: `集群 ${cluster} 与已捕获至 revision ${after} 的历史发生分叉，说明它已被恢复或替换。时间线 ${timeline} 从 revision ${revision} 开始`,
   };
   return [{ ...base, id, what: 'fork', text }];
 }
 
-/** Returns the facts of each proof that failed, and of the damage that a verification has found. */
+/** Returns the details of each failed test restore or consistency check, and of any damage that a verification has found. */
 function proofsThatFailed(result: TaskResult): Extract<HealthProblem, { id: 'proof-failed' }>['facts'][] {
   if (edgeVerdict(result) === 'failed') {
-    const en = 'a full snapshot differs from the state that the previous one and its deltas give';
+    const en = 'a full snapshot does not match the previous full snapshot plus its deltas';
     return [{ reason: { en, zh: '一个全量备份与前一个全量备份加增量备份得到的状态不一致' } }];
   }
   if (result.kind !== 'verify') return [];
@@ -153,14 +153,14 @@ function proofsThatFailed(result: TaskResult): Extract<HealthProblem, { id: 'pro
         typeof unusable === 'string'
           ? { en: unusable, zh: unusable }
           : {
-              en: `the chain up to revision ${to} differs from the hash that the cluster gave`,
-              zh: `至 revision ${to} 的备份链与集群给出的哈希不一致`,
+              en: `the chain up to revision ${to} does not match the hash recorded from etcd`,
+              zh: `至 revision ${to} 的备份链与从 etcd 记录的哈希不一致`,
             },
     }));
   if (damage !== undefined) return [...chains, { damage }];
   const { verdict } = result.summary;
   if (chains.length > 0 || (verdict !== 'failed' && verdict !== 'damaged')) return chains;
-  return [{ reason: { en: `the verification ended with the verdict ${verdict}`, zh: `校验结果为 ${verdict}` } }];
+  return [{ reason: { en: `the verification ended with the verdict ${verdict}`, zh: `验证结果为 ${verdict}` } }];
 }
 
 export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording: Wording): NotifiedEvent {

@@ -150,15 +150,13 @@ describe.each(oldestAndNewestNats())('notifications on nats-server %s', (version
           .toSorted(),
       ).toEqual(['dead-letter', 'failure', 'fork', 'fork', 'fork', 'gap']),
     );
-    expect(told().at(-1)!.text).toContain('was restored to revision 95, and its revision was raised to 6001000');
+    expect(told().at(-1)!.text).toContain('was restored to revision 95, and its revision was bumped to 6001000');
     expect(told().find(({ what }) => what === 'failure')).toMatchObject({
       id: 'failure/prod/full-1',
       cluster: 'prod',
       taskKind: 'full',
       taskId: 'full-1',
-      text: expect.stringMatching(
-        /^The task full of prod was given up after 5 attempts\. .*The bucket refuses the key/,
-      ),
+      text: expect.stringMatching(/^The full task of prod failed after 5 attempts\. .*The bucket refuses the key/),
       problem: { id: 'backup-fails', command: ['etcd-ops', 'check', '--cluster-name', 'prod'] },
       failure: { code: 'STORE_DENIED' },
     });
@@ -251,7 +249,7 @@ describe('notifications', () => {
     });
     expect(receiver.calls[0]!.headers['authorization']).toBe('Bearer t0psecret');
     const log = notifier.lines.join('');
-    expect(log).toContain('The webhook answers 403');
+    expect(log).toContain('The webhook returned HTTP 403');
     expect(log).not.toMatch(/s3cret|t0psecret/);
     expect(JSON.stringify(receiver.calls.map(({ body }) => body))).not.toMatch(/s3cret|t0psecret/);
   });

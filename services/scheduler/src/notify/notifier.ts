@@ -84,7 +84,8 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
         if (signal.aborted) batch.filter(hasEvents).giveBack();
         else await batch.filter(hasEvents).settle();
       };
-      // Neither a slow channel nor a gap that waits for a full snapshot holds later events back. Unsettled lines are redelivered.
+      // The delivery is not awaited, so that a slow channel or a gap that waits for a full snapshot does not delay later events. JetStream
+      // redelivers unacknowledged messages.
       const finished = finish()
         .catch(() => undefined)
         .finally(() => waiting.delete(finished));
@@ -103,7 +104,7 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
   await Promise.all(waiting);
 }
 
-/** Waits for the fastest channel, and returns the deliveries of all. */
+/** Waits until the fastest channel has finished, and returns the pending deliveries of all channels. */
 async function send(
   all: readonly LocalizedEvent[],
   { settings, sender, monitor, signal }: NotifierOptions,
@@ -116,7 +117,7 @@ async function send(
     event.what === 'failure' && findingsOf(event).some((one) => monitor.covers(one));
   const events = all.filter((event) => wanted.has(event.what) && !isCovered(event));
   const deliveries: Promise<void>[] = [];
-  // One line can cause several events.
+  // One JetStream message can produce several events.
   for (let from = 0; from < events.length && !signal.aborted; from += EVENTS_MAX) {
     const part = events.slice(from, from + EVENTS_MAX);
     const begun = sender.deliver(

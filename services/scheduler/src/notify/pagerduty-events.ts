@@ -5,7 +5,7 @@ import { cut } from './chat-messages.ts';
 
 const SUMMARY_BYTES_MAX = 1_024;
 
-/** The key of the incident that an event belongs to, and those of the incidents that it ends. */
+/** The key of the incident that an event belongs to, and the keys of the incidents that the event resolves. */
 export interface Incidents {
   present: string;
   ended: string[];
@@ -26,7 +26,7 @@ export function pagerDutyEvents(event: PagedEvent, routingKey: string): object[]
   const { id, what, at, cluster, text, problem, incidents } = event;
   const present = incidents?.present ?? problem?.key ?? id;
   const ended = incidents?.ended ?? (what === 'test' || problem?.state === 'ended' ? [present] : []);
-  // Our keys may be longer than the 255 characters that PagerDuty takes.
+  // The key is hashed, because it may exceed PagerDuty's limit of 255 characters.
   const alertOf = (key: string) => ({ routing_key: routingKey, dedup_key: `etcd-ops/${hash('sha256', key)}` });
   const resolves = ended.map((key) => ({ ...alertOf(key), event_action: 'resolve' }));
   if (problem?.state === 'ended') return resolves;

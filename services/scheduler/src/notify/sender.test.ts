@@ -11,7 +11,7 @@ import { notificationsSchema } from './notification-settings.ts';
 import { Sender } from './sender.ts';
 
 const BEGIN = '2026-11-20T06:00:00.000Z';
-const LIMITED = new DeliveryError('The webhook answers 429', true, 0);
+const LIMITED = new DeliveryError('The webhook returned HTTP 429', true, 0);
 const UNREACHABLE: HealthProblem = { id: 'etcd-unreachable', facts: {} };
 
 /** A sender with the default settings. Its webhook throws `webhook.error`, and its command takes everything. */
@@ -94,10 +94,10 @@ test('a channel is failing from its first failed call until one succeeds', async
   deliver('event');
   await show(5, UNREACHABLE);
   expect(sender.deliveryFailures).toMatchObject([{ isPermanent: false }]);
-  webhook.error = new DeliveryError('The webhook answers 410', false);
+  webhook.error = new DeliveryError('The webhook returned HTTP 410', false);
   await show(120, UNREACHABLE);
   expect(sender.deliveryFailures).toEqual([
-    { channel: 'webhook', since: BEGIN, reason: 'The webhook answers 410', isPermanent: true },
+    { channel: 'webhook', since: BEGIN, reason: 'The webhook returned HTTP 410', isPermanent: true },
   ]);
   delete webhook.error;
   await show(35, UNREACHABLE);

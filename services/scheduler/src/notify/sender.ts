@@ -4,10 +4,10 @@ import { ChannelQueue, type DeliveryFailure, type QueueOptions } from './channel
 import { createChannels } from './deliver.ts';
 import { readWebhook } from './webhook.ts';
 
-/** The channels that people read, by name. The others lead to programs. */
+/** Maps the name of each channel that people read to its kind. Channels that are not listed deliver to programs. */
 export type ChannelKinds = Readonly<Record<string, 'chat' | 'pager'>>;
 
-/** Gives each channel a queue of its own, so that a slow or refusing receiver delays no other. */
+/** Gives each channel its own queue, so that a slow or failing receiver does not delay the other channels. */
 export class Sender {
   readonly #options: QueueOptions;
   readonly #queues: ReadonlyMap<string, ChannelQueue>;
@@ -41,7 +41,7 @@ export class Sender {
     this.#counter = counter;
   }
 
-  /** Queues events in every channel. Each promise resolves when its channel has taken or dropped them. */
+  /** Queues events in every channel. Each promise resolves when its channel has delivered or dropped the events. */
   deliver(events: NotifiedEvent[], onDelivered: (channel: string) => void, signal: AbortSignal): Promise<void>[] {
     const results: boolean[] = [];
     return [...this.#queues].map(async ([channel, queue]) => {
@@ -57,11 +57,11 @@ export class Sender {
     return this.#queues.get(channel)!.isReady;
   }
 
-  /** Makes one attempt with the events that `compose` returns at their turn. Returns whether any were taken. */
+  /** Makes one delivery attempt with the events that `compose` builds just before the call. Returns whether the receiver accepted any. */
   async offer(channel: string, compose: () => NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
     const taken = await this.#queues.get(channel)!.offer(compose, signal);
-    // Each channel is offered the same alerts, so only the last working one counts them. That is the command, if any, which gets them
-    // singly.
+    // Every channel gets the same alerts, so only the last working channel counts them in the metric. If a command is configured, it is
+    // that channel, and it gets the alerts ungrouped.
     const counted = this.channels.findLast((one) => this.#queues.get(one)!.failure === undefined);
     if (channel === counted) this.#counter?.add({ result: 'told' }, taken.length);
     return taken.length > 0;

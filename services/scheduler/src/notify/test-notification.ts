@@ -25,8 +25,8 @@ export async function sendTestNotification(
 ): Promise<TestedChannel[]> {
   const id = randomBytes(16).toString('hex');
   const usual = {
-    en: `This is a test of the notifications, sent from ${hostname()}. Nothing has happened.`,
-    zh: `这是一条测试通知，来自 ${hostname()}。没有发生任何问题。`,
+    en: `This is a test notification from ${hostname()}. No action is needed.`,
+    zh: `这是一条测试通知，来自 ${hostname()}。无需任何操作。`,
   }[settings.language ?? 'en'];
   const text = given?.slice(0, TEXT_LENGTH_MAX) || usual;
   const at = new Date(clock.now()).toISOString();
@@ -37,7 +37,7 @@ export async function sendTestNotification(
   if (heartbeat !== undefined) {
     const send = async (): Promise<void> => {
       if ((await callHeartbeat(heartbeat, timeoutMs, signal)).isPage) {
-        throw new DeliveryError('The heartbeat address answers with a web page, which is no acknowledgement', false);
+        throw new DeliveryError('The heartbeat URL returned a web page instead of an acknowledgement', false);
       }
     };
     channels.push({ name: 'heartbeat', send });

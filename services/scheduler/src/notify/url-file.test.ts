@@ -19,7 +19,9 @@ test.each([
   [`${HOOK}\nour channel`, 2],
   [`${HOOK} ${HOOK}`, 1],
 ])('refuses %j for line %i', (text, line) => {
-  expect(() => parseUrlFile(text, 'hook')).toThrow(new RegExp(`^hook holds more than its URL, in line ${line}$`));
+  expect(() => parseUrlFile(text, 'hook')).toThrow(
+    new RegExp(`^hook contains text other than the URL in line ${line}$`),
+  );
 });
 
 test.each([

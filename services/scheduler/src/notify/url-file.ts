@@ -1,10 +1,16 @@
 import { EtcdOpsError, type LocalizedText, plainValue } from '@etcd-ops/core';
 
-/** A URL is followed by further text. Versions up to 0.5 joined the two, so a daemon still starts with such a file. */
+/**
+ * The error for a file that has more text after its URL. Versions up to 0.5 joined the URL and that text, so a daemon still starts with
+ * such a file.
+ */
 export class AmbiguousUrlError extends EtcdOpsError {
   constructor(path: string, line: number) {
     super('CONFIG_INVALID', {
-      message: { en: `${path} holds more than its URL, in line ${line}`, zh: `${path} 第 ${line} 行有 URL 之外的内容` },
+      message: {
+        en: `${path} contains text other than the URL in line ${line}`,
+        zh: `${path} 第 ${line} 行有 URL 之外的内容`,
+      },
       remedy: {
         en: 'Keep one URL on one line, and begin comments with #. A secret belongs in --notify-secret-file.',
         zh: '请只保留一个 URL 并写在一行内，注释以 # 开头。密钥应放在 --notify-secret-file 中。',
@@ -13,7 +19,7 @@ export class AmbiguousUrlError extends EtcdOpsError {
   }
 }
 
-/** The rest of a wrapped URL has no blanks, and is neither another URL nor a secret of DingTalk. */
+/** Matches the continuation of a wrapped URL: a line without spaces that is neither another URL nor a DingTalk secret. */
 const CONTINUATION = /^(?!\W?https?:\/\/|SEC)[!-~]+$/;
 
 /**
@@ -37,7 +43,7 @@ export function parseUrlFile(text: string, path: string, warn?: (warning: Locali
   const found = lines.find(({ value }) => /^https?:/i.test(value) && URL.canParse(value));
   if (found === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: `${path} holds no URL of http or https`, zh: `${path} 中没有 http 或 https 的 URL` },
+      message: { en: `${path} contains no http or https URL`, zh: `${path} 中没有 http 或 https 的 URL` },
     });
   }
   // A query may contain blanks. So within a line, only a second URL or a secret of DingTalk counts as further text.
@@ -56,7 +62,10 @@ function joinLines(text: string): URL | undefined {
   return isWrapped && URL.canParse(whole) ? new URL(whole) : undefined;
 }
 
-/** Removes a comment, the name of a variable, quotes, the brackets of a mail, and the backslashes that zsh adds to a pasted URL. */
+/**
+ * Strips what is often pasted with a URL: a comment, the name of an environment variable, quotes, angle brackets from an email, and
+ * backslashes from zsh.
+ */
 function unwrap(line: string): string {
   const bare = plainValue(line)
     .replace(/(?:^|\s)#.*/, '')

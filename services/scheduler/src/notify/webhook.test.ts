@@ -143,7 +143,7 @@ test('a webhook is reached through the proxy of the environment', async () => {
   // Node's own fetch refuses this port.
   await send('http://chat.invalid:10080/send');
   await expect(send('https://chat.invalid/send?access_token=t0ken')).rejects.toMatchObject({
-    message: 'The webhook does not answer: ERR_PROXY_TUNNEL',
+    message: 'The webhook does not respond: ERR_PROXY_TUNNEL',
   });
   expect(asked).toEqual(['http://chat.invalid:10080/send', 'chat.invalid:443']);
 });

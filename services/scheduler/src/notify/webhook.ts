@@ -26,16 +26,16 @@ const ANSWER_BYTES_MAX = 64 * 1024;
 type WebhookSettings = NonNullable<Notifications['webhook']>;
 type Call = ReturnType<ChatFormat['request']>;
 
-/** Posts notifications: as our JSON, as events of PagerDuty, or as the messages of a chat robot within its rate limit. */
+/** Posts notifications to a webhook: as etcd-ops JSON, as PagerDuty events, or as chat messages within the chat's rate limit. */
 export class Webhook {
   readonly #settings: WebhookSettings & Pick<Notifications, 'timeoutMs' | 'language'>;
   readonly #clock: Clock;
   readonly #logger: Logger | undefined;
   #lastMs = -Infinity;
-  /** A retry goes on with the first message that was not taken. */
+  /** The progress of the current notification, so that a retry continues with the first message that was not accepted. */
   #progress = { id: '', messages: 0 };
 
-  /** @param logger Gets a warning if a receiver answers with a web page. Without it, as for a test message, such a call fails. */
+  /** @param logger Gets a warning if a receiver returns a web page. Without a logger, as for a test message, such a call fails instead. */
   constructor(webhook: WebhookSettings, { timeoutMs, language }: Notifications, clock: Clock, logger?: Logger) {
     this.#settings = { ...webhook, timeoutMs, ...(language && { language }) };
     this.#clock = clock;
@@ -62,7 +62,7 @@ export class Webhook {
     }
   }
 
-  /** Each call is composed at its turn, because a signature contains the time. */
+  /** Returns functions that build the calls. Each call is built just before it is sent, because its signature contains the time. */
   #callsOf(notification: Notification, { url, format, chat, secret }: ReadWebhook): (() => Call)[] {
     const textsFor = (service: ChatFormat): string[] =>
       chatMessages(notification.happenings, service, this.#settings.language ?? 'en');
@@ -94,17 +94,17 @@ export class Webhook {
         body: JSON.stringify(body),
         signal: AbortSignal.any([signal, responseTimeout(this.#settings.timeoutMs)]),
       });
-      // Only a chat has to finish its response. For other receivers, the status then decides.
+      // Only a chat service's response body is required. For other receivers, the HTTP status decides if the body cannot be read.
       answer = await (chat === undefined ? readBodyStart(response).catch(() => '') : readBodyStart(response));
     } catch (error) {
-      throw new DeliveryError(`The webhook does not answer: ${reasonOf(error)}`, true);
+      throw new DeliveryError(`The webhook does not respond: ${reasonOf(error)}`, true);
     }
     const status = Number(chat?.failure?.exec(answer)?.[1] ?? response.status);
     if (status >= 300) {
       const askedMs = Math.max(0, Number(response.headers.get('retry-after')) * 1_000 || 0);
       const isTransient = status >= 500 || status === 408 || status === 429;
       throw new DeliveryError(
-        `The webhook answers ${status}`,
+        `The webhook returned HTTP ${status}`,
         isTransient,
         format !== 'json' && status === 429 ? askedMs : undefined,
       );
@@ -121,11 +121,14 @@ export class Webhook {
       return;
     }
     // It may be the page of a gateway during maintenance, so the call is retried.
-    throw new DeliveryError('The webhook answers with a web page, which is no acknowledgement', true);
+    throw new DeliveryError('The webhook returned a web page instead of an acknowledgement', true);
   }
 }
 
-/** The body decides, because many frameworks label even a plain `ok` as text/html. Others wrap that word in tags. */
+/**
+ * Returns whether a response body is a web page. The content type is ignored, because many frameworks label even a plain `ok` as text/html.
+ * Some also wrap that word in tags.
+ */
 export function isWebPage(answer: string): boolean {
   return (
     answer.trimStart().startsWith('<') &&
@@ -144,16 +147,20 @@ export async function readBodyStart({ body }: Response): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-/** Most chat services refuse with status 200. Only their code 0 means that the message was taken. */
+/**
+ * Checks the error code in a chat service's response. Most services return status 200 even for errors, so only code 0 means that the
+ * message was accepted.
+ */
 function requireAccepted(answer: string, { title, codeFields, rateCodes, causes }: ChatFormat): void {
   if (codeFields.length === 0) return;
   const fields = fieldsOf(answer);
   const code = Number.parseInt(String(codeFields.map((name) => fields[name]).find((one) => one !== undefined)), 10);
   if (code === 0) return;
-  if (Number.isNaN(code)) throw new DeliveryError(`The webhook answers 200, but not as ${title} does`, true);
-  const refusal = `${title} refuses the message with the code ${code}`;
+  if (Number.isNaN(code))
+    throw new DeliveryError(`The webhook returned HTTP 200, but the response is not in the format of ${title}`, true);
+  const refusal = `${title} rejected the message with the code ${code}`;
   if (rateCodes.includes(code)) throw new DeliveryError(`${refusal}: too many messages`, true, 0);
-  // DingTalk and WeCom say -1 when they are busy.
+  // DingTalk and WeCom return -1 when they are busy.
   throw new DeliveryError(causes[code] === undefined ? refusal : `${refusal}: ${causes[code]}`, code === -1);
 }
 
@@ -184,7 +191,7 @@ export async function readWebhook({
   headers.set('content-type', 'application/json');
   const name = format ?? chatFormatOf(url) ?? (isPagerDuty(url) ? 'pagerduty' : 'json');
   const secret = secretFile === undefined ? undefined : readValue(await readSmall(secretFile), 'word');
-  if (secret === '') throw unusable({ en: `${secretFile} holds no secret`, zh: `${secretFile} 中没有密钥` });
+  if (secret === '') throw unusable({ en: `${secretFile} contains no secret`, zh: `${secretFile} 中没有密钥` });
   if (secret !== undefined && !['dingtalk', 'feishu', 'pagerduty'].includes(name)) {
     throw unusable({
       en: `Only the formats dingtalk, feishu and pagerduty take a secret, and this webhook has the format ${name}`,
@@ -205,7 +212,7 @@ export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' 
   return url === undefined ? parseUrlFile(await readSmall(urlFile!), urlFile!) : new URL(url);
 }
 
-/** Returns a warning for each file whose lines are joined. A file that cannot be used is reported by its calls. */
+/** Returns a warning for each URL file whose lines had to be joined. An unusable file is reported when a call needs it. */
 export async function readUrlWarnings({ webhook, heartbeat }: Notifications): Promise<LocalizedText[]> {
   const warnings: LocalizedText[] = [];
   for (const path of [webhook?.urlFile, heartbeat?.urlFile].filter((one) => one !== undefined)) {
@@ -236,7 +243,7 @@ async function readSmall(path: string): Promise<string> {
     return decodeLines(await readBounded(path, FILE_BYTES_MAX));
   } catch (cause) {
     throw unusable(
-      { en: `The file ${path} of the notifications cannot be read`, zh: `无法读取通知设置的文件 ${path}` },
+      { en: `The file ${path} in the notification settings cannot be read`, zh: `无法读取通知设置的文件 ${path}` },
       cause,
     );
   }

@@ -3,11 +3,11 @@ import { shellLine, type Language } from '@etcd-ops/texts';
 
 export const TEXT_LENGTH_MAX = 4_096;
 
-/** Supplies the flags with which a command that a notification suggests reaches its cluster. */
+/** Supplies the connection flags for the commands that a notification suggests. */
 export interface CommandContext {
   /** Returns the flags for the command with these words. */
   flags?: (command: readonly string[]) => readonly string[];
-  /** The backups are encrypted, and only the reader knows where the key is. */
+  /** Whether the backups are encrypted and the services do not have the private key, so that the user must supply it. */
   lacksKey?: boolean | undefined;
 }
 

@@ -1,8 +1,8 @@
 import type { LoggedAlert } from '@etcd-ops/bus';
 
 /**
- * How long a chat waits for further clusters of a group. `oneCause` is the default `group_interval` of Alertmanager. Problems
- * that merely have the same text may be separate emergencies, so they wait less.
+ * How long a chat message is delayed to collect more clusters of an alert group. `oneCause` is Alertmanager's default `group_interval`.
+ * Problems that only have the same text (`alike`) may be separate emergencies, so their delay is shorter.
  */
 const GROUP_INTERVAL_MS = { oneCause: 300_000, alike: 60_000 };
 

@@ -9,7 +9,10 @@ import type { Finding, Observation } from './observation.ts';
 const CLEAR_MS = 15_000;
 /** After a problem has been less severe for this long, its alert is downgraded, so that a new worsening is sent again. */
 const REDUCED_MS = 300_000;
-/** Smaller differences between the wall clock and the monotonic one come from reading them in turn. */
+/**
+ * The smallest difference between the wall clock and the monotonic clock that counts as a clock step. Smaller differences come from reading
+ * the clocks one after the other.
+ */
 const CLOCK_STEP_MS_MIN = 1_000;
 const CLOCK_STEPS_KEPT = 8;
 
@@ -20,7 +23,7 @@ export interface ActiveAlert extends Finding {
   lastMs: number;
   /** How severe the problem is (`impact`), and what it affects (`extent`), such as the names of members. */
   scope: Scope;
-  /** When the first episode began. It is set if the alert is due only because its short episodes add up. */
+  /** When the problem first occurred. It is set if the alert fires only because several short occurrences add up. */
   flappingSinceMs?: number | undefined;
 }
 
@@ -36,7 +39,10 @@ export class AlertTracker {
   /** The last steps of the clock. A time below `toMs` was read before its step. */
   #steps: { stepMs: number; toMs: number }[] = [];
 
-  /** The times here are also sent, so they are wall time. They move with a step of that clock, which thus neither fires nor delays an alert. */
+  /**
+   * Shifts the recorded times when the wall clock is stepped, so that a step neither fires nor delays an alert. The times are wall-clock
+   * times because notifications include them.
+   */
   followClock(wallAheadMs: number): void {
     const stepMs = Math.round(wallAheadMs - (this.#wallAheadMs ?? wallAheadMs));
     this.#wallAheadMs = wallAheadMs;
@@ -50,7 +56,7 @@ export class AlertTracker {
     this.#flaps = new FlapDetector();
   }
 
-  /** Takes the problems that exist now. `open` are the firing alerts. One counts as absent only if its source could be read. */
+  /** Records the current problems. `open` lists the firing alerts. A problem counts as absent only if its source could be read. */
   note(observation: Observation, open: readonly LoggedAlert[], nowMs: number): void {
     this.#lastMs = nowMs;
     const firing = new Map(open.map((alert) => [alert.key, alert]));
@@ -59,7 +65,8 @@ export class AlertTracker {
     const present = Map.groupBy(observation.findings, alertKey);
     for (const [key, findings] of present) this.#notePresent(key, findings);
     for (const [key, { problem, lastMs }] of this.#seen) {
-      // A pending outage is dropped at once, as it may have been an election. Other alerts survive short gaps, as in a crash loop.
+      // A pending outage is dropped as soon as it ends, because it may have been a leader election. Other pending alerts survive short
+      // interruptions, as in a crash loop.
       if (!present.has(key) && (OUTAGE_IDS.includes(problem.id) || nowMs - lastMs >= CLEAR_MS)) this.#seen.delete(key);
     }
     const absent = open.filter(
@@ -75,7 +82,10 @@ export class AlertTracker {
     this.#noteFlapping(this.present().filter((one) => !isInhibited(one)));
   }
 
-  /** A daemon stores nothing while it waits for its predecessor, and a step of the clock makes that pause look long. */
+  /**
+   * Returns whether backups only look late because the clock was stepped. A daemon uploads nothing while it waits for the previous daemon,
+   * and a clock step makes that pause look long.
+   */
   #isLateByStep(problem: HealthProblem): boolean {
     if (problem.id !== 'not-stored' || problem.facts.failure !== undefined) return false;
     const storedMs = Date.parse(problem.since ?? '');
@@ -93,11 +103,11 @@ export class AlertTracker {
       .reduce((one, other) => (other.scope.impact > one.scope.impact ? other : one));
     const { problem, scope } = worst;
     const [before, alert] = [this.#seen.get(key), this.#firing.get(key)];
-    // If the impact changes against the firing alert, the pending time begins again.
+    // The pending time restarts if the problem becomes more or less severe than its firing alert.
     const trend = ({ impact }: Scope): number => (alert ? Math.sign(impact - alertScope(alert).impact) : 0);
-    // It also begins again for another extent, because a rolling restart takes one member down after the other.
+    // The pending time also restarts if different members are affected, because a rolling restart takes down one member after the other.
     const isSame = before?.scope.extent.join() === scope.extent.join() && trend(before.scope) === trend(scope);
-    // An outage counts from the time that the watcher reports, because a large fleet is observed seldom.
+    // An outage counts from the time that the watcher reports, because the observations of a large fleet are far apart.
     const sinceMs = (OUTAGE_IDS.includes(problem.id) && Date.parse(problem.since ?? '')) || nowMs;
     this.#seen.set(key, { ...worst, key, firstMs: isSame ? before.firstMs : Math.min(sinceMs, nowMs), lastMs: nowMs });
   }
@@ -118,13 +128,13 @@ export class AlertTracker {
     return this.#seen.has(key);
   }
 
-  /** Returns when a problem was first seen to be gone, once that has lasted. */
+  /** Returns when a problem disappeared, once it has stayed absent long enough. */
   endedMs(key: string): number | undefined {
     const sinceMs = this.#flappingKeys.has(key) ? undefined : this.#absentSinceMs.get(key);
     return sinceMs !== undefined && this.#lastMs - sinceMs >= CLEAR_MS ? sinceMs : undefined;
   }
 
-  /** Returns the scope to which an open problem has shrunk, once that has lasted. */
+  /** Returns the reduced scope of a firing alert's problem, once the improvement has lasted long enough. */
   reducedScope(alert: LoggedAlert): Scope | undefined {
     const seen = this.#seen.get(alert.key);
     if (seen === undefined || this.#flappingKeys.has(alert.key) || seen.lastMs - seen.firstMs < REDUCED_MS) {

@@ -19,7 +19,10 @@ import { isDueToFire, AlertTracker } from './alert-tracker.ts';
 const CLAIM_MS = 30_000;
 /** How often the log is reloaded to see what other senders recorded. The interval is shorter while local changes are not yet shared. */
 const RELOAD_MS = { shared: 300_000, unshared: 20_000 };
-/** How long an event is remembered until its problem is observed. Problems of a repository take longer, because it is read seldom. */
+/**
+ * How long a sent event is remembered while its problem is not yet observed. The time is longer for problems of a repository, which is read
+ * less often.
+ */
 const EVENT_MEMORY_MS = { task: 60_000, repository: 600_000 };
 /** A resolved alert that no receiver accepts is dropped after a day. */
 const END_AGE_MS_MAX = 86_400_000;
@@ -51,7 +54,7 @@ export class Announcer {
   readonly #calls = new Map<string, Promise<void>>();
   #logTail: Promise<unknown> = Promise.resolve();
   #kinds: ChannelKinds = {};
-  /** Without a later step, nothing may wait for its group. */
+  /** Set when the process is exiting. No alert may then be delayed for its group, because no later step will send it. */
   #isLast = false;
 
   constructor(options: AnnouncerOptions) {
@@ -74,7 +77,7 @@ export class Announcer {
     this.#reported.set(key, { channels: union(this.#reportedTo(key, scope), channels), scope, untilMs });
   }
 
-  /** Returns whether the failure of a task only repeats a problem, which was sent or will be sent if it lasts. */
+  /** Returns whether a task failure only repeats a problem whose alert was already sent, or will be sent if the problem persists. */
   covers(finding: Finding): boolean {
     const { alerts } = this.#options.notificationLog;
     const isExplained = inhibitingKeys(finding).some((key) => alerts.has(key) || this.#tracker.has(key));
@@ -180,7 +183,7 @@ export class Announcer {
     return changes;
   }
 
-  /** Returns the same object if nothing has changed, and undefined for an alert that is given up. */
+  /** Updates a logged alert. Returns the same object if nothing has changed, and undefined if the alert is dropped. */
   #update(alert: LoggedAlert): LoggedAlert | undefined {
     if (alert.endedAt !== undefined) {
       return this.#options.clock.now() - Date.parse(alert.endedAt) > END_AGE_MS_MAX ? undefined : alert;

@@ -4,7 +4,7 @@ import type { Finding } from './observation.ts';
 
 export { OUTAGE_IDS };
 
-/** The groups of alerts whose problem takes the place of a milder one. The milder alert has not ended then. */
+/** For each alert group, the groups of more severe problems that replace it. A replaced alert does not count as resolved. */
 const WORSE_FORMS: Readonly<Record<string, readonly string[]>> = {
   'near-default-quota': ['almost-full', 'refuses-writes'],
   'almost-full': ['refuses-writes'],
@@ -23,7 +23,7 @@ const WORSE_FORMS: Readonly<Record<string, readonly string[]>> = {
   'retention-stands': ['task-fails/gc'],
 } satisfies Partial<Record<HealthProblem['id'], readonly string[]>>;
 
-/** Returns whether the problem of an alert may be absent only because it has become one of these findings. */
+/** Returns whether an alert's problem may be absent only because it has turned into one of these more severe problems. */
 export function hasWorsened(
   { cluster, id }: Pick<LoggedAlert, 'cluster' | 'id'>,
   findings: readonly Finding[],
@@ -44,7 +44,6 @@ export function pendingMs(problem: HealthProblem): number {
 export function causeKey(cluster: string | undefined, cause: string): string {
   return `${cluster ?? ''}/${cause}`;
 }
-
 /**
  * Returns the identity of an alert, as `<cluster>/<group>` or `<cluster>/<group>/<subject>`. In a problem's rule, `group` joins related
  * kinds of problem into one alert. `per` names a fact, such as `destination`, whose values each get an alert of their own.
@@ -56,7 +55,7 @@ export function alertKey({ cluster, problem }: Finding): string {
   return causeKey(cluster, subject === undefined ? group : `${group}/${subject}`);
 }
 
-/** Returns what a problem affects. It is sent again when it spreads, such as to a second member. */
+/** Returns what a problem affects. Its alert is sent again when the problem spreads, for example to a second member. */
 export function extentOf(problem: HealthProblem): string[] {
   const { extent } = ruleOf(problem);
   if (extent === undefined) return [];

@@ -2,24 +2,30 @@ import { causeKey, alertKey, pendingMs, OUTAGE_IDS } from './causes.ts';
 import { problemScope } from './impact.ts';
 import type { Finding } from './observation.ts';
 
-/** The episodes of a problem add up within this time. */
+/** The time window within which the durations of a recurring problem are added up. */
 const WINDOW_MS = 600_000;
-/** The elections of a rolling restart stay below this sum, and so do two restarts of a lone member. */
+/**
+ * The minimum total duration that counts as flapping. The leader elections of a rolling restart take less, and so do two restarts of a
+ * single-member cluster.
+ */
 const TOTAL_MS_MIN = 60_000;
 const EPISODES_MIN = 3;
-/** An observation stands for the time since the previous one, unless the process was paused. */
+/**
+ * The longest time that one observation can account for. Normally it covers the time since the previous observation, but the process may
+ * have been paused.
+ */
 const SAMPLE_MS_MAX = 30_000;
-/** A flapping problem has ended when it has stayed away for this long, as with `keep_firing_for` in Prometheus. */
+/** A flapping problem is resolved when it has been absent for this long, as with `keep_firing_for` in Prometheus. */
 const KEEP_FIRING_MS = 120_000;
 
 interface Episode {
   fromMs: number;
   toMs: number;
-  /** A failing etcd shows as one kind of outage after the other, and each has its own key. */
+  /** The current alert key. A failing etcd goes through several kinds of outage, and each kind has its own key. */
   key: string;
 }
 
-/** Finds the problems that keep returning, although none of their episodes lasts long enough for an alert. */
+/** Detects flapping: problems that keep returning, although no single occurrence lasts long enough for an alert. */
 export class FlapDetector {
   readonly #series = new Map<string, Episode[]>();
   #nowMs: number | undefined;
@@ -44,8 +50,8 @@ export class FlapDetector {
   }
 
   /**
-   * Returns when a problem began to flap, once its episodes add up to twice its delay.
-   * @param firing The keys of the open alerts. One alert stands for all kinds of a series.
+   * Returns when a problem began to flap, once its occurrences add up to twice its pending time.
+   * @param firing The keys of the firing alerts. One alert covers all kinds of problem that are counted together.
    */
   flappingSinceMs(finding: Finding, firing: ReadonlySet<string>): number | undefined {
     const episodes = this.#series.get(seriesName(finding)) ?? [];
@@ -64,7 +70,7 @@ export class FlapDetector {
     return new Set(unsettled.flat().map(({ key }) => key));
   }
 
-  /** Forgets the episodes of alerts that have ended, so that the next election raises no new one. */
+  /** Forgets the occurrences of resolved alerts, so that the next leader election does not fire a new alert. */
   forget(keys: ReadonlySet<string>): void {
     for (const [name, episodes] of this.#series) {
       if (episodes.some(({ key }) => keys.has(key))) this.#series.delete(name);

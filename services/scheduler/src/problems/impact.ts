@@ -18,7 +18,7 @@ const IMPACTS: Record<string, number> = {
   'not-stored': 2,
   'not-captured': 2,
   'repository-gone': 3,
-  // It shares another alert, with `disk-low`.
+  // `disk-full` belongs to a different alert, which it shares with `disk-low`.
   'disk-full': 1,
 } satisfies Partial<Record<HealthProblem['id'], number>>;
 

@@ -4,10 +4,10 @@ import type { LoggedAlert } from '@etcd-ops/bus';
 import type { Incidents } from '../notify/pagerduty-events.ts';
 import { alertScope } from './impact.ts';
 
-/** Earlier keys are resolved again with each message, in case one was missed. */
+/** How many earlier incident keys are kept. They are resolved again with each message, in case an earlier resolve event was lost. */
 const KEYS_KEPT = 5;
 
-/** Gives an incident to each alert that begins or has become worse. `logged` has their earlier entries. */
+/** Assigns an incident to each alert that starts firing or has become worse. `logged` has the earlier log entries of these alerts. */
 export function assignIncidents(
   fired: readonly LoggedAlert[],
   logged: ReadonlyMap<string, LoggedAlert>,
@@ -37,7 +37,7 @@ function chooseKey(alert: LoggedAlert, earlier: LoggedAlert | undefined, worst: 
   if (sentTo.length > 0) return key;
   if (worst !== undefined && worst.key !== key && compare(alert, worst) <= 0) return incidentOf(worst);
   if (earlier !== undefined && earlier.endedAt === undefined) return `${key} ${beganAt} ${impact} ${extent.length}`;
-  // The key of the group alone would be shared with other installations that use the same store.
+  // The alert's key is included, because the group's key alone would be the same in other installations that use the same store.
   return group?.isOneCause === true ? `${key} ${group.key}` : key;
 }
 
@@ -51,7 +51,10 @@ export function groupForPager(unsent: readonly LoggedAlert[]): LoggedAlert[][] {
   return [...Map.groupBy(unsent, (alert) => `${incidentOf(alert)}/${alert.endedAt === undefined}`).values()];
 }
 
-/** Returns what a message does in a pager. An incident ends with the last alert that fires under it. */
+/**
+ * Returns the incidents that a message to a pager triggers and resolves. An incident is resolved when none of its alerts is firing any
+ * more.
+ */
 export function incidentsOf(message: readonly LoggedAlert[], all: Iterable<LoggedAlert>): Incidents {
   const open = new Set([...all].filter(({ endedAt }) => endedAt === undefined).map(incidentOf));
   return {

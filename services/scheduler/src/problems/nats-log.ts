@@ -3,21 +3,21 @@ import { noticeRecords, noticesKey, NOTICES_PREFIX, type Bus, type LoggedAlert }
 import type { SharedLog } from './notification-log.ts';
 
 /**
- * Stores the notification log of a fleet in NATS. Each cluster has its own entry, because the alerts of a thousand clusters exceed a
- * message. Only the lease holder writes.
+ * Stores the notification log of a fleet in NATS. Each cluster has its own entry, because the alerts of a thousand clusters would exceed
+ * the size limit of a message. Only the scheduler that holds the lease writes to the log.
  */
 export function natsLog(bus: Bus): SharedLog {
   const records = noticeRecords(bus);
   let stored = new Map<string, LoggedAlert[]>();
   return {
     async read() {
-      if (!bus.connected) throw new Error('NATS is away');
+      if (!bus.connected) throw new Error('NATS is unreachable');
       stored = new Map((await records.all(NOTICES_PREFIX)).map(({ key, value }) => [key, value.notices]));
       return stored.size === 0 ? undefined : [...stored.values()].flat();
     },
     async write(all) {
       const wanted = Map.groupBy(all, ({ cluster }) => noticesKey(cluster));
-      // The entry of the fleet always exists, which tells an empty notification log from a lost one.
+      // The fleet's own entry is always written, so that an empty notification log can be distinguished from a lost log.
       for (const key of new Set([noticesKey(undefined), ...wanted.keys(), ...stored.keys()])) {
         const alerts = wanted.get(key) ?? [];
         if (alerts.length === 0 && key !== noticesKey(undefined)) await records.delete(key);

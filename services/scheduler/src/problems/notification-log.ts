@@ -103,12 +103,15 @@ export class NotificationLog {
       await writeFile(`${this.#file}.new`, this.#text(), { mode: 0o600 });
       await rename(`${this.#file}.new`, this.#file);
     } catch {
-      // A full or lost disk must not keep its own problem from being sent.
+      // The error is ignored, because the alert about a full or lost disk must still be sent.
     }
   }
 }
 
-/** The alert of a disk is not shared, because another host cannot see its problem, and would resolve it. */
+/**
+ * Returns whether an alert concerns this host's disk. Such an alert is not shared, because another host cannot see the problem and would
+ * resolve the alert.
+ */
 function isOfHost({ id }: LoggedAlert): boolean {
   return id in DISK_PROBLEMS;
 }

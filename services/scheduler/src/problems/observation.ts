@@ -40,16 +40,16 @@ export interface Finding {
   group?: ProblemGroup | undefined;
   /** The services cannot decrypt the backups, so the advice names the key. */
   lacksKey?: boolean | undefined;
-  /** A standby has found it, which may reach fewer members than other daemons do. */
+  /** Whether a standby found the problem. A standby may be able to reach fewer members than other daemons. */
   isOfStandby?: boolean;
-  /** A wait of the daemon explains it, and will end by itself. Its alert does not fire meanwhile. */
+  /** Whether the problem is caused by a temporary wait of the daemon. Its alert does not fire during that wait. */
   isExpected?: boolean;
 }
 
-/** The observed state of all clusters at one moment. */
+/** The observed state of all clusters at one time. */
 export interface Observation {
   findings: Finding[];
-  /** Returns whether such a problem would be among the findings if it existed. An unknown state ends no problem. */
+  /** Returns whether this observation would have found the given problem if it existed. An unknown state never resolves an alert. */
   wouldShow: (alert: Pick<LoggedAlert, 'cluster' | 'id'>) => boolean;
   /** For each cluster, which health conditions hold, such as an unbroken chain of backups. */
   invariants?: ReadonlyMap<string, Invariants>;
@@ -57,9 +57,9 @@ export interface Observation {
   lastStored?: ReadonlyMap<string, LastStored>;
   /** True if the backups of every cluster are current, so that the heartbeat (a dead man's switch) may be called. */
   isCurrent: boolean;
-  /** The number of clusters that were judged. */
+  /** The number of clusters that were evaluated. */
   clusters: number;
-  /** Returns whether the cause of such a problem, like a store, is also that of other clusters. */
+  /** Returns whether other clusters have a problem with the same cause, such as a shared store. */
   isShared?: (finding: Finding) => boolean;
 }
 
@@ -76,8 +76,8 @@ export interface ObserveOptions {
 }
 
 /**
- * Judges all clusters from the same reports as the console. Services that do not answer are a finding.
- * @throws EtcdOpsError BUS_UNREACHABLE only when the rights of this NATS user are those of 0.4 or earlier.
+ * Evaluates the health of all clusters from the same reports as the console. Services that do not respond are reported as a problem.
+ * @throws EtcdOpsError BUS_UNREACHABLE only if this NATS user still has the permissions of version 0.4 or earlier.
  */
 export async function observeServices(bus: Bus, options: ObserveOptions): Promise<Observation> {
   const { nowMs, confirm, isAlone = false, factsOf = (report) => Promise.resolve({ report }) } = options;
@@ -111,7 +111,10 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
   return withNodes({ ...withApply(judged, lastApply), isCurrent: judged.isCurrent && isConfirmed }, nodes);
 }
 
-/** A restorer of 0.7, or one that has not searched the stores yet, resolves none of these alerts. */
+/**
+ * Adds the problems of the last `apply`. A reply from a restorer of version 0.7, or from a restorer that has not searched the stores yet,
+ * resolves none of their alerts.
+ */
 function withApply(observation: Observation, lastApply: FleetAnswer['lastApply']): Observation {
   const isKnown: Record<string, boolean> = {
     'apply-failed': lastApply !== undefined,
@@ -124,7 +127,7 @@ function withApply(observation: Observation, lastApply: FleetAnswer['lastApply']
   };
 }
 
-/** Adds the NATS nodes. A restorer that has just started counts their time anew, which must not resolve an alert. */
+/** Adds the problems of NATS nodes. A restorer that has just started measures their duration from zero, which must not resolve an alert. */
 export function withNodes(observation: Observation, nodes: FleetAnswer['degradedNodes']): Observation {
   const problems = judgeNodes(nodes, { isAlert: true });
   return {
@@ -207,7 +210,7 @@ function knownSources(
   const has = (...ids: HealthProblem['id'][]): boolean => problems.some(({ id }) => ids.includes(id));
   const isCaptured = report.schedules.deltaPeriodMs > 0;
   const etcd = members === undefined ? currentEtcd(report.capture, nowMs) : describeEtcd(members);
-  // These hide the other problems of the members, and the failures that follow from them.
+  // An outage hides the other problems of the members, and the failures that it causes.
   const hasOutage = has('etcd-unreachable', 'no-quorum', 'quorum-unknown', 'split', 'majority-elsewhere');
   return {
     members: !hasOutage && (etcd !== undefined || !isCaptured),
@@ -223,7 +226,7 @@ function visibilityCheck(
   return ({ cluster, id }) => {
     if (cluster === undefined) return id === 'no-daemon' || areServicesKnown;
     const sources = known.get(cluster);
-    // The problems of a removed cluster end with it. A NATS without any cluster has more likely lost its data.
+    // The alerts of a removed cluster are resolved. But if NATS has no cluster at all, it has more likely lost its data.
     if (sources === undefined) return known.size > 0;
     if (id in ETCD_PROBLEMS) return sources.members;
     return id in SERVICE_PROBLEMS ? sources.tasks : sources.members && sources.repository;

@@ -8,7 +8,7 @@ import type { ActiveAlert } from './alert-tracker.ts';
 type Kind = NotifiedEvent['what'];
 
 const MESSAGE_LENGTH_MAX = 1_000;
-/** The limit for the names of clusters leaves room for the advice in the 2,048 bytes that WeCom takes. */
+/** Maximum length of the list of cluster names. It leaves enough of WeCom's limit of 2,048 bytes for the advice. */
 const NAMES_LENGTH_MAX = 600;
 const SEVERITIES = { critical: { en: 'CRITICAL', zh: '严重' }, warning: { en: 'WARNING', zh: '警告' } };
 const FLAPPING = {
@@ -25,7 +25,7 @@ export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAler
     ...(cluster === undefined ? {} : { cluster }),
     ...(group && { group }),
     id,
-    // Even an unknown quorum stops the capture, and this one message stands for that critical problem, too.
+    // Every outage is sent as critical. Even an unknown quorum stops capture, and no separate alert is sent for the stopped capture.
     severity: OUTAGE_IDS.includes(id) ? 'critical' : severity,
     message: message.slice(0, MESSAGE_LENGTH_MAX),
     command,
@@ -65,7 +65,7 @@ export function resolvedEvent(alerts: readonly LoggedAlert[], what: Kind, { lang
   const [from, to] = [formatTime(beganAt), formatTime(at)];
   const message = alert.message || { en: 'Keys were deleted.', zh: '有 key 被删除。' }[language];
   const text = {
-    en: `ENDED ${name}, ${to}: The problem of ${from} no longer stands. It was: ${message}`,
+    en: `ENDED ${name}, ${to}: The problem that began at ${from} has ended. It was: ${message}`,
     zh: `【已结束】${name}，${to}：始于 ${from} 的问题已不存在。该问题是：${message}`,
   }[language];
   return eventOf({ ...alert, message }, { what, at, text }, 'ended');

@@ -1,23 +1,24 @@
 /**
- * Reports the problems that `status` shows through notifications, a heartbeat and a metric. The terms are those of Prometheus.
+ * Reports the problems that `status` shows through notifications, a heartbeat and a metric. It uses the terms of Prometheus alerting.
  *
- * 1. An *observation* is the result of `judgeCluster` for all clusters (observation.ts). The metrics show it as it is. The
- *    heartbeat is called only right after an observation that has listed the stores and found the invariants true.
- * 2. Problems with one cause are one alert. It is *pending* at first, so that restarts send nothing (causes.ts,
+ * 1. An *observation* is the result of `judgeCluster` for all clusters (observation.ts). The metrics show each observation without delay.
+ *    The heartbeat is called only right after an observation that has listed the stores and whose health checks have passed.
+ * 2. Problems with the same cause form one alert. An alert is *pending* at first, so that a restart sends no notification (causes.ts,
  *    alert-tracker.ts).
- * 3. An alert that lasts is *firing*, and gets an entry in the *notification log*. The announcer claims the entry, sends it, and
- *    records each channel that accepted it. A *resolved* alert is sent in the same way, and then removed.
- * 4. The alerts of several clusters may form a *group*, as those of one store do. They fire together. A program gets an event for
- *    each, and a chat gets one message (alert-groups.ts).
+ * 3. If the problem persists, the alert is *firing*, and gets an entry in the *notification log*. The announcer claims the entry, sends the
+ *    alert, and records each channel that accepted it. A *resolved* alert is sent in the same way, and then removed from the log.
+ * 4. The alerts of several clusters may form a *group*, for example when their shared store fails. They fire together. A program gets one
+ *    event per alert, and a chat gets one message for the group (alert-groups.ts).
  *
- * Only the *active sender* sends. In a fleet that is the scheduler with the lease, and the log is in NATS. Among daemons it is
- * the one that backs up, or else every standby, and the log is in the repository (daemon-monitor.ts in the package daemon).
+ * Only the *active sender* sends notifications. In a fleet, that is the scheduler that holds the lease, and the log is in NATS. Among
+ * daemons, it is the active daemon, or every standby if no daemon is active. Their log is in the repository (daemon-monitor.ts in the
+ * package daemon).
  *
- * What always holds:
+ * Guarantees:
  * - An alert is resolved only when its source was read and does not show the problem. An unknown state resolves nothing.
- * - Sending needs neither NATS, nor the store, nor a disk. Without the log, a message may be repeated, but is not lost.
+ * - Sending works without NATS, the store and the local disk. If the log is unavailable, a notification may be repeated, but is not lost.
  * - An alert is recorded before it is sent, so after a crash it is repeated with the same id.
- * - Without a receiver, a heartbeat or a scrape, nothing is evaluated.
+ * - Nothing is evaluated unless a receiver or a heartbeat is configured, or the metrics are scraped.
  */
 import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/health';
 import { describeError, monotonicMs, repeatEvery, stretched, withTimeout } from '@etcd-ops/core';
@@ -35,12 +36,14 @@ import { partialObservation, type Finding, type Observation } from './observatio
 
 /** The pause between two observations grows with the fleet, because each one reads the state of every cluster. */
 const PAUSE_MS = { min: 5_000, each: 25, max: 25_000 };
-/** A process that only serves the metric has more time, because the alert waits for minutes anyway. */
+/** A process that only serves the metric observes less often, because the Prometheus alert on that metric waits for minutes anyway. */
 const RELAXED_PAUSE_MS = { ...PAUSE_MS, each: 120, max: 120_000 };
 const STEP_MS = 1_000;
 /** A scrape gets the last observation if the next one takes longer. */
 const SCRAPE_WAIT_MS = 2_000;
-/** A restart often follows a fix. So a task that failed before it gets this long for another attempt, before its alert is pending. */
+/**
+ * How long a task that failed before a restart gets for another attempt before its alert becomes pending. A restart often follows a fix.
+ */
 const RETRY_WAIT_MS = 900_000;
 
 /** What a standby reads from the repository for its metrics. */
@@ -60,7 +63,10 @@ export interface MonitorOptions {
 }
 
 export class ProblemMonitor {
-  /** It is absent without a receiver. Events of the history use it too, so that all calls keep one interval. */
+  /**
+   * The sender, or undefined if no receiver is configured. Events from the task history also use it, so that one minimum interval applies
+   * to all calls.
+   */
   readonly sender: Sender | undefined;
   readonly wording: Wording;
   readonly #options: MonitorOptions;
@@ -82,7 +88,8 @@ export class ProblemMonitor {
     if (settings === undefined || !hasReceiver(settings)) return;
     this.sender = new Sender({ settings, clock, logger });
     if (!this.sendsProblems && !eventsWanted(settings).includes('failure')) return;
-    // A receiver that has not asked for `problem` may refuse a `what` that its version of the schema lacks.
+    // Alerts are sent as `failure` unless `on` lists `problem`, because an older receiver may reject a `what` that its schema does not
+    // have.
     const what = settings.on?.includes('problem') === true ? 'problem' : 'failure';
     const onError = (error: unknown): void => this.#noteFailure(error);
     this.#announcer = new Announcer({
@@ -109,8 +116,9 @@ export class ProblemMonitor {
   }
 
   /**
-   * Serves the metrics of problems, invariants and the last backups, and counts notifications. Returns a function that stops the former.
-   * @param readAsStandby A standby gives it, because its observations have only findings.
+   * Serves the metrics of problems, health checks and the last backups, and counts notifications. Returns a function that stops serving
+   * these metrics.
+   * @param readAsStandby Reads the repository on a standby, whose observations contain only problems.
    */
   addTo(metrics: Metrics, readAsStandby?: () => Promise<StandbyReading | undefined>): () => void {
     const gauges = createSchedulerMetrics(metrics);
@@ -128,7 +136,7 @@ export class ProblemMonitor {
       if (readAsStandby !== undefined) forgetLastStored(gauges);
       for (const [cluster, last] of lastStored ?? []) noteLastStored(gauges, cluster, last);
       invariant.reset();
-      // The reading of a standby may be minutes old, so it is no evidence beside a newer finding.
+      // A standby's last read of the repository may be minutes old, so a newer problem takes precedence over it.
       const isQuiet = findings.every(({ problem }) =>
         ['disk-low', 'etcd-disk-low', 'nats-set-aside'].includes(problem.id),
       );
@@ -146,10 +154,10 @@ export class ProblemMonitor {
     });
   }
 
-  /** Returns whether the event of a failed task is left out. A list `on` that names `failure` gets them all. */
+  /** Returns whether the event of a failed task is suppressed because an alert covers it. Nothing is suppressed if `on` lists `failure`. */
   covers(finding: Finding): boolean {
     if (this.#options.settings?.on !== undefined || this.#cannotObserve || this.#announcer === undefined) return false;
-    // The failure stands until the task succeeds, so it is sent with its group.
+    // A failure with a shared cause persists until the task succeeds, so it is sent later with its alert group.
     return this.#announcer.covers(finding) || this.#latest.isShared?.(finding) === true;
   }
 
@@ -221,7 +229,10 @@ export class ProblemMonitor {
     this.#observedMs = monotonicMs(clock);
   }
 
-  /** The tasks of an unreachable store wait and never fail. So a receiver that wants only failed tasks gets that problem in their place. */
+  /**
+   * Passes an observation to the announcer. While a store is unreachable, its tasks wait instead of failing. A receiver that subscribes
+   * only to failed tasks therefore gets the store's outage instead.
+   */
   #announce(observation: Observation): void {
     const findings = observation.findings.filter(
       ({ problem: { facts } }) =>

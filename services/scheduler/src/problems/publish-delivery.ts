@@ -26,8 +26,8 @@ export async function publishDelivery(
   monitor: Pick<ProblemMonitor, 'sender' | 'isActiveSender' | 'sendsProblems' | 'heartbeatRefusals'>,
   signal: AbortSignal,
 ): Promise<void> {
-  // Only a successful call clears a failure, and the alert about the channel provides that call. If alerts are off, a temporary failure
-  // would stay until the next event, so it is not published.
+  // Only a successful call clears a failure, and sending the alert about the failing channel is such a call. If alerts are disabled, a
+  // temporary failure would remain until the next event, so it is not published.
   const transientMs = monitor.sendsProblems ? TRANSIENT_MS : Infinity;
   let published: string | undefined;
   let unusable: ProblemMonitor['heartbeatRefusals'] = [];

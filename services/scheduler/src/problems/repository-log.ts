@@ -12,7 +12,7 @@ import type { SharedLog } from './notification-log.ts';
 /** A store that hangs delays a message by no more than this. */
 const TIMEOUT_MS = 5_000;
 const BYTES_MAX = 1024 * 1024;
-/** A few older records stay, so that a sender that has just read one of them still finds the next number taken. */
+/** How many older records are kept, so that a sender that has just read one of them still finds that the next number is in use. */
 const RECORDS_KEPT = 4;
 
 /**
@@ -33,7 +33,7 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
     },
     async write(alerts) {
       if (alerts.some(({ id, endedAt }) => id === 'repository-gone' && endedAt === undefined)) {
-        throw new Error('Nothing is written to the mount point of a lost disk');
+        throw new Error('Nothing is written to the mount point of a disk that is not mounted');
       }
       const [store, signal] = [await openStore(), responseTimeout(TIMEOUT_MS)];
       const key = noticesKey(spec.name, (noticesNumber(keys.at(-1) ?? '') ?? 0) + 1);
@@ -41,7 +41,7 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
       if ((await store.put(key, Buffer.from(JSON.stringify(record)), { ifAbsent: true, signal })) === 'exists') {
         return false;
       }
-      // A locked store refuses this, and a later write tries again.
+      // A store with Object Lock rejects the deletion, and a later write tries again.
       if (keys.length > RECORDS_KEPT) void store.delete(keys.slice(0, -RECORDS_KEPT)).catch(() => undefined);
       return true;
     },

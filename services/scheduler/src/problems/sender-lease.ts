@@ -7,7 +7,10 @@ const RENEW_MS = 3_000;
 /** A lease expires after this many reads without a renewal. No clock is used, so neither clock skew nor a NATS outage expires it. */
 const MISSED_RENEWALS_MAX = 4;
 
-/** Elects the scheduler that sends notifications. The holder stays while NATS is away, so that exactly one reports that. */
+/**
+ * Elects the scheduler that sends notifications. The holder keeps the lease while NATS is unreachable, so that exactly one scheduler
+ * reports the outage.
+ */
 export class SenderLease {
   readonly #bus: Bus;
   readonly #standsBack: () => boolean;
@@ -17,7 +20,7 @@ export class SenderLease {
   #terms = 0;
   #isHeld = false;
 
-  /** @param standsBack Whether this scheduler lacks a file of the receivers, which another one has. */
+  /** @param standsBack Whether this scheduler is missing a notification file that another scheduler has. */
   constructor(bus: Bus, standsBack = (): boolean => false) {
     this.#standsBack = standsBack;
     this.#bus = bus;
@@ -36,8 +39,8 @@ export class SenderLease {
     if (this.#standsBack()) return await this.release();
     const isHeld = await this.#tryAcquire().catch((error: unknown) => {
       this.#missed = 0;
-      // After an error, the holder stays, and a scheduler that has never seen the lease sends, too. The NATS permissions of version 0.4
-      // allow no lease: all schedulers then send, and their shared consumer gives each event to one.
+      // After an error, the holder keeps sending, and so does a scheduler that has never read the lease. The NATS permissions of version
+      // 0.4 do not allow a lease. All schedulers then send, and their shared consumer delivers each event to only one of them.
       return this.#isHeld || isNotPermitted(error) || this.#revision === undefined;
     });
     if (isHeld && !this.#isHeld) this.#terms++;
@@ -54,10 +57,11 @@ export class SenderLease {
   }
 
   async #tryAcquire(): Promise<boolean> {
-    if (!this.#bus.connected) throw new Error('NATS is away');
+    if (!this.#bus.connected) throw new Error('NATS is unreachable');
     const leases = senderLeases(this.#bus);
     const found = await leases.get(SENDER_KEY);
-    // After NATS has lost its data, the last holder goes first, because only it remembers what was sent.
+    // After NATS has lost its data, the previous holder gets the lease first, because only that scheduler still has the record of what was
+    // sent.
     const isFree =
       found === undefined
         ? this.#isHeld || this.#revision === undefined
