@@ -21,9 +21,9 @@ export interface CollectOptions {
   now: () => number;
   signal: AbortSignal;
   onRemoved?: (decision: RetentionDecision) => void;
-  /** Returns true when another writer uses the repository: then that writer's retention applies, and nothing is changed. */
+  /** Returns true if another daemon or fleet writes to the repository. Its retention policy then applies, and this run changes nothing. */
   isOfOthers?: (listed: readonly ListedWriter[]) => Promise<boolean>;
-  /** Removes what crashed writers left behind. */
+  /** Removes the temporary files and partial uploads of crashed processes. */
   sweep: () => Promise<number>;
 }
 
@@ -31,13 +31,13 @@ export interface CollectOptions {
 export interface CollectReport {
   dryRun: boolean;
   kept: DecisionSummary;
-  /** Marked now; a later run removes them. In a dry run: what would have been marked. */
+  /** The backups that this run marked for deletion by a later run. In a dry run, the backups that would have been marked. */
   marked: DecisionSummary;
-  /** In a dry run: what would have been removed. */
+  /** The backups that this run removed. In a dry run, the backups that would have been removed. */
   removed: DecisionSummary & { objects: number; bytes: number };
-  /** Marked, but still within the grace period. */
+  /** The number of marked backups that are still in their grace period. */
   waiting: number;
-  /** Marked and due, but still being read. */
+  /** The number of marked backups that are due for deletion but still being read. */
   held: number;
   /** Details of the `held` backups: since when the first has been due, how many are full snapshots, and one of their readers. */
   blocked?: { since: string; fulls: number; by: string };
@@ -45,7 +45,7 @@ export interface CollectReport {
   refused: { count: number; problems: { key: string; problem: string }[] };
   /** Restorable ranges that are lost once all planned removals are done. */
   lost: { timeline: number; from: number; to: number; fromTime?: string; toTime?: string }[];
-  /** Temporary files and partial uploads of crashed writers. */
+  /** The number of temporary files and partial uploads of crashed processes that were removed. */
   swept: number;
   /** It is set only with `retention.extendLocks`. */
   locksExtended?: number;
@@ -54,7 +54,7 @@ export interface CollectReport {
 }
 
 export interface DecisionSummary {
-  /** Number of complete items: a full with its manifest counts as one. */
+  /** The number of backups. A full snapshot and its manifest count as one. */
   count: number;
   byKind: Record<string, number>;
   byReason: Record<string, number>;
@@ -88,7 +88,7 @@ export async function collectGarbage(options: CollectOptions): Promise<CollectRe
   const { onRemoved, sweep } = options;
   const watched = onRemoved === undefined ? {} : { onRemoved };
   const done = await applyCollection(collection, { ...settings, sweep, ...watched });
-  // Proofs and witnesses of removed snapshots: small, and not part of any backup.
+  // Also removes the test restore results and recorded hashes of removed snapshots. They are small, and not part of any backup.
   await Promise.all([
     removeObsoleteEvidence(store, collection.inventory, { nowMs: now(), signal }),
     removeOldWriters(store, writers, now()),

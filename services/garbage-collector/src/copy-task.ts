@@ -19,8 +19,9 @@ export interface CopyTaskOptions {
 const KEYS_MAX = 8;
 
 /**
- * Copies the backups that a destination (a secondary store) lacks, then applies its retention. Objects that this retention would remove are
- * not copied. Pins go only to a replica, because the backups that they keep may be large.
+ * Copies the backups that are missing in a destination (a secondary store), and then applies the destination's retention policy. Objects
+ * that this policy would remove are not copied. Pins are copied only to an off-site copy (`replica`), because the backups that they protect
+ * may be large.
  * @throws EtcdOpsError of `copyRepository` and `collectGarbage`; objects copied before the error stay.
  */
 export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome> {
@@ -42,7 +43,7 @@ export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome
     logger.error({ cluster, destination: name, damaged }, 'COPY: damaged objects of the source were not copied');
   }
   const { kept, changed: _, ...collected } = await collect();
-  // The rest is copied and collected by now. The failure makes `status` and the notifications report this object.
+  // Everything else has been copied and garbage-collected by now. The task fails so that `status` and the notifications report this object.
   if (differing[0] !== undefined) throw otherObject(differing[0], target.description);
   const summary = {
     destination: name,

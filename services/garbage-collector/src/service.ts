@@ -28,7 +28,7 @@ import { AbandonedSweep } from './sweep-abandoned.ts';
 import { garbageCollectorSettings, type GarbageCollectorSettings } from './settings.ts';
 
 const NAME = 'garbage-collector';
-/** Together with the pauses a quarter of an hour: a brief outage of a store is not reported. */
+/** Maximum attempts of a copy. With their pauses they take 15 minutes, so a brief outage of a store is not reported. */
 const COPY_ATTEMPTS_MAX = 20;
 const KINDS = ['full', 'delta', 'leases', 'summary', 'orphan', 'damaged'] as const;
 /** Reasons for a removal: those codes of the core's decisions that remove something. */
@@ -43,7 +43,7 @@ export function createGarbageCollectorService(
   settings: GarbageCollectorSettings = garbageCollectorSettings.parse({}),
 ): Service {
   const metrics = createGcMetrics(context.metrics);
-  // Separate loops, so that a collection never waits for a copy.
+  // The loops are separate, so that a garbage collection never waits for a copy.
   return withPeers(context, { service: NAME, stores: 'all' }, (own) =>
     joinServices(NAME, [createCollectLoop(own, settings, metrics), createCopyLoop(own, settings, metrics)]),
   );
@@ -116,7 +116,7 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
   });
 }
 
-/** Runs the collection in one store per cluster, and remembers when it last looked for leftovers of crashed writers. */
+/** Runs the garbage collection in one store per cluster, and remembers when it last removed the leftovers of crashed processes. */
 class Collector {
   readonly #context: ServiceContext;
   readonly #settings: GarbageCollectorSettings;
@@ -132,7 +132,7 @@ class Collector {
     this.#sweep = new AbandonedSweep(this.#logger);
   }
 
-  /** Returns the retention in force, which may be longer than that of the spec. */
+  /** Returns the retention policy in effect. While a retention change is pending, it keeps more than the policy in the spec. */
   async settleRetention(
     spec: ClusterSpec,
     { store, signal }: { store: ObjectStore; signal: AbortSignal },
@@ -145,8 +145,8 @@ class Collector {
   }
 
   /**
-   * Locks come first, so that retention finds a full locked as long as its deltas. If they cannot be extended, retention still runs, and
-   * then the task fails: backups are less protected than the configuration says.
+   * Extends the object locks first, so that retention finds each full snapshot locked for as long as its deltas. If the locks cannot be
+   * extended, retention still runs, and then the task fails, because the backups are less protected than configured.
    */
   async run(spec: ClusterSpec, store: ObjectStore, signal: AbortSignal): Promise<CollectReport> {
     if (spec.retention.extendLocks !== true || this.#settings.garbageCollectorDryRun) {
@@ -216,7 +216,7 @@ export function createGcMetrics(metrics: Metrics) {
   return {
     removed: metrics.counter({
       name: 'gc_removed_total',
-      help: 'Backups removed; a full with its manifest counts as one.',
+      help: 'Backups removed. A full snapshot and its manifest count as one backup.',
       labels,
     }),
     removedBytes: metrics.counter({
@@ -241,7 +241,7 @@ export function createGcMetrics(metrics: Metrics) {
     }),
     swept: metrics.counter({
       name: 'gc_swept_total',
-      help: 'Temporary files and unfinished uploads of crashed writers that were removed.',
+      help: 'Temporary files and unfinished uploads that were removed after a crash.',
       labels: { cluster: 'cluster' },
     }),
   };
@@ -259,8 +259,9 @@ function observe(metrics: GcMetrics, cluster: string, report: CollectReport): vo
 }
 
 /**
- * Keeps all that a restore point needs locked as long as the point itself; returns the number of extended locks.
- * @throws EtcdOpsError when the store has no locks, or refuses to extend one; the others are extended all the same.
+ * Extends object locks, so that every object that a restore point depends on is locked for as long as the restore point itself. Returns the
+ * number of extended locks.
+ * @throws EtcdOpsError when the store has no locks, or refuses to extend one. The other locks are still extended.
  */
 async function keepLocked(
   store: ObjectStore,

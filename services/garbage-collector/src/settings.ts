@@ -3,13 +3,17 @@ import { z } from 'zod';
 
 /** Settings of this process; the retention is in each cluster's spec. */
 export const garbageCollectorSettings = z.object({
-  garbageCollectorDryRun: booleanSetting({ default: false }).describe('Plans, logs and counts, but deletes nothing.'),
-  garbageCollectorConcurrency: concurrencySetting(64).describe(
-    'Repositories collected at the same time; default: up to 8.',
+  garbageCollectorDryRun: booleanSetting({ default: false }).describe(
+    'Runs garbage collection as a dry run, which logs and counts but deletes nothing.',
   ),
-  copyConcurrencyMax: concurrencySetting(64).describe('Destinations copied into at the same time; default: up to 8.'),
+  garbageCollectorConcurrency: concurrencySetting(64).describe(
+    'How many repositories are garbage-collected at the same time. Default: up to 8.',
+  ),
+  copyConcurrencyMax: concurrencySetting(64).describe(
+    'How many copies to secondary stores run at the same time. Default: up to 8.',
+  ),
   garbageCollectorOrphanGraceMs: integerSetting({ min: 60_000, max: 365 * 86_400_000, default: 86_400_000 }).describe(
-    'Age from which parts of an unfinished upload count as abandoned.',
+    'The age at which the parts of an unfinished upload count as abandoned.',
   ),
 });
 

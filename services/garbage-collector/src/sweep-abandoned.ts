@@ -7,13 +7,13 @@ const SWEEP_PERIOD_MS = 3_600_000;
 export interface SweepRequest {
   store: ObjectStore;
   cluster: string;
-  /** Anything younger may belong to a running writer. */
+  /** The minimum age of a leftover. Anything younger may belong to a running upload. */
   olderThanMs: number;
   nowMs: number;
   signal: AbortSignal;
 }
 
-/** Removes what crashed writers left behind: partial uploads, temporary files. */
+/** Removes the partial uploads and temporary files that crashed processes have left behind. */
 export class AbandonedSweep {
   readonly #logger: Logger;
   readonly #sweptAtMs = new Map<string, number>();

@@ -78,8 +78,9 @@ export async function compactHistory(
 }
 
 /**
- * Returns the newest stored revision of this cluster's history. After a restore there is none, so nothing is compacted until capture
- * resumes. Without deltas, a restore shows by another cluster id, or by a head below the newest full.
+ * Returns the newest backed-up revision of this cluster's history. After a restore there is none, so nothing is compacted until capture
+ * resumes. Without deltas, a restore is detected by a different cluster id, or by a current revision below that of the newest full
+ * snapshot.
  */
 async function storedRevision(
   { member, head, clusterId }: { member: EtcdMember; head: number; clusterId: string },
@@ -103,7 +104,7 @@ async function agedRevision(
   keepMs: number,
   { openStore, clock, signal }: CompactOptions,
 ): Promise<number | undefined> {
-  // Only the times in the names count, and those hold even if an object is gone.
+  // A cached listing is good enough. Only the times in the object names are used, and they stay valid even if an object was deleted.
   const ages = { delta: 0, full: 0, timeline: 0, others: Infinity };
   const listed = await listingCacheOf(await openStore(store), name).view(ages, signal);
   const { timelines } = await readInventory(listed, name, { signal });

@@ -2,7 +2,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { backoffMs } from '@etcd-ops/core';
 
 export const ATTEMPTS_MAX = 3;
-/** Gives a member time to restart or catch up. */
+/** The first pause before a retry, which gives a member time to restart or catch up. */
 export const FIRST_PAUSE_MS = 30_000;
 const PAUSE_MS_MAX = 600_000;
 /** A task without a window expires if the maintainer process started more than this long after the task's `tick`, its scheduled time. */

@@ -61,7 +61,7 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
     context,
     kind: 'defrag',
     concurrencyMax: settings.maintainerConcurrency,
-    // A request has no window: it must not begin hours later.
+    // A user's request has no maintenance window, and is not retried for long, so that it cannot start hours later.
     attemptsMax: (_, { cluster, tick }) =>
       tick === undefined ? ATTEMPTS_MAX : attemptsWithin(context.clusters.get(cluster)?.defrag.windowMs),
     backoffMs: pauseAfter,
@@ -103,17 +103,17 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
 export function createDefragMetrics(metrics: Metrics): { note(cluster: string, report: DefragReport): void } {
   const duration = metrics.histogram({
     name: 'defrag_duration_seconds',
-    help: 'Time a member was blocked by its defragmentation.',
+    help: 'How long a member was blocked by its defragmentation.',
     labels: { cluster: 'cluster' },
   });
   const reclaimed = metrics.counter({
     name: 'defrag_reclaimed_bytes_total',
-    help: 'Bytes freed.',
+    help: 'Bytes freed by defragmentation.',
     labels: { cluster: 'cluster' },
   });
   const moves = metrics.counter({
     name: 'defrag_leader_moves_total',
-    help: 'Leaders moved before a defragmentation.',
+    help: 'Leadership transfers before a defragmentation.',
     labels: { cluster: 'cluster' },
   });
   return {

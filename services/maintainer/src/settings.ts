@@ -5,16 +5,16 @@ import { z } from 'zod';
 /** Settings of this process; those of one cluster are in its spec. */
 export const maintainerSettings = z.object({
   maintainerConcurrency: concurrencySetting(64).describe(
-    'Clusters defragmented at the same time, each one member after the other; default: one, and up to 4 if each takes over 30 s.',
+    'How many clusters are defragmented at the same time. The members of a cluster are always defragmented one at a time. Default: 1, or up to 4 if each cluster takes more than 30 s.',
   ),
   maintainerWitnessConcurrency: concurrencySetting(1_024).describe(
-    'Clusters asked for witnesses at the same time, which mostly wait for compactions; default: up to 80.',
+    'How many clusters are asked for hashes (HashKV) at the same time. These requests mostly wait for compactions. Default: up to 80.',
   ),
   maintainerReclaimPercentMin: integerSetting({ min: 0, max: 100, default: DEFRAG_GAIN_MIN.percent }).describe(
     'A member is defragmented only if at least this share of its file would be freed.',
   ),
   maintainerLagEntriesMax: integerSetting({ min: 0, max: 1_000_000, default: 1_000 }).describe(
-    'Raft entries that a healthy member may be behind the leader.',
+    'How many raft entries a member may lag behind the leader and still count as healthy.',
   ),
   maintainerRecoveryTimeoutMs: integerSetting({ min: 1_000, max: 3_600_000, default: 60_000 }).describe(
     'How long the cluster may take to recover after each step.',

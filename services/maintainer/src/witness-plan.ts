@@ -2,7 +2,7 @@ import type { MemberView } from '@etcd-ops/actions/defrag';
 
 /** Which members may be asked for a hash now. */
 export type WitnessPlan =
-  /** A compaction left hashes behind: asking is free, so every member that has one is asked. */
+  /** A compaction has left a cached hash. Requesting it costs nothing, so every member that has one is asked. */
   | { kind: 'free'; members: MemberView[] }
   /** One follower reads all its rows, and answers no other request meanwhile. */
   | { kind: 'scan'; member: MemberView }
@@ -11,7 +11,7 @@ export type WitnessPlan =
 export interface WitnessPlanInput {
   members: readonly MemberView[];
   compactRevision: number;
-  /** This is the compaction revision of the newest witness, or -1 if there is none. */
+  /** The compact revision of the newest recorded hash, or -1 if there is none. */
   lastCompactRevision: number;
   /** When a member last had to read all its rows; undefined: never. */
   lastScanMs: number | undefined;
@@ -23,7 +23,7 @@ export interface WitnessPlanInput {
 /** From this version on, members keep the hash of a compaction. */
 const FREE_SINCE = [3, 5, 5] as const;
 const SCAN_EVERY_MS = 3_600_000;
-/** In a smaller cluster, the member that reads all its rows may be the one that a quorum or a client waits for. */
+/** The smallest cluster in which a member may run a full scan. In a smaller cluster, the scan could block the quorum or the clients. */
 const MEMBERS_MIN = 3;
 
 /**
@@ -39,20 +39,20 @@ export function planWitness(input: WitnessPlanInput): WitnessPlan {
   const free = answering.filter(({ status }) => keepsHashes(status!.version));
   if (compactRevision > 0 && free.length > 0) {
     if (compactRevision > lastCompactRevision) return { kind: 'free', members: free };
-    return { kind: 'none', reason: 'nothing was compacted since the last witness' };
+    return { kind: 'none', reason: 'etcd has not been compacted since the last hash was recorded' };
   }
   if (mode === 'free') {
     return {
       kind: 'none',
-      reason: 'no compaction has left a hash, and a request that costs the cluster time is not allowed',
+      reason: 'no hash from a compaction is available, and the settings do not allow a full scan',
     };
   }
   if (lastScanMs !== undefined && nowMs - lastScanMs < SCAN_EVERY_MS) {
-    return { kind: 'none', reason: 'a follower was asked less than an hour ago' };
+    return { kind: 'none', reason: 'a follower already ran a full scan less than an hour ago' };
   }
   const follower = answering.find(({ status }) => !status!.isLeader && status!.errors.length === 0);
   if (members.length < MEMBERS_MIN || answering.length < members.length || follower === undefined) {
-    return { kind: 'none', reason: 'it takes a healthy cluster of three members or more to spare one of them' };
+    return { kind: 'none', reason: 'a full scan needs a healthy cluster of at least three members' };
   }
   return { kind: 'scan', member: follower };
 }

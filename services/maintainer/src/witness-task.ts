@@ -22,7 +22,7 @@ import { planWitness, type WitnessPlan } from './witness-plan.ts';
 
 export interface WitnessTaskOptions {
   spec: ClusterSpec;
-  /** The bucket of NATS that says how far each cluster is stored. */
+  /** The NATS key-value bucket that records up to which revision each cluster is uploaded. */
   positions: { get(key: string): Promise<{ value: Position } | undefined> };
   store: ObjectStore;
   etcd: EtcdCluster;
@@ -41,18 +41,21 @@ export function createWitnessMetrics(metrics: Metrics) {
   return {
     taken: metrics.counter({
       name: 'witnesses_total',
-      help: 'Hashes from members stored as proof of backups.',
+      help: 'Hashes recorded from etcd members to verify backups.',
       labels,
     }),
     disagreements: metrics.counter({
       name: 'witness_disagreements_total',
-      help: 'Different hashes from members for the same revision: one has different data.',
+      help: 'Times that members returned different hashes for the same revision, which means that their data differs.',
       labels,
     }),
   };
 }
 
-/** A compaction continues after its revision is set; a member that is asked too early reads all its rows. */
+/**
+ * The time allowed for a compaction, which continues after its revision is set. A member that is asked for a hash too early scans all its
+ * rows.
+ */
 const COMPACTION_MS = 60_000;
 
 /**
@@ -63,7 +66,8 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   const { spec, store, etcd, logger, clock, signal } = options;
   const cluster = spec.name;
   const timeline = (await readPosition(options))?.timeline;
-  if (spec.proof.witnesses === 'off' || timeline === undefined) return nothing('nothing is captured of it yet');
+  if (spec.proof.witnesses === 'off' || timeline === undefined)
+    return nothing('no changes have been captured from this cluster yet');
   const call: CallOptions = { signal, timeoutMs: spec.timeouts.requestMs };
   // The result of the previous task saves a listing of the store.
   const known = knownWitnesses(options.lastDone, timeline);
@@ -85,7 +89,8 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   };
   const guess = planFrom(known);
   if (guess.kind === 'none') return nothing(guess.reason, { timeline, ...known });
-  // No witness is below the compaction that it has recorded. Those of earlier compactions matter only for the time of the last scan.
+  // No recorded hash has a revision below its own compact revision. Hashes from earlier compactions are needed only to find the time of the
+  // last full scan.
   const since = spec.proof.witnesses === 'follower' ? known.compactRevision : compactRevision;
   const from = { timeline, revision: Math.max(1, since) };
   const last = await readLastWitnesses(store, cluster, from, signal);
@@ -105,7 +110,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     });
     if (record !== undefined) collected.push(record);
   }
-  // A fork happened meanwhile: the hashes could belong to either history.
+  // A new timeline began in the meantime, so the hashes could belong to either timeline.
   if ((await readPosition(options))?.timeline !== timeline) return nothing('a new timeline began meanwhile');
   const distinct = distinctOf(collected);
   if (distinct.some((one) => distinct.some((other) => contradicts(one, other)))) {
@@ -139,7 +144,7 @@ async function requestWitness(
   try {
     const member = memberOf(etcd, view);
     const answer = await member.hashKV(revision, revision === 0 ? { signal: call.signal } : call);
-    // Checked afterwards: a member that holds the captured rows now has held them before, too.
+    // The history is checked after the hash was read. A member that has the captured rows now also had them when it computed the hash.
     const history = await checkHistory(member, options);
     if (history !== 'same') {
       logger.warn(
@@ -159,7 +164,7 @@ async function requestWitness(
       revision: answer.revision,
       compactRevision: answer.compactRevision > 0 ? answer.compactRevision : -1,
       hash: answer.hash,
-      // The hash that a compaction leaves was computed before it removed anything: it refers to the compaction before.
+      // A compaction computes its hash before it removes anything, so that hash refers to the previous compact revision.
       source: revision > 0 && answer.compactRevision < revision ? 'compaction' : 'scan',
       askedAt: new Date(clock.now()).toISOString(),
     };
@@ -186,13 +191,13 @@ async function readPosition({
 }
 
 const HISTORY_MISMATCH: Readonly<Record<Exclude<HistoryOutcome, 'same'>, string>> = {
-  other: 'the cluster does not hold what was captured of it last: it was restored, or this member lags',
-  unknown: 'nothing that was captured can be compared with what the cluster holds',
+  other: 'the member does not have the last captured changes: the cluster was restored, or the member lags behind',
+  unknown: 'no captured changes are available to compare with the cluster',
 };
 
 /**
- * Checks whether a member continues the timeline. After a restore with the same ids, its hashes belong to a history that capture has not
- * noticed yet; stored under the old timeline, they would report a corruption that does not exist.
+ * Checks whether a member continues the current timeline. After a restore with the same ids, its hashes belong to a diverged history that
+ * the watcher has not detected yet. Stored under the old timeline, they would cause a false report of corruption.
  */
 async function checkHistory(
   member: EtcdMember,
@@ -204,12 +209,12 @@ async function checkHistory(
 }
 
 interface LastWitnesses {
-  /** This is the compaction revision of the newest witness, or -1 if there is none. */
+  /** The compact revision of the newest recorded hash, or -1 if there is none. */
   compactRevision: number;
   scanMs: number | undefined;
 }
 
-/** The witnesses by name, and the newest record. */
+/** Lists the recorded hashes by their object names, and reads the newest record. */
 async function readLastWitnesses(
   store: ObjectStore,
   cluster: string,
@@ -224,11 +229,11 @@ async function readLastWitnesses(
   const record = await readWitness(store, newest.key, [], { signal });
   const lastMs = Math.max(...entries.map(({ askedAtMs }) => askedAtMs));
   if (record === undefined) return { compactRevision: -1, scanMs: lastMs };
-  // A witness of a compaction was taken at the compaction revision itself.
+  // A hash from a compaction has the revision of that compaction.
   return { compactRevision: record.source === 'compaction' ? record.revision : record.compactRevision, scanMs: lastMs };
 }
 
-/** Of several members with the same hash, one is enough. */
+/** Keeps one record for each distinct hash. */
 function distinctOf(records: readonly WitnessRecord[]): WitnessRecord[] {
   return [...new Map(records.map((one) => [`${one.revision}/${one.compactRevision}/${one.hash}`, one])).values()];
 }
@@ -241,7 +246,7 @@ function nothing(reason: string, known?: LastWitnesses & { timeline: number }): 
   return { changed: false, summary: { reason, ...(known === undefined ? {} : { known }) } };
 }
 
-/** Witnesses recorded by the previous task; none if it has no data about this timeline. */
+/** Returns what the previous task knew about the recorded hashes, or nothing if it has no data about this timeline. */
 function knownWitnesses(done: LastDone | undefined, timeline: number): LastWitnesses {
   const known = done?.ok === true ? done.summary['known'] : undefined;
   const none = { compactRevision: -1, scanMs: undefined };

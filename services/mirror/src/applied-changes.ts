@@ -26,8 +26,9 @@ export function withoutSkipped(
 }
 
 /**
- * Keeps only the last change of each key. One transaction of the source can delete a key and put it, because etcd's check for duplicates
- * (`checkIntervals`) misses a deletion up to the end of all keys. Named one by one, the same changes would be refused by the target.
+ * Keeps only the last change of each key. One transaction of the source can both delete and put a key, because etcd's check for duplicates
+ * (`checkIntervals`) misses a range deletion that extends to the end of the key space. The target would reject the same changes if they
+ * were sent key by key.
  */
 export function withLastChanges(revision: SourceRevision): SourceRevision {
   const { changes } = revision;

@@ -64,7 +64,7 @@ async function refuseOverlap({ name, keys, mapping }: ClaimOptions): Promise<voi
         },
         facts: { key: toPrefix },
         remedy: {
-          en: 'Give each mirror a prefix of its own with --to-prefix, or continue that one with --mirror-name.',
+          en: 'Give each mirror its own prefix with --to-prefix, or continue the existing mirror with --mirror-name.',
           zh: '请用 --to-prefix 为每个镜像指定单独的前缀，或用 --mirror-name 继续那个镜像。',
         },
       });
@@ -95,7 +95,7 @@ export function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cl
     },
     facts: { key: toPrefix },
     remedy: {
-      en: 'Give this one a name of its own with --mirror-name, or repeat the prefixes of the first call.',
+      en: 'Give this mirror its own name with --mirror-name, or use the same prefixes as in its first run.',
       zh: '请用 --mirror-name 为这个镜像指定单独的名称，或沿用首次运行时的前缀。',
     },
   });
@@ -103,16 +103,17 @@ export function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cl
 
 export function rangeChanged(key: string): EtcdOpsError {
   return new EtcdOpsError('MIRROR_RANGE_CHANGED', {
-    message: `Another client wrote ${key}, which belongs to the mirror; the mirror stopped`,
+    message: `The mirror stopped because another client wrote ${key}, which is in the mirrored range`,
     facts: { key },
   });
 }
 
 export function checkpointGone(): EtcdOpsError {
   return new EtcdOpsError('MIRROR_RANGE_CHANGED', {
-    message: 'The checkpoint of the mirror is gone: another client deleted it, or the target is now another cluster',
+    message:
+      'The checkpoint of the mirror is missing: another client deleted it, or the target is a different cluster than before',
     facts: { ofMirror: 'checkpoint-gone' },
-    remedy: 'Check --to-endpoints, then start the mirror again. If the range holds data, that needs --replace.',
+    remedy: 'Check --to-endpoints, then start the mirror again. If the range contains data, add --replace.',
   });
 }
 
@@ -120,6 +121,6 @@ export function paused(name: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: `The mirror ${name} is paused`,
     facts: { ofMirror: 'paused', name },
-    remedy: 'Run `etcd-ops mirror resume` first, or name the state to write with --revision or --time.',
+    remedy: 'Run `etcd-ops mirror resume` first, or choose the state to write with --revision or --time.',
   });
 }

@@ -2,7 +2,10 @@ import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { copyWhole, type CopyWholeOptions } from './copy-whole.ts';
 import type { LiveSource } from './live-source.ts';
 
-/** Maximum attempts of a copy whose revision the source compacts meanwhile. A retry only compares the keys that were already copied. */
+/**
+ * Maximum attempts of a copy that fails because the source compacts its revision. A retry compares the keys that were already copied, and
+ * does not write them again.
+ */
 const COPIES_MAX = 5;
 
 /** Resyncs a mirror's target by copying the newest state of the running source cluster. It serves mirrors that read no backups. */

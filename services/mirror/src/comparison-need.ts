@@ -7,8 +7,8 @@ import { OrdersChanged } from './state-copier.ts';
 const PROMOTION_WAIT_MS = 2 * 60_000;
 
 /**
- * Tracks whether the mirror must resync, that is, compare its whole range with the source and write the differences. That is due after
- * writes by other clients, after leases expired at the target, or when the user orders a repair.
+ * Tracks whether the mirror must resync, that is, compare its whole range with the source and write the differences. A resync is due after
+ * writes by other clients, after leases expired at the target, or when the user requests a repair.
  */
 export class ComparisonNeed {
   readonly #guard: RangeGuard;
@@ -24,8 +24,8 @@ export class ComparisonNeed {
   }
 
   /**
-   * Whether a promotion has waited long enough for the comparison: when the source is lost, its backups may never have the revision that the
-   * event stream had. Called again and again while it waits.
+   * Returns whether a promotion has waited long enough for the resync. It is called repeatedly during the wait. The wait is limited because
+   * the backups of a lost source may never reach the revision that the event stream had.
    */
   isOverdue(nowMs: number): boolean {
     this.#awaitedMs ??= nowMs;
@@ -40,7 +40,7 @@ export class ComparisonNeed {
     try {
       if ((await this.#guard.begin(head, options)) === 'changed') this.isDue = true;
     } catch (error) {
-      // Another process runs this mirror, too, and has written since.
+      // Another process runs the same mirror, and has written in the meantime.
       if (!(error instanceof OrdersChanged)) throw error;
       await this.reload();
     }

@@ -4,16 +4,16 @@ import { monotonicMs, type Clock } from '@etcd-ops/core';
 const AT_ONCE_MAX = 4;
 /** The target counts as shared for this long after a write of another client. */
 const SHARED_MS = 5_000;
-/** A longer answer is mostly time on the network, in which etcd is free anyway. */
+/** Maximum pause between transactions. A longer response time is mostly network latency, during which etcd is idle anyway. */
 const PAUSE_MS_MAX = 20;
 
 /**
- * Slows a copy down while other clients write to the target: etcd applies one transaction after the other, so theirs wait behind those of
- * the copy. Their writes show as revisions that are not the mirror's own.
+ * Throttles a copy while other clients write to the target. etcd applies transactions one at a time, so their writes would wait behind the
+ * copy. Their writes are detected as revisions that the mirror did not create.
  */
 export class CopyPace {
   readonly #clock: Pick<Clock, 'now'>;
-  /** The target's revision if all own transactions so far are done, and no other client has written since the last one seen. */
+  /** The expected revision of the target once the mirror's transactions so far are done, if no other client has written. */
   #expected: number;
   #sharedUntilMs = -Infinity;
 

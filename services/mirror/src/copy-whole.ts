@@ -33,7 +33,8 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   metrics.state('copying');
   const reason = reasonFor(state, options) ?? lacking;
   logger.info({ timeline, revision, reason }, 'The mirror compares its target with a state of the source');
-  // A restore of the source begins a new timeline, which may contain changes that were skipped on the old one. So both count.
+  // A restore of the source begins a new timeline, which may contain changes that were skipped on the old timeline. So the skips of both
+  // timelines count.
   const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
     skipsOn(one, target.orders).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );

@@ -26,8 +26,8 @@ export function eventFeed(
 }
 
 /**
- * Reads a cluster's event stream from a position, until the signal is aborted. Ends early (`behind`) when the stream does not have the next
- * revision (any more), or continues with another history: the repository has both.
+ * Reads a cluster's event stream from a position, until the signal is aborted. Returns `behind` early if the stream does not have the next
+ * revision, or continues with a diverged history. The mirror then catches up from the repository.
  * @throws EtcdOpsError MIRROR_ONTO_SOURCE when the mirror would copy its own copies.
  */
 async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'aborted'> {
@@ -46,7 +46,8 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
       // The stream has a gap or belongs to another cluster, so the mirror must catch up from the backups.
       if (reason === 'beyond' || reason === 'missing' || reason === 'foreign-cluster') return 'behind';
       if (reason === 'foreign-timeline' && decodeHeaders(headers).timeline > from.timeline) return 'behind';
-      // A trim leaves the last message, which can be a part of an event. On a quiet source, no later one would show what is missing.
+      // Trimming the stream leaves its last message, which may be only a part of an event. If the source is idle, no later message would
+      // reveal the missing part.
       if (reason === 'incomplete' && lastSequence === sequence) {
         const { timeline, last } = decodeHeaders(headers);
         if (timeline === from.timeline ? last > known : timeline > from.timeline) return 'behind';

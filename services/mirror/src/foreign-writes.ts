@@ -5,8 +5,9 @@ import { watchedRange, type KeyMapping } from '@etcd-ops/etcd-client/mirror-reco
 const REOPEN_MS = 1_000;
 const PROGRESS_MS = 20;
 /**
- * etcd sends the events of the past every 100 ms (`syncWatchersLoop`), and old versions answer a request for progress before that. So a
- * watch that begins in the past ignores this many answers. They are counted, because a clock would also run while etcd stands still.
+ * How many progress responses are ignored by a watch that starts at a past revision. etcd sends past events only every 100 ms
+ * (`syncWatchersLoop`), and old versions may report progress before that. Responses are counted instead of timed, because a timer would
+ * also run while etcd is stalled.
  */
 const EARLY_ANSWERS = 15;
 /** Maximum number of suspect revisions to remember. One is enough to detect another writer. */
@@ -20,8 +21,9 @@ export interface ForeignWrite {
 }
 
 /**
- * Notices writes of other clients to the mirrored range: watches it, and compares the revision of each event with those of the mirror's own
- * transactions. An event can arrive before the answer to its transaction, so it is judged only between transactions.
+ * Detects writes by other clients to the mirrored range. It watches the range, and compares the revision of each event with the revisions
+ * of the mirror's own transactions. An event can arrive before the response to its transaction, so events are evaluated only between
+ * transactions.
  */
 export class ForeignWrites implements Disposable {
   readonly #client: EtcdKeys;
@@ -40,7 +42,7 @@ export class ForeignWrites implements Disposable {
   #next: number;
   /** Newest revision of an event. */
   #seen = 0;
-  /** etcd said that it has sent everything up to here. */
+  /** The revision up to which etcd has confirmed that it sent all events. */
   #reached = 0;
   #watch: Watch | undefined;
   /** Ends the wait of `reach` early. */
@@ -80,7 +82,7 @@ export class ForeignWrites implements Disposable {
     return found;
   }
 
-  /** Waits until everything up to a revision was looked at, at most for a time. */
+  /** Waits until the watch has processed all events up to a revision, or until the timeout. */
   async reach(revision: number, timeoutMs: number): Promise<boolean> {
     const deadline = monotonicMs(this.#clock) + stretched(timeoutMs);
     while (!this.#hasReached(revision) && !this.#stop.signal.aborted) {

@@ -6,7 +6,10 @@ import { signOfLifePrefix, type SignOfLife } from '@etcd-ops/etcd-client/mirror-
 /** A killed mirror counts as running for at most this long. */
 const TTL_SECONDS = 10;
 const BEAT_MS = 2_000;
-/** A mirror that follows a feed makes progress every second, also while its source is quiet. */
+/**
+ * The time without progress after which a mirror counts as stalled. A mirror that follows live changes reports progress every second, even
+ * if its source is idle.
+ */
 const STALL_MS = 15_000;
 /** The shorter stall timeout that applies after a failure. */
 const FAILING_MS = 4_000;
@@ -20,7 +23,7 @@ export interface HeartbeatOptions {
   keys: Pick<EtcdKeys, 'grantLease' | 'renewLease' | 'revokeLease' | 'write'>;
   /** Time between two checks of the backups. */
   pollMs: number;
-  /** A copy can read for minutes before it writes. */
+  /** Returns whether a copy is running. A copy is not stalled, although it can read for minutes before it writes. */
   isCopying: () => boolean;
   clock: Clock;
 }
@@ -67,7 +70,7 @@ export class Heartbeat implements AsyncDisposable {
     this.#stop.abort();
     await this.#beating;
     if (this.#lease === 0n) return;
-    // Without the signal of the mirror, which is aborted by now. If this fails, the lease runs out.
+    // The mirror's signal is not used, because it is already aborted. If revoking fails, the lease expires.
     const options = { signal: responseTimeout(REVOKE_MS_MAX) };
     await this.#options.keys.revokeLease(this.#lease, options).catch(() => undefined);
   }

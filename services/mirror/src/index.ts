@@ -1,19 +1,26 @@
-// A mirror keeps a range of one etcd, the target, equal to a range of another, the source.
+// A mirror continuously replicates a key range from one etcd cluster (the source) to another (the target).
 //
-// Its whole state lies at the target, below /etcd-ops/mirror/: the checkpoint (the source revision that was reached), the orders (pause,
-// skip, promote), the pairs of leases, and a sign of life with a lease of 10 seconds. Each turn of mirror.ts reads them and does one thing:
-// 1. claim-range.ts refuses a range that is occupied, or that could be the source itself.
-// 2. state-copier.ts writes the difference to a state of the source, where changes cannot be replayed or a repair is due. It ends before a
-//    revision that is still to be skipped. The log event `mirror-compared` names the reason.
-// 3. repository-follower.ts replays deltas, and live-follower.ts the event stream or a watch.
-// 4. Both hand revisions to revision-writer.ts, for which plan-transaction.ts joins or splits them.
+// All state of a mirror is stored in the target, below /etcd-ops/mirror/:
+// - the checkpoint, which is the last source revision that was applied;
+// - the user's commands (pause, skip, promote), called `orders` in the code;
+// - the mapping from leases of the source to leases of the target;
+// - a heartbeat key with a lease of 10 seconds.
 //
-// What always holds (mirror-rules.test.ts):
-// - Changes and checkpoint are one transaction, guarded by the last checkpoint and the orders. So a kill loses and repeats nothing.
-// - Unless the checkpoint says `copying` or `part`, the range equals the source at its revision, apart from what was skipped.
-// - No other key is written. range-guard.ts looks for writes of other clients before each transaction.
+// Each iteration of the loop in mirror.ts reads this state, and takes one of these steps:
+// 1. claim-range.ts rejects a target range that already has data, or that could be the source itself.
+// 2. state-copier.ts writes the differences between the target and a state of the source, if changes cannot be replayed or a repair is due.
+//    It stops before any revision that must still be skipped. The log event `mirror-compared` gives the reason for the copy.
+// 3. repository-follower.ts replays deltas, and live-follower.ts replays the event stream or a watch.
+// 4. Both followers pass revisions to revision-writer.ts, and plan-transaction.ts merges or splits them into transactions.
 //
-// To spare the clusters, a copy reads for half of the time, and writes so while others do. The daily comparison reads for a tenth.
+// Guarantees (mirror-rules.test.ts):
+// - Changes and the checkpoint are written in one transaction, which fails if the checkpoint or the user's commands have changed. So a
+//   killed mirror neither loses nor repeats a change.
+// - Unless the checkpoint says `copying` or `part`, the range equals the source at the checkpoint's revision, except for skipped changes.
+// - No other key is written. range-guard.ts checks for writes by other clients before each transaction.
+//
+// To limit the load on the clusters, a copy reads only half of the time. While other clients write to the target, it also writes only half
+// of the time. The daily comparison reads a tenth of the time.
 export { ComparedCluster } from './comparison/compared-source.ts';
 export { ScheduledComparison, type ScheduledComparisonOptions } from './comparison/scheduled-comparison.ts';
 export { Heartbeat } from './heartbeat.ts';

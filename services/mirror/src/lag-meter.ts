@@ -1,13 +1,15 @@
 import { monotonicMs, type Clock } from '@etcd-ops/core';
 
 export interface MirrorLag {
-  /** Age of the newest change written to the target; 0 when nothing waits; undefined when unknown. */
+  /** The age of the newest change written to the target. It is 0 if the target has all changes, and undefined if unknown. */
   lagMs: number | undefined;
   /** Undefined while the mirror does not follow the event stream. */
   revisions: number | undefined;
 }
 
-/** `caughtUp` and `behind` are called about once a second. This long after the last call, more changes may wait. */
+/**
+ * How long a reported lag stays valid. `caughtUp` and `behind` are called about once a second, so after this time there may be new changes.
+ */
 const FRESH_MS = 5_000;
 
 /** Measures the replication lag of a mirror, in time and in revisions. */

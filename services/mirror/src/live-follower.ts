@@ -10,7 +10,7 @@ export interface FeedOptions {
   /** The reader's position: everything up to `revision` is known. */
   from: { timeline: number; clusterId: string; revision: number };
   signal: AbortSignal;
-  /** Gets complete revisions in their order; waits while it has no room for more. `pending`: 0 when nothing newer is known. */
+  /** Receives complete revisions in order, and blocks while its queue is full. `pending` is 0 if no newer revision is known. */
   onRevisions: (revisions: SourceRevision[], pending: number) => Promise<void> | void;
   /** A TTL of 0: the lease has ended. */
   onTtl: (lease: bigint, ttlSeconds: number) => void;
@@ -19,7 +19,9 @@ export interface FeedOptions {
 /** The changes of the source as they happen. */
 export interface ChangeFeed {
   readonly connected: boolean;
-  /** Reads until the signal is aborted. `behind`: the feed does not have the next revision (any more), or continues another history. */
+  /**
+   * Reads until the signal is aborted. Returns `behind` if the feed does not have the next revision, or continues with a diverged history.
+   */
   follow(options: FeedOptions): Promise<'behind' | 'aborted'>;
 }
 
@@ -30,11 +32,11 @@ export interface LiveFollowerOptions {
   /** The revision at which to stop, or `latest` for the end of the feed. */
   until?: number | 'latest' | undefined;
   onTtl: (lease: bigint, ttlSeconds: number) => void;
-  /** Called before each transaction; true ends it as `changed`. */
+  /** Called before each transaction. If it returns true, `followLive` ends with `changed`. */
   mustEnd: () => Promise<boolean>;
   /** Checks for new *orders*: the user's commands, such as pause or promote. Called about once a second while nothing is written. */
   hasNewOrders: () => Promise<boolean>;
-  /** Called about once a second while nothing waits. */
+  /** Called about once a second while the target has all changes. */
   onCaughtUp?: (() => void) | undefined;
   clock: Clock;
   metrics: MirrorMetrics;
@@ -42,11 +44,11 @@ export interface LiveFollowerOptions {
 }
 
 /**
- * Applies the changes of the source to the target. While one transaction is in flight, the next revisions gather, so a faster source gives
- * larger transactions.
- * - `behind`: the feed does not have the next revision; a state of the source does.
- * - `reached`: everything up to `until` is at the target.
- * - `changed`: checkpoint, orders or leases have to be looked at again.
+ * Applies the changes of the source to the target. New revisions are queued while a transaction is in flight, so a busier source results in
+ * larger transactions. The result is one of these:
+ * - `behind`: the feed does not have the next revision, so the mirror must catch up from a state of the source.
+ * - `reached`: the target has everything up to `until`.
+ * - `changed`: the checkpoint, the user's commands or the leases must be checked again.
  */
 export async function followLive(options: LiveFollowerOptions): Promise<'behind' | 'reached' | 'changed'> {
   const { writer, until, signal, clock, metrics, mustEnd, hasNewOrders, from } = options;

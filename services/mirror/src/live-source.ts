@@ -49,11 +49,11 @@ export class LiveSource implements ChangeFeed {
     return (await this.#client.grantedTtl(lease)) || undefined;
   }
 
-  /** The newest state. A source that was restored has another history: that gets the next timeline. */
+  /** Returns the newest state of the source. If the source was restored, its history has diverged, and the state gets the next timeline. */
   async newest(known: Checkpoint | undefined): Promise<SourceState> {
     const { mayBeOther, clock } = this.#options;
     const { clusterId, revision } = await this.#head();
-    // Without `mayBeOther`, another cluster stays on the known timeline, where the copy refuses it.
+    // Without `mayBeOther`, a different cluster keeps the known timeline, so that the copy rejects it.
     const isRestored =
       known !== undefined && (clusterId === known.source.clusterId ? revision < known.revision : mayBeOther);
     return {
@@ -84,9 +84,9 @@ export class LiveSource implements ChangeFeed {
   }
 
   /**
-   * Watches the source from a position, until the signal is aborted. Ends early (`behind`) when the next revision is compacted, or when the
-   * source has another history.
-   * @throws EtcdOpsError when the source does not answer.
+   * Watches the source from a position, until the signal is aborted. Returns `behind` early if the next revision is compacted, or if the
+   * history of the source has diverged.
+   * @throws EtcdOpsError when the source does not respond.
    */
   async follow(options: FeedOptions): Promise<'behind' | 'aborted'> {
     const { from, signal } = options;
@@ -113,8 +113,9 @@ export class LiveSource implements ChangeFeed {
   }
 
   /**
-   * Makes one watch and moves the position. `other`: the source has another history; `late`: the position has passed an event. With
-   * `fragment` it ends as soon as it has moved, because the next large deletion would keep etcd busy for minutes.
+   * Runs one watch and advances the position. Returns `other` if the history of the source has diverged, and `late` if an event arrives
+   * that the position has already passed. With `fragment`, the watch ends as soon as the position has advanced, because the next large
+   * deletion would keep etcd busy for minutes.
    */
   async #watch(
     position: FeedOptions['from'],
@@ -143,8 +144,8 @@ export class LiveSource implements ChangeFeed {
       if (fragment && position.revision > start) watch.cancel();
     };
     const watch: Watch = this.#client.watch({
-      // Begins with the known revision, which the writer leaves out. Before etcd 3.4.36 and 3.5.18, a watch from exactly the compacted
-      // revision lacks its deletions; from the one before it, etcd refuses.
+      // The watch starts at the revision that the target already has, which the writer skips. Before etcd 3.4.36 and 3.5.18, a watch from
+      // exactly the compacted revision misses its deletions, whereas a watch from the revision before it fails visibly.
       startRevision: Math.max(1, start),
       partBytes: WATCH_PART_BYTES,
       fragment,

@@ -11,7 +11,7 @@ export interface MirrorMetrics {
   written(transaction: PlannedTransaction, now: number): void;
   /** The target has what the source had at this time. */
   reached(timeMs: number): void;
-  /** Nothing of the source waits. Called again and again while that is known. */
+  /** Records that the target has all changes of the source. It is called repeatedly while that is true. */
   caughtUp(): void;
   /** Records how many revisions were read from the source and are not yet at the target. */
   behind(revisions: number): void;
@@ -25,7 +25,7 @@ export interface MirrorMetrics {
 
 const LAG_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, 60, 600, 3600];
 
-/** Metrics of one mirror. `name` is its own, in the label that other services use for the cluster. */
+/** Creates the metrics of one mirror. Its `name` goes into the label that other services use for the cluster. */
 export function createMirrorMetrics(
   metrics: Metrics,
   name = '',
@@ -72,7 +72,7 @@ function declare(metrics: Metrics) {
   const cluster = 'cluster' as const;
   const lag = metrics.gauge({
     name: 'mirror_lag_seconds',
-    help: 'Age of the newest change written to the target; 0 when nothing waits.',
+    help: 'Age of the newest change written to the target; 0 when the target has all changes.',
     labels: { cluster },
   });
   const revisionsBehind = metrics.gauge({
@@ -103,12 +103,12 @@ function declare(metrics: Metrics) {
   });
   const differences = metrics.gauge({
     name: 'mirror_differences',
-    help: 'Keys that differed in the last scheduled comparison of both sides.',
+    help: 'Keys that differed in the last scheduled comparison of source and target.',
     labels: { cluster },
   });
   const comparedAt = metrics.gauge({
     name: 'mirror_last_comparison_timestamp_seconds',
-    help: 'Last scheduled comparison of both sides.',
+    help: 'Time of the last scheduled comparison of source and target.',
     labels: { cluster },
   });
   return { lag, revisionsBehind, delay, changes, foreign, states, differences, comparedAt };

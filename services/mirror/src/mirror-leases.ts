@@ -8,7 +8,7 @@ import {
   recordOf,
 } from '@etcd-ops/etcd-client/mirror-records';
 
-/** Renews this often within a TTL. */
+/** How many times a lease is renewed within its TTL. */
 const RENEWALS_PER_TTL = 3;
 /** A lease without keys is kept this long, because the source may use it again. */
 const UNUSED_MS_MAX = 10 * 60_000;
@@ -44,15 +44,15 @@ export class MirrorLeases {
   readonly #client: EtcdKeys;
   readonly #options: MirrorLeasesOptions;
   readonly #bySource = new Map<bigint, MirroredLease>();
-  /** Grants in progress, by lease of the source: transactions in parallel must get the same lease. */
+  /** The grants in progress, by lease of the source. Concurrent transactions must get the same lease at the target. */
   readonly #granting = new Map<bigint, Promise<bigint>>();
-  /** TTLs of IDs that the source granted again: clients may choose an ID, and use it again after its lease has ended. */
+  /** The new TTLs of lease IDs that the source has granted again. Clients may choose an ID, and reuse it after its lease has ended. */
   readonly #regranted = new Map<bigint, number>();
   /** The leases that are being replaced: some of their keys still have the previous lease. */
   readonly #moving = new Set<MirroredLease>();
-  /** Leases of the source whose counterparts ran out, and still have a record. */
+  /** The leases of the source whose counterparts at the target have expired but still have a record. */
   readonly #expired = new Set<bigint>();
-  /** Leases that ran out while nothing renewed them: etcd deleted their keys. */
+  /** The number of leases that expired while no mirror renewed them. etcd has deleted their keys. */
   #lost = 0;
   #grants = 0;
   #wallAheadMs = Infinity;
@@ -70,7 +70,8 @@ export class MirrorLeases {
     for (const lease of await retry(() => readLeaseRecords(this.#client, name), retries)) {
       const known = this.#bySource.get(lease.source);
       if (known?.id === lease.id) continue;
-      // Two processes have each granted a lease. Ours counts as lost, so that its keys are compared with the source.
+      // Two processes have each granted a lease for the same source lease. This process's lease counts as lost, so that its keys are
+      // resynced.
       if (known !== undefined) {
         this.#lost++;
         this.#moving.delete(known);
@@ -86,7 +87,7 @@ export class MirrorLeases {
     return this.#lost > 0;
   }
 
-  /** Asks etcd for every lease whether it still exists. The next use of one that does not grants a new one. */
+  /** Checks whether each lease still exists at the target. A missing lease is granted again at its next use. */
   async checkLost(): Promise<boolean> {
     for (const lease of this.#bySource.values()) lease.renewMs = 0;
     await this.#renewDue();
@@ -101,19 +102,19 @@ export class MirrorLeases {
   }
 
   /**
-   * Deletes the records of leases that ran out. MUST be called only once the checkpoint demands a comparison: until then, these records alone
-   * tell the next process why keys are missing.
+   * Deletes the records of expired leases. It MUST be called only after the checkpoint demands a resync. Until then, only these records
+   * show the next process why keys are missing.
    */
   async forgetExpired(): Promise<void> {
     const { signal, clock } = this.#options;
     for (const source of this.#expired) {
-      // The source may have used it again: the record is then that of the new lease.
+      // The source may have reused the ID, in which case the record belongs to the new lease.
       if (!this.#bySource.has(source)) await retry(() => this.#forget({ source }), { signal, clock });
       this.#expired.delete(source);
     }
   }
 
-  /** Returns changes of the source with their leases at the target. New ones are granted together: each takes two writes of etcd. */
+  /** Returns the changes with the lease ids of the target. New leases are granted concurrently, because each needs two writes to etcd. */
   async writesOf(changes: readonly KeyWrite[], ttlOf: (source: bigint) => Promise<number>): Promise<KeyWrite[]> {
     const sources = [...new Set(changes.map(({ lease }) => lease))];
     const ids = new Map(await Promise.all(sources.map(async (one) => [one, await this.idFor(one, ttlOf)] as const)));
@@ -141,7 +142,7 @@ export class MirrorLeases {
     else this.#regranted.set(source, ttlSeconds);
   }
 
-  /** Leases of the source whose keys have one at the target. */
+  /** The leases of the source that have a counterpart at the target. */
   get sources(): Iterable<bigint> {
     return this.#bySource.keys();
   }
@@ -157,12 +158,12 @@ export class MirrorLeases {
   }
 
   /**
-   * Gives the keys of leases whose TTL has changed new ones. Each step is recorded at the target first, so that another process can continue
-   * it. MUST be called while no transaction is in flight.
+   * Moves the keys of each lease whose TTL has changed to a new lease. Each step is recorded at the target first, so that another process
+   * can continue the move. It MUST be called while no transaction is in flight.
    */
   async moveRegranted(target: Pick<MirrorTarget, 'rewrite'>): Promise<'done' | 'changed'> {
     for (const lease of this.#moving) if ((await this.#moveKeys(lease, target)) === 'changed') return 'changed';
-    // Without those that are granted again meanwhile: their keys have not moved yet.
+    // The loop uses a copy, so it excludes leases that are granted again in the meantime. Their keys have not moved yet.
     for (const [source, ttlSeconds] of [...this.#regranted]) {
       await this.#replace(source, ttlSeconds);
       // Meanwhile, the source may have granted it once more.
@@ -202,7 +203,7 @@ export class MirrorLeases {
         count = Math.ceil(count / 2);
         continue;
       }
-      // Keys that stay behind run out with their lease: they are compared with the source.
+      // Keys that were not moved expire with their old lease, so the range must be resynced.
       if (outcome !== 'done') this.#lost++;
       start += count;
     }
@@ -278,10 +279,10 @@ export class MirrorLeases {
     this.#moving.delete(lease);
   }
 
-  /** Stops renewing a lease whose keys are all deleted: it then runs out. */
+  /** Stops renewing a lease whose keys are all deleted, so that it expires. */
   async #endUnused(lease: MirroredLease, now: number): Promise<void> {
     const unusedMsMax = Math.max(UNUSED_MS_MAX, lease.ttlSeconds * 2_000);
-    // The keys of a lease that is being replaced have the other one of the two.
+    // A lease that is being replaced is not unused, because its keys may be attached to the other lease of the pair.
     const isUnused = (): boolean =>
       now - lease.usedMs >= unusedMsMax && lease.before === undefined && this.#bySource.get(lease.source) === lease;
     if (isUnused() && (await this.#client.countKeysOfLease(lease.id)) === 0 && isUnused()) await this.#forget(lease);

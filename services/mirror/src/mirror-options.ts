@@ -18,7 +18,7 @@ export interface MirrorOptions {
   keys: EtcdKeys;
   /** The backups of the source. Without them, states are read from the running source. */
   repository: RepositorySource | undefined;
-  /** The running source, where neither backups nor the event stream are read. */
+  /** The running source, for a mirror that reads neither backups nor the event stream. */
   live?: LiveSource | undefined;
   /**
    * Returns the NATS that has the event stream of the source; undefined while there is none. Without this function, all changes come from
@@ -30,11 +30,11 @@ export interface MirrorOptions {
   leaseUnknownTtlSeconds: number;
   /** What to do about keys of the range that other clients wrote. */
   foreignWrites: 'refuse' | 'overwrite' | 'report';
-  /** Makes a range that holds data equal to the source. */
+  /** Allows overwriting a target range that already contains data. */
   replace: boolean;
   /** The user confirms that source and target are different clusters, although they look alike. */
   isOtherCluster: boolean;
-  /** The target stays this far behind. */
+  /** How far the target is deliberately kept behind the source. */
   delayMs: number;
   /** How often to look for new backups where there is no event stream. */
   pollMs: number;

@@ -108,8 +108,8 @@ export class Mirror implements Disposable {
   }
 
   /**
-   * Brings the target to a state of the repository, earlier or later than its own. Returns false when it was there already.
-   * In place of the newest state, it carries out a promotion that was ordered.
+   * Brings the target to an earlier or later state of the repository. Returns false if the target already has that state. If the newest
+   * state is wanted and a promotion was requested, it carries out the promotion instead.
    * @throws EtcdOpsError USAGE when the mirror is paused and the newest state is wanted.
    */
   async bringTo(restoreTo: RestoreTarget, { allowOlder = false } = {}): Promise<boolean> {
@@ -127,7 +127,7 @@ export class Mirror implements Disposable {
     await this.#backups!.moveTo(point);
     await this.#resync.judge(this.#target.checkpointRevision);
     this.#resync.noteLostLeases();
-    // Keys were lost or changed by others meanwhile. The next run would look only at later changes.
+    // Keys were lost or changed by other clients in the meantime. They are resynced now, because the next run checks only later changes.
     if (this.#resync.isDue) await this.#backups!.moveTo(point);
     return true;
   }
@@ -176,7 +176,7 @@ export class Mirror implements Disposable {
     }
   }
 
-  /** One step of `run`: what to do depends on checkpoint and orders. */
+  /** Runs one iteration of `run`. The checkpoint and the user's commands determine what it does. */
   async #step(): Promise<'promoted' | 'wait' | 'again'> {
     const { orders, checkpoint } = this.#target;
     const { metrics, delayMs, clock, signal, heartbeat } = this.#options;
@@ -185,7 +185,7 @@ export class Mirror implements Disposable {
     if (orders.promotedMs !== undefined) return 'promoted';
     const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
     const hasEnded = position !== undefined && hasReachedEnd(orders, position);
-    // At the ordered end, clients may have moved to the target already.
+    // Once the requested promotion point is reached, clients may already be writing to the target.
     if (!hasEnded) await this.#resync.judge();
     if (!hasEnded && (await this.#boundSkips())) return 'again';
     metrics.state(orders.paused === true ? 'paused' : 'following');
@@ -199,7 +199,7 @@ export class Mirror implements Disposable {
     if (position !== undefined && this.#backups && mustUndoPart(orders, position)) this.#resync.isDue = true;
     const mustWait = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(monotonicMs(clock)));
     if (position !== undefined && mustWait) return await this.#compareAgain(position);
-    // Needs neither NATS nor the repository: the source may be lost.
+    // The promotion needs neither NATS nor the repository, because the source may be lost.
     if (hasEnded) return await this.#promote();
     const origin = delayMs === 0 || orders.promoteAt !== undefined ? await this.#origin() : undefined;
     if (position !== undefined && origin !== undefined && !endsOnLaterTimeline(orders, position)) {
@@ -218,8 +218,8 @@ export class Mirror implements Disposable {
   }
 
   /**
-   * Limits each order to skip deletions to the source's current revision, because watch events carry no time. Returns whether orders
-   * changed.
+   * Limits each request to skip deletions to the source's current revision, because watch events carry no time. Returns whether any request
+   * was changed.
    */
   async #boundSkips(): Promise<boolean> {
     const { live } = this.#options;
@@ -263,7 +263,7 @@ export class Mirror implements Disposable {
     if (checkpoint === undefined || checkpoint.copying === true) return;
     noteReached(this.#target, this.#options.metrics);
     const { version: _, writer: __, changedKey, part, ...rest } = checkpoint;
-    // A watch does not number the rows of a revision like the event stream, so a half written one begins again.
+    // A watch numbers the rows of a revision differently from the event stream, so a half-written revision is written again from its start.
     const mustRepeat = part !== undefined && this.#options.live !== undefined;
     const { leases } = this.#options;
     const isOtherMode = this.#hasOtherLeaseMode;
@@ -308,7 +308,8 @@ export class Mirror implements Disposable {
 
   async #promote(): Promise<'promoted' | 'again'> {
     const { clock, logger, metrics } = this.#options;
-    // Renews every lease: from now on their clients have the whole TTL. Keys of a lost one are written again first.
+    // Renews every lease, so that their clients get the whole TTL after the promotion. The keys of an expired lease are written again
+    // first.
     if (await this.#leases.checkLost()) return 'again';
     if ((await this.#leases.moveRegranted(this.#target)) === 'changed') throw new OrdersChanged();
     if ((await this.#target.order({ ...this.#target.orders, promotedMs: clock.now() })) === 'changed') {
@@ -341,7 +342,7 @@ export class Mirror implements Disposable {
     for (const { key, value } of changes) this.#survey.see(key, value);
   }
 
-  /** Returns early when there are new orders. */
+  /** Waits, and returns early when the user has given a new command. */
   async #waitForOrders(): Promise<void> {
     const { clock, signal, pollMs } = this.#options;
     for (let waitedMs = 0; waitedMs < pollMs; waitedMs += ORDERS_POLL_MS) {
@@ -355,7 +356,7 @@ function isWhole({ copying, part }: Checkpoint): boolean {
   return copying !== true && part === undefined;
 }
 
-/** Failures of NATS and of the store that end by themselves. */
+/** Returns whether an error is a temporary failure of NATS or of the store. */
 function isOutage(error: unknown): boolean {
   return isEtcdOpsError(error) && (error.retriable || error.code === 'BUS_FAILED');
 }

@@ -29,9 +29,9 @@ export interface PlannedTransaction {
 }
 
 /**
- * Plans the next transaction at the target: as many whole revisions of the queue as fit. A key is never written twice in it, because etcd
- * refuses that, and because the target's history would lack a version. Only a revision above the limits is split; its parts follow one
- * another, and `position` says how much of it is done.
+ * Plans the next transaction at the target, with as many whole revisions from the queue as fit. A key is never written twice in one
+ * transaction, because etcd rejects that, and because a version would be missing from the target's history. Only a revision that exceeds
+ * the limits is split into consecutive parts, and `position` says how much of it is done.
  * @returns undefined when the queue has nothing new.
  */
 export function planTransaction(

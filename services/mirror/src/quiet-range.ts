@@ -14,7 +14,7 @@ export class QuietRange {
   #answers: SourceRevision[] = [];
   #confirmed = 0;
 
-  /** Whether nothing seems to be on its way: two answers came without an event between them. */
+  /** Whether no event seems to be in flight, because two progress notifications arrived without an event between them. */
   get isQuiet(): boolean {
     return this.#answers.length > 1;
   }
@@ -25,7 +25,7 @@ export class QuietRange {
     return revision > this.#confirmed;
   }
 
-  /** Notes an answer. Returns a revision without changes once the range is known to be unchanged up to it. */
+  /** Records a progress notification. Returns an empty revision once the range is known to be unchanged up to that revision. */
   answer(head: number, nowMs: number): SourceRevision | undefined {
     // Answers that queued up behind a paused watch arrive together, and count as one.
     if (Math.abs(nowMs - (this.#answers.at(-1)?.observedMs ?? -Infinity)) < PROGRESS_MS / 2) return undefined;

@@ -17,7 +17,7 @@ export interface RangeGuardOptions {
   keys: EtcdKeys;
   mapping: KeyMapping;
   foreignWrites: 'refuse' | 'overwrite' | 'report';
-  /** Whether leases of the mirror ran out: etcd deletes their keys, which looks like a write of another client. */
+  /** Returns whether leases of the mirror have expired. etcd then deletes their keys, which looks like a write by another client. */
   hasLostLeases: () => Promise<boolean>;
   clock: Clock;
   logger: Logger;
@@ -34,7 +34,7 @@ export class RangeGuard implements Disposable {
   readonly #target: MirrorTarget;
   #foreign: ForeignWrites | undefined;
   #isTakenOver = false;
-  /** `--replace` holds for what other clients wrote until the copy begins. */
+  /** Whether `--replace` is in effect. It covers what other clients wrote before the copy begins. */
   #isReplacing = false;
 
   constructor(target: MirrorTarget, options: RangeGuardOptions) {
@@ -74,16 +74,16 @@ export class RangeGuard implements Disposable {
   }
 
   /**
-   * Reads checkpoint and orders again. What another run of this mirror wrote up to its checkpoint is its own, so the range is watched from
-   * there on. Returns `changed` when the range has to be compared.
-   * @throws EtcdOpsError MIRROR_RANGE_CHANGED when that run found a write of another client, or the checkpoint is gone.
+   * Reads the checkpoint and the user's commands again. Writes by another process of the same mirror, up to its checkpoint, count as the
+   * mirror's own, so the watch restarts from there. Returns `changed` if the range must be resynced.
+   * @throws EtcdOpsError MIRROR_RANGE_CHANGED when that process found a write by another client, or the checkpoint is missing.
    */
   async reload(): Promise<'equal' | 'changed'> {
     const before = this.#target.checkpointRevision;
     const head = await this.#target.load();
     const { checkpoint, checkpointRevision, isOwn } = this.#target;
     if (checkpoint === undefined && before > 0) throw checkpointGone();
-    // An older checkpoint of this process is that of a target that was restored.
+    // If this process finds one of its own older checkpoints, the target was restored.
     const isKnown = checkpointRevision === before || (isOwn && checkpointRevision > before);
     if (checkpoint === undefined || isKnown) return 'equal';
     this.#isTakenOver = true;
@@ -121,7 +121,7 @@ export class RangeGuard implements Disposable {
     await this.#foreign?.reach(revision, isPatient ? PAST_WAIT_MS : FOREIGN_WAIT_MS);
     const found = this.#foreign?.take() ?? [];
     if (found.length === 0) return 'equal';
-    // Lost leases explain deletions, and can be why a comparison is due.
+    // Expired leases explain deletions. If a resync is already due, expired leases may be the reason.
     const hasLost = isDue || (await this.#options.hasLostLeases());
     const [first, ...more] = hasLost ? found.filter(({ isDeletion }) => !isDeletion) : found;
     if (first === undefined) return 'changed';

@@ -20,7 +20,7 @@ export interface CopiedOnto {
   /** The client of the target cluster. */
   keys: EtcdKeys;
   target: MirrorTarget;
-  /** An operator knows that source and target are two clusters. */
+  /** The user has confirmed that source and target are different clusters. */
   isOtherCluster: boolean;
 }
 
@@ -37,14 +37,15 @@ export async function refuseSource(state: SourceState, opened: ReadableState, on
   // A checkpoint shows that the first copy has passed this check.
   if (target.checkpoint !== undefined || isOtherCluster || !(await mayBeSource(state, opened, onto))) return;
   throw new EtcdOpsError('MIRROR_ONTO_SOURCE', {
-    message: `The target has keys that were created at the same revisions as those of ${cluster}: it can be the source itself, which would lose what it wrote since`,
+    message: `The target has keys that were created at the same revisions as those of ${cluster}, so it may be the source itself. Copying would then delete the source's newer writes`,
     facts: { key: keyText(mapping.toPrefix) },
   });
 }
 
 /**
- * Whether a target can be the cluster that a state was read from. Cluster IDs do not tell: clusters that were started with the same flags
- * share one, and a restored cluster has another. But only a common history gives the same keys the same create revisions.
+ * Returns whether the target may be the cluster from which a state was read. Cluster IDs are not reliable for this: clusters that were
+ * started with the same flags have the same ID, and a restored cluster has a new one. Instead, it compares create revisions, which match
+ * only if the clusters share a history.
  */
 async function mayBeSource(
   { clusterId, revision }: SourceState,
@@ -55,7 +56,7 @@ async function mayBeSource(
   let compared = 0;
   let equal = 0;
   for (const targetKey of found) {
-    // The source did not have it yet.
+    // The key was created after the revision of the source's state, so it cannot be compared.
     if (targetKey.createRevision > revision) continue;
     const answer = await unlessDenied(async () => [await opened.get(targetKey.key)]);
     if (answer === undefined) continue;
@@ -82,7 +83,7 @@ async function firstNames(keys: EtcdKeys, prefix: Buffer): Promise<FoundKey[]> {
   return [];
 }
 
-/** Returns undefined when the user has no right to read it. */
+/** Runs a read, and returns undefined if the etcd user has no permission for it. */
 export async function unlessDenied<Result>(read: () => Promise<Result>): Promise<Result | undefined> {
   try {
     return await read();
@@ -101,7 +102,7 @@ export function selfMirrorError({ toPrefix }: KeyMapping): EtcdOpsError {
     },
     facts: { key: keyText(toPrefix) },
     remedy: {
-      en: 'Check --endpoints and --to-endpoints, or name a --to-prefix that does not overlap with --prefix.',
+      en: 'Check --endpoints and --to-endpoints, or choose a --to-prefix that does not overlap with --prefix.',
       zh: '请检查 --endpoints 与 --to-endpoints，或指定与 --prefix 不重叠的 --to-prefix。',
     },
   });

@@ -25,7 +25,7 @@ export interface RepositoryFollowerOptions extends CopyWholeOptions {
   ttls: SourceTtls;
   newWriter: () => RevisionWriter;
   mapping: KeyMapping;
-  /** The target stays this far behind. */
+  /** How far the target is deliberately kept behind the source. */
   delayMs: number;
   clock: Clock;
   signal: AbortSignal;
@@ -75,7 +75,7 @@ export class RepositoryFollower {
       const { timeline, revision } = point.plan;
       if (timeline < checkpoint.source.timeline) return false;
       if (timeline === checkpoint.source.timeline && revision <= checkpoint.revision) {
-        // Without a delay, the event stream is missing, and may have more.
+        // Without a delay, the mirror reads backups only because the event stream is unavailable, so the source may have newer changes.
         if (delayMs > 0) metrics.reached(clock.now() - delayMs);
         return false;
       }
@@ -114,7 +114,7 @@ export class RepositoryFollower {
       if (bytes <= REPLAY_BYTES_MAX || this.#hasSkips(checkpoint!)) return await this.#replay(changes);
       return await this.#copy(point, 'deltas-too-large');
     }
-    // A copy would include what is to be skipped, so it ends just before that.
+    // A copy would include the changes that must be skipped, so it stops just before the first of them.
     const before = await this.#beforeFirstSkip(point);
     const rest = before && changesAfter(before.plan.revision);
     await this.#copy(rest === undefined ? point : before!, 'deltas-missing');

@@ -43,7 +43,7 @@ export interface ReplayOptions {
   from: number;
   to: number;
   mapping: KeyMapping;
-  /** The etcd that is written to. If the changes hold its own checkpoint, they come from its backups, and are refused. */
+  /** The target. If the changes contain its own checkpoint, they come from the target's own backups, and are rejected. */
   target: Pick<MirrorTarget, 'isOwnCheckpoint'>;
   signal: AbortSignal;
 }

@@ -14,7 +14,7 @@ import type { SourceRevision } from './source-revision.ts';
 
 /** Memory for changes that wait for their transaction. */
 const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
-/** Revisions without mirrored keys move the checkpoint this often. */
+/** How often the checkpoint is advanced over revisions that change no mirrored key. */
 const EMPTY_STEP_MS = 1_000;
 
 export interface RevisionWriterOptions {
@@ -89,7 +89,7 @@ export class RevisionWriter {
   /** Makes one transaction; `idle`: there was nothing to do. With `isLast`, the checkpoint also moves over revisions without mirrored keys. */
   async step({ isLast = false } = {}): Promise<'done' | 'idle' | 'changed'> {
     const { target, leases, clock, ttlOf, onPlanned, onWritten } = this.#options;
-    // The event that named a new TTL is not read again once the checkpoint has passed it.
+    // Keys are moved first, because the event with a new TTL is not read again once the checkpoint has passed it.
     while (leases.mustMove) if ((await leases.moveRegranted(target)) === 'changed') return 'changed';
     const checkpoint = target.checkpoint!;
     const { revision, part = 0 } = checkpoint;
@@ -99,7 +99,8 @@ export class RevisionWriter {
       return 'idle';
     }
     if (plan.changes.length === 0 && !isLast && monotonicMs(clock) - this.#writtenMs < EMPTY_STEP_MS) return 'idle';
-    // The next use of a lease that ran out replaces its record, which tells the next process why keys are missing.
+    // The checkpoint must demand a resync first. The next use of an expired lease replaces its record, which is the only other sign that
+    // keys are missing.
     if (leases.hasLost && checkpoint.mustCompare !== true) {
       return (await target.advance([], { ...checkpoint, mustCompare: true })) === 'changed' ? 'changed' : 'done';
     }

@@ -9,7 +9,7 @@ type Comparison = Pick<Parameters<typeof comparePages>[0], 'moment' | 'keys' | '
  * the source has changed them since.
  */
 export class SkippedChanges {
-  /** Maps each key to a digest of its value at the source, or to '' if the source lacked it. */
+  /** Maps each key to a digest of its value at the source, or to '' if the source did not have the key. */
   readonly #values = new Map<string, string>();
 
   static async find(comparison: Comparison): Promise<SkippedChanges> {

@@ -69,7 +69,7 @@ export class RevisionReader {
     const pair = scanKeyValue(
       block.data.subarray(start + REVISION_KEY_BYTES + (isDeletion ? 1 : 0), block.offsets[row + 1]),
     );
-    // Also where the key is mirrored: below another prefix it is no longer a reserved one.
+    // The check also covers mirrored keys, because the checkpoint key is no longer a reserved key once it is copied below another prefix.
     if (this.#target !== undefined && isReserved(pair.key) && this.#target.isOwnCheckpoint(pair.key, pair.value)) {
       throw selfMirrorError(this.#mapping);
     }

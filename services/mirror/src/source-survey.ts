@@ -9,7 +9,7 @@ import type { Logger } from '@etcd-ops/service-kit';
 const BOUND_TO_KEY = /^k8s:enc:(aesgcm|kms:v[12]):/;
 const OF_KUBERNETES = /^(?:k8s|\{"(?:apiVersion|kind)"|\xd9\xd9\xf7)/;
 const HEAD_BYTES = 16;
-/** A source without a Kubernetes object among so many keys is not read to its end before the copy. */
+/** The check before the first copy stops after this many keys if none of them is a Kubernetes object. */
 const OTHER_KEYS_MAX = 1_000;
 
 /** Warns if a mirror's prefix matches no key, or if `--to-prefix` would make values that Kubernetes encrypted unreadable. */

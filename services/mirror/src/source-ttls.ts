@@ -5,7 +5,9 @@ import type { Logger } from '@etcd-ops/service-kit';
 /** How long changes wait for the watcher to publish the TTL of a new lease. If the TTL comes later, the keys move to another lease. */
 const TTL_WAIT_MS = 500;
 const TTL_POLL_MS = 5;
-/** Number of known TTLs, more than the deltas of one replay have; the oldest are dropped. About 100 MB. */
+/**
+ * Maximum number of cached TTLs, which take about 100 MB. It is more than the deltas of one replay contain. The oldest entries are dropped.
+ */
 const TTLS_MAX = 1_000_000;
 
 export interface SourceTtlsOptions {
@@ -45,8 +47,8 @@ export class SourceTtls {
   }
 
   /**
-   * Asks the running source again. It may have granted an ID anew, or the lease was gone when its first key arrived. Without an answer,
-   * nothing changes.
+   * Reads a lease's TTL from the running source again. The source may have reused the ID, or the lease may have ended before its first key
+   * arrived. If the source does not respond, nothing changes.
    */
   async check(lease: bigint): Promise<void> {
     const { live, onLearned } = this.#options;

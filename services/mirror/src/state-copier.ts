@@ -23,7 +23,7 @@ import { SkippedChanges } from './skipped-changes.ts';
 export class OrdersChanged extends EtcdOpsError {
   constructor() {
     super('MIRROR_RANGE_OCCUPIED', {
-      message: 'Another process writes to the target for the same mirror, or gave it new orders',
+      message: 'Another process is running the same mirror, or has changed its state with a command such as pause',
       remedy: {
         en: 'See `etcd-ops mirror status`. Let only one process run each mirror; the next run continues this one.',
         zh: '请查看 `etcd-ops mirror status`。每个镜像只应由一个进程运行；下次运行会从这里继续。',
@@ -43,7 +43,7 @@ export interface StateCopierOptions {
   leases: MirrorLeases;
   leaseMode: 'keep' | 'none';
   leaseUnknownTtlSeconds: number;
-  /** An operator knows that source and target are two clusters. */
+  /** The user has confirmed that source and target are different clusters. */
   isOtherCluster: boolean;
   signal: AbortSignal;
   /** Called just before the first write, which can be minutes after the last check of the target. Throws to refuse the copy. */
@@ -104,7 +104,7 @@ export class StateCopier {
       write: async (batch) => await this.#write(batch, opened, pace),
     });
     const finished: NewCheckpoint = { ...next, ...(repair === undefined ? {} : { repaired: repair }) };
-    // Keys of leases that ran out during the copy are missing again.
+    // The keys of leases that expired during the copy are missing again, so another resync is due.
     const last: NewCheckpoint = leases.hasLost ? { ...finished, mustCompare: true } : finished;
     if ((await target.advance([], last)) !== 'done') throw new OrdersChanged();
     return written;
@@ -122,7 +122,7 @@ export class StateCopier {
     if (source === undefined || source.timeline !== timeline || source.clusterId === clusterId) return;
     throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
       message: {
-        en: `The target mirrors the cluster ${source.clusterId}, and the source is ${clusterId}`,
+        en: `The target mirrors the cluster ${source.clusterId}, but the source is the cluster ${clusterId}`,
         zh: `目标镜像的是集群 ${source.clusterId}，而源是 ${clusterId}`,
       },
       facts: { key: keyText(this.#options.mapping.toPrefix) },
@@ -134,7 +134,8 @@ export class StateCopier {
   }
 
   /**
-   * Returns whether the target is at a state other than this one. The backup of its current state may lack a TTL that was learned later.
+   * Returns whether the target is at a different state than the given one. The backup of its current state may be missing a TTL that was
+   * learned later.
    */
   #isAtOtherState({ timeline, revision }: SourceState): boolean {
     const known = this.#options.target.checkpoint;
@@ -163,8 +164,8 @@ export class StateCopier {
   }
 
   /**
-   * Refuses to copy a cluster into its own range: the source then has the checkpoint that was just written. `before`: the one that it
-   * replaced.
+   * Rejects copying a cluster into its own range, which is detected when the source has the checkpoint that was just written to the target.
+   * `before` is the previous checkpoint.
    */
   async #refuseSelfMirror(opened: ReadableState, before: Checkpoint | undefined): Promise<void> {
     const { name, keys, target, mapping, signal } = this.#options;
@@ -172,7 +173,7 @@ export class StateCopier {
     const key = checkpointKey(name);
     const found = await opened.get(key);
     if (found === undefined || !target.isOwnCheckpoint(key, found.value)) return;
-    // Left there, it would look like that of an allowed copy, which a run with backups continues.
+    // The checkpoint is removed. Otherwise a later run from backups would take it for an approved copy, and continue that copy.
     if (before === undefined) await retry(() => keys.write([], [{ key, value: undefined, lease: 0n }]), { signal });
     else await target.advance([], before);
     throw selfMirrorError(mapping);
@@ -194,7 +195,7 @@ export class StateCopier {
     if (outcome === 'changed') throw new OrdersChanged();
     if (outcome === 'no-lease') await leases.checkLost();
     else if (batch.length === 1) throw tooLarge(writes[0]!);
-    // The next batches of this copy are halved again; those of the next one begin smaller.
+    // Later batches of this copy are still split when they fail. The next copy starts with the lower limits.
     else this.#limits = { changes: Math.ceil(batch.length / 2), bytes: Math.ceil(this.#limits.bytes / 2) };
     const half = Math.ceil(batch.length / 2);
     await this.#write(batch.slice(0, half), state, pace);

@@ -13,7 +13,7 @@ export class WatchedRevisions {
     this.#mapping = mapping;
   }
 
-  /** Copies what it keeps. */
+  /** Adds one watch event. The bytes that are kept are copied, so the caller may reuse its buffer. */
   row(revision: number, isDeletion: boolean, value: ByteSlice, observedMs: number): void {
     let last = this.#gathered.at(-1);
     if (last?.revision !== revision) {

@@ -2,7 +2,7 @@ import { isEtcdOpsError, type KeyRange, type KeyVersion, type Moment } from '@et
 import type { EtcdKeys, FoundKey } from '@etcd-ops/etcd-client';
 import { type Pace, paced, watchedRange } from '@etcd-ops/etcd-client/mirror-records';
 
-/** How many keys are read at one revision. They are few enough that etcd does not compact it meanwhile. */
+/** How many keys are read at one revision. The number is small enough that etcd does not compact the revision during the read. */
 const KEYS_AT_ONCE = 50_000;
 
 export type ComparedState = Pick<Moment, 'range' | 'versions'> & AsyncDisposable;
@@ -16,9 +16,9 @@ export interface ComparedSource {
   ): Promise<object | undefined>;
   /** Opens a state that `find` has returned. The caller closes it. */
   open(point: object, signal: AbortSignal): Promise<ComparedState>;
-  /** Compares this many keys at one revision, and the next ones at a later one; default: all. */
+  /** How many keys are compared at one revision before the comparison moves to a later revision. Default: all keys. */
   keysAtOnce?: number;
-  /** Its states do not show when a key was deleted. */
+  /** Whether this source cannot show when a key was deleted. */
   hidesDeletions?: boolean;
 }
 
@@ -30,7 +30,7 @@ export class ComparedCluster implements ComparedSource {
   readonly #prefix: Buffer;
   readonly #pace: Omit<Pace, 'signal'>;
 
-  /** @param options `prefix` is that of the mirrored keys. The user may have no right to read others. */
+  /** @param options `prefix` is the prefix of the mirrored keys. The etcd user may have no permission to read other keys. */
   constructor(keys: EtcdKeys, { prefix, ...pace }: { prefix: Buffer } & Omit<Pace, 'signal'>) {
     this.#client = keys;
     this.#prefix = prefix;

@@ -28,7 +28,7 @@ export interface UnequalRange {
 const KEYS_A_RANGE = 1_000;
 
 export function digestOf(key: Buffer, value: Uint8Array, lease: bigint): KeyDigest {
-  // The key may be a part of a whole answer of etcd, which would stay in memory with it.
+  // The key is copied, because it may be a slice of a large etcd response, which would otherwise stay in memory.
   return { key: Buffer.from(key), value: hash('sha256', value, 'base64'), lease };
 }
 

@@ -47,22 +47,22 @@ export interface ScheduledComparisonOptions {
   signal: AbortSignal;
 }
 
-/** A mirror that has just started has other work; this is also the time until a failed comparison is repeated. */
+/** The delay before the first comparison after a start, and before a failed comparison is retried. */
 const PAUSE_MS = 60_000;
-/** A revision is in the backups after the next delta. */
+/** How long to wait for a revision to appear in the backups, which happens with the next delta. */
 const STORED_WAIT_MS = 15 * 60_000;
 const STORED_POLL_MS = 1_000;
 const STORED_POLL_MS_MAX = 30_000;
 /** Longer keys are cut in the record. */
 const NAME_LENGTH_MAX = 500;
 
-/** Revisions of both sides that have the same contents. */
+/** A revision of the source and a revision of the target that should have the same contents. */
 interface MatchingRevisions {
   checkpoint: Checkpoint;
   targetRevision: number;
   /** How `source` names the state. */
   point: object;
-  /** Leases of the target by those of the source. */
+  /** Maps each lease id of the source to its lease id at the target. */
   leases: ReadonlyMap<bigint, bigint>;
   skips: readonly Skip[];
 }
@@ -75,7 +75,7 @@ type Found = Pick<Compared, 'keys' | 'differences' | 'named'>;
  */
 export class ScheduledComparison {
   readonly #options: ScheduledComparisonOptions;
-  /** Whether the log says why there is no comparison. */
+  /** Whether the reason for a postponed comparison was already logged. */
   #hasWarnedOfWait = false;
 
   constructor(options: ScheduledComparisonOptions) {
@@ -186,7 +186,7 @@ export class ScheduledComparison {
     /** The first key that is left to a later revision. */
     let rest: Buffer | undefined;
     const hashes = await (async () => {
-      // Closed before the target is read, which takes long: an open one can keep gigabytes on the disk.
+      // The source state is closed before the slow read of the target, because an open state can use gigabytes of disk space.
       await using moment = await open();
       const digests = this.#digestsOfSource(moment, { from, end: undefined }, pair);
       return await hashRanges(firstOf(digests, source.keysAtOnce, (next) => void (rest = next)));
@@ -302,7 +302,7 @@ function compactedTooSoon(): EtcdOpsError {
       zh: '目标压缩历史的速度快于比较读取的速度',
     },
     remedy: {
-      en: 'Compact it less often, or compare now and then with `etcd-ops mirror compare`.',
+      en: 'Compact the target less often, or compare manually from time to time with `etcd-ops mirror compare`.',
       zh: '请降低其压缩频率，或不时用 `etcd-ops mirror compare` 比较。',
     },
   });
