@@ -1,6 +1,9 @@
 const ACCIDENT_SUFFIX = '-all';
 
-/** Returns the id of the accident that a deletion is a part of. It can be printed before the later parts have happened. */
+/**
+ * Returns the id of the accident (a quick series of deletions) that a deletion belongs to. The id is valid before the later deletions have
+ * happened.
+ */
 export function accidentId(deletionId: string): string {
   return deletionId + ACCIDENT_SUFFIX;
 }

@@ -30,9 +30,9 @@ import { RevisionTimes } from './revision-times.ts';
 import { planSegments, storedSegments, visitRows, type SegmentPlan, type SegmentReader } from './stored-segments.ts';
 
 export interface BackupHistoryOptions {
-  /** Default: the newest timeline with a full. */
+  /** The timeline to read. Default: the newest timeline with a full snapshot. */
   timeline?: number | undefined;
-  /** For fulls that the store does not have as plain local files; default: the system's temporary directory. */
+  /** The directory for full snapshots that are not plain local files. Default: the system's temporary directory. */
   scratchDir?: string | undefined;
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
@@ -82,7 +82,10 @@ export class BackupHistory implements AsyncDisposable {
     return stretchAt(this.lineage, revision).timeline.timeline;
   }
 
-  /** Newest first. Reading them may throw IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED. */
+  /**
+   * Returns the segments of the history, newest first. Reading them may throw IDENTITY_MISSING, DamagedObjectError, STORE_FAILED,
+   * CANCELLED.
+   */
   segments(): HistorySegment[] {
     const { identities, signal } = this.#options;
     const reader: SegmentReader = {
@@ -101,13 +104,13 @@ export class BackupHistory implements AsyncDisposable {
     return await times.of(revision);
   }
 
-  /** Returns the key of the object that has a revision. */
+  /** Returns the key of the stored object that contains a revision. */
   objectKeyOf(revision: Revision): string {
     const { full, deltas } = this.#plans.find(({ after }) => after < revision) ?? this.#plans.at(-1)!;
     return (deltas.find(({ last }) => last >= revision) ?? full).key;
   }
 
-  /** Returns the prefixes below which API servers keep their objects, as the newest full shows them. */
+  /** Returns the prefixes below which API servers keep their objects, as found in the newest full snapshot. */
   async registries(): Promise<string[]> {
     const full = this.timeline.fulls.at(-1)!;
     const found = new Set<string>();
@@ -116,7 +119,7 @@ export class BackupHistory implements AsyncDisposable {
       const prefix = isTombstone || !key.includes('/namespaces/') ? undefined : NAMESPACE_KEY.exec(key)?.[1];
       if (prefix !== undefined && !found.has(prefix) && isStoredNamespace(put().value)) found.add(prefix);
     });
-    // Objects in a namespace called `namespaces` have such keys, too.
+    // Objects in a namespace called `namespaces` have keys of the same form, so nested prefixes are dropped.
     const all = [...found];
     return all.filter((prefix) => !all.some((outer) => prefix.startsWith(`${outer}/`) && outer !== ''));
   }

@@ -2,7 +2,7 @@ import type { Inventory, ObjectStore } from '@etcd-ops/core';
 import type { BeforeDelete, BeforeDeleteOptions, WantedDeletion } from './deletion-types.ts';
 
 /**
- * Finds the restore point before the newest deletion, as `findDeletions` defines it; undefined when none is asked for.
+ * Finds the restore point before the newest deletion, as `findDeletions` defines it. Returns undefined if no deletion was requested.
  * @throws EtcdOpsError REVISION_NOT_RESTORABLE when no such deletion was captured.
  */
 export async function findBeforeDelete(
@@ -12,7 +12,7 @@ export async function findBeforeDelete(
   options: BeforeDeleteOptions = {},
 ): Promise<BeforeDelete | undefined> {
   if ((wanted.key ?? wanted.prefix ?? wanted.namespace ?? wanted.objects) === undefined) return undefined;
-  // The search needs the table of all kinds, which other restores do not load.
+  // The search is loaded on demand, because it needs the table of all Kubernetes kinds, which other restores do not.
   const { findRestorePoint } = await import('./restore-point.ts');
   return await findRestorePoint(store, inventory, wanted, options);
 }

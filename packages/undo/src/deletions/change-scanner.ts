@@ -24,18 +24,21 @@ import { readObjectLife } from './object-life.ts';
 import { QueueFolders } from './queue-folders.ts';
 import { timeAmong } from './revision-times.ts';
 
-/** Tags of mvccpb.KeyValue. */
+/** The protobuf field tags of mvccpb.KeyValue. */
 const [VERSION, VALUE, LEASE] = [0x20, 0x2a, 0x30];
 /** The prefixes of API servers are learned from the first 64 objects, and then from every 64th. Their leases are written constantly. */
 const LEARN_INTERVAL = 64;
 const REMEMBERED_MAX = 500_000;
-/** Beyond `eventsMax`, tombstones are sampled. The sampling interval doubles after this many samples. */
+/** Beyond `eventsMax`, only a sample of the tombstones is kept. The sampling interval doubles after this many samples. */
 const SAMPLES_A_STEP = 512;
 
 export interface ScannerOptions {
-  /** Keeps earlier writes in memory, to know the lease or the owners of a deleted key. Costly: for callers that cannot ask the cluster. */
+  /**
+   * Keeps earlier writes in memory, to know the lease or the owners of a deleted key. This is costly, and meant for callers that cannot
+   * query the cluster.
+   */
   remembers: boolean;
-  /** Limits memory: of further tombstones, only a sample is kept, and those of namespaces and definitions. */
+  /** Limits memory. Beyond this number of events, only a sample of the tombstones is kept, and all tombstones of namespaces and CRDs. */
   eventsMax?: number;
   /** Puts the tombstones of work queues (folders with constant churn) in `queueTombstones` instead of `events`, up to twice `eventsMax`. */
   setsQueuesApart?: boolean;
@@ -49,7 +52,7 @@ export class ChangeScanner {
   readonly #registries = new KnownRegistries();
   readonly #key = new UserKey();
   readonly #hash = new KeyHash();
-  /** The last write of leased keys, and the first one of objects. */
+  /** The last write of each leased key, and the first write of each Kubernetes object. */
   readonly #remembered: Map<string, KeyEvent> | undefined;
   readonly #eventsMax: number;
   /** The objects whose deletionTimestamp, their *mark*, is already among the events. Their later writes are skipped. */
@@ -58,7 +61,7 @@ export class ChangeScanner {
   #events: KeyEvent[] = [];
   #queueTombstones: KeyEvent[] = [];
   #omitted = new Map<string, number>();
-  /** The newest tombstone of the sample, and how many were left out since. */
+  /** The newest sampled tombstone, and how many tombstones were skipped since. */
   #sample = { key: '', skipped: 0, skips: 0 };
   #creations = new DataView(new ArrayBuffer(0));
   #creationBytes = 0;
@@ -71,7 +74,7 @@ export class ChangeScanner {
     this.#remembered = remembers ? new Map() : undefined;
   }
 
-  /** Rows must ascend from call to call. */
+  /** Scans a range of rows. Their revisions must ascend from call to call. */
   add(block: RowBlock, fromRow: number, toRow: number): void {
     const { data, offsets } = block;
     const key = this.#key;
@@ -180,19 +183,22 @@ export class ChangeScanner {
     if (++this.#objects <= LEARN_INTERVAL || this.#objects % LEARN_INTERVAL === 0) {
       this.#registries.learn(this.#name(data));
     }
-    // Objects with leases are events and heartbeats.
+    // Kubernetes objects with leases are events and heartbeats, which need no further tracking.
     if (isLeased) return;
     if (isCreation) this.#addCreation(data, block.main(row));
     else isMarked ||= form !== 'encrypted' && namesReleaseRecord(data, this.#key.start, this.#key.end);
     if (form === 'encrypted') {
-      // An encrypted namespace or definition hides its deletionTimestamp, so each of its later writes may be the one.
+      // The deletionTimestamp of an encrypted namespace or CRD cannot be read, so any write after its creation may have set it.
       if (!isCreation && namesContainer(data, this.#key.start, this.#key.end)) this.#addMark(block, row, true);
     } else if (!isCreation && namesVolume(data, this.#key.start, this.#key.end)) this.#addVolumeWrite(block, row);
     else if (isMarked) this.#addMark(block, row, false);
     else if (isCreation && this.#remembered !== undefined) this.#remember(block, row, true);
   }
 
-  /** A write without a mark may cancel a deletion, or hand a claim to a stopping pod. Claims and volumes are seldom written. */
+  /**
+   * Records a write of a claim or volume, which is rare. Even without a deletionTimestamp, it may cancel a deletion or make a stopping pod
+   * the claim's owner.
+   */
   #addVolumeWrite(block: RowBlock, row: number): void {
     const write = writeOf(scanKeyValue(block.value(row)));
     if (write.lifecycle?.isBeingDeleted !== false) return this.#addMark(block, row, false);

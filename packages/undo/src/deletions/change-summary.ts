@@ -17,7 +17,7 @@ export interface KeyEvent {
   key: string;
   /** It is undefined for a tombstone. */
   write?: KeyWrite | undefined;
-  /** Size of the value of an encrypted namespace or definition. Not stored. */
+  /** The size of the value of an encrypted namespace or CRD. It is not written to the stored summary. */
   hiddenBytes?: number | undefined;
 }
 
@@ -34,11 +34,14 @@ export interface ChangeSummary {
   queueTombstones?: KeyEvent[] | undefined;
   /** When the revisions of tombstones and deletionTimestamps were seen. */
   times: Map<Revision, RevisionTime>;
-  /** The keys that were created, `CREATION_BYTES` each. */
+  /** The hashes of the keys that were created, in entries of `CREATION_BYTES`. */
   creations: Buffer;
   /** Prefixes below which API servers keep their objects. */
   registries: string[];
-  /** Beyond a scanner's limit: for a tombstone in `events`, the number of those after it that were left out. Such a summary is not stored. */
+  /**
+   * Set if the scanner exceeded its limit: for a tombstone in `events`, how many tombstones after it were omitted. Such a summary is not
+   * stored.
+   */
   omitted?: ReadonlyMap<string, number> | undefined;
 }
 

@@ -38,7 +38,7 @@ function objectTargets(
   const targetName = (object: ObjectLocation): string | undefined => {
     const { kind, plural, name } = object;
     const isOwnNamespace = namespaces !== undefined && kind === 'Namespace';
-    // The object of a namespace is selected only because its content needs it.
+    // The Namespace object is selected only because the objects in it need it.
     if (isOwnNamespace) return isWhole ? name : undefined;
     const namespace = namespaces === undefined ? [] : [object.namespace];
     return [...namespace, ...(isNamed && kinds !== undefined ? [plural] : []), ...(isNamed ? [name] : [])].join('/');

@@ -14,7 +14,7 @@ export interface DeletionScope {
   targetOf: (key: string) => string | undefined;
   /** The search ends when this many targets have a deletion. */
   targetCount: number;
-  /** Targets are keys or objects that were named one by one: whatever removed them last counts. */
+  /** Whether the targets were named one by one. Their last removal then counts, whatever caused it. */
   isNamed: boolean;
   /** Empty when no selected key can be a Kubernetes object. */
   registryPrefixes: readonly string[];
@@ -22,7 +22,7 @@ export interface DeletionScope {
   encryption?: EncryptionConfig | undefined;
 }
 
-/** A row of the history. It is valid only during the call that gets it. */
+/** A row of the history. It is valid only during the callback that receives it. */
 export interface HistoryRow {
   revision: Revision;
   key: string;
@@ -38,7 +38,7 @@ export interface HistorySegment {
   to: Revision;
   /** Visits the rows of these revisions, oldest first. */
   changes(range: KeyRange, visit: VisitRow): Promise<void>;
-  /** The same, preceded by earlier rows: at least the last one of each of `keys` that existed at `after`. */
+  /** Works like `changes`, but first visits earlier rows: at least the last row of each of `keys` that existed at `after`. */
   lives(range: KeyRange, keys: ReadonlySet<string>, visit: VisitRow): Promise<void>;
 }
 
@@ -49,7 +49,7 @@ export interface Removal {
   began: Revision;
   /** Undefined while the object waits for finalizers. */
   ended: Revision | undefined;
-  /** First and last write of this life before `began`; 0 when unknown. */
+  /** The revisions of the key's first and last write before `began`, or 0 if unknown. */
   created: Revision;
   written: Revision;
   lease: bigint;
@@ -61,45 +61,46 @@ export interface RemovedObject {
   /** Undefined for an encrypted value, which also hides its owners and its deletionTimestamp. */
   uid: string | undefined;
   ownerUids: readonly string[];
-  /** Controllers remove such objects all the time. */
+  /** Whether controllers routinely remove such objects. */
   isRoutine: boolean;
-  /** The Helm release that it is a part or a record of, as `<namespace>/<name>`. */
+  /** The Helm release that the object belongs to or is a record of, as `<namespace>/<name>`. */
   release?: string | undefined;
-  /** `helm uninstall` of any release may have removed it: it is a hook, or encrypted. */
+  /** Whether `helm uninstall` of any release may have removed the object, because it is a hook or is encrypted. */
   fitsAnyRelease?: boolean | undefined;
 }
 
 /** The time by which a revision had been reached. */
 export interface RevisionTime {
   ms: number;
-  /** False when the revision may be much older. */
+  /** Whether the time is close to the write. If not, the revision may be much older. */
   isClose: boolean;
   /** The earliest time at which the revision can have been written, if that is known. */
   earliestMs?: number;
 }
 
 /**
+ * The kinds of deletion:
  * - `transaction`: one transaction removed the keys.
- * - `series`: several, close together in time.
- * - `lease`: the keys went with their lease.
- * - `object`: Kubernetes deleted an object, with all that went because of it.
+ * - `series`: several transactions in quick succession removed the keys.
+ * - `lease`: the keys were removed when their lease ended.
+ * - `object`: Kubernetes deleted an object and everything that depended on it.
  */
 export const DELETION_KINDS = ['transaction', 'series', 'lease', 'object'] as const;
 
-/** What one command removed of a target. */
+/** The keys of one target that a single command deleted. */
 export interface Deletion {
   kind: (typeof DELETION_KINDS)[number];
-  /** The last revision before it began. */
+  /** The last revision before the deletion began. */
   revision: Revision;
-  /** The last revision that belongs to it so far. */
+  /** The last revision that belongs to the deletion so far. */
   lastRevision: Revision;
-  /** When it began. */
+  /** When the deletion began. */
   time: RevisionTime | undefined;
-  /** The key or object whose removal came first; it may be outside of the target, as a namespace is for its Secret. */
+  /** The key or object that was removed first. It may be outside of the target, such as the namespace of a selected Secret. */
   firstKey: string;
   /** The removed keys of the target. */
   members: DeletedKey[];
-  /** Objects outside of the scope that went because a member owned them. */
+  /** Objects outside of the selection that were deleted because one of `members` owned them. */
   dependents: DeletedKey[];
   /** Objects that may be dependents, too; see `hiddenDependents`. Only the newest deletion has them. */
   hiddenDependents?: DeletedKey[];
@@ -109,29 +110,29 @@ export interface Deletion {
 
 export interface DeletedKey {
   key: string;
-  /** The revision that has its last value: that of the deletion, unless the key was written while the deletion was under way. */
+  /** The revision with the key's last value. That is the deletion's `revision`, unless the key was written during the deletion. */
   revision: Revision;
 }
 
 /** The deletions of one target. */
 export interface TargetDeletions {
   newest: Deletion;
-  /** Some of those before it, newest first. */
+  /** Some of the deletions before the newest one, newest first. */
   earlier: Deletion[];
-  /** Number of keys that went with their leases after the newest deletion. */
+  /** The number of keys whose leases expired after the newest deletion. */
   expiredSince: number;
 }
 
 /** The deletion that a restore is to undo. */
 export interface BeforeDelete {
-  /** What was asked for; none of them for other selections of objects. */
+  /** `key`, `prefix` and `namespace` repeat the request. All are absent for other selections of objects. */
   key?: string;
   prefix?: string;
   namespace?: string;
   timeline: number;
   /** The revision to restore: the last one before the deletion began. */
   revision: Revision;
-  /** The object that contains the start of the deletion. */
+  /** The key of the stored backup object that contains the start of the deletion. */
   objectKey: string;
   /** For a key: a later revision that created it again. */
   recreatedAt?: Revision;

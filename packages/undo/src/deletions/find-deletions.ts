@@ -20,7 +20,7 @@ const EARLIER_MAX = 3;
 const LEASE_CHECKS_MAX = 200;
 
 export interface FindOptions {
-  /** What the live cluster has done since the newest backup. */
+  /** The changes in the live cluster since the newest backup. */
   later?: HistorySegment | undefined;
   /** Asks the live cluster whether a lease still exists. If it does, its keys were deleted and did not expire. */
   isLeaseLive?: ((lease: bigint) => Promise<boolean>) | undefined;
@@ -52,7 +52,7 @@ export async function findDeletions(
     scope,
     timeOf: async (revision) => {
       if (later === undefined || revision <= later.after) return await history.timeOf(revision);
-      // All that is known of the live cluster's revisions is that they followed the backups.
+      // The live cluster's revisions have no recorded times, and are only known to be newer than the backups.
       return { ms: Infinity, isClose: false, earliestMs: (await history.timeOf(later.after))?.earliestMs ?? 0 };
     },
     isLeaseLive: cacheLeaseChecks(isLeaseLive),
@@ -102,7 +102,7 @@ interface Grouping {
 }
 
 interface TargetSearch extends TargetDeletions {
-  /** Only leases and controllers removed keys so far. */
+  /** Whether all removals so far were caused by leases or controllers. */
   isRoutine: boolean;
   /** The key of the root cause, which is followed into older segments, because its deletionTimestamp may have been set there. */
   openCause: string | undefined;
@@ -122,7 +122,8 @@ async function groupByTarget(removals: readonly Removal[], grouping: Grouping): 
     if (target !== undefined) append(byTarget, target, caused);
     else {
       others.push(caused);
-      // A Helm release's record is a Secret. Its objects are no dependents, or selecting Secrets would also select workloads.
+      // A Helm release's record is a Secret. The release's objects do not count as its dependents, because selecting Secrets would then
+      // also select workloads.
       for (const cause of chain) if (!isReleaseRecord(cause)) append(dependents, cause, removal);
     }
   }
@@ -155,7 +156,8 @@ async function buildDeletions(
   for (let next = 0; next < batches.length && deletions.length <= EARLIER_MAX;) {
     const builder = new DeletionBuilder(batches[next++]!, timeOf);
     while (next < batches.length && (await builder.tryPrepend(batches[next]!))) next++;
-    // A loop over keys may have begun with leased ones, which look expired. They are added if they came just before the rest.
+    // A script that deletes keys in a loop may have begun with leased keys, which look as if they had expired. They are included if they
+    // were removed just before the rest.
     const [from, to] = [batches[next]?.revision ?? 0, builder.first.revision];
     for (const batch of isRoutine ? [] : between(expired, from, to)) if (!(await builder.tryPrepend(batch))) break;
     deletions.push(await builder.finish(dependentsOf));
@@ -170,7 +172,7 @@ function between(batches: readonly DeletionBatch[], after: Revision, before: Rev
   return batches.filter(({ revision }) => after < revision && revision < before);
 }
 
-/** Asks about each lease at most once. A lease that is not asked about counts as expired. */
+/** Caches the check of each lease. A lease that is not checked counts as expired. */
 function cacheLeaseChecks(isLeaseLive: FindOptions['isLeaseLive']): Grouping['isLeaseLive'] {
   const known = new Map<bigint, boolean>();
   return async (lease) => {

@@ -5,11 +5,11 @@ import { isCleanedUp } from './read-removals.ts';
 import { isReleaseRecord } from './removal-causes.ts';
 import { closeMs } from './revision-times.ts';
 
-/** Deletions belong to one accident if each begins within this time after the end of one before it. */
+/** Deletions belong to one accident if each begins within this time after the end of an earlier one. */
 export const ACCIDENT_GAP_MS = 10_000;
-/** Maximum duration of an accident, so that a cluster that never stops deleting does not make one accident of a whole day. */
+/** Maximum duration of an accident, so that continuous deletions in a cluster are not grouped into one accident that lasts all day. */
 export const ACCIDENT_REACH_MS = 10 * 60_000;
-/** The deletions of a queue follow each other within this time. */
+/** The maximum time between two deletions that count as the work of a queue. */
 const QUEUE_GAP_MS = 60_000;
 
 /** The deletions that followed each other closely, oldest first. */
@@ -48,7 +48,9 @@ export function scopeOfDeletion({ removals }: ListedDeletion): string {
   return OPENSHIFT_PREFIXES.includes(registry) ? OPENSHIFT_PREFIXES[0]! : registry;
 }
 
-/** Returns the parts as one deletion, which began with the first. Of a key that went twice, the later removal counts. */
+/**
+ * Merges the parts of an accident into one deletion that begins with the first part. If a key was removed twice, the later removal counts.
+ */
 export function joinParts(parts: AccidentParts): ListedDeletion {
   const [first] = parts;
   if (parts.length === 1) return first;
@@ -107,8 +109,8 @@ function isHousekeeping({ removals }: ListedDeletion): boolean {
 }
 
 /**
- * Returns the deletions of programs that keep creating and deleting plain keys, such as tasks and locks. Three deletions in a row show
- * that, where each removed what was created after the one before it.
+ * Returns the deletions made by programs that keep creating and deleting plain keys, such as tasks and locks. They are recognised by three
+ * deletions in a row, each of which removed keys that were created after the previous deletion.
  */
 function consumedFromQueues(deletions: readonly ListedDeletion[]): Set<ListedDeletion> {
   const consumed = new Set<ListedDeletion>();

@@ -31,7 +31,7 @@ export function groupIntoBatches(removals: readonly CausedRemoval[]): DeletionBa
   return batches;
 }
 
-/** Returns the lease whose end would have had this effect: etcd removes all keys of a lease in one transaction. */
+/** Returns the lease whose expiry could explain a batch. etcd removes all keys of a lease in one transaction. */
 export function endedLease({ removals }: DeletionBatch): bigint | undefined {
   const { lease } = removals[0]!.root;
   return lease !== 0n && removals.every(({ root }) => root.lease === lease && root.object === undefined)
@@ -82,7 +82,7 @@ export class DeletionBuilder {
     const members: DeletedKey[] = [];
     const dependents = new Map<string, DeletedKey>();
     let lastRevision = 0;
-    // Each key is restored from before its deletion began, without what controllers wrote while they finalized it.
+    // Each key is restored as it was before its deletion began, without the changes that controllers made during finalization.
     const deleted = ({ key, written }: Removal, root: Removal): DeletedKey => ({
       key,
       revision: written > revision ? root.began - 1 : revision,
@@ -113,7 +113,10 @@ export class DeletionBuilder {
     return rootCount(this.first) === 1 && this.first.removals[0]!.root.object !== undefined ? 'object' : 'transaction';
   }
 
-  /** A command removes what existed when it began, and each key once. */
+  /**
+   * Returns whether an earlier batch can belong to the same command. One command removes only keys that existed when it began, and each key
+   * only once.
+   */
   #mayPrepend({ revision, removals }: DeletionBatch): boolean {
     return this.#lastCreated <= revision && !removals.some(({ removal }) => this.#keys.has(removal.key));
   }
@@ -137,7 +140,10 @@ export class DeletionBuilder {
     }
   }
 
-  /** Decides without times. Two batches look like one loop if each has one root, they are close, and the keys were not edited meanwhile. */
+  /**
+   * Guesses without recorded times whether one command made two batches. It did if each has one root cause, their revisions are close, and
+   * the keys were not edited in between.
+   */
   #guess(earlier: DeletionBatch): boolean {
     this.#isGuessed = true;
     if (this.first.revision - earlier.revision > UNTIMED_GAP_REVISIONS) return false;

@@ -4,13 +4,14 @@ import type { HistoryRow, Removal } from './deletion-types.ts';
 import type { TimeOf } from './group-removals.ts';
 
 /**
- * The mark of a definition adds a time, a finalizer and the condition InstanceDeletionPending, about 320 bytes. The answer replaces that
- * condition by one that is 44 bytes shorter, and may add 62 to managedFields. The ranges allow for blocks of AES. Source:
- * k8s.io/apiextensions-apiserver, pkg/registry/customresourcedefinition/etcd.go.
+ * By how many bytes a CRD grows when it is marked for deletion. The mark adds a timestamp, a finalizer and the condition
+ * InstanceDeletionPending, about 320 bytes. The controller's next write replaces that condition with one that is 44 bytes shorter, and may
+ * add 62 bytes to managedFields. The ranges allow for AES block padding. Source: k8s.io/apiextensions-apiserver,
+ * pkg/registry/customresourcedefinition/etcd.go.
  */
 export const DEFINITION_MARK_BYTES = { min: 288, max: 352 };
 export const DEFINITION_ANSWER_BYTES = { min: -48, max: 32 };
-/** While resources hold a deletion up, the API server tries again and writes the status, at most 1,000 seconds apart. */
+/** While remaining resources block the deletion of a CRD, the API server retries and writes the status, at most 1,000 seconds apart. */
 const PAUSE_MS_MAX = 20 * 60_000;
 const FOLDER = `/${DEFINITIONS_PATH}/`;
 
@@ -19,7 +20,7 @@ const FOLDER = `/${DEFINITIONS_PATH}/`;
  * resources again if it were restored. A CRD that was removed directly in etcd has no mark, and keeps its last version.
  */
 export class HiddenDefinitions {
-  /** By key and revision: the sizes of the values, from all segments that were read. */
+  /** The size of each CRD's value by key and revision, from all segments that were read. */
   readonly #sizes = new Map<string, Map<Revision, number>>();
 
   note({ key, revision, isTombstone, put }: HistoryRow): void {
@@ -27,7 +28,10 @@ export class HiddenDefinitions {
     this.#sizes.set(key, (this.#sizes.get(key) ?? new Map<Revision, number>()).set(revision, put().value.length));
   }
 
-  /** Lets the removals of encrypted CRDs begin at their marks. Returns the keys of those whose marks may be in an older segment. */
+  /**
+   * Sets the start of each encrypted CRD's removal to the write that set its deletionTimestamp. Returns the keys of CRDs for which that
+   * write may be in an older segment.
+   */
   async reveal(removals: Iterable<Removal>, timeOf: TimeOf): Promise<string[]> {
     const open: string[] = [];
     for (const removal of removals) {
@@ -50,7 +54,7 @@ export class HiddenDefinitions {
       if (pauseMs > PAUSE_MS_MAX || revision === created) return undefined;
       const [growth, answer] = [bytes - (writes[index + 1]?.[1] ?? NaN), later.bytes - bytes];
       const isAnswered = answer >= DEFINITION_ANSWER_BYTES.min && answer <= DEFINITION_ANSWER_BYTES.max;
-      // A mark adds more if it is the first write since encryption was turned on, so it has no upper limit here.
+      // The growth has no upper limit here, because the first write after encryption was enabled adds more bytes.
       if (isAnswered && growth >= DEFINITION_MARK_BYTES.min) return revision;
       later = { revision, bytes };
     }

@@ -1,7 +1,7 @@
 import type { DeletedKey, Deletion, Removal } from './deletion-types.ts';
 import type { CausedRemoval, TimeOf } from './group-removals.ts';
 
-/** The garbage collector acts within seconds, but learns of a new kind only every 30 s. */
+/** How long the Kubernetes garbage collector may take. It acts within seconds, but discovers a new kind only every 30 s. */
 const COLLECTOR_MS = 60_000;
 
 /**

@@ -6,9 +6,9 @@ import type { DeletedKey, Deletion } from './deletion-types.ts';
 import type { TimeOf } from './group-removals.ts';
 import { DELETION_GAP_MS } from './revision-times.ts';
 
-/** Helm waits five minutes by default for each hook, and as long with `--wait`. */
+/** The longest expected `helm uninstall`. By default, Helm waits five minutes for each hook, and five minutes with `--wait`. */
 const UNINSTALL_MS_MAX = 15 * 60_000;
-/** Helm writes a record as pending, and then as deployed. */
+/** Helm writes a release record twice during an installation: as pending, and then as deployed. */
 const INSTALL_WRITES = 2;
 
 interface UninstallContext {
@@ -19,9 +19,9 @@ interface UninstallContext {
 }
 
 export interface HiddenUninstalls {
-  /** Records with the revision from before Helm marked them. */
+  /** The release records, each with its last revision before Helm set the status `uninstalling`. */
   older: DeletedKey[];
-  /** Records of which no version is known to be without the mark. */
+  /** The records for which every known version may have the status `uninstalling`. */
   doubtful: string[];
 }
 
@@ -76,7 +76,7 @@ async function findUnmarkedRevision(
     }
     if (pauseMs !== undefined && pauseMs > UNINSTALL_MS_MAX) return put.modRevision;
     if (await mayHaveHookAfter(put, record, context)) return undefined;
-    // Without a mark before it, the deletion may be the mere end of `helm uninstall --wait`.
+    // If no write marked the record just before its deletion, the deletion may be only the last step of a long `helm uninstall --wait`.
     return marks > 0 || isOfInstall ? put.modRevision : undefined;
   }
   return undefined;

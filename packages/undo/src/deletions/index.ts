@@ -1,20 +1,25 @@
 /**
- * Finds what was deleted, and groups it as its user would.
+ * Finds deleted keys in the backups, and groups them by the command or mistake that deleted them.
  *
  * Terms, from small to large:
- * - A removal is the end of one key. That of an object begins with its mark, the write that sets its deletionTimestamp.
- * - Its root is the removal that caused it: that of its namespace, definition, owner or Helm release (`removal-causes.ts`).
- * - A deletion is the roots of one area that followed each other within `DELETION_GAP_MS`, with all that they caused. It is routine if
- *   leases or controllers are behind it.
- * - An accident is the deletions of one API server that followed each other within `ACCIDENT_GAP_MS` (`group-accidents.ts`).
+ * - A *removal* is the deletion of one key. For a Kubernetes object, it begins with the *mark*: the write that sets its deletionTimestamp.
+ * - The *root* of a removal is the removal that caused it, such as the removal of its namespace, CRD, owner or Helm release
+ *   (`removal-causes.ts`).
+ * - A *deletion* consists of the roots in one namespace or folder that followed each other within `DELETION_GAP_MS`, and everything that
+ *   they caused. A deletion is *routine* if expired leases or controllers caused it.
+ * - An *accident* consists of the deletions in one Kubernetes cluster that followed each other within `ACCIDENT_GAP_MS`
+ *   (`group-accidents.ts`).
  *
- * There are two ways in:
- * - `findDeletions` searches deltas and fulls backwards for the newest deletion of selected keys.
- * - `deletionsSince` lists all deletions from summaries. `ChangeScanner` makes one from the rows of each delta: tombstones, marks, writes
- *   of claims and volumes, and hashes of created keys. A tombstone shows neither lease nor owner, so the uploader adds these from etcd.
+ * There are two entry points:
+ * - `findDeletions` searches deltas and full snapshots backwards for the newest deletion of selected keys.
+ * - `deletionsSince` lists all deletions from *summaries*. `ChangeScanner` builds one summary for each delta, with its tombstones, marks,
+ *   writes of claims and volumes, and hashes of created keys. A tombstone contains neither the lease nor the owner, so the uploader reads
+ *   these from etcd.
  *
- * What always holds: a summary has no values, and is only a cache, so deltas are read where one is missing or damaged. The id of a deletion
- * stays the same while it grows. Revisions that cannot be read are reported as a gap.
+ * Guarantees:
+ * - A summary contains no values, and is only a cache. If a summary is missing or damaged, the deltas are read instead.
+ * - The id of a deletion stays the same when more keys are added to the deletion.
+ * - Revisions that cannot be read are reported as a gap.
  */
 export { accidentId, partOfAccidentId } from './accident-id.ts';
 export { BackupHistory } from './backup-history.ts';

@@ -13,7 +13,7 @@ export function hashOfKey(key: string): string {
   return [hash.high, hash.low].map((half) => half.toString(16).padStart(8, '0')).join('');
 }
 
-/** Returns those of the results of `hashOfKey` whose keys were created after a revision. */
+/** Returns those hashes from `hashOfKey` whose keys were created after a revision. */
 export function createdAmong(hashes: readonly string[], summary: Created, after: Revision): Set<string> {
   const found = revisionsOf(hashes, [summary], (text, hash) => {
     hash.high = Number.parseInt(text.slice(0, 8), 16);
@@ -22,10 +22,10 @@ export function createdAmong(hashes: readonly string[], summary: Created, after:
   return new Set([...found].flatMap(([hash, revisions]) => (revisions.some((one) => one > after) ? [hash] : [])));
 }
 
-/** Returns the revisions that created each of the keys; no entry for a key without any. */
+/** Returns the revisions that created each of the keys. A key that was not created in these summaries has no entry. */
 export function creationsOf(keys: readonly string[], summaries: readonly Created[]): Map<string, Revision[]> {
   if (summaries.every(({ creations }) => creations.length === 0)) return new Map();
-  // One conversion for all keys, which are hashed in their order.
+  // All keys are converted to bytes at once, and then hashed in order.
   const bytes = Buffer.from(keys.join(''), 'latin1');
   let start = 0;
   return revisionsOf(keys, summaries, (key, hash) => {

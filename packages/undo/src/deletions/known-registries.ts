@@ -1,6 +1,6 @@
 import { locateObject, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 
-/** Prefixes are seldom more than one folder: `/registry`, `/tenants/a`. */
+/** Maximum number of folders in an API server's prefix. Most have one or two, such as `/registry` or `/tenants/a`. */
 const DEPTH_MAX = 4;
 const LEARNED_MAX = 1_000;
 const USUAL = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
@@ -32,7 +32,7 @@ export class KnownRegistries {
     return this.#last.registry;
   }
 
-  /** @param key One whose value is an object. */
+  /** Learns a prefix from a key. @param key A key whose value is a Kubernetes object. */
   learn(key: string): void {
     const prefix = this.of(key) ?? prefixesOf(key).find((one) => locateObject(key, one)?.kind !== undefined);
     if (prefix !== undefined && this.#learned.size < LEARNED_MAX) this.#learned.add(prefix);

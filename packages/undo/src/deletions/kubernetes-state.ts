@@ -16,16 +16,22 @@ import {
 import { isStoredNamespace } from '@etcd-ops/kubernetes/objects';
 import type { KubernetesState } from './replay-objects.ts';
 
-/** Kubernetes creates its namespaces and roles first and seldom changes them, so they are among the oldest rows. */
+/**
+ * How much of a database is read to detect Kubernetes. It creates its namespaces and roles first and seldom changes them, so they are among
+ * the oldest rows.
+ */
 const PROBED_BYTES = 2 * 1024 ** 2;
-/** The most that a plan fetches of a full, and of deltas. */
+/** The maximum number of bytes that planning downloads from a full snapshot, and from deltas. */
 const PLAN_BYTES_MAX = 64 * 1024 ** 2;
 const NAMESPACES = Buffer.from('/namespaces/');
 /** Four numbers with their tags lie between the key and the value of a row, so the value's header begins within this many bytes. */
 const VALUE_HEAD_BYTES = 48;
 
 interface StateOptions {
-  /** Without it, the `forms` of the result are incomplete. They cost a closer look at every row. */
+  /**
+   * Whether to collect how objects are encrypted, which requires inspecting every row. Without it, the `forms` of the result are
+   * incomplete.
+   */
   withForms: boolean;
   signal?: AbortSignal | undefined;
 }
@@ -38,7 +44,7 @@ interface PlanOptions extends StateOptions {
   earlier?: { state: KubernetesState; revision: number } | undefined;
 }
 
-/** Reads the state of Kubernetes in a database. Reads only the first rows of one that is not of Kubernetes. */
+/** Reads the Kubernetes state from a database. If the database has no Kubernetes objects, only its first rows are read. */
 export async function stateInDatabase(path: string, { withForms, signal }: StateOptions): Promise<KubernetesState> {
   using file = BoltFile.open(path);
   if (!beginsWithObjects(file)) return emptyState();
@@ -65,7 +71,7 @@ export async function stateInPlan(
   await using fetched = readsFull ? await fileOfFull(store, full, options) : undefined;
   using file = fetched && BoltFile.open(fetched.path);
   const isWhole = (earlier?.state.isWhole ?? readsFull) && newest.length === deltas.length;
-  // The first full of a new cluster may be older than its first object.
+  // The first full snapshot of a new cluster may be older than its first Kubernetes object.
   if (file !== undefined && full.revision > 1 && !beginsWithObjects(file)) return emptyState();
   async function* rows(): AsyncGenerator<RowBlock> {
     if (file !== undefined && isWhole) yield* wantedRows(file, withForms);
@@ -86,13 +92,15 @@ async function replay(
   to: number,
   signal: AbortSignal | undefined,
 ): Promise<KubernetesState> {
-  // Loaded only now: the table of all kinds would slow down every other restore.
+  // The module is loaded on demand, because its table of all kinds would slow down every other restore.
   const { replayObjects } = await import('./replay-objects.ts');
   await replayObjects(state, rows, to, signal);
   return state;
 }
 
-/** The rows that may matter for the state. The others are not copied, because the restore of a Kubernetes cluster waits for this. */
+/**
+ * Yields only the rows that may affect the state. The others are not copied, because this scan delays the restore of a Kubernetes cluster.
+ */
 function wantedRows(file: BoltFile, withForms: boolean): Iterable<RowBlock> {
   const key = new UserKey();
   const encrypted = new Set<string>();

@@ -10,13 +10,13 @@ import type { SummaryRemoval } from './summary-removals.ts';
 export interface ListedDeletion extends Deletion {
   id: string;
   timeline: number;
-  /** All that went, oldest first. */
+  /** All removals of this deletion, oldest first. */
   removals: SummaryRemoval[];
   /** The namespace or top folder in which it happened. Only batches of one area are joined into a deletion. */
   area: string;
-  /** No command is behind it: leases expired, or controllers replaced objects. */
+  /** Whether it was caused by expired leases or by controllers that replaced objects, instead of by a command. */
   isRoutine: boolean;
-  /** When its last key went. Undefined where the time is not known closely. */
+  /** When its last key was removed. Undefined if the time is not known precisely. */
   endMs: number | undefined;
 }
 
@@ -66,7 +66,7 @@ function isRoutineBatch(batch: DeletionBatch): boolean {
   return endedLease(batch) !== undefined || batch.removals.every(({ root }) => root.object?.isRoutine === true);
 }
 
-/** Whether Kubernetes deletes other objects along with it. */
+/** Returns whether deleting this object makes Kubernetes delete the objects in it, as for a namespace or a CRD. */
 export function isContainer(location: ObjectLocation | undefined): boolean {
   return location?.kind === 'Namespace' || location?.kind === 'CustomResourceDefinition';
 }
@@ -98,19 +98,20 @@ export function commonFolder(keys: readonly string[]): string {
 }
 
 /**
- * `48213-a3f9`: the revision with which a deletion began, so that it is found without a search, and a checksum, so that a mistyped id or
- * that of another cluster names nothing. It stays the same while the deletion grows.
+ * Returns the id of a deletion, such as `48213-a3f9`. The first part is the revision at which the deletion began, so that it can be found
+ * without a search. The second is a checksum, so that a mistyped id or an id from another cluster matches nothing. The id stays the same
+ * while the deletion grows.
  */
 export function deletionId(timeline: number, began: Revision, firstKey: string): string {
   return `${began}-${createHash('sha256').update(`${timeline} ${began} ${firstKey}`, 'latin1').digest('hex').slice(0, 4)}`;
 }
 
-/** Returns undefined for a text that is no id. */
+/** Returns the revision in a deletion's id, or undefined if the text is not an id. */
 export function revisionOfId(id: string): Revision | undefined {
   return /^[1-9]\d{0,14}-[0-9a-f]{4}$/.test(id) ? Number.parseInt(id, 10) : undefined;
 }
 
-/** Also finds a deletion by the id of a later part of it, which is all that an alarm may have seen. */
+/** Finds a deletion by its id. It also accepts the id of a later part of the deletion, because an alarm may have seen only that part. */
 export function deletionWithId(
   deletions: readonly ListedDeletion[],
   id: string,

@@ -9,7 +9,7 @@ import { joinSummaries, type ChangeSummary } from './change-summary.ts';
 import { isUnusable, type Span } from './read-changes.ts';
 import { putSummary, readSummary, type PutSummaryOptions } from './stored-summaries.ts';
 
-/** Stored size of the summaries that become one. Larger ones would cost a reader more than they save. */
+/** The maximum stored size of the summaries that are merged into one. A larger summary would cost a reader more time than it saves. */
 const JOINED_BYTES_MAX = 4 * 1024 * 1024;
 
 /**

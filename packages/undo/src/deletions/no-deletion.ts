@@ -5,13 +5,13 @@ import type { SelectionWords } from '../undelete/resolve-selection.ts';
 export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): EtcdOpsError {
   const [{ timeline }, older] = [lineage.timeline, timelineLeftOut(lineage)];
   const isByKey = words.prefix !== undefined || (words.keys?.length ?? 0) > 0;
-  // Released exit codes: objects without a deletion are a matter of usage, unless they are of one kind.
+  // The exit codes are part of the released interface: USAGE for a selection of objects, unless the selection has exactly one kind.
   const code = isByKey || words.kinds?.length === 1 ? 'REVISION_NOT_RESTORABLE' : 'USAGE';
   const key = words.keys?.length === 1 ? words.keys[0] : undefined;
   const overwritten = (say: Surface): LocalizedText => {
     const command = key === undefined ? '`etcd-ops rollback`' : say.command('rollback', key, '--last-change');
     return {
-      en: `If a value was overwritten, ${command} brings the earlier one back.`,
+      en: `If a value was overwritten, ${command} restores the earlier value.`,
       zh: `若是值被覆盖，${command} 可找回之前的值。`,
     };
   };
@@ -21,9 +21,9 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
       : [`If it was deleted before the cluster was restored, add ${say.option('timeline', older)}.`]),
     overwritten(say).en,
     isByKey
-      ? 'Check the spelling: keys are compared byte by byte (one that is no text is given as `etcdctl get --hex` prints it).'
+      ? 'Check the spelling: keys are compared byte by byte. Write a binary key as `etcdctl get --hex` prints it.'
       : 'Check the spelling.',
-    `To go back to an earlier state without a deletion, name it with ${say.option('time')} or ${say.option('revision')}; ${say.command('list')} shows how far the backups reach.`,
+    `To restore an earlier state that does not precede a deletion, choose it with ${say.option('time')} or ${say.option('revision')}. ${say.command('list')} shows the restorable range.`,
   ];
   const selection = describeSelection(words);
   return new EtcdOpsError(code, {

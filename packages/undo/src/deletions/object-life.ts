@@ -18,7 +18,7 @@ export interface ObjectLife extends ObjectLifecycle {
   releaseName?: string | undefined;
   /** The object is a hook that `helm uninstall` creates. */
   isHook?: boolean | undefined;
-  /** Its deletion loses nothing, although it has no controller. */
+  /** Whether deleting the object loses no data, although it has no controller. */
   isDisposable?: boolean | undefined;
 }
 
@@ -43,8 +43,8 @@ export function readObjectLife(value: Uint8Array): ObjectLife | undefined {
 }
 
 /**
- * True for the APIService that the API server keeps for a definition, and for a pod that had finished before it was deleted. Only such a
- * pod goes without a grace period. Source: CheckGracefulDelete in kubernetes/pkg/registry/core/pod/strategy.go.
+ * Returns true for the APIService that the API server keeps for a CRD, and for a pod that had finished before it was deleted. Only a
+ * finished pod is deleted without a grace period. Source: CheckGracefulDelete in kubernetes/pkg/registry/core/pod/strategy.go.
  */
 function isDisposable(stored: StoredObject): boolean {
   if (!('object' in stored)) return false;

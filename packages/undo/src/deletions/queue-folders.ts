@@ -1,14 +1,16 @@
 import { KeyHash, type KeySpan } from '@etcd-ops/core';
 
 const SLASH = 0x2f;
-/** At most this many creations are credited against later deletions, so that filling and then emptying a folder is no queue. */
+/**
+ * At most this many creations are matched with later deletions, so that a folder that is filled and then emptied does not count as a queue.
+ */
 const AHEAD_MAX = 100;
 /** A folder counts as a queue once this many of its deletions were matched by creations. */
 const MATCHED_MIN = 200;
 const FOLDERS_MAX = 1_000;
 
 interface Folder {
-  /** Creations that no deletion has used up. */
+  /** The number of creations that are not yet matched by a deletion. */
   ahead: number;
   matched: number;
 }
@@ -29,7 +31,7 @@ export class QueueFolders {
     else if (this.#folders.size < FOLDERS_MAX) this.#folders.set(id, { ahead: 1, matched: 0 });
   }
 
-  /** Returns whether the key was in a queue, and a creation makes up for it. */
+  /** Records a deletion. Returns whether the key was in a queue folder and the deletion is matched by a creation. */
   deleted(data: Uint8Array, key: KeySpan): boolean {
     const id = this.#folders.size === 0 ? undefined : this.#idOf(data, key);
     const folder = id === undefined ? undefined : this.#folders.get(id);

@@ -36,21 +36,21 @@ export interface Span {
 
 /** Revisions whose deletions are unknown. */
 export interface UnreadSpan extends Span {
-  /** The delta that cannot be read; absent: no delta has them. */
+  /** The delta that cannot be read. It is absent if no delta contains these revisions. */
   damaged?: string;
 }
 
 export interface ReadChangesOptions extends OpenDeltaOptions {
   timeline: TimelineInventory;
-  /** Where these cover a revision, its delta is not read. */
+  /** The stored summaries. A delta is not read if a summary covers its revisions. */
   summaries: readonly SummaryEntry[] | undefined;
-  /** Fulls that are read for the revisions that no delta has: those that a restored cluster wrote before its capture began. */
+  /** Full snapshots that supply the revisions that no delta has, which a restored cluster wrote before its changes were captured. */
   fulls: readonly FullEntry[];
   onBytes?: ((done: number, total: number) => void) | undefined;
 }
 
 export interface ReadChanges {
-  /** In order; they may begin before the span and end after it. */
+  /** The summaries in order. They may begin before the span and end after it. */
   summaries: ChangeSummary[];
   unread: UnreadSpan[];
   /** Stored size of the deltas that had to be read. */
@@ -163,7 +163,7 @@ async function scanFull(
     scanner.add(block, 0, block.rowCount);
     await yielder.tick(block.bytes.length);
   }
-  // All that is known of their times is that they came before the full.
+  // These revisions have no recorded times, and are only known to be older than the full snapshot.
   const times = [
     { revision: 0, observedMs: 0 },
     { revision: last, observedMs: full.createdAtMs },
@@ -191,7 +191,7 @@ function byFirst(left: Span, right: Span): number {
   return left.first - right.first;
 }
 
-/** Retention may remove an object between the listing and its read. */
+/** Returns whether an error means that an object is damaged or missing. Retention may remove an object between the listing and the read. */
 export function isUnusable(error: unknown): boolean {
   return isEtcdOpsError(error) && ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'STORE_NOT_FOUND'].includes(error.code);
 }
@@ -199,9 +199,12 @@ export function isUnusable(error: unknown): boolean {
 function tooMany(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `More than ${EVENTS_MAX} keys were removed in this time`,
+      en: `More than ${EVENTS_MAX} keys were deleted in this period`,
       zh: `这段时间内被删除的 key 超过 ${EVENTS_MAX} 个`,
     },
-    remedy: (say) => ({ en: `Name a shorter time with ${say.option('since')}.`, zh: '请用 --since 指定更短的时间。' }),
+    remedy: (say) => ({
+      en: `Choose a shorter period with ${say.option('since')}.`,
+      zh: '请用 --since 指定更短的时间。',
+    }),
   });
 }

@@ -12,17 +12,17 @@ import {
 import type { DeletionScope, HistoryRow, HistorySegment, Removal, RemovedObject, VisitRow } from './deletion-types.ts';
 import { readObjectLife, type ObjectLife } from './object-life.ts';
 
-/** Built-in resources that come and go by themselves, and own nothing. */
+/** Built-in resources that Kubernetes creates and deletes automatically, and that own no other objects. */
 const TRANSIENT = new Set(['events', 'leases', 'leasecandidates', 'masterleases', 'peerserverleases']);
 /** Resources that controllers derive from a Service. */
 const DERIVED = new Set(['endpoints', 'endpointslices', 'ipaddresses']);
 /** Resources that their controllers routinely replace. */
 const REPLACED = new Set(['pods', 'replicasets', 'controllerrevisions', 'jobs']);
-/** Kubernetes removes these in bulk by itself although they have no owner: after a time, or when a node is drained. */
+/** Resources without an owner that Kubernetes still removes in bulk, after a timeout or when a node is drained. */
 const CLEANED_UP = new Set(['jobs', 'certificatesigningrequests', 'volumeattachments', 'podcertificaterequests']);
 
 interface ReadOptions {
-  /** Keys to follow although the segment may have no selected removal: possible causes of removals in later segments. */
+  /** Keys that are tracked even if the segment has no selected removal, because they may have caused removals in later segments. */
   causes: ReadonlySet<string>;
   /** Gets the rows in the range of the scope: of the segment's revisions, and of the keys' whole lives if those are read. */
   onChange?: VisitRow | undefined;
@@ -41,7 +41,7 @@ export async function readRemovals(
 ): Promise<Removal[]> {
   const { range, registryPrefixes, targetOf } = scope;
   const tombstones: Removal[] = [];
-  // Named keys that are no objects need nothing but their tombstones.
+  // For named keys that are not Kubernetes objects, the tombstones are enough.
   const needsLives = !scope.isNamed || registryPrefixes.length > 0;
   const selected = new Set<string>();
   const others = new Map<string, ObjectLocation>();
@@ -50,7 +50,7 @@ export async function readRemovals(
   await segment.changes(range, (row) => {
     onChange?.(row);
     const { key, revision, isTombstone } = row;
-    // Encryption may hide the mark of a cause, so each of its writes counts.
+    // Encryption may hide the deletionTimestamp of a possible cause, so all of its writes are tracked.
     if (!isTombstone && !(isInRegistry(key) && (causes.has(key) || isMarked(row)))) return;
     if (targetOf(key) === undefined) {
       const location = locateIn(key, registryPrefixes);
@@ -101,7 +101,7 @@ function withRelated(
   return keys;
 }
 
-/** Returns the possible keys of the object's namespace and of its CustomResourceDefinition: it goes with either. */
+/** Returns the possible keys of the object's namespace and of its CustomResourceDefinition. Deleting either one deletes the object. */
 export function containerKeys(
   { namespace, kind, plural, group }: ObjectLocation,
   registryPrefixes: readonly string[],
@@ -128,7 +128,7 @@ export function isRemovedAutomatically({ key, value, lease }: KeyValue, registry
   return isBeingDeleted || isRoutineObject(location, hasController);
 }
 
-/** Whether controllers remove such an object in the ordinary course of things. */
+/** Returns whether controllers routinely remove such an object. */
 export function isRoutineObject(location: ObjectLocation, hasController: boolean): boolean {
   const { kind, plural } = location;
   return (
@@ -162,7 +162,7 @@ export class Lives {
   readonly #after: Revision;
   readonly #lives = new Map<string, Life>();
   readonly #removals: Removal[] = [];
-  /** By namespace: the last write of its object, now and when its default service account went. */
+  /** For each namespace, the last write of the Namespace object: so far, and at the time when its default service account was deleted. */
   readonly #namespaceWrites = new Map<string, { last: Revision; beforeEmptied?: Revision }>();
 
   constructor(registryPrefixes: readonly string[], after: Revision) {
@@ -203,7 +203,7 @@ export class Lives {
       life.lifecycle ??= lifecycle;
       return;
     }
-    // Only undelete takes a deletionTimestamp away.
+    // The deletion was cancelled. Only an undelete removes a deletionTimestamp.
     life.marked = undefined;
     life.written = revision;
     life.lease = lease;
@@ -217,7 +217,7 @@ export class Lives {
     return this.#removals.at(-1)!;
   }
 
-  /** Ends the reading: objects that still wait for finalizers count, too. */
+  /** Returns all removals once the rows are read, including objects that are still waiting for finalizers. */
   removals(): Removal[] {
     for (const [key, life] of this.#lives) if (life.marked !== undefined) this.#end(key, life, undefined);
     return this.#removals;
@@ -231,7 +231,7 @@ export class Lives {
       const writes = this.#namespaceWrites.get(namespace);
       if (writes !== undefined) writes.beforeEmptied = writes.last;
     }
-    // An encrypted namespace hides its deletionTimestamp. That was set by its last write before it was emptied.
+    // The deletionTimestamp of an encrypted namespace cannot be read. It was set by the last write before the namespace was emptied.
     const isHidden = kind === 'Namespace' && object?.uid === undefined;
     const guessed = isHidden ? this.#namespaceWrites.get(name)?.beforeEmptied : undefined;
     const began = marked ?? (guessed !== undefined && guessed > created ? guessed : ended!);

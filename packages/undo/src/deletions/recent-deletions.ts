@@ -33,7 +33,7 @@ const LOOK_AHEAD_MS = 60 * 60_000;
 export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes'> {
   /** One timeline (a history without forks), or a lineage: a timeline with its ancestors, each contributing a *stretch* of revisions. */
   timeline: TimelineInventory | Lineage;
-  /** Prefixes of API servers, besides those that the data shows. */
+  /** Prefixes of API servers, in addition to those detected in the data. */
   registryPrefixes?: readonly string[] | undefined;
   /** Includes routine removals, such as expired leases. Summaries omit them, so all deltas are read. */
   withRoutine?: boolean | undefined;
@@ -54,9 +54,9 @@ export interface LocatedDeletion {
   timeline: number;
   /** The deletion together with those just before and after it, which are probably parts of the same mistake. */
   accident: AccidentParts;
-  /** The revisions just after the known parts cannot be read, so the accident may have more. */
+  /** Whether the revisions just after the known parts cannot be read, so that the accident may have more parts. */
   isCutOff: boolean;
-  /** All deletions of that time. */
+  /** All deletions around that time. */
   neighbours: readonly ListedDeletion[];
 }
 
@@ -83,7 +83,7 @@ export async function deletionsSince(
 }
 
 /**
- * Returns the deletion that has an id, in the given timeline or one before it, or else in any.
+ * Returns the deletion with the given id. It searches the given timeline and its ancestors first, and then all other timelines.
  * @throws EtcdOpsError as `readChanges`.
  */
 export async function findDeletionById(
@@ -106,7 +106,7 @@ export async function findDeletionById(
 }
 
 /**
- * Returns the deletion of which a part began with a revision.
+ * Returns the deletion that has a part that began at the given revision.
  * @throws EtcdOpsError as `readChanges`.
  */
 export async function findDeletionAt(
@@ -144,7 +144,7 @@ async function findAround(
     ),
   ];
   const seenMs = Math.min(...observedTimes);
-  // Where only a pin keeps the state before it, its deltas are gone and its summary is left.
+  // If only a pin protects the earlier state, retention has removed the deltas, and only the summary is left.
   const first = observedTimes.length === 0 ? revision : Math.min(revision, firstAfter(timeline, seenMs - LOOK_BACK_MS));
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
     const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, seenMs + ms) - 1);
@@ -207,7 +207,10 @@ async function readDeletions(
   };
 }
 
-/** Reads each timeline for its part of the span. The revisions that a restore has skipped never existed, so nothing is unknown of them. */
+/**
+ * Reads each timeline for its part of the span. Revisions that a restore's revision bump skipped never existed, so they are not reported as
+ * unread.
+ */
 async function readStretches(
   store: ObjectStore,
   span: Span,
@@ -217,7 +220,7 @@ async function readStretches(
   for (const { timeline, after, to } of stretchesOf(options.timeline)) {
     const own = { first: Math.max(span.first, after + 1), last: Math.min(span.last, to) };
     if (own.first > own.last) continue;
-    // A summary that reaches beyond the restored revision has deletions that the restore dropped.
+    // A summary that extends beyond the restored revision is ignored, because it lists deletions that the restore has undone.
     const summaries = options.summaries?.filter(({ last }) => last <= to);
     const read = await readChanges(store, own, { ...options, timeline, summaries, fulls: restoredFulls(timeline) });
     const skipped = [forkOriginOf(timeline) ?? [], raisesOf(timeline).map(({ origin }) => origin)]
@@ -235,7 +238,7 @@ async function readStretches(
   };
 }
 
-/** Returns the first full after each restore. */
+/** Returns the first full snapshot after each restore. */
 function restoredFulls(timeline: TimelineInventory): TimelineInventory['fulls'] {
   return [...timeline.fulls.slice(0, timeline.timeline > 1 ? 1 : 0), ...raisesOf(timeline).map(({ full }) => full)];
 }

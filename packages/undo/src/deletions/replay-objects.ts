@@ -7,7 +7,7 @@ import { visitRows } from './stored-segments.ts';
 export interface KubernetesState {
   /** The names of the namespaces that have a deletionTimestamp, by their keys. */
   terminating: Map<string, string>;
-  /** The form of each Secret and of each encrypted object, as `encryptionOf` names it. */
+  /** How each Secret and each encrypted object is encrypted, as `encryptionOf` names it. */
   forms: Map<string, string>;
   /** The last write of such an object, even if it was deleted afterwards. */
   lastWrite?: { form: string; revision: number };

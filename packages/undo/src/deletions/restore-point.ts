@@ -33,7 +33,7 @@ export async function findRestorePoint(
   if (selected === undefined || [key, prefix, namespace].includes('')) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'One key, prefix or namespace, of one byte or more, must be named',
+        en: 'Specify one non-empty key, prefix or namespace',
         zh: '必须指定一个非空的 key、前缀或命名空间',
       },
     });
@@ -84,11 +84,11 @@ function commonRevision(deletions: readonly Deletion[]): Revision {
   if (revisions.length === 1) return revisions[0]!;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The selected objects went in ${revisions.length} deletions, after the revisions ${revisions.join(', ')}`,
+      en: `The selected objects were removed in ${revisions.length} separate deletions, after the revisions ${revisions.join(', ')}`,
       zh: `所选对象分 ${revisions.length} 次被删除，分别在 revision ${revisions.join('、')} 之后`,
     },
     remedy: (say) => ({
-      en: `Select one object or namespace at a time, or name one of these revisions with ${say.option('revision')}.`,
+      en: `Select one object or namespace at a time, or choose one of these revisions with ${say.option('revision')}.`,
       zh: '请每次只选择一个对象或命名空间，或用 --revision 指定其中一个 revision。',
     }),
   });

@@ -12,9 +12,12 @@ import {
 } from '@etcd-ops/core';
 import type { RevisionTime } from './deletion-types.ts';
 
-/** Removals that follow each other within this time are one deletion: a loop or a tool is quicker, a person at a prompt slower. */
+/**
+ * Removals that follow each other within this time count as one deletion. A script or tool is faster than this, and a user at a prompt is
+ * slower.
+ */
 export const DELETION_GAP_MS = 2_500;
-/** If this many revisions are observed together after a pause, they count as a catch-up. */
+/** If this many revisions are received together after a pause, the watch is assumed to have been catching up. */
 const CAUGHT_UP_MIN = 20;
 
 /** Returns the time of a revision, or undefined if the revision may be much older than its recorded time. */

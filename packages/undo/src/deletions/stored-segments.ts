@@ -27,8 +27,8 @@ export interface SegmentPlan {
 }
 
 /**
- * Splits a stored history into the segments that a search for deletions reads, newest first. They cover the revisions whose
- * predecessor can be restored. Deltas are preferred, because they are smaller than fulls.
+ * Splits a stored history into the segments that a search for deletions reads, newest first. They cover each revision whose previous
+ * revision can be restored. Deltas are preferred, because they are smaller than full snapshots.
  */
 export function planSegments(timeline: TimelineInventory): SegmentPlan[] {
   const all = chains(timeline);
@@ -62,8 +62,8 @@ export interface SegmentReader {
 }
 
 /**
- * Returns the segments of a history, which read their rows from a full and its deltas. A search that goes on from one to the next preloads
- * as many as it has passed, so it fetches at most twice what it needs, and hundreds of short segments take few round trips.
+ * Returns the segments of a history, which read their rows from a full snapshot and its deltas. A search preloads as many segments as it
+ * has already read. So it downloads at most twice what it needs, and hundreds of short segments take few round trips.
  */
 export function storedSegments(plans: readonly SegmentPlan[], reader: SegmentReader): HistorySegment[] {
   const fetched = new Set<SegmentPlan>();

@@ -129,9 +129,10 @@ async function encodeSummary(summary: ChangeSummary, timeline: number): Promise<
 
 function decodeSummary(bytes: Buffer, name: SummaryEntry): ChangeSummary {
   const body = bytes.subarray(0, -SHA256_BYTES);
-  if (body.length < HEADER_BYTES || !body.subarray(0, MAGIC.length).equals(MAGIC)) throw damaged('it is no summary');
+  if (body.length < HEADER_BYTES || !body.subarray(0, MAGIC.length).equals(MAGIC))
+    throw damaged('it is not a summary of deletions');
   if (!createHash('sha256').update(body).digest().equals(bytes.subarray(-SHA256_BYTES))) {
-    throw damaged('its SHA-256 is not the one that it records');
+    throw damaged('its SHA-256 checksum does not match');
   }
   if (body.readUInt32LE(8) !== VERSION) throw damaged(`its version ${body.readUInt32LE(8)} is unknown`);
   const end = HEADER_BYTES + body.readUInt32LE(12);

@@ -90,7 +90,7 @@ function followLives(
     const before = newest.get(key);
     // Summaries may overlap.
     if (before?.revision === revision) continue;
-    // A write that cannot be read does not take a mark away.
+    // An unreadable write is skipped, so that it does not seem to remove a deletionTimestamp.
     if (before !== undefined && isMark(before) && event.write !== undefined && !event.write.lifecycle) continue;
     newest.set(key, event);
     const isUnmarked = before !== undefined && isMark(before) && event.write !== undefined && !isMark(event);
@@ -99,7 +99,7 @@ function followLives(
     }
     if (event.write !== undefined) write(key, revision, event.write);
     else {
-      // Without a write, an object would pass for a plain key.
+      // A placeholder write is added, because without any write an object would be treated as a plain key.
       if (before?.write === undefined && registryPrefixes.length > 0) write(key, 0, UNKNOWN_WRITE);
       lives.remove(key, revision);
     }

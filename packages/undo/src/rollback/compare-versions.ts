@@ -88,7 +88,7 @@ function whyNotRevertible(
 ): LeftOutCause | undefined {
   const differs = (path: string): boolean =>
     !isDeepStrictEqual(fieldAt(old, ...path.split('.')), fieldAt(now, ...path.split('.')));
-  // Labels and annotations may go back: every upgrade of a chart changes them.
+  // The labels and annotations of claims and volumes may be reverted, because every upgrade of a chart changes them.
   if (VOLUME_KINDS.has(kind)) return isRecreated || differs('spec') ? { reason: 'volume' } : undefined;
   if (kind === 'CustomResourceDefinition' && losesStoredVersion(old, now)) {
     return { reason: 'immutable', detail: 'status.storedVersions' };

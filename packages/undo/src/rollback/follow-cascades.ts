@@ -30,7 +30,7 @@ interface Scope extends Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'>
   reverted: ReadonlySet<string>;
 }
 
-/** Returns the keys of the namespace and the definition of an object: it goes with either. */
+/** Returns the keys of an object's namespace and CRD. Deleting either one deletes the object. */
 export function containersOf(location: ObjectLocation, registryPrefixes: readonly string[]): string[] {
   const root = rootOf(location, registryPrefixes.map(normalPrefix));
   const namespace = location.namespace === undefined ? undefined : `${root}/namespaces/${location.namespace}`;

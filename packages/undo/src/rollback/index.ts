@@ -1,15 +1,17 @@
 /**
- * The rules that make selected keys equal to a moment.
+ * The rules for rolling selected keys back to a point in time.
  *
- * 1. Keys that the moment has are created or reverted by the planner of undelete, with `compareVersions` as its comparison.
- * 2. Keys that only the cluster has become removals (`plan-removals.ts`).
- * 3. What Kubernetes would delete along with them (`follow-cascades.ts`), or with surplus replicas (`scaled-claims.ts`), is added.
- * 4. While writing, `rebaseStep` repeats a step on an object of which only the status has changed.
+ * 1. Keys that existed at that time are created or reverted by the planner of undelete, which compares versions with `compareVersions`.
+ * 2. Keys that exist only in the running cluster are planned for deletion (`plan-removals.ts`).
+ * 3. The plan also lists what Kubernetes would delete as a result: dependents (`follow-cascades.ts`), and the claims of replicas that are
+ *    scaled away (`scaled-claims.ts`).
+ * 4. During the writes, `rebaseStep` retries a step if only the object's status has changed since the plan.
  *
- * What always holds:
- * - A revert looks like an update through the API server: the generation rises, and uid, status and finalizers stay.
- * - Objects are deleted in the last stage, and one with finalizers only gets a deletionTimestamp.
- * - A removal that may take data has a guard, which needs a confirmation of its own. Keeping it withdraws the writes that cause it.
+ * Guarantees:
+ * - A revert looks like an update through the API server: the generation increases, and the uid, status and finalizers stay the same.
+ * - Objects are deleted in the last stage. An object with finalizers only gets a deletionTimestamp.
+ * - A deletion that may destroy data has a *guard*, which means that it needs its own confirmation. If the user keeps the object instead,
+ *   the writes that would cause its deletion are dropped.
  */
 export { takesOldOwners } from './compare-versions.ts';
 export { contentOf, hasOwnStatus, hasSameContent, ownerNamesOf } from './object-content.ts';

@@ -12,8 +12,8 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 
 /**
- * Returns the part of an object that a rollback makes equal: what people write. Finalizers are left to their controllers, because they
- * stand for something outside of etcd that exists now.
+ * Returns the part of an object that a rollback reverts: the fields that users write. Finalizers are left to their controllers, because
+ * they represent resources that currently exist outside of etcd.
  */
 export function contentOf(object: JsonObject, withStatus = false): JsonObject {
   const content = cleanManifest(object);
@@ -27,7 +27,7 @@ export function hasSameContent(left: JsonObject, right: JsonObject, withStatus =
   return isDeepStrictEqual(contentOf(left, withStatus), contentOf(right, withStatus));
 }
 
-/** Names them without their uids, which change when an owner is created anew and adopts the object. */
+/** Returns the names of an object's owners without their uids, which change when an owner is recreated and adopts the object. */
 export function ownerNamesOf(object: JsonObject): string[] {
   return factsOf(object)
     .owners.map(({ kind, name }) => `${kind}/${name}`)

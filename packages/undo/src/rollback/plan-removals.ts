@@ -18,7 +18,7 @@ const GUARDS: Readonly<Record<string, Guarded | undefined>> = {
   Namespace: 'namespaces',
   CustomResourceDefinition: 'definitions',
 };
-/** The API server refuses to delete them. Source: k8s.io/apiserver, admission/plugin/namespace/lifecycle/admission.go. */
+/** The namespaces that the API server refuses to delete. Source: k8s.io/apiserver, admission/plugin/namespace/lifecycle/admission.go. */
 const IMMORTAL_NAMESPACES = new Set(['default', 'kube-system', 'kube-public']);
 
 /** Returns the confirmation that deleting this kind of object needs, if any. */
@@ -68,7 +68,7 @@ export function judgeNewObjects(
 function reasonToStay({ location, stored }: NewObject, { isRelease }: RemovalOptions): LeftOutReason | undefined {
   if (location.kind === 'Namespace' && IMMORTAL_NAMESPACES.has(location.name)) return 'protected';
   if (stored.form === 'encrypted') return isPlainData(location) ? undefined : 'encrypted';
-  // An object whose kind or compression this version cannot decode may have finalizers. Other bytes are no object at all.
+  // An object whose kind or compression this version cannot decode may have finalizers. Any other unreadable value is not an object.
   if (stored.form === 'unreadable') {
     return stored.apiVersion === undefined && stored.frameProblem === undefined ? undefined : 'api-version';
   }

@@ -16,7 +16,10 @@ import { claimsLostByScaling } from './scaled-claims.ts';
 import { untouchedReason } from './untouched-keys.ts';
 
 export interface RollbackInput {
-  /** The selected keys at the moment, with objects that were being deleted as they were then, and the objects related to them. */
+  /**
+   * The selected keys at the target point in time, and the objects related to them. Objects that were being deleted are included as they
+   * were then.
+   */
   saved: readonly DecodedKey[];
   /** By `nameOfKey`: the selected keys of the running cluster. */
   selected: ReadonlyMap<string, LiveKey>;
@@ -30,8 +33,8 @@ export interface RollbackInput {
 }
 
 /**
- * Plans the creations, reverts and deletions that return the selected keys to the *moment*, a past revision in the backups. `saved` is a
- * key as it was then, and `today` is its live state. Creations and reverts pass all safety checks of undelete. Writes nothing.
+ * Plans the creations, reverts and deletions that return the selected keys to a past revision in the backups. `saved` is a key as it was
+ * then, and `today` is its live state. Creations and reverts pass all safety checks of undelete. Writes nothing.
  */
 export async function planRollback(input: RollbackInput): Promise<RollbackSteps> {
   return await new RollbackPlanner(input).plan();
@@ -75,7 +78,7 @@ class RollbackPlanner {
       if (one.location === undefined) this.#planNewKey(one.key, today);
       else newObjects.push({ ...one, today });
     }
-    // Neighbours share a transaction, and readers of a small prefix see it change at once.
+    // Sorting puts adjacent keys into one transaction, so that readers of a small prefix see it change atomically.
     this.#plan.steps.sort((left, right) => Buffer.compare(left.key, right.key));
     if (oldObjects.length + newObjects.length > 0) await this.#planObjects(oldObjects, newObjects);
     return this.#plan;
@@ -104,8 +107,9 @@ class RollbackPlanner {
   }
 
   /**
-   * Leaves a key out because of its lease then or today, and returns whether it did. etcd deletes keys with their lease, so the lease of a
-   * live key is alive. Its program would go on as the leader or the holder of a lock, while a second one takes the key.
+   * Skips a key because of its past or current lease, and returns whether it did. etcd deletes keys when their lease ends, so the lease of
+   * a live key is still active. If the key were changed, its program would continue as the leader or lock holder while a second program
+   * acquires the key.
    */
   #leavesLeased(key: Buffer, then: bigint, today = 0n): boolean {
     const { leasedKeys } = this.#input.options;
@@ -139,7 +143,7 @@ class RollbackPlanner {
     const stage = (writes.at(-1)?.stage ?? -1) + 1;
     const deletions = removals
       .filter(({ goesWith, isPending }) => goesWith === undefined && isPending !== true)
-      // Workloads first, so that their controllers do not create their claims again.
+      // Workloads are deleted first, so that their controllers do not recreate their claims.
       .toSorted((left, right) => byNeed(right, left))
       .map((one) => ({
         ...stepOf(one.key, one.today),
@@ -181,7 +185,7 @@ class RollbackPlanner {
     return { ...plan, steps };
   }
 
-  /** Finds the claims that go with surplus replicas, or withdraws the revert if claims are to be kept. */
+  /** Finds the claims that are deleted when a StatefulSet is scaled down, or drops that revert if claims must be kept. */
   async #guardScaling(wanted: readonly RollbackStep[]): Promise<{ writes: RollbackStep[]; scaledAway: Removal[] }> {
     const { store, options } = this.#input;
     const [writes, scaledAway]: [RollbackStep[], Removal[]] = [[], []];
@@ -202,7 +206,7 @@ class RollbackPlanner {
     return { writes, scaledAway };
   }
 
-  /** Adds what Kubernetes deletes with the removals, and withdraws those that would delete something that is to be kept. */
+  /** Adds the objects that Kubernetes deletes in a cascade, and drops the removals that would cascade to an object that must be kept. */
   async #withCascades(wanted: readonly Removal[], reverted: ReadonlySet<string>): Promise<Removal[]> {
     const { store, options } = this.#input;
     const { registryPrefixes } = options;
@@ -229,7 +233,7 @@ class RollbackPlanner {
         removals.has(key),
       );
       if (container === undefined) continue;
-      // Kubernetes runs the finalizers of what it deletes, whether we can read them or not.
+      // Kubernetes runs the finalizers of the objects that it deletes, so it does not matter whether etcd-ops can read them.
       removals.set(name, {
         ...one,
         guard: one.guard === 'encrypted' ? undefined : one.guard,

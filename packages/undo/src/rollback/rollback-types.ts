@@ -1,7 +1,10 @@
 import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import type { LiveKey, UndeletePlan, UndeleteStep } from '../undelete/undelete-types.ts';
 
-/** What a rollback deletes only after a confirmation of its own. `encrypted`: Secrets and ConfigMaps whose finalizers cannot be seen. */
+/**
+ * The kinds of object that a rollback deletes only after a separate confirmation. `encrypted` stands for Secrets and ConfigMaps whose
+ * finalizers cannot be read.
+ */
 export const GUARDED = ['claims', 'volumes', 'namespaces', 'definitions', 'encrypted'] as const;
 export type Guarded = (typeof GUARDED)[number];
 
@@ -15,18 +18,18 @@ export interface RollbackStep extends Omit<UndeleteStep, 'action' | 'value'> {
   withStatus?: boolean;
 }
 
-/** A key that is gone after a rollback. */
+/** A key that a rollback deletes, directly or through a cascade. */
 export interface Removal {
   key: Buffer;
   object: ObjectLocation | undefined;
   /** The live key when the plan was made. */
   today: LiveKey;
   guard?: Guarded | undefined;
-  /** The removed namespace, definition or owner with which Kubernetes deletes it; the rollback does not write it. */
+  /** The namespace, CRD or owner whose deletion makes Kubernetes delete this key. The rollback does not delete the key itself. */
   goesWith?: Buffer | undefined;
   /** Its deletion has begun already. */
   isPending?: boolean;
-  /** A controller that stays may create it again. */
+  /** Whether a controller that remains may recreate the object. */
   isGenerated?: boolean;
 }
 

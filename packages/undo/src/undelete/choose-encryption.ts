@@ -38,8 +38,8 @@ export function chooseSealing(
 }
 
 /**
- * Chooses the encryption key for a restored object. What the cluster stores wins over the order in the configuration, which may be an old
- * file that was kept for a retired key.
+ * Chooses the encryption key for a restored object. The key that the cluster's objects use takes precedence over the order in the
+ * configuration, which may be an old file that was kept for a retired key.
  */
 function configuredSealing(
   saved: SavedObject,
@@ -66,7 +66,8 @@ function unprovenSealing(saved: SavedObject, encryption: EncryptionConfig): Seal
   const writer = encryption.writerOf(saved.location);
   if (writer === 'kms') return undefined;
   if (writer === PLAIN || encryption.foundAt === undefined) return writer;
-  // The API server may not have loaded the newest key of a file that was only found. It did have the object's own, and the file still has.
+  // The API server may not have loaded the newest key of an automatically detected file. So the object's own key is used, which the API
+  // server once had and the file still contains.
   return saved.decrypted?.key;
 }
 

@@ -21,9 +21,9 @@ export function wasBound(claim: SavedObject): boolean {
 }
 
 /**
- * Tells what became of the data of a PersistentVolumeClaim in the backup. Its volume is `kept` (available to the claim), `deleting`,
+ * Determines what happened to the data of a PersistentVolumeClaim in the backup. Its volume is `kept` (available to the claim), `deleting`,
  * `gone`, or `taken` by another claim. `unbound` means that the claim had no volume.
- * @param volume the existing PersistentVolume, or `returning` if the plan restores its object.
+ * @param volume The existing PersistentVolume, or `returning` if the plan restores its object.
  */
 export function judgeClaim(claim: SavedObject, volume: StoredObject | 'returning' | undefined): ClaimVolume {
   const name = volumeNameOf(claim);

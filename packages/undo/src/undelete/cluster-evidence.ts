@@ -7,7 +7,7 @@ export interface ClusterEvidence {
   ownerUids: ReadonlySet<string>;
   /** Maps a kind's key prefix to how its live objects are encrypted. A kind without objects has no entry. */
   formsByKind: ReadonlyMap<string, LiveForms>;
-  /** For a kind without existing objects: the forms of another kind that the API server stores by the same rule. */
+  /** For each kind without live objects, how another kind under the same encryption rule is encrypted. */
   standInsByKind: ReadonlyMap<string, LiveForms>;
   /** Versions such as `apps/v1` for which the API server has an APIService. */
   servedVersions: ReadonlySet<string>;
@@ -15,7 +15,7 @@ export interface ClusterEvidence {
   extensionGroups: ReadonlySet<string>;
   /** Maps each service IP and node port in use to the name of its Service. */
   takenAddresses: ReadonlyMap<string, string>;
-  /** A Service that was written after the restored revision is encrypted, so its addresses are unknown. */
+  /** Whether a Service that was written after the restored revision is encrypted, so that its addresses are unknown. */
   hasHiddenAddresses: boolean;
 }
 

@@ -10,8 +10,8 @@ interface Search extends Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'
 }
 
 /**
- * Returns the direct and indirect dependents of `owners` in a moment (the backed-up state at one revision), each as a range of one key. The
- * garbage collector removes an object when all of its owners are gone. An owner is cluster-scoped, or in its dependents' namespace. Source:
+ * Returns the direct and indirect dependents of `owners` in the backed-up state, each as a range of one key. The garbage collector removes
+ * an object when all of its owners are gone. An owner is cluster-scoped, or in its dependents' namespace. Source:
  * https://kubernetes.io/docs/concepts/architecture/garbage-collection/#owners-dependents
  */
 export async function findDependentRanges(owners: readonly SavedObject[], search: Search): Promise<KeyRange[]> {

@@ -8,11 +8,11 @@ import { nameOfKey } from './undelete-types.ts';
 
 /** Limit for the selected keys and values, which are all held in memory. */
 const PAST_BYTES_MAX = 1024 ** 3;
-/** Measured: memory for each key besides its bytes, and for an object with its decoded form, as a multiple of its value. */
+/** The measured memory overhead of each key in bytes, and the memory of a decoded object as a multiple of its value's size. */
 const KEY_MEMORY = 300;
 const OBJECT_MEMORY_FACTOR = 3;
 
-/** Read access to a moment: the keys of a cluster at one revision of its backups. */
+/** Read access to the keys of a cluster at one revision of its backups. */
 export type ReadableMoment = Pick<Moment, 'get' | 'range' | 'versions'>;
 
 export interface RangeSelection {
@@ -26,14 +26,14 @@ interface CollectOptions {
   /** A memory budget, for a process that also serves other requests. */
   memory?: Pick<PlanShare, 'take'> | undefined;
   encryption?: EncryptionConfig | undefined;
-  /** Takes objects that were waiting for their finalizers as they were then. */
+  /** Reads objects that were waiting for their finalizers as they were then, instead of from before their deletion began. */
   keepsDeleting?: boolean | undefined;
   /** Leaves out the claims of selected workloads, because manifests and copies do not take over disks. */
   isCopy?: boolean | undefined;
 }
 
 /**
- * Reads the selected keys of a moment, each object as it was before its deletion began, and the objects related to them.
+ * Reads the selected keys at a point in time, and the objects related to them. Each object is read as it was before its deletion began.
  * @throws EtcdOpsError LIMIT_EXCEEDED or PLANS_BUSY when they do not fit into memory.
  */
 export async function collectKeys(
@@ -73,8 +73,8 @@ export async function collectKeys(
 }
 
 /**
- * Returns the version from before the deletion. An object that was waiting for finalizers would continue its deletion as soon as it is
- * back.
+ * Returns the version of an object from before its deletion began. An object that was waiting for finalizers would be deleted again as soon
+ * as it is restored.
  */
 async function beforeDeletion(
   saved: DecodedKey,
@@ -98,7 +98,7 @@ function hasDeletionBegun({ stored }: DecodedKey): boolean {
 function tooMuch(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `The selected keys have more than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
+      en: `The selected keys are larger than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
       zh: `所选的 key 超过 ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
     },
     remedy: { en: 'Restore them in parts: by namespace, kind or prefix.', zh: '请按命名空间、类型或前缀分批恢复。' },

@@ -54,7 +54,8 @@ export function compareWithLive(saved: SavedObject, current: LiveKey, options: U
     : (current.createRevision ?? 0) > saved.modRevision;
   const overwrites = options.overwrite && saved.role === undefined;
   if (isBeingDeleted(live.stored)) {
-    // Reverting ends a deletion that waits for a finalizer. That of a definition has begun to remove its resources.
+    // Reverting cancels a deletion that is waiting for a finalizer. This does not work for a CRD or a namespace, whose resources are
+    // already being removed.
     const canCancelDeletion = overwrites && !isRecreated && kind !== 'CustomResourceDefinition' && kind !== 'Namespace';
     return canCancelDeletion && !VOLUME_KINDS.has(kind) ? { plain: plainValue(saved) } : { reason: 'terminating' };
   }
@@ -83,14 +84,17 @@ function changeOf({ location }: SavedObject, live: StoredObject): LeftOutCause['
   return isUninstalling(live) || isUninstalled(live) ? 'uninstalled' : 'changed';
 }
 
-/** A Service that was created anew has other addresses, even with the same manifest, and clients outside the cluster may know the old ones. */
+/**
+ * Detects a recreated Service whose addresses have changed. That happens even with the same manifest, and external clients may still use
+ * the old addresses.
+ */
 export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): LeftOutCause | undefined {
   if (kind !== 'Service') return undefined;
   const [before, after] = [old, now].map((service) => Object.values(addressesOf(service)).flat().join(' ') || 'none');
   return before === after ? undefined : { reason: 'identity', detail: `${before} -> ${after}` };
 }
 
-/** Returns the field that keeps the old content from being given to the new object. */
+/** Returns the field that prevents writing the old content to the recreated object. */
 export function obstacleOf(kind: string, old: JsonObject, now: JsonObject): string | undefined {
   if (BOUND_KINDS.has(kind)) return 'spec';
   if (kind === 'Secret' && old['type'] === TOKEN_SECRET) return 'data.token';
@@ -111,7 +115,7 @@ interface Versions {
 function hasSameContent(saved: SavedObject, { old, now, isRecreated, options }: Versions): boolean {
   if (!isDeepStrictEqual(cleanManifest(old), cleanManifest(now))) return false;
   if (isRecreated) return true;
-  // The status of a custom resource can be its only state, and no controller need restore it.
+  // The status is compared for custom resources, because it can be their only state and no controller may restore it.
   const hasOwnStatus = options.overwrite && isCustom(saved.location);
   if (hasOwnStatus && !isDeepStrictEqual(old['status'], now['status'])) return false;
   const [owners, liveOwners] = [old, now].map((object) => objectIn(object['metadata'])['ownerReferences']);

@@ -29,7 +29,7 @@ export interface Place {
  */
 export class Containers {
   readonly #live: ReadonlyMap<string, LiveKey>;
-  /** By name, because OpenShift stores the objects of a namespace under several prefixes. */
+  /** The namespaces, by name instead of by key, because OpenShift stores the objects of a namespace under several prefixes. */
   readonly #namespaces = new Set<string>();
   readonly #terminating = new Set<string>();
   readonly #definitions = new Map<string, Place | 'terminating'>();

@@ -17,11 +17,11 @@ export interface OpenedValue {
 
 /**
  * Why a key was read although it was not selected.
- * - `implied`: it returns with a selected object if it is missing, and is never reverted.
- * - `outside`: it belongs to a selected Helm release, but to no namespace. It returns like an implied one.
- * - `suspected`: it may have gone with a selected owner, but encryption hides that. It is reported if it is missing.
- * - `doubtful`: an encrypted record of a Helm release that may say `uninstalling`. It is reported if it is missing.
- * - `context`: it tells something about a selected object.
+ * - `implied`: a selected object needs it. It is restored if it is missing, and is never reverted.
+ * - `outside`: it is a cluster-scoped object of a selected Helm release. It is restored like an `implied` key.
+ * - `suspected`: it may have been deleted with a selected owner, but is encrypted. It is reported if it is missing.
+ * - `doubtful`: it is an encrypted Helm release record that may have the status `uninstalling`. It is reported if it is missing.
+ * - `context`: it only provides information about a selected object.
  */
 export type KeyRole = 'implied' | 'outside' | 'suspected' | 'doubtful' | 'context';
 
@@ -65,7 +65,10 @@ export function openValue(key: Buffer | string, value: Buffer, encryption: Encry
     : { stored: readStoredObject(decrypted.plain), decrypted };
 }
 
-/** The bytes of the object, unless it is still encrypted. They are not compressed, because API servers before 1.38 could not read that. */
+/**
+ * Returns the bytes of the object, decrypted if possible. They are uncompressed, because API servers before 1.38 cannot read compressed
+ * objects.
+ */
 export function plainValue({ value, decrypted }: Pick<SavedObject, 'value' | 'decrypted'>): Buffer {
   return withoutCompression(decrypted?.plain ?? value);
 }

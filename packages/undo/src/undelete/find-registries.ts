@@ -10,7 +10,7 @@ import {
 import type { SelectionWords } from './resolve-selection.ts';
 import { nameOfKey } from './undelete-types.ts';
 
-/** Prefixes are seldom more than one folder: `/registry`, `/tenants/a`. */
+/** Maximum number of folders in an API server's prefix. Most have one or two, such as `/registry` or `/tenants/a`. */
 const DEPTH_MAX = 4;
 const FOLDERS_MAX = 2_000;
 
@@ -25,7 +25,7 @@ export async function settleRegistries(
   find: () => Promise<string[]>,
 ): Promise<string[]> {
   const given = (words.registryPrefixes ?? [REGISTRY_PREFIX]).map(normalPrefix);
-  // Flags and older clients send the default although no user chose it.
+  // The default prefix does not count as a choice, because flags and older clients send it even if the user set nothing.
   if (given.join() !== REGISTRY_PREFIX) return given;
   const paths = [...(words.keys ?? []), ...(words.prefix === undefined ? [] : [words.prefix])].map((text) =>
     nameOfKey(keyBytes(text)),
@@ -60,7 +60,7 @@ function looksLikeObject(key: string): boolean {
   });
 }
 
-/** Returns the prefixes below which API servers keep their objects. Looks into the upper folders only, one key for each. */
+/** Returns the prefixes below which API servers keep their objects. It checks only the top folders, and reads one key for each. */
 export async function findRegistries(moment: Pick<Moment, 'get' | 'keys'>): Promise<string[]> {
   const found: string[] = [];
   const folders = [{ path: '', depth: 0 }];

@@ -32,7 +32,10 @@ export interface GatherOptions {
   store: ReadableStore;
   registryPrefixes: readonly string[];
   encryption?: EncryptionConfig | undefined;
-  /** The moment that the saved keys were read from. Without it, a key name is trusted to stand for the same secret as then. */
+  /**
+   * The backed-up state from which the saved keys were read. Without it, an encryption key with the same name is assumed to be the same
+   * key.
+   */
   moment?: Pick<Moment, 'get'> | undefined;
 }
 
@@ -124,7 +127,8 @@ async function readOwners(
     const owner = live.get(key) ?? others.get(key);
     if (owner === undefined) continue;
     const { stored } = openValue(key, owner.value, encryption);
-    // The uid of an encrypted owner is unknown. If it is another one, the dependent vanishes again, which reading back reports.
+    // The uid of an encrypted owner cannot be read, so it is assumed to match. If it does not, Kubernetes deletes the dependent again, and
+    // the verification reports that.
     if (stored.form === 'encrypted') for (const uid of named) uids.add(uid);
     const facts = 'object' in stored ? factsOf(stored.object) : undefined;
     if (facts?.isBeingDeleted === false) uids.add(facts.uid);
@@ -173,7 +177,7 @@ async function findPaths(
   return (guessed.length > 0 ? guessed : plurals).map((plural) => `${group}/${plural}`);
 }
 
-/** Reads the addresses of all existing services, but only when a service is to return. */
+/** Reads the addresses of all existing Services, but only if a Service is to be restored. */
 async function readAddresses(
   objects: readonly SavedObject[],
   scope: Scope,

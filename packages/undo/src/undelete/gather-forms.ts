@@ -78,7 +78,7 @@ function wantedOf(objects: readonly SavedObject[], { encryption }: Scope, withVe
   return wanted;
 }
 
-/** Reads the existing objects of a kind until all that is wanted has been seen. */
+/** Reads the live objects of a kind until all wanted encryption forms and keys have been found. */
 async function readForms(kindPrefix: string, { wanted, scope }: { wanted: Wanted; scope: Scope }): Promise<LiveForms> {
   const encryptions = new Map<string, number>();
   const keys = new Map<EncryptionKey, number>();
@@ -108,9 +108,9 @@ function keepHighest<Key>(revisions: Map<Key, number>, key: Key, revision: numbe
 }
 
 /**
- * Returns whether a live value proves that its encryption secret is unchanged since the moment. A key name says nothing about its
- * secret. A ciphertext that existed at the moment and still does proves that the secret is still configured, because the API server
- * could not list its kind otherwise. A key id of KMS v2 is unique.
+ * Returns whether a live value shows that its encryption secret is unchanged since the backup. The name of a key says nothing about its
+ * secret. But if a ciphertext from the backup still exists, its secret must still be configured, because the API server could not list its
+ * kind otherwise. A key id of KMS v2 is unique.
  */
 async function provesSecret(key: string, value: Buffer, scope: Scope): Promise<boolean> {
   const encryption = readEncryption(value);
@@ -119,7 +119,7 @@ async function provesSecret(key: string, value: Buffer, scope: Scope): Promise<b
   );
 }
 
-/** True when an existing key has the value that it had at the moment. */
+/** Returns true if an existing key has the same value as in the backup. */
 export async function isUnchangedSinceMoment(key: string, value: Buffer, { moment }: Scope): Promise<boolean> {
   if (moment === undefined) return true;
   const then = await moment.get(Buffer.from(key, 'latin1'));

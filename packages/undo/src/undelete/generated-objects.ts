@@ -4,7 +4,7 @@ import type { LeftOutReason } from './undelete-types.ts';
 
 /** Heartbeats of API servers. */
 const HEARTBEATS = ['masterleases', 'peerserverleases'];
-/** Kinds of owners whose controller adopts an object of this kind that has no owner, by its labels or name. */
+/** For each kind, the owner kinds whose controllers adopt an ownerless object by its labels or name. */
 const ADOPTERS: Readonly<Record<string, readonly string[] | undefined>> = {
   ReplicaSet: ['Deployment'],
   ControllerRevision: ['StatefulSet', 'DaemonSet'],
@@ -19,7 +19,7 @@ const NAMED_AFTER: Readonly<Record<string, readonly string[] | undefined>> = {
   Job: ['CronJob'],
 };
 
-/** Returns why an object belongs to the API server alone, and never returns. */
+/** Returns why an object is internal to the API server and is never restored, or undefined for other objects. */
 export function internalReason({ kind, group, plural }: ObjectLocation): LeftOutReason | undefined {
   // An old table of service IPs or node ports would release addresses that are in use.
   if (kind === 'IPAddress' || (group === '' && plural === 'ranges')) return 'allocation';
@@ -44,7 +44,7 @@ export class GeneratedObjects {
     return isGenerated ? 'generated' : undefined;
   }
 
-  /** Only its name tells that an encrypted object has a controller: `<owner>-<suffix>`. */
+  /** Guesses from its name, `<owner>-<suffix>`, whether an encrypted object has a controller. */
   #isNamedAfterOwner({ location: { kind = '', namespace, name } }: SavedObject): boolean {
     const owner = /^(.+)-(?:\d+|[bcdfghjklmnpqrstvwxz2456789]{5,10})$/.exec(name)?.[1];
     if (owner === undefined) return false;
@@ -53,7 +53,7 @@ export class GeneratedObjects {
   }
 }
 
-/** True for objects that a controller creates from another object, and creates again when that one returns. */
+/** Returns true for objects that a controller creates from another object, and creates again when that object is restored. */
 function isMadeByController({ location, stored }: SavedObject): boolean {
   if (!('object' in stored)) return false;
   const { owners, labels } = factsOf(stored.object);

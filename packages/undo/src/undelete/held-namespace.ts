@@ -25,20 +25,20 @@ export interface HeldNamespace {
   /** When its deletion began. */
   since?: string;
   holders: { key: string; finalizers: string[] }[];
-  /** What the namespace controller reports, where the holders do not explain it. */
+  /** The namespace controller's own message, if `holders` does not explain the delay. */
   message?: string;
 }
 
 interface NamespaceSearch {
   /** The prefix of the API server. */
   root: string;
-  /** These are searched as long as the namespace controller has not reported. */
+  /** The kinds that are searched until the namespace controller has reported which kinds remain. */
   likelyKinds: readonly StoredKind[];
   /** Returns the readable objects of a kind in the namespace, each with its key. */
   list: (kind: StoredKind) => Promise<[key: string, object: JsonObject][]>;
 }
 
-/** Finds the objects and finalizers that keep a deleted namespace from going. */
+/** Finds the objects and finalizers that block the deletion of a namespace. */
 export async function findHolders(
   name: string,
   namespace: JsonObject,

@@ -1,21 +1,25 @@
 /**
- * The rules that decide which saved keys may be written into a running cluster, and in which order.
+ * The rules that decide which keys from a backup may be written into a running cluster, and in which order.
  *
- * 1. `collectKeys` reads the selected keys of a moment, and what they need: namespaces, claims, volumes and the parts of Helm releases.
- * 2. `gatherEvidence` reads the same keys of the cluster, and the owners, addresses, versions and encryption keys that exist there.
- * 3. `planUndelete` is pure. Each key ends as present, as left out with a reason, or as a step. `VolumePlanner` adds the disks.
- * 4. `writeSteps` writes the steps stage by stage, in conditional transactions that slow down when etcd does.
+ * 1. `collectKeys` reads the selected keys at a point in time, and the objects that they need: namespaces, claims, volumes and the parts of
+ *    Helm releases.
+ * 2. `gatherEvidence` reads the same keys from the running cluster, and the owners, addresses, API versions and encryption keys that exist
+ *    there.
+ * 3. `planUndelete` is a pure function. It classifies each key as already present, as left out with a reason, or as a write step.
+ *    `VolumePlanner` adds the steps that protect volumes.
+ * 4. `writeSteps` writes the steps in stages, with conditional transactions that are throttled when etcd slows down.
  *
- * What always holds:
- * - No value is written without evidence that the API server can read it, because one such value breaks the listing of its kind.
- * - An owner has a lower stage than its dependents, because the garbage collector deletes an object whose owners it has not seen. The
- *   exceptions are ReplicaSets, ControllerRevisions and claims, which come first without owners and are adopted.
- * - A namespace shares a transaction with its default service account, which a controller would otherwise create with another uid.
- * - A stage begins only after all earlier ones are written.
+ * Guarantees:
+ * - No value is written without evidence that the API server can read it, because one unreadable value breaks the listing of its kind.
+ * - An owner is written in an earlier stage than its dependents, because the garbage collector deletes an object whose owners it has not
+ *   seen. The exceptions are ReplicaSets, ControllerRevisions and claims, which are written first without owners and are then adopted.
+ * - A namespace is written in the same transaction as its default service account, which a controller would otherwise create with another
+ *   uid.
+ * - A stage begins only after all earlier stages are written.
  * - The spec of an existing claim or volume is never reverted.
  *
- * Terms: `saved` and `old` are of the moment, and `live`, `today` and `now` of the cluster. A role (`KeyRole`) says why a key was read
- * although it was not selected. A container is a namespace or a CustomResourceDefinition.
+ * In the code, `saved` and `old` refer to the backup, and `live`, `today` and `now` refer to the running cluster. A role (`KeyRole`) says
+ * why a key was read although it was not selected. A container is a namespace or a CustomResourceDefinition.
  */
 export { volumeKeyOf } from './claim-volumes.ts';
 export { encryptionOf, keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';

@@ -10,7 +10,7 @@ const VERSION = /^v(\d+)(?:(alpha|beta)(\d+))?$/;
 interface Circumstances {
   evidence: ClusterEvidence;
   accept: readonly AcceptedRisk[];
-  /** Of a custom resource: the versions of its definition; `unknown` if that is encrypted. */
+  /** For a custom resource, the versions of its CRD, or `unknown` if the CRD is encrypted. */
   versions: readonly string[] | 'unknown' | undefined;
 }
 

@@ -20,8 +20,8 @@ export function isFinished(kind: string | undefined, object: JsonObject): boolea
 }
 
 /**
- * Returns whether the versions of an object after the *moment*, the revision to restore, must be checked for an *ending*. There are two: a
- * Job or pod has `finished`, or the disk of a volume was `erased`. A pod that is always restarted never finishes.
+ * Returns whether the versions of an object after the restored revision must be checked for an *ending*. There are two endings: a Job or
+ * pod has `finished`, or the disk of a volume was `erased`. A pod that is always restarted never finishes.
  */
 export function hasEnding(one: DecodedKey): one is SavedObject {
   if (one.location === undefined || one.role === 'context' || !('object' in one.stored)) return false;
@@ -45,19 +45,19 @@ export function endingOf(
   if (kind === 'PersistentVolume') {
     return isReleased(object) && erasingPolicyOf(object) === 'Delete' ? 'erased' : undefined;
   }
-  // A kubelet gives a pod that it stops for its deletion a final phase, too.
+  // A pod that is being deleted does not count as finished, because the kubelet also gives it a final phase.
   return isFinished(kind, object) && !factsOf(object).isBeingDeleted ? 'finished' : before;
 }
 
-/** True for a Job or pod that ran to its end, before the moment or after it. */
+/** Returns true for a Job or pod that has finished, either before or after the restored revision. */
 export function hasFinished({ location, stored, ending }: SavedObject): boolean {
   return ending === 'finished' || ('object' in stored && isFinished(location.kind, stored.object));
 }
 
 /**
- * True for a Job or pod that must not be restored, because it finished after the moment and would run again. One that had finished before
- * is restored with its status, which keeps Helm and GitOps from creating it anew. The exception is a Job with `ttlSecondsAfterFinished`,
- * which would be removed again.
+ * Returns true for a Job or pod that must not be restored, because it finished after the restored revision and would run again. A Job or
+ * pod that had finished earlier is restored with its status, which keeps Helm and GitOps from recreating it. The exception is a Job with
+ * `ttlSecondsAfterFinished`, which would be removed again.
  */
 export function isOver({ location, stored, ending }: SavedObject): boolean {
   if (ending === 'finished') return true;

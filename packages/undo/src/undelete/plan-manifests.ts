@@ -72,7 +72,7 @@ export function planManifests(
       plan.omitted.push({ key, object, reason: 'unreadable' });
       continue;
     }
-    // A volume that was not selected is needed only to free it for its claim.
+    // A volume that was not selected needs a manifest only if it was retained, so that its claim can bind to it again.
     if (one.role === 'context' && !isRetained(one.stored)) continue;
     const isAsked = generated && one.role === undefined;
     const comesWithNamespace = isPublishedCa(one.location) || (!keepsDefaultAccount && isBareDefaultAccount(one));

@@ -2,7 +2,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 
 const MIB = 1024 ** 2;
 
-/** The memory of one plan. Disposing frees it for others. */
+/** One plan's share of the memory budget. Disposing it frees the memory for other plans. */
 export interface PlanShare extends Disposable {
   /** @throws EtcdOpsError LIMIT_EXCEEDED when this plan alone takes too much, PLANS_BUSY when it does together with others. */
   take: (bytes: number) => void;
@@ -29,7 +29,7 @@ export class PlanMemory {
         this.#taken += bytes;
         if (this.#taken <= this.#bytesMax) return;
         const error = own > this.#bytesMax ? tooLarge(this.#bytesMax) : busy(this.#bytesMax);
-        // A refused plan ends, and must not make others fail meanwhile.
+        // The memory is freed at once, so that a rejected plan does not make other plans fail.
         free();
         throw error;
       },
@@ -38,17 +38,19 @@ export class PlanMemory {
   }
 }
 
-/** Plans of a service: a restorer may have only 768 MiB, and also reads the present values of the selected keys. */
+/**
+ * The memory budget for the plans of a service. A restorer may have only 768 MiB, and also reads the current values of the selected keys.
+ */
 export const SERVICE_PLANS = new PlanMemory(256 * MIB);
 
 function tooLarge(bytesMax: number): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `The selected keys need more than ${bytesMax / MIB} MiB of memory, the limit for a plan of a service`,
+      en: `The selected keys need more than ${bytesMax / MIB} MiB of memory, which is the limit for planning in a service`,
       zh: `所选的 key 需要超过 ${bytesMax / MIB} MiB 的内存，即服务中单个计划的上限`,
     },
     remedy: {
-      en: 'Choose a namespace or a longer prefix. Or run `etcd-ops undelete` without --nats where it can read the backups itself.',
+      en: 'Choose a namespace or a longer prefix. Or run `etcd-ops undelete` without --nats on a host that can read the backups directly.',
       zh: '请选择一个命名空间或更长的前缀，或在能直接读取备份的地方运行 `etcd-ops undelete`（不带 --nats）。',
     },
   });
@@ -56,6 +58,6 @@ function tooLarge(bytesMax: number): EtcdOpsError {
 
 function busy(bytesMax: number): EtcdOpsError {
   return new EtcdOpsError('PLANS_BUSY', {
-    message: `Plans of other requests leave too little of the ${bytesMax / MIB} MiB of memory for plans`,
+    message: `Other requests are using too much of the ${bytesMax / MIB} MiB of memory that is available for planning`,
   });
 }

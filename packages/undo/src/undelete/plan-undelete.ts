@@ -35,7 +35,7 @@ import { delayBehindOwners, earliestEncrypted, putInOrder, WORKLOADS } from './w
 const DELAYS_MAX = 2;
 
 export interface PlanInput {
-  /** The selected keys at the chosen moment, and the objects related to them. */
+  /** The selected keys at the chosen point in time, and the objects related to them. */
   saved: readonly DecodedKey[];
   /** By {@link nameOfKey}: the current state of the same keys, and of the objects that they need; absent keys have no entry. */
   live: ReadonlyMap<string, LiveKey>;
@@ -55,15 +55,14 @@ interface Wanted extends Candidate {
 }
 
 /**
- * Compares the keys of a past revision (the *moment*) with the running cluster. Each key becomes a write step, is already `present`, or is
- * `leftOut` with a reason. Steps are grouped into *stages*, which are written one after the other, owners before dependents. Pure: reads
- * and writes nothing.
+ * Compares the keys of a past revision with the running cluster. Each key becomes a write step, is already `present`, or is `leftOut` with
+ * a reason. Steps are grouped into *stages*, which are written one after the other, owners before dependents. The function does no I/O.
  */
 export function planUndelete(input: PlanInput): UndeletePlan {
   const ownerless = new Set<SavedObject>();
   const volumes = new VolumePlanner(input);
   for (let skipsTerminating = false; ;) {
-    // A namespace or definition can turn out to have lost its owner. Its content is then planned again.
+    // A namespace or CRD may turn out to have lost its owner. The objects in it are then planned again.
     const known = ownerless.size;
     const plan: UndeletePlan = new Planner({ ...input, live: volumes.live }, ownerless, { skipsTerminating }).plan();
     if (ownerless.size !== known) continue;
@@ -190,7 +189,7 @@ class Planner {
     const { plain } = compared;
     const { location } = saved;
     const stored = plain.equals(plainValue(saved)) ? saved.stored : readStoredObject(plain);
-    // An API server serves a kind a moment after it has seen its definition. A snapshot follows its content.
+    // An API server serves a kind only shortly after it has seen the CRD. A VolumeSnapshot is written after its VolumeSnapshotContent.
     const delay = Number(place.isNew) + Number(snapshotContentKeyOf(saved) !== undefined);
     const earliest = stored.form === 'encrypted' ? earliestEncrypted(location) : delay;
     const isGenerated = this.#generated.reasonOf(saved) !== undefined || isPublishedCa(location);
@@ -237,8 +236,9 @@ class Planner {
   }
 
   /**
-   * An object that its returning owner will adopt is written first, without ownerReferences. With them, the garbage collector would
-   * delete it before the owner arrives; after the owner, a new one would have taken its name.
+   * Builds the write step of an object. An object that its restored owner will adopt is written first, without ownerReferences. With them,
+   * the garbage collector would delete it before the owner exists. If it were written after the owner, the controller would already have
+   * created a new object with its name.
    */
   #stepOf({ candidate, plain, isOrphaned, stage }: Returning<Wanted>, created: ReadonlySet<string>): UndeleteStep {
     const { saved, today, sealing, isGenerated, location } = candidate;

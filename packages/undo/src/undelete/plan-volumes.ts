@@ -58,7 +58,7 @@ export function judgeVolume(volume: JsonObject, isClaimGoing: boolean): Omit<Kep
   return { policy, state: 'endangered', ...(isReleased(volume) && { wasReleased: true }) };
 }
 
-/** True for the claim of an ephemeral volume, whose data is meant to go with its pod. */
+/** Returns true for the claim of an ephemeral volume, whose data is meant to be deleted with its pod. */
 export function isScratchClaim(claim: JsonObject): boolean {
   return (
     factsOf(claim).owners.some(({ kind, isController }) => kind === 'Pod' && isController) &&
@@ -98,7 +98,7 @@ export function isCondemnedSince(old: JsonObject, current: JsonObject): boolean 
   return condemningPodOf(current) !== undefined && condemningPodOf(old) === undefined;
 }
 
-/** Corrects what claims say about their data by what is known of their volumes. */
+/** Updates the data state of each claim from what is known about its volume. */
 export function withVolumeStates(claims: readonly ClaimVolume[], volumes: readonly KeptVolume[]): ClaimVolume[] {
   const byClaim = new Map(volumes.map((one) => [one.claim, one]));
   return claims.map((one) => {
@@ -110,8 +110,8 @@ export function withVolumeStates(claims: readonly ClaimVolume[], volumes: readon
 }
 
 /**
- * Marks the terminating claims that an undelete must wait for. The pods of a deleted workload are stopping. Its restored controller
- * would replace their claims by empty ones, so these must go first.
+ * Marks the terminating claims that an undelete must wait for, because the pods of a deleted workload are still stopping. The restored
+ * controller would replace those claims with empty ones, so their deletion must complete first.
  */
 export function withAwaitedClaims(
   pending: readonly PendingDeletion[],
@@ -128,7 +128,10 @@ export function withAwaitedClaims(
  * also decides whether the pending deletion of a claim or volume is cancelled, awaited or left alone.
  */
 export class VolumePlanner {
-  /** The cluster as the other writes are compared with it: cancelled deletions are gone, and kept volumes have their own policy. */
+  /**
+   * The live state that the other writes are planned against. In it, cancelled deletions are undone, and protected volumes have their
+   * original reclaim policy.
+   */
   readonly live: ReadonlyMap<string, LiveKey>;
   readonly #input: Compared;
   readonly #volumes = new Map<string, KeptVolume>();
@@ -223,7 +226,10 @@ export class VolumePlanner {
     if (cancels) this.#edit(key, withoutDeletion);
   }
 
-  /** A volume that is written with its own policy would be released and erased if Kubernetes saw it before its claim. */
+  /**
+   * Makes a step write a volume with the policy Retain. With its original policy, the volume would be released and erased if Kubernetes saw
+   * it before its claim.
+   */
   #asKept(step: UndeleteStep): UndeleteStep {
     const { saved, options } = this.#input;
     const key = nameOfKey(step.key);

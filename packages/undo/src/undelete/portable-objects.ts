@@ -17,11 +17,14 @@ import type { LeftOutKey, LeftOutReason } from './undelete-types.ts';
 /** A saved object as a manifest, from which a new object with a new uid is made. */
 export interface PortableObject {
   source: SavedObject & { stored: { object: JsonObject } };
-  /** Where it goes. */
+  /** The key at which the new object is stored. */
   key: Buffer;
   location: ObjectLocation;
   manifest: JsonObject;
-  /** With the old uids. Empty for an object that its owner's controller adopts, and that must exist before that owner. */
+  /**
+   * The owner references, with the old uids. The list is empty for an object that must be created before its owner, whose controller then
+   * adopts it.
+   */
   ownerReferences: JsonObject[];
 }
 
@@ -68,7 +71,7 @@ export function portableObjects(
   for (const one of all) {
     const { key, location } = one;
     const isInside = location.namespace === from || (location.kind === 'Namespace' && location.name === from);
-    // With a copy of its record, `helm uninstall` would delete the original objects.
+    // Helm release records are not copied, because `helm uninstall` of the copy would delete the original objects.
     if (isInside && releaseRecordOf(location) === undefined) objects.push(renamed(one, from, toNamespace));
     else leftOut.push({ key, object: location, reason: 'not-copied' });
   }
@@ -85,7 +88,7 @@ function onlyNamespace(saved: readonly DecodedKey[], to: string): string {
   if (from !== undefined && names.length === 1 && from !== to) return from;
   throw new EtcdOpsError('USAGE', {
     message: (say) => ({
-      en: `${say.option('to-namespace', to)} takes the objects of one other namespace, but the selection has ${names.join(', ') || 'none'}`,
+      en: `${say.option('to-namespace', to)} needs objects from exactly one other namespace, but the selection has ${names.join(', ') || 'none'}`,
       zh: `--to-namespace ${to} 只接受来自另一个命名空间的对象，而当前选中的命名空间为：${names.join('、') || '无'}`,
     }),
     remedy: (say) => ({ en: `Select them with ${say.option('namespace')}.`, zh: '请用 --namespace 选择。' }),

@@ -1,4 +1,4 @@
-/** API servers agree on compactions through it. Source: k8s.io/apiserver, storage/etcd3/compact.go. */
+/** The key through which API servers coordinate compactions. Source: k8s.io/apiserver, storage/etcd3/compact.go. */
 const COMPACT_KEY = 'compact_rev_key';
 /** The prefix of the keys of etcd-ops itself, such as the checkpoints of mirrors. */
 const OWN_PREFIX = '/etcd-ops/';

@@ -17,9 +17,9 @@ import { decodeKey, type DecodedKey } from './decode-key.ts';
 import type { ReadableStore } from './target-store.ts';
 import { nameOfKey, type ClaimVolume, type LeftOutKey, type UndeleteOptions } from './undelete-types.ts';
 
-/** Prefixes of API servers have no more folders; see `findRegistries`. */
+/** Maximum number of folders in an API server's prefix; see `findRegistries`. */
 const DEPTH_MAX = 4;
-/** The API server fills in a token, a selector or a phase when it creates them. */
+/** The kinds for which the API server fills in a token, a selector or a phase at creation. */
 const COMPLETED_KINDS = new Set<string | undefined>(['Pod', 'Job']);
 
 /** Keys of a backup with their new names, from which a plan is made. */
@@ -72,7 +72,8 @@ export async function belowPrefix(
  * that are no object, break the API server's lists.
  */
 async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStore): Promise<void> {
-  // An API server shows itself by the key of one namespace that it always has. This maps each such key to a copy below its prefix.
+  // An API server's prefix is recognised by the key of a namespace that always exists. This maps each possible such key to a copy below
+  // that prefix.
   const registryKeys = new Map<string, Buffer>();
   for (const { key } of keys) {
     const folders = nameOfKey(key).split('/').slice(0, -1);
@@ -83,16 +84,16 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
   }
   const own = new Map(keys.map(({ key, value }) => [nameOfKey(key), value]));
   for (const [name, { value }] of await store.read([...registryKeys.keys()].map((one) => Buffer.from(one, 'latin1')))) {
-    // An interrupted copy of a whole registry has written this one.
+    // The namespace key is ignored if an interrupted copy of a whole registry has written it.
     if (!isStoredNamespace(value) || own.get(name)?.equals(value) === true) continue;
     const [key, root] = [keyText(registryKeys.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `The copy ${key} would lie among the objects of the API server below ${root}/`,
+        en: `The copy ${key} would be written among the objects of the API server below ${root}/`,
         zh: `副本 ${key} 会落在 API server 位于 ${root}/ 之下的对象中`,
       },
       remedy: (say) => ({
-        en: `Choose a prefix outside of it. To copy objects, use ${say.option('to-namespace')} or --kubeconfig.`,
+        en: `Choose a prefix outside of the API server's prefix. To copy objects, use ${say.option('to-namespace')} or --kubeconfig.`,
         zh: '请选择其外的前缀。复制对象请使用 --to-namespace 或 --kubeconfig。',
       }),
     });
@@ -102,7 +103,7 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
 function nameCollision(key: Buffer): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `The copy ${keyText(key)} would take the name of a selected key, or of one that etcd-ops never writes`,
+      en: `The copy ${keyText(key)} would overwrite a selected key, or a protected key that etcd-ops never writes`,
       zh: `副本 ${keyText(key)} 会占用所选 key 或 etcd-ops 绝不写入的 key 的名称`,
     },
     remedy: (say) => ({ en: `Choose another ${say.option('to-prefix')}.`, zh: '请换一个 --to-prefix。' }),

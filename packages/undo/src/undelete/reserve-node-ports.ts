@@ -5,15 +5,15 @@ import { nameOfKey, type UndeleteOptions, type UndeleteStep } from './undelete-t
 
 /** RangeAllocation.data: a big-endian number in which bit n stands for the port n above the first of the range. */
 const DATA_FIELD = 3;
-/** Each conflict means that the API server allocated a port at the same time. */
+/** Maximum attempts to update the table of node ports. Each conflict means that the API server allocated a port at the same time. */
 const ATTEMPTS_MAX = 5;
 
 type Options = Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'> & { store: TargetStore };
 
 /**
- * Marks the node ports of returning services as used in the API server's table. Its own repair runs every three minutes, and until then
- * it would give the same port to another service. It reloads a table that changed, and frees a port that no service has. Source:
- * kubernetes/pkg/registry/core/service, allocator/storage/storage.go and portallocator/controller/repair.go.
+ * Marks the node ports of restored Services as used in the API server's allocation table. The API server repairs that table only every
+ * three minutes, and until then it could give the same port to another Service. It reloads a table that has changed, and frees a port that
+ * no Service uses. Source: kubernetes/pkg/registry/core/service, allocator/storage/storage.go and portallocator/controller/repair.go.
  */
 export async function reserveNodePorts(
   steps: readonly Pick<UndeleteStep, 'key' | 'value' | 'object'>[],

@@ -12,7 +12,7 @@ import type { LeftOutCause } from './undelete-types.ts';
 /** An object that is restored unless its owners are gone. */
 export interface Candidate {
   location: ObjectLocation;
-  /** What would be written, before encryption, and the same decoded. */
+  /** The unencrypted value to write, and the object decoded from it. */
   plain: Buffer;
   stored: StoredObject;
   /** The lowest stage in which it may be written. Stages are groups of writes that run one after the other, from 0 upwards. */
@@ -37,12 +37,12 @@ export interface ResolvedOwners<One extends Candidate> {
 interface OwnerNode<One extends Candidate> {
   candidate: One;
   owners: readonly OwnerReference[];
-  /** Its owners among the candidates, and the candidates that it owns. */
+  /** The candidates that own this object (`above`), and the candidates that it owns. */
   above: OwnerNode<One>[];
   below: OwnerNode<One>[];
-  /** Number of those above that are not decided yet. */
+  /** The number of its owners that are not decided yet. */
   undecided: number;
-  /** Set once it is known to return. */
+  /** The stage of the object. It is set once the object is known to be restored. */
   stage?: number;
 }
 
@@ -72,7 +72,7 @@ export function resolveOwners<One extends Candidate>(
     }
     for (const next of node.below) if (--next.undecided === 0) ready.push(next);
   }
-  // The remaining objects own each other in a cycle, or depend on one: they all return together, after everything else.
+  // The remaining objects own each other in a cycle, or depend on such a cycle. They are all restored together, after everything else.
   const cycle = nodes.filter(({ undecided }) => undecided > 0).map(({ candidate }) => candidate);
   const stage = cycle.reduce(
     (lowest, { earliest }) => Math.max(lowest, earliest),

@@ -30,7 +30,7 @@ export type ResolvedSelection = RangeSelection &
       }
   );
 
-/** Returns undefined unless the words select in exactly one way: by keys, by prefix, or as Kubernetes objects. */
+/** Resolves the user's selection. Returns undefined unless it selects in exactly one way: by keys, by prefix, or as Kubernetes objects. */
 export function resolveSelection({
   keys = [],
   prefix,

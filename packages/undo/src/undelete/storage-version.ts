@@ -46,7 +46,7 @@ export function inOneVersion(
   // After a migration has taken a version off this list, its definition may drop it at any time.
   const storedVersions = listIn(fieldAt(definition, 'status', 'storedVersions'));
   if (!storedVersions.includes(oldVersion.split('/').at(-1)!)) return [saved, current];
-  // The existing status has the fields of the new version, so the old one takes its place.
+  // The live status has the fields of the new API version, so the backed-up status is used instead.
   const { status: _status, ...content } = now;
   const status = old['status'] === undefined ? {} : { status: old['status'] };
   return [saved, { ...current, value: jsonValue({ ...content, ...status, apiVersion: oldVersion }) }];

@@ -22,13 +22,13 @@ export type PutOutcome = 'done' | 'conflict' | 'too-large' | 'no-lease';
  * Access to the running cluster for undelete. Every read is linearizable. Failures are EtcdOpsError, marked retriable where a retry helps.
  */
 export interface TargetStore {
-  /** By `nameOfKey`; absent keys have no entry. */
+  /** Reads keys into a map by `nameOfKey`. Missing keys have no entry. */
   read(keys: readonly Buffer[]): Promise<Map<string, LiveKey>>;
   /** Everything below a prefix, in pages, in order. With `keysOnly`, the values may be empty. */
   scan(prefix: Buffer, options?: { keysOnly?: boolean }): AsyncIterable<ReadonlyMap<string, LiveKey>>;
   /** Keys below a prefix, without values. */
   names(prefix: Buffer): Promise<Buffer[]>;
-  /** One transaction: all or nothing. */
+  /** Writes all changes in one transaction. */
   putAll(puts: readonly ConditionalPut[]): Promise<PutOutcome>;
   /** @returns the id of a new lease. */
   grantLease(ttlSeconds: number, id: bigint): Promise<bigint>;

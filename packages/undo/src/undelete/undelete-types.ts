@@ -1,7 +1,7 @@
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
 
-/** A key as it was at the chosen *moment*: the revision of the backups from which an undelete restores. */
+/** A key as it was at the point in time from which an undelete restores. */
 export interface SavedKey {
   key: Buffer;
   value: Buffer;
@@ -16,7 +16,7 @@ export interface SavedKey {
 export interface LiveKey {
   value: Buffer;
   modRevision: number;
-  /** Tells whether an encrypted object was deleted and created again. */
+  /** Shows whether an encrypted object was deleted and created again. */
   createRevision?: number;
   lease: bigint;
 }
@@ -26,16 +26,16 @@ export function nameOfKey(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }
 
-/** Why a key of the chosen moment is not written. Those in {@link ACCEPTABLE} can be restored anyway. */
+/** The reasons why a key from the backup is not written. Keys with a reason in {@link ACCEPTABLE} can be restored anyway. */
 export const LEFT_OUT = {
   changed: 'it was changed since',
-  recreated: 'it was created anew since, with other content',
-  identity: 'it was created anew since, and cannot take the old content',
+  recreated: 'it has since been recreated with different content',
+  identity: 'it has since been recreated, and the new object cannot be given the old content',
   volume: 'claims and volumes that exist are never overwritten',
-  busy: 'another writer keeps changing it',
+  busy: 'another client keeps changing it',
   terminating: 'it is still being deleted',
   lease: 'it had a lease',
-  held: 'another live lease has taken it since',
+  held: 'it has since been attached to another active lease',
   generated: 'controllers recreate it',
   ephemeral: 'only a running process can renew it',
   event: 'events only record the past',
@@ -44,26 +44,26 @@ export const LEFT_OUT = {
   'no-namespace': 'its namespace does not exist and is not in the backup',
   'no-definition': 'its CustomResourceDefinition does not exist',
   // Only restorers of 0.2 give this reason.
-  outside: 'it belongs to a selected Helm release, but to no namespace',
+  outside: 'it belongs to a selected Helm release, but is cluster-scoped',
   'owner-unknown': 'it was deleted soon afterwards, and encryption hides whether it was a dependent',
-  uninstalled: 'this record of Helm says that the release is uninstalled',
-  'release-unknown': 'encryption hides whether this record of Helm says that the release is uninstalled',
+  uninstalled: 'this Helm record marks the release as uninstalled',
+  'release-unknown': 'this Helm record is encrypted, and may mark the release as uninstalled',
   'no-owner': 'its owner no longer exists, so Kubernetes would delete it',
-  'encryption-key': 'nothing shows that the API server still has its encryption key',
-  'api-version': 'nothing shows that the API server still reads its API version',
+  'encryption-key': 'the API server may no longer have its encryption key',
+  'api-version': 'the API server may no longer support its API version',
   address: 'its service IP or node port is now used by another service',
   'address-unknown': 'a newer, encrypted service may use its service IP or node port',
   encrypted: 'it cannot be read without the keys of the API server',
-  immutable: 'Kubernetes lets this field never change back',
+  immutable: 'Kubernetes does not allow this field to be changed back',
   infrastructure: 'it describes a machine or disk as it is now',
   protected: 'etcd-ops never writes it',
   kept: 'it is to be kept',
   finished: 'it had finished, and would run again',
-  snapshot: 'it cannot get its old content, and would be taken anew under its old name',
-  'no-object': 'it is no object that an API server takes',
+  snapshot: 'it cannot be bound to its old content, so a new snapshot would be taken under its name',
+  'no-object': 'it is not a valid Kubernetes object',
   'not-copied': 'it belongs to the whole cluster or to a Helm release, and is not copied',
   'needs-api': 'only the API server can create a copy of it',
-  refused: 'the API server refuses to show it',
+  refused: 'the API server denies access to it',
 } as const;
 export type LeftOutReason = keyof typeof LEFT_OUT;
 
@@ -82,14 +82,14 @@ export interface UndeleteStep {
   value: Buffer;
   /** The key is written only if it is still at this revision; 0: only if it does not exist. */
   expectedModRevision: number;
-  /** The lease that the key had; it gets a new one. 0n: none. */
+  /** The lease that the key had, or 0n for none. The restored key gets a new lease. */
   lease: bigint;
   /** Lower stages are written first: owners before what they own. */
   stage: number;
   object: ObjectLocation | undefined;
   /** Its ownerReferences were removed. */
   isOrphaned: boolean;
-  /** Controllers make and remove such objects: it is no failure if they replace this one. */
+  /** Whether controllers create and remove such objects, so that it is not a failure if they replace this object. */
   isGenerated?: boolean;
   /** The `createRevision` of an encrypted object, which orders the objects of one kind. */
   created?: number | undefined;
@@ -130,28 +130,30 @@ export function isDataLost({ data }: Pick<ClaimVolume, 'data'>): boolean {
 }
 
 /**
- * - `endangered`: its policy lets Kubernetes erase it with its claim, which is gone or going.
- * - `kept`: it has the policy Retain, and notes its own.
- * - `bound`: it is bound to its claim, and has its own policy again.
- * - `lost`: it was deleted in spite of that.
+ * The states of a volume during an undelete:
+ * - `endangered`: its reclaim policy lets Kubernetes erase it with its claim, which is deleted or being deleted.
+ * - `kept`: it was switched to the policy Retain, and its original policy is recorded.
+ * - `bound`: it is bound to its claim, and has its original policy again.
+ * - `lost`: it was deleted despite this protection.
  */
 export const VOLUME_STATES = ['endangered', 'kept', 'bound', 'lost'] as const;
 
-/** A PersistentVolume that has the policy Retain while its claim returns. Its keys are as {@link nameOfKey} gives them. */
+/** A PersistentVolume that has the policy Retain while its claim is restored. Its keys are as {@link nameOfKey} gives them. */
 export interface KeptVolume {
   key: string;
   claim: string;
-  /** Its own reclaim policy. */
+  /** The original reclaim policy of the volume. */
   policy: string;
   state: (typeof VOLUME_STATES)[number];
-  /** A provisioner may have begun to erase it before it was kept. */
+  /** Whether the volume was already released when it was switched to Retain, so that a provisioner may have begun to erase it. */
   wasReleased?: boolean;
 }
 
 /**
- * - `cancel`, and afterwards `cancelled` or `missed`: the object is taken out of its deletion.
- * - `await`: the pods of a deleted workload still hold the claim, which returns when it has gone.
- * - `leave`: the deletion goes on.
+ * What an undelete does about a pending deletion:
+ * - `cancel`: the deletion is to be cancelled. The outcome is `cancelled` or `missed`.
+ * - `await`: the pods of a deleted workload still use the claim, which is restored after its deletion has completed.
+ * - `leave`: the deletion continues.
  */
 export const PENDING_ACTIONS = ['cancel', 'cancelled', 'missed', 'await', 'leave'] as const;
 
@@ -177,14 +179,14 @@ export interface UndeletePlan {
   volumes?: KeptVolume[] | undefined;
   pendingDeletions?: PendingDeletion[] | undefined;
   steps: UndeleteStep[];
-  /** Keys that already exist with the same value; of objects, with the same content. */
+  /** The keys that already exist with the same value or, for Kubernetes objects, with the same content. */
   present: Buffer[];
   leftOut: LeftOutKey[];
-  /** For each claim that is not present. */
+  /** The state of the volume of each claim that is not already present. */
   claims: ClaimVolume[];
   /** Namespaces being deleted. The steps are for the time after that: write nothing, wait until they are gone, and plan again. */
   terminatingNamespaces: string[];
-  /** Other namespaces have steps, too. The steps then leave these namespaces out, and can be written at once. */
+  /** Whether other namespaces also have steps. The steps then skip the terminating namespaces, and can be written immediately. */
   skipsTerminating?: boolean;
 }
 
@@ -193,9 +195,9 @@ export interface UndeleteOptions {
   overwrite: boolean;
   /** Restore objects whose owner is gone without their ownerReferences. */
   orphans: boolean;
-  /** Take claims and volumes out of a deletion that is only pending. */
+  /** Cancel the pending deletion of claims and volumes. */
   cancelDeletion?: boolean;
-  /** The request names each of its objects, so a Job that has finished returns, too. */
+  /** Whether the request names each of its objects. A Job that has finished is then restored, too. */
   namesEach?: boolean;
   /** Keys that had a lease: restore them with a new lease, or leave them out. */
   /** The default is `renew`, except that a rollback takes no key from another live lease. */

@@ -5,8 +5,8 @@ import type { Candidate, Returning } from './resolve-owners.ts';
 import type { SavedKey } from './undelete-types.ts';
 
 /**
- * Kinds that others need come first, so that they are written in one transaction with the namespace. Otherwise, a controller creates a
- * default service account with another uid before ours returns, which invalidates its tokens.
+ * The kinds that other objects need. They come first, so that they are written in one transaction with the namespace. Otherwise a
+ * controller would create a default service account with a new uid before the old one is restored, which invalidates its tokens.
  */
 const FIRST_KINDS = [
   'CustomResourceDefinition',

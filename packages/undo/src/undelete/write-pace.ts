@@ -33,14 +33,14 @@ export class WritePace {
     return Math.floor(this.#atOnce);
   }
 
-  /** Time to wait before the next transaction: near etcd, at least as long as the last one took. */
+  /** The time to wait before the next transaction. If etcd is nearby, it is at least as long as the last transaction took. */
   get restMs(): number {
     return this.#restMs;
   }
 
   answered(tookMs: number): void {
     const before = this.#smoothedMs ?? tookMs;
-    // An answer after an interruption of the network says nothing about the load.
+    // The latency is capped, because a response after a network interruption says nothing about etcd's load.
     const counted = Math.min(tookMs, before * 10);
     this.#smoothedMs = before + (counted - before) * SMOOTHING;
     this.#lowestMs = Math.min(this.#lowestMs, this.#smoothedMs);

@@ -12,13 +12,13 @@ const BATCH_BYTES_MAX = 512 * 1024;
 /** Gives an API server's watches and the garbage collector time to see owners before the objects that they own arrive. */
 const STAGE_PAUSE_MS = 1_000;
 const RETRY_DEADLINE_MS = 60_000;
-/** A controller that writes a status without pause could otherwise keep a step going for ever. */
+/** Maximum retries of a step after conflicts. A controller that constantly writes a status could otherwise cause endless retries. */
 const REBASES_MAX = 8;
 
 export interface WriteStep extends ConditionalPut {
   /** Lower stages are written first. */
   stage: number;
-  /** The value only begins a deletion, so a key that is gone needs no write. */
+  /** Whether the value only sets a deletionTimestamp, so that a key that is already deleted needs no write. */
   isDeletion?: boolean;
   object?: ObjectLocation | undefined;
 }
@@ -27,7 +27,7 @@ export interface WriteOptions {
   store: TargetStore;
   /** TTL that a lease was granted with, in seconds. */
   ttlOf: (lease: bigint) => number;
-  /** Leases that still exist, and that their keys get again. */
+  /** The leases that still exist. Their keys are attached to them again. */
   liveLeases?: Iterable<bigint> | undefined;
   /**
    * Judges a key that another writer has changed since the plan.
@@ -45,7 +45,7 @@ export interface WriteReport {
   written: number;
   /** Keys that another writer changed between the plan and the write. They were not touched. */
   changedMeanwhile: Buffer[];
-  /** New lease for each old one. */
+  /** Maps each old lease id to its new lease id. */
   leases: Map<bigint, bigint>;
 }
 
@@ -60,7 +60,7 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
   const pace = new WritePace();
   // A failed transaction stays in the set, so that the next wait throws its error.
   const inFlight = new Set<Promise<void>>();
-  // It may also fail during a pause, when nothing waits for it: unhandled, that would end the process.
+  // A transaction may also fail during a pause, when nothing awaits it. An unhandled rejection would end the process.
   const failed: Promise<void>[] = [];
   let stage = steps[0]?.stage ?? 0;
   try {
@@ -122,7 +122,7 @@ function* batchesOf(
 class StepWriter {
   readonly #options: WriteOptions;
   readonly #report: WriteReport;
-  /** By old lease: several transactions may need the same one at once. */
+  /** The lease grants, by old lease id, because several transactions may need the same lease at once. */
   readonly #grants = new Map<bigint, Promise<bigint>>();
   readonly #rebases = new Map<string, number>();
 
@@ -151,7 +151,7 @@ class StepWriter {
     for (const [index, { lease }] of batch.entries()) {
       if (this.#report.leases.get(lease) === puts[index]!.lease) this.#forgetLease(lease);
     }
-    throw new EtcdOpsError('ETCD_FAILED', { message: 'A lease ran out before its keys were written' });
+    throw new EtcdOpsError('ETCD_FAILED', { message: 'A lease expired before its keys were written' });
   }
 
   async #putsOf(batch: readonly WriteStep[]): Promise<ConditionalPut[]> {
