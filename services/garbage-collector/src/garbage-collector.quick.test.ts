@@ -35,7 +35,7 @@ import { createGarbageCollectorService } from './service.ts';
 import { garbageCollectorSettings } from './settings.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });
-/** A full follows each minute. In Kathmandu, an hour begins at the third. */
+/** The start of the test, after which a full snapshot is taken each minute. In Kathmandu, a new hour begins at the third snapshot. */
 const START = Date.parse('2026-11-20T00:12:00Z');
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
@@ -175,11 +175,11 @@ it(
 
     await withGrace(0);
     const second = await collect(bus, { dryRun: false, id: 'removes' });
-    // The spec stored beside the backups is updated at once, without waiting for the next full.
+    // The spec stored beside the backups is updated at once, without waiting for the next full snapshot.
     expect(await keptGraceMs()).toBe(0);
     const after = await readInventory(store, 'my.prod');
     expect(after.timelines[0]!.fulls.map(({ revision }) => revision)).toEqual([400, 500]);
-    // The deltas that only the removed fulls needed are gone; those of the kept ones remain.
+    // The deltas that only the removed full snapshots needed are deleted, and the other deltas remain.
     expect(after.timelines[0]!.deltas.map(({ first: revision }) => revision)).toEqual([401, 501]);
     expect(after.retention!.marks).toEqual([]);
     expect(second.done).toMatchObject({
@@ -254,7 +254,7 @@ it(
     await ensureTopology(bus);
     const first = new LocalStore(dir.file('first'));
     await fillRepository(first, 'my.prod', 5);
-    // A pin keeps its full at the source alone.
+    // A pin protects its full snapshot only in the source store.
     await createPin(first, {
       cluster: 'my.prod',
       target: { kind: 'revision', revision: 100 },

@@ -178,7 +178,7 @@ describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : u
     });
     expect(await etcd.etcdctl('alarm', 'list')).toContain('NOSPACE');
 
-    // Once there are free pages it does, and leaves the alarm to a person.
+    // Once there are free pages, defragmentation runs, and leaves the alarm for an operator to disarm.
     await etcd.etcdctl('del', 'k1', '--prefix');
     const member = cluster.members()[0]!;
     await member.compact((await member.status()).revision, { physical: true });

@@ -21,7 +21,7 @@ test.for(['between two runs', 'while the mirror runs', 'just before the promotio
       expire();
       await run.clock.advance(5_000);
     } else {
-      // The watch of the target is late, so only a renewal can tell.
+      // The watch of the target is delayed, so only a renewal can detect the expired lease.
       pair.target.keys.delayWatches();
       const renew = pair.target.keys.renewLease.bind(pair.target.keys);
       vi.spyOn(pair.target.keys, 'renewLease').mockImplementationOnce(async (id) => {

@@ -5,7 +5,7 @@ import { ChainGrowths, dueBase } from './chain-growth.ts';
 const MERGE = { kind: 'merge', isInterim: true };
 const INTERIM_FULL = { kind: 'full', isInterim: true };
 
-/** Starts with a full of 1,000 plain bytes, 100 in the store. */
+/** Starts with a full snapshot of 1,000 uncompressed bytes and 100 stored bytes. */
 function follow(mayMerge = true) {
   const growths = new ChainGrowths();
   const note = (kind: string, summary: object, taskId = kind) => {

@@ -22,7 +22,7 @@ const START = Date.parse('2026-11-20T09:03:00Z');
 
 type Section = 'snapshots' | 'retention' | 'defrag' | 'proof' | 'merging';
 
-/** Without what each test would have to heed: proofs and merges have tests of their own. */
+/** Returns a spec without test restores and merges, which have their own tests. */
 function makeSpec(changes: Partial<Record<Section, object>> & { destinations?: object[] } = {}): ClusterSpec {
   return clusterSpecSchema.parse({
     version: 1,

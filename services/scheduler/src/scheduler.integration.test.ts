@@ -188,7 +188,7 @@ describe.each(oldestAndNewestNats())('two schedulers on nats-server %s', (versio
       { intervalMs: 1_500 },
     );
 
-    // A spec that goes away takes its series along; the collection after the full is the last task that adds to them.
+    // Removing a spec removes its series. The garbage collection after the full snapshot is the last task that adds to them.
     await eventually(async () => expect(await scheduler.metrics.text()).toMatch(/kind="gc",outcome="accepted"} 1/));
     await clusterSpecs(bus).delete(clusterKey('prod'));
     await eventually(async () => expect(await scheduler.metrics.text()).not.toContain('cluster="prod"'));

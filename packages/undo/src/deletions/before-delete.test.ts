@@ -29,7 +29,7 @@ const history = fc
   .filter((rows) => (rows.at(-1)?.main ?? 0) >= 6);
 
 interface Layout {
-  /** Positions of fulls and delta boundaries, as fractions of the history. */
+  /** Positions of full snapshots and delta boundaries, as fractions of the history. */
   fullAt: number;
   newerFullAt: number | undefined;
   compactAt: number;
@@ -43,7 +43,7 @@ const layout: fc.Arbitrary<Layout> = fc.record({
   deltaRevisions: fc.integer({ min: 1, max: 20 }),
 });
 
-/** A full of some revision, deltas from there to the end, and possibly a newer, compacted full. */
+/** Stores a full snapshot of some revision, deltas from there to the end, and possibly a newer, compacted full snapshot. */
 async function store(
   rows: readonly ModelRow[],
   parts: Layout,

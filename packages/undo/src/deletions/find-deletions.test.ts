@@ -24,7 +24,7 @@ function object(key: string, metadata: JsonObject = {}, kind = 'Any'): Operation
 const GOING = { deletionTimestamp: '2026-11-20T06:00:00Z' };
 const ownedBy = (uid: string): JsonObject => ({ ownerReferences: [{ uid, controller: true }] });
 
-/** Stores a history, with a delta for each revision or with one full of all, and returns a search in it. */
+/** Stores a history, either with a delta for each revision or as one full snapshot, and returns a search in it. */
 async function recorded(events: readonly Event[], { hasTimes = true } = {}) {
   const repository = new TestRepository(scratch.file());
   const revisions: Operation[][] = [[put('first')]];

@@ -7,7 +7,7 @@ const EVERYTHING: RangeSelection = { ranges: [{}], isSelected: () => true, regis
 
 const limited = (bytesMax: number): PlanShare => new PlanMemory(bytesMax).begin();
 
-/** A moment of ten keys with the same value, which counts how many were read. */
+/** Returns a backed-up state with ten keys of the same value, which counts how many keys were read. */
 function momentOf(value: Buffer, prefix = 'k'): ReadableMoment & { read: number } {
   return {
     read: 0,

@@ -88,7 +88,7 @@ export class Pair {
     this.source.write(...changes);
   }
 
-  /** Replaces the orders, as an operator's command does. */
+  /** Replaces the user's commands at the target, as `etcd-ops mirror pause` and similar commands do. */
   async order(orders: Omit<Orders, 'version'>): Promise<void> {
     const target = new MirrorTarget(this.target.keys, { name: 'prod' });
     await target.load();

@@ -11,7 +11,7 @@ test('passwords are read from the planned full without a listing, and are unchec
   writeModelStore(scratch.file('db'), rowsOfHistory([[{ key: 'a', value: Buffer.from('b') }]]));
   const repository = new TestRepository(scratch.file('backups'));
   const key = await repository.addFull(scratch.file('db'));
-  // Without a local path, the full is downloaded and checked, as from a bucket.
+  // Without a local path, the full snapshot is downloaded and checked, as it would be from a bucket.
   const store = Object.assign(repository.store as object, { localPath: undefined });
   const list = vi.spyOn(repository.store, 'list');
   const cluster = { name: 'test', store: {}, auth: { username: 'root' } };

@@ -50,7 +50,7 @@ export function evidenceOf(evidence: Partial<ClusterEvidence> = {}): ClusterEvid
   return { ...NO_EVIDENCE, servedVersions: new Set(['v1']), extensionGroups: new Set(['a.io']), ...evidence };
 }
 
-/** Existing objects in these forms, each of which was there at the moment. */
+/** Describes live objects that are encrypted in these forms, and that are unchanged since the backup. */
 export function liveForms(...encryptions: string[]): LiveForms {
   return {
     encryptions: new Map(encryptions.map((form) => [form, 9])),

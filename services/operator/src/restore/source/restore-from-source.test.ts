@@ -14,7 +14,7 @@ const REPOSITORIES = {
   withUsers: new TestRepository(scratch.file('with-users')),
 };
 
-/** The full has revision 40. The deltas end at 45 and at 50, which deletes a key. */
+/** The full snapshot has revision 40. The deltas end at 45 and at 50, which deletes a key. */
 beforeAll(async () => {
   const puts = Array.from({ length: 48 }, (_, index) => [{ key: `/key/${index}`, valueBytes: 1 }]);
   const rows = rowsOfHistory([...puts, [{ key: '/key/0', deleted: true }]]);

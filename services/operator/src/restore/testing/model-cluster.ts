@@ -70,7 +70,7 @@ export class ModelCluster {
   adapt = (surroundings: TaskSurroundings): TaskSurroundings => surroundings;
   /** The newest revision of etcd, which rises as long as a member has a pod. */
   head = 100;
-  /** The newest revision in the backups. The later ones wait in NATS until an ordered delta has ended. */
+  /** The newest revision in the backups. Later revisions stay in NATS until a requested delta is uploaded. */
   #stored = 90;
   #approvedUid: string | undefined;
   #isProbeExcused = false;
