@@ -66,8 +66,9 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   const { spec, store, etcd, logger, clock, signal } = options;
   const cluster = spec.name;
   const timeline = (await readPosition(options))?.timeline;
-  if (spec.proof.witnesses === 'off' || timeline === undefined)
+  if (spec.proof.witnesses === 'off' || timeline === undefined) {
     return nothing('no changes have been captured from this cluster yet');
+  }
   const call: CallOptions = { signal, timeoutMs: spec.timeouts.requestMs };
   // The result of the previous task saves a listing of the store.
   const known = knownWitnesses(options.lastDone, timeline);

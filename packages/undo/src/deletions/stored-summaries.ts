@@ -129,8 +129,9 @@ async function encodeSummary(summary: ChangeSummary, timeline: number): Promise<
 
 function decodeSummary(bytes: Buffer, name: SummaryEntry): ChangeSummary {
   const body = bytes.subarray(0, -SHA256_BYTES);
-  if (body.length < HEADER_BYTES || !body.subarray(0, MAGIC.length).equals(MAGIC))
+  if (body.length < HEADER_BYTES || !body.subarray(0, MAGIC.length).equals(MAGIC)) {
     throw damaged('it is not a summary of deletions');
+  }
   if (!createHash('sha256').update(body).digest().equals(bytes.subarray(-SHA256_BYTES))) {
     throw damaged('its SHA-256 checksum does not match');
   }

@@ -25,8 +25,9 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
     if (unlisted > 0) warnings.push(`${pod} has ${unlisted} more folders, which need another task.`);
   }
   const unread = members.map(({ pod }) => pod).filter((pod) => !jobs.reports.some(({ member }) => member.pod === pod));
-  if (unread.length > 0)
+  if (unread.length > 0) {
     warnings.push(`The old data of ${unread.join(', ')} could not be listed. ${describeObstacle(jobs)}`);
+  }
   const names = [...new Set(folders.map(({ name }) => name))];
   const size = formatBytes(folders.reduce((sum, { bytes }) => sum + bytes, 0));
   const what = names.length === 1 ? names[0] : `${names.length} folders of old data`;

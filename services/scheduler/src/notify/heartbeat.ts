@@ -97,7 +97,8 @@ export async function callHeartbeat(
     );
   }
   // Healthchecks answers 200 also for a UUID that it does not know (healthchecks.io/docs/http_api).
-  if (answer.startsWith('OK (not found)'))
+  if (answer.startsWith('OK (not found)')) {
     throw new DeliveryError('The monitor has no check for the heartbeat URL', false);
+  }
   return { isPage: isWebPage(answer) };
 }

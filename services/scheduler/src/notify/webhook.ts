@@ -156,8 +156,9 @@ function requireAccepted(answer: string, { title, codeFields, rateCodes, causes 
   const fields = fieldsOf(answer);
   const code = Number.parseInt(String(codeFields.map((name) => fields[name]).find((one) => one !== undefined)), 10);
   if (code === 0) return;
-  if (Number.isNaN(code))
+  if (Number.isNaN(code)) {
     throw new DeliveryError(`The webhook returned HTTP 200, but the response is not in the format of ${title}`, true);
+  }
   const refusal = `${title} rejected the message with the code ${code}`;
   if (rateCodes.includes(code)) throw new DeliveryError(`${refusal}: too many messages`, true, 0);
   // DingTalk and WeCom return -1 when they are busy.
