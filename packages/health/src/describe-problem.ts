@@ -8,9 +8,9 @@ export const describedProblemSchema = z.object({
   id: z.string().describe(PROBLEM_IDS.join(', ')),
   severity: z.enum(SEVERITIES).describe('critical or warning'),
   since: z.string().exactOptional().describe('when it began or was first seen; absent: unknown'),
-  message: z.string().describe('one sentence'),
-  advice: z.string().describe('what to do; it leads to the command'),
-  command: z.array(z.string()).describe('the words of a whole command line'),
+  message: z.string().describe('what is wrong, in one sentence'),
+  advice: z.string().describe('what to do; the text introduces the command'),
+  command: z.array(z.string()).describe('the suggested command line, as a list of arguments'),
   manual: z.string().describe('the section of the manual'),
 });
 export type DescribedProblem = z.infer<typeof describedProblemSchema>;
@@ -23,7 +23,7 @@ export interface DescribeOptions {
   language: Language;
   /** The name of the cluster. It is absent for a problem of a whole fleet. */
   cluster?: string | undefined;
-  /** Returns the flags with which a command reaches the cluster, given the words of that command. */
+  /** Returns the connection flags to append to a suggested command, given its arguments. */
   flags?: ((command: readonly string[]) => readonly string[]) | undefined;
   /** The backups are encrypted, and only the reader knows where the key is. */
   lacksKey?: boolean | undefined;
@@ -31,7 +31,7 @@ export interface DescribeOptions {
   omitsCheck?: boolean | undefined;
 }
 
-/** The advised commands that decrypt backups. */
+/** The suggested commands that decrypt backups. */
 const NEEDS_KEY = /^(?:deleted|recover (?:cluster|quorum)|restore|rollback|undelete|usage|verify)\b/;
 const ADD_KEY: Readonly<Record<Language, string>> = {
   en: 'The backups are encrypted, so add --identity-file with your private key. ',
@@ -39,7 +39,7 @@ const ADD_KEY: Readonly<Record<Language, string>> = {
 };
 const PAGE_FOLDERS: Readonly<Record<Language, string>> = { en: 'docs/operations', zh: 'docs/zh/operations' };
 
-/** The advised commands that send requests to a fleet. The others refuse the login of its account OPS. */
+/** The suggested commands that send requests to a fleet. Other commands reject the flags for the NATS account OPS. */
 const SENDS_REQUESTS = new Set([
   'check',
   'deleted',
@@ -52,7 +52,7 @@ const SENDS_REQUESTS = new Set([
   'usage',
 ]);
 
-/** Gives each advised command those flags of a daemon or fleet that it takes. */
+/** Returns a function that selects, from the connection flags of a daemon or fleet, those that a suggested command accepts. */
 export function fleetReach(flags: readonly string[]): (command: readonly string[]) => string[] {
   const isOfOps = (index: number): boolean =>
     [flags[index - 1], flags[index]].some((word) => word?.startsWith('--nats-ops-'));
@@ -62,7 +62,7 @@ export function fleetReach(flags: readonly string[]): (command: readonly string[
       : flags.filter((_, index) => SENDS_REQUESTS.has(name) || !isOfOps(index));
 }
 
-/** Puts a problem into words. Every command, page, condition and notification shows these words. */
+/** Returns the message, advice and command for a problem. All commands, console pages, conditions and notifications show these texts. */
 export function describeProblem({ id, since, facts }: HealthProblem, options: DescribeOptions): DescribedProblem {
   const { language, cluster } = options;
   const { severity, page, describe } = kindOf(id);
@@ -89,7 +89,7 @@ export function describeProblem({ id, since, facts }: HealthProblem, options: De
 
 const SENTENCE_GAPS: Readonly<Record<Language, string>> = { en: ' ', zh: '' };
 
-/** Returns a problem as running text, for a place that has no layout: the sentence, the advice and the command. */
+/** Returns a problem's message, advice and command on one line, for outputs without a layout. */
 export function problemInOneLine(problem: HealthProblem, options: DescribeOptions): string {
   const { message, advice, command } = describeProblem(problem, options);
   return [message, advice, shellLine(command)].join(SENTENCE_GAPS[options.language]);

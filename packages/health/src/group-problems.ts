@@ -8,7 +8,7 @@ import { isStoreOutage } from './report/store-outages.ts';
 
 type Stores = Partial<Pick<ClusterReport, 'store' | 'storeOutage' | 'destinations' | 'failures'>>;
 
-/** These failures are of NATS or of a service's host, which all clusters share. */
+/** The error codes for failures of NATS or of a service's host, which affect all clusters. */
 const SERVICE_CODES = new Set(['BUS_UNREACHABLE', 'BUS_FAILED', 'SPOOL_FULL', 'MEMORY_FULL', 'DISK_FAILED']);
 /** Failures with one of these codes are grouped by the code alone, whichever task or cluster has them. */
 const ALIKE_CODES = /^(?:ETCD|IDENTITY|SECRET)_/;

@@ -10,7 +10,7 @@ import type { RecoveryFacts } from './problems/recovery-problems.ts';
 export interface HealthFacts {
   /** What the running backup services report about their work on this cluster. */
   report?: ClusterReport | undefined;
-  /** A fresh reading of the etcd members. It overrides the older one in `report`. */
+  /** The current status of the etcd members. It overrides the older status in `report`. */
   members?: Assessment | undefined;
   /** What the repository holds, or why it cannot be read. */
   backups?: BackupFacts | EtcdOpsError | undefined;
@@ -20,7 +20,7 @@ export interface HealthFacts {
   writerHead?: { revision: number; at: string } | undefined;
   /** A daemon's firing alert about an etcd outage, used if the members cannot be queried. `isOfRecovery`: a recovery stopped etcd. */
   alertedOutage?: { since: string; isOfRecovery: boolean } | undefined;
-  /** An `etcd-ops recover` over SSH that still runs or was interrupted. */
+  /** An `etcd-ops recover` over SSH that is still running or was interrupted. */
   recovery?: RecoveryFacts | undefined;
   /** The problems that the caller has found by itself, such as those of its host. */
   found?: readonly HealthProblem[] | undefined;

@@ -7,7 +7,7 @@ export const WATCHER_SILENT_MS = 2 * MINUTE_MS;
 export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
 /** How long changes may wait for a slow store, in addition to three delta periods. */
 export const UNSTORED_MS = 3 * MINUTE_MS;
-/** A capture that lags less than this shows that NATS takes writes. */
+/** If the capture lags by less than this, NATS is assumed to accept writes. */
 export const CAPTURE_LAG_MS = MINUTE_MS;
 /** Delay at which a full snapshot is overdue. It may start an hour after its scheduled time, and take another hour. */
 export const FULL_LATE_MS = 120 * MINUTE_MS;
@@ -17,7 +17,9 @@ export const UNPROVEN_MS = 3 * DAY_MS;
 export const KEYLESS_MS = 15 * MINUTE_MS;
 /** How long the alarm about a suspicious deletion is reported. The state before the deletion stays pinned for longer. */
 export const DELETION_ALARM_MS = DAY_MS;
-/** How long a warning lasts after objects vanished from the store. Metadata `records` are simply rewritten, so theirs is brief. */
+/**
+ * How long a warning lasts after objects vanished from the store. It is brief for metadata files (`records`), which are simply rewritten.
+ */
 export const LOSS_MS = { backups: DAY_MS, records: 15 * MINUTE_MS };
 /** Age at which a mirror's report is stale. It reports every five seconds. */
 export const MIRROR_SILENT_MS = MINUTE_MS;
@@ -28,16 +30,18 @@ const UNCOPIED_MS = 5 * MINUTE_MS;
 export function copyLimitMs(periodMs: number): number {
   return UNCOPIED_MS + 3 * periodMs;
 }
-/** How long garbage collection may lag behind a full snapshot, in addition to three of its periods. Large fleets queue it. */
+/**
+ * How long garbage collection may lag behind a full snapshot, in addition to three of its periods. In large fleets, it waits in a queue.
+ */
 export const UNCOLLECTED_MS = 15 * MINUTE_MS;
 /** How long a reader of old backups may delay their deletion: `ms`, or only `withFullsMs` once `fulls` expired snapshots are waiting. */
 export const BLOCKED = { fulls: 3, withFullsMs: MINUTE_MS, ms: 6 * 60 * MINUTE_MS };
-/** A NATS node may lag this long. Alerts wait as long for one that is down, so a rolling restart leaves gaps in the metric. */
+/** How long a NATS node may lag. Alerts wait equally long for a node that is down, so a rolling restart leaves gaps in the metric. */
 export const NATS_NODE_MS = MINUTE_MS;
-/** The alert rule `EtcdOpsCertificateExpires` has the same limit. */
+/** How long before a certificate expires the warning begins. The alert rule `EtcdOpsCertificateExpires` has the same limit. */
 export const CERTIFICATE_MS = 30 * DAY_MS;
 
-/** The limits that a user may give. Without one, the schedule of the cluster decides what is late. */
+/** The age limits that a user may specify. Without a limit, the cluster's schedule determines when a backup is overdue. */
 export interface AgeLimits {
   maxAgeMs?: number | undefined;
   maxDeltaAgeMs?: number | undefined;

@@ -16,18 +16,18 @@ import { isHealthy } from './members/votes.ts';
 const factSchema = z.object({
   value: z.enum(FACT_VALUES).describe('yes, no or unknown'),
   reason: z.string(),
-  ageMs: z.int().describe('time since the members were asked'),
+  ageMs: z.int().describe('time since the members were queried'),
 });
 
 export const verdictResultSchema = z.object({
   verdict: z.object({
     at: z.iso.datetime(),
-    listed: factSchema.describe('the member list is known; not so behind a gRPC proxy'),
+    listed: factSchema.describe('the member list is known; it is unknown behind a gRPC proxy'),
     quorum: factSchema.describe('yes: a member has served a consistent read'),
     leader: factSchema,
     equal: factSchema.describe('all voting members hold the same data'),
-    room: factSchema.describe('no alarm NOSPACE, and every member is below 80 % of its quota'),
-    writable: factSchema.describe('a quorum, and no alarm'),
+    room: factSchema.describe('there is no NOSPACE alarm, and every member is below 80 % of its quota'),
+    writable: factSchema.describe('there is a quorum, and no alarm'),
   }),
   sides: z
     .array(
@@ -39,16 +39,16 @@ export const verdictResultSchema = z.object({
         writes: z
           .object({
             since: z.int().describe('the last shared revision'),
-            isExact: z.boolean().describe('false: they parted at or before it'),
+            isExact: z.boolean().describe('false: the histories diverged at or before `since`'),
             revisions: z.int(),
-            keys: z.array(z.string()).describe('the first ones'),
+            keys: z.array(z.string()).describe('the first keys that this side wrote'),
             hasMoreKeys: z.boolean(),
           })
           .optional(),
       }),
     )
     .optional()
-    .describe('only when the members have split into several clusters'),
+    .describe('only in a split brain: the separate clusters that the members form'),
   advice: z
     .array(
       z.object({
@@ -58,15 +58,19 @@ export const verdictResultSchema = z.object({
         manual: z
           .object({ id: z.enum(MANUAL_STEPS).describe(MANUAL_STEPS.join(', ')), text: z.string() })
           .optional()
-          .describe('what only a person can do'),
+          .describe('a step that you must take manually'),
         command: z
           .array(z.string())
           .optional()
-          .describe('the words after etcd-ops; beside manual: if that is impossible'),
+          .describe(
+            'the arguments after etcd-ops; if there is also a manual step, run the command only if that step is impossible',
+          ),
         choices: z
           .array(z.object({ stop: z.array(z.string()), command: z.array(z.string()) }))
           .optional()
-          .describe('of a split, for each side to keep: the members to stop, and the command that follows'),
+          .describe(
+            'in a split brain, for each side that you could keep: the members to stop, and the command to run afterwards',
+          ),
       }),
     )
     .describe('the most urgent first; empty when all is well'),
@@ -79,12 +83,14 @@ export type Role = (typeof ROLES)[number];
 const memberResultSchema = z.object({
   name: z.string(),
   id: z.string(),
-  role: z.enum(ROLES).describe('leader, follower, learner, unstarted, or silent: no answer'),
+  role: z.enum(ROLES).describe('leader, follower, learner, unstarted, or silent (the member does not respond)'),
   state: z.enum(MEMBER_STATES).describe(MEMBER_STATES.join(', ')),
   isHealthy: z
     .boolean()
-    .describe('true: it answers, is not known to differ and, with a quorum, served a consistent read'),
-  sound: factSchema.describe('it holds the data of a majority'),
+    .describe(
+      'true: the member responds, its data is not known to differ and, if there is a quorum, it served a consistent read',
+    ),
+  sound: factSchema.describe('the member has the same data as the majority'),
   endpoint: z.string().optional(),
   peerUrls: z.array(z.string()),
   clientUrls: z.array(z.string()),
@@ -106,11 +112,11 @@ const memberResultSchema = z.object({
 const healthResultSchema = z.object({
   clusterId: z.string(),
   quorum: z.object({
-    voters: z.int().describe('including stopped ones'),
+    voters: z.int().describe('number of voting members, including stopped ones'),
     healthy: z.int(),
-    unknown: z.int().describe('cannot be asked from here'),
+    unknown: z.int().describe('voting members that cannot be reached from this host'),
     needed: z.int().describe('votes needed for a write'),
-    mayFail: z.int().describe('further failures tolerated; negative: no quorum is proven'),
+    mayFail: z.int().describe('further failures tolerated; negative: a quorum is not confirmed'),
   }),
   hashes: z.enum(['equal', 'different', 'unknown']).describe('equal, different, or unknown: not all were compared'),
   members: z.array(memberResultSchema),
@@ -132,7 +138,7 @@ export type MembersResult = z.infer<typeof membersResultSchema>;
 
 export interface ResultOptions {
   nowMs: number;
-  /** These flags are added to the advised commands. */
+  /** The flags to append to the suggested commands. */
   flags?: readonly string[];
   language?: Language;
 }
@@ -213,7 +219,7 @@ export function roleOf({ name, status, isLearner }: AssessedMember): Role {
   return isLearner ? 'learner' : status.isLeader ? 'leader' : 'follower';
 }
 
-/** Share of the file that a defragmentation would free, from 0 to 1. */
+/** Returns the share of the database file that a defragmentation would free, from 0 to 1. */
 export function fragmentationOf({ status }: AssessedMember): number | undefined {
   if (status === undefined || status.dbBytes === 0) return undefined;
   return Math.max(0, status.dbBytes - status.dbInUseBytes) / status.dbBytes;

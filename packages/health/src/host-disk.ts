@@ -21,9 +21,9 @@ const NEARLY_FULL_SHARE = 0.9;
 export interface HostDisk extends FreeSpace {
   path: string;
   totalBytes: number;
-  /** Running jobs and caches hold this much, which the next job gets again. */
+  /** The disk space that running jobs and caches use. It counts as available, because the next job can reuse it. */
   spooledBytes: number;
-  /** It is 0 without a kubelet, and where the user has set the reserve, and so has said how much must stay free. */
+  /** The kubelet's eviction threshold. It is 0 without a kubelet, or if the user has set the reserved disk space explicitly. */
   evictionPercent: number;
 }
 
@@ -47,7 +47,9 @@ export async function readHostDisk(stateDir: string, givenReserve?: number): Pro
   }
 }
 
-/** Returns whether the disk is full, or too small for the work on a database. A reserve of 0 turns the warning off. */
+/**
+ * Returns a problem if the disk is full, or has too little space to back up and test the database. Reserving 0 bytes disables the warning.
+ */
 export function judgeDisk(disk: HostDisk | undefined, databaseBytes = 0): HealthProblem[] {
   if (disk === undefined) return [];
   const { path, freeBytes, reserveBytes, totalBytes, spooledBytes, evictionPercent } = disk;
@@ -61,7 +63,7 @@ export function judgeDisk(disk: HostDisk | undefined, databaseBytes = 0): Health
   ];
 }
 
-/** Tells whoever sets up a host that backups would nearly fill etcd's disk. They fit, so this is no lasting problem. */
+/** Returns a warning for `init` if backups would nearly fill etcd's disk. They still fit, so this is not reported as a health problem. */
 export function describeNearlyFull(disk: HostDisk | undefined, databaseBytes = 0): LocalizedText[] {
   if (disk === undefined || configuredReserve() !== undefined || holdsEtcd(disk.path) !== 'yes') return [];
   const { path, freeBytes, spooledBytes, totalBytes } = disk;
@@ -70,8 +72,8 @@ export function describeNearlyFull(disk: HostDisk | undefined, databaseBytes = 0
   const [free, percent] = [formatBytes(freeBytes), Math.floor(100 * share)];
   return [
     {
-      en: `The disk of ${path} also holds etcd, and has ${free} free. Backups and their proofs fill it to ${percent} % for a while.`,
-      zh: `${path} 所在的磁盘也存放 etcd，剩余 ${free}。备份及其验证会使其用量暂时达到 ${percent}%。`,
+      en: `The disk of ${path} also holds etcd's data, and has ${free} free. Backups and test restores will temporarily fill it to ${percent} %.`,
+      zh: `${path} 所在的磁盘也存放 etcd 的数据，剩余 ${free}。备份和恢复测试会使其用量暂时达到 ${percent}%。`,
     },
   ];
 }

@@ -1,22 +1,26 @@
 /**
- * Health is judged once, by `judgeCluster`. Commands, the console, the operator, the metrics, notifications and the heartbeat only show
- * its result: six *invariants* that need evidence (`invariants.ts`), and the *problems* that explain a false one or need a person for
- * another reason. `problems/problem-rules.ts` says which invariant each problem breaks, and how it becomes an alert.
+ * Evaluates the health of a cluster and its backups in one place, `judgeCluster`. Commands, the console, the operator, metrics,
+ * notifications and the heartbeat only display its result, which has two parts:
+ * - Six *invariants* (`invariants.ts`) are conditions that must hold, such as "the newest state can be restored". Users see them as checks.
+ * - *Problems* explain why an invariant is violated, or report something else that needs an operator's attention.
+ *   `problems/problem-rules.ts` defines which invariant each problem violates, and how the problem becomes an alert.
  *
- * A caller gives it the sources that it reaches, each of which has its folder:
- * - The *report* is what the services have recorded in NATS. `judge-report.ts` finds what fails, and `judge-upkeep.ts` what is left undone.
- * - The *members* are read by `read-members.ts`, assessed by `assess-cluster.ts` and judged by `judge-members.ts`.
- * - The *backups* are read by `backup-facts.ts` and judged by `judge-repository.ts`.
+ * The caller passes in whichever of three sources it can reach. Each source has its own folder:
+ * - The *report* is the status that the services have recorded in NATS. `judge-report.ts` finds failures in it, and `judge-upkeep.ts` finds
+ *   overdue work.
+ * - The etcd *members* are queried by `read-members.ts` and assessed by `assess-cluster.ts`. `judge-members.ts` finds their problems.
+ * - The *backups* in the store are read by `backup-facts.ts`. `judge-repository.ts` finds their problems.
  *
- * The report also carries the watcher's last view of the members, and a restorer's last *reading* of the repository. They stand in for the
- * other two sources, so a report alone is enough to find the problems of a cluster.
+ * The report also includes the member status that the watcher saw last, and the restorer's last scan of the repository (a *reading*). These
+ * substitute for the other two sources, so a report alone is enough to find the problems of a cluster.
  *
  * These rules always hold:
- * - The judgement is pure, and remembers nothing. So a problem ends when its facts do.
- * - An absent source causes no problem, and leaves its invariants unknown. A false invariant always has a problem.
- * - Only a critical problem hides its consequences.
- * - Each cluster keeps its own problems. Only what people read joins those of one cause (`group-problems.ts`).
- * - A problem is an id with facts, which cross processes and versions. Its words are in `problems/`, and its limit in `health-limits.ts`.
+ * - The evaluation is a pure function without state, so a problem clears as soon as its cause is no longer observed.
+ * - A missing source causes no problem, and leaves its invariants unknown. A violated invariant always comes with a problem.
+ * - Only a critical problem suppresses the problems that follow from it.
+ * - Each cluster has its own list of problems. Problems with a common cause are grouped only for display (`group-problems.ts`).
+ * - A problem is an id with facts, which are exchanged between processes and versions. Its texts are in `problems/`, and its thresholds in
+ *   `health-limits.ts`.
  */
 export {
   fragmentationOf,

@@ -16,9 +16,9 @@ import { recordedSettings } from './backups/recorded-facts.ts';
  * An invariant is a condition that must hold for a cluster to be protected. Each function here looks for positive evidence of one:
  * - `chain`: the newest state can be restored from the store
  * - `history`: the backups are recent, and are of the running etcd's history
- * - `keys`: the configured encryption keys open the newest backups
+ * - `keys`: the configured encryption keys decrypt the newest backups
  * - `records`: the repository's `cluster.json` is intact
- * - `etcd`: the cluster has a quorum and space
+ * - `etcd`: the cluster has a quorum and free space
  * - `alerts`: notifications are delivered
  */
 const EVIDENCE: Readonly<Record<InvariantId, (facts: HealthFacts, nowMs: number) => Truth>> = {
@@ -42,13 +42,13 @@ export function judgeInvariants(facts: HealthFacts, problems: readonly HealthPro
     return rules.some(({ obscures }) => obscures?.includes(id)) ? 'unknown' : EVIDENCE[id](facts, nowMs);
   };
   const invariants = Object.fromEntries(INVARIANT_IDS.map((id) => [id, judge(id)])) as Invariants;
-  // Without a sound chain, it is unknown whether the restorable state is recent.
+  // Without an intact backup chain, it is unknown whether the restorable state is recent.
   return invariants.chain !== 'yes' && invariants.history === 'yes'
     ? { ...invariants, history: 'unknown' }
     : invariants;
 }
 
-/** Returns the invariants about things that are not configured. They are true for programs, and people see them as off. */
+/** Returns the invariants whose feature is not configured. JSON reports them as true, and text output shows them as off. */
 export function unconfigured(facts: HealthFacts): InvariantId[] {
   const chain = readBackups(facts)?.chain;
   const isPlain = chain === undefined ? facts.report?.repository?.isPlainText : chain.recipients.length === 0;
@@ -68,17 +68,20 @@ export function unexplained(invariants: Invariants, problems: readonly HealthPro
   }));
 }
 
-/** Returns whether a recent state of this etcd is known to be restorable, and no invariant is false. The heartbeat needs that. */
+/** Returns whether a recent state of this etcd is known to be restorable, and no invariant is false. The heartbeat requires this. */
 export function isProtected(invariants: Invariants): boolean {
   return invariants.chain === 'yes' && invariants.history === 'yes' && !Object.values(invariants).includes('no');
 }
 
-/** Returns whether a cluster without problems may be called well. The other invariants cannot be seen from every machine. */
+/**
+ * Returns whether a cluster without problems gets the verdict `all is well`. Only `chain`, `history` and `etcd` must be confirmed, because
+ * the other invariants cannot be checked from every machine.
+ */
 export function isWell(invariants: Invariants): boolean {
   return isProtected(invariants) && invariants.etcd === 'yes';
 }
 
-/** Returns what the members have answered just now, or else to the watcher shortly before. */
+/** Returns the member status that the caller has just read, or else the status that the watcher reported recently. */
 export function observedEtcd({ members, report }: HealthFacts, nowMs: number): EtcdFacts | undefined {
   const isAnswered = members?.facts.endpoints.some(({ status }) => status !== undefined) === true;
   return isAnswered ? describeEtcd(members) : currentEtcd(report?.capture, nowMs);
@@ -96,7 +99,7 @@ function readBackups({ backups }: HealthFacts): BackupFacts | undefined {
   return backups instanceof EtcdOpsError ? undefined : backups;
 }
 
-/** Combines the caller's reading of the repository with that of the services, which also know what should be there. */
+/** Combines the caller's scan of the repository with the services' scan. Only the services know which backups should be there. */
 function storedEvidence(id: 'chain' | 'keys' | 'records', facts: HealthFacts, nowMs: number): Truth {
   const backups = readBackups(facts);
   const own = backups === undefined ? 'unknown' : repositoryEvidence(backups)[id];
@@ -118,26 +121,26 @@ export function isReadingSuperseded(facts: HealthFacts): boolean {
 function reportedEvidence(id: InvariantId, { repository, durable }: ClusterReport, nowMs: number): Truth {
   if (repository === undefined || nowMs > Date.parse(repository.expiresAt ?? '')) return 'unknown';
   const { restorable, invariants } = repository;
-  // A restorer of 0.5 reports only what can be restored.
+  // A restorer of version 0.5 reports only the restorable state, and no invariants.
   const truth = truthOf(invariants === undefined && id === 'chain' ? restorable && 'yes' : invariants?.[id]);
   return truth === 'yes' && (restorable?.timeline ?? Infinity) < (durable?.timeline ?? 0) ? 'unknown' : truth;
 }
 
 /**
- * Decides whether the backups hold the history of the running etcd. A running capture is evidence, because the watcher checks for a fork
- * whenever it resumes.
+ * Decides whether the backups hold the history of the running etcd. A running capture counts as evidence, because the watcher checks for a
+ * diverged history whenever it resumes.
  */
 function capturedHistory({ report }: HealthFacts, nowMs: number): Truth {
   const storedMs = report && restorableMs(report);
   if (report === undefined || storedMs === undefined) return 'unknown';
   const { capture, schedules, repository } = report;
-  // Without deltas, each full is compared, and a missed one is a problem.
+  // If deltas are disabled, each full snapshot is compared with etcd, and a missed snapshot is reported as a problem.
   if (schedules.deltaPeriodMs === 0) return 'yes';
   if (capture?.watching !== true) return 'unknown';
   const { timeline = Infinity, revision = Infinity, headRevision = 0, lagMs = 0 } = capture;
   const end = repository?.restorable;
   if (end !== undefined && (end.timeline - timeline || end.revision - Math.max(revision, headRevision)) > 0) {
-    // The store may be ahead of a watcher's last report, but not of a later one.
+    // The store can be ahead of a watcher report that predates the upload, but not ahead of a later report.
     if (Date.parse(capture.at) - Date.parse(end.at) > WATCHER_SILENT_MS) return 'no';
     if (end.timeline > timeline) return 'unknown';
   }
@@ -149,9 +152,9 @@ function comparedHistory(facts: HealthFacts, nowMs: number): Truth {
   const { end, record } = readBackups(facts) ?? {};
   if (compared === undefined || end === undefined) return 'unknown';
   if (compared.rows === 'other') return 'no';
-  // A quiet cluster may have compacted the rows of its head, and then only the revision can be compared.
+  // An idle cluster may have compacted the changes of its newest revision. In that case, only the revision numbers can be compared.
   if (compared.ahead === 0) return 'yes';
-  // The store does not show when the first missing change was made. After a quiet time, the record of the writer does.
+  // The store does not show when the first missing change was made. After an idle period, the active daemon's record shows that time.
   const quietMs = writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
   const limitMs = unstoredLimitMs(recordedSettings(record).snapshots?.deltaPeriodMs ?? 0);
   return compared.rows === 'same' && nowMs - Math.max(end.timeMs, quietMs) <= limitMs ? 'yes' : 'unknown';

@@ -20,7 +20,7 @@ import { withRecovery } from './recovery/unfinished-recovery.ts';
 export interface Health {
   /** Yes, no or unknown for each condition that must hold, such as that the newest state can be restored. */
   invariants: Invariants;
-  /** The most urgent first. Each false invariant has at least one. */
+  /** The problems, most urgent first. Each false invariant has at least one problem. */
   problems: HealthProblem[];
 }
 
@@ -29,7 +29,7 @@ export interface JudgeOptions {
   limits?: AgeLimits | undefined;
 }
 
-/** The failures with which an etcd does not answer at all. */
+/** The error codes which mean that etcd does not respond at all. */
 const SILENCE_CODES = ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT'];
 
 /**
@@ -52,7 +52,7 @@ export function judgeHealth(facts: HealthFacts, options: JudgeOptions): HealthPr
   return judgeCluster(facts, options).problems;
 }
 
-/** Returns the problems of a daemon or fleet as a whole. `services` is undefined when none has answered. */
+/** Returns the problems of a daemon or fleet as a whole. `services` is undefined if no service has responded. */
 export function judgeServices(
   services: Readonly<Record<string, boolean>> | undefined,
   { isFleet }: { isFleet?: boolean } = {},
@@ -68,14 +68,14 @@ export function judgeServices(
   return unknown.length === 0 ? problems : [...problems, { id: 'services-unknown', facts: { services: unknown } }];
 }
 
-/** Returns the problems of a fleet's NATS nodes. A person who asks learns at once of a node that is down. */
+/** Returns the problems of a fleet's NATS nodes. Unless the result is for an alert, a node that is down is reported without delay. */
 export function judgeNodes(nodes: FleetAnswer['degradedNodes'] = [], { isAlert = false } = {}): HealthProblem[] {
   return nodes
     .filter(({ isDown, forMs }) => forMs >= NATS_NODE_MS || (isDown && !isAlert))
     .map(({ node, isDown }) => ({ id: 'nats-degraded', facts: { node, isDown } }));
 }
 
-/** Returns what the last `apply` of a fleet has left undone. */
+/** Returns the problems that remain from the last `apply` of a fleet. */
 export function judgeApply(lastApply: FleetAnswer['lastApply']): HealthProblem[] {
   const { at, failure, forgotten = [] } = lastApply ?? {};
   const problems = forgotten.map((name): HealthProblem => ({ id: 'cluster-forgotten', facts: { name } }));
@@ -121,7 +121,7 @@ function judgeEtcd(
   return [{ id: 'etcd-unreachable', since: lostCapture?.since, facts: {} }];
 }
 
-/** Leaves out what only follows from a critical problem: while etcd is out, the capture fails, and then nothing new is stored. */
+/** Removes the problems that merely follow from a critical problem. For example, while etcd is down, capture and upload fail too. */
 function withoutConsequences(problems: readonly HealthProblem[]): HealthProblem[] {
   const has = (...ids: ProblemId[]): boolean => problems.some(({ id }) => ids.includes(id));
   const hasOutage = has('no-quorum', 'etcd-unreachable');
@@ -134,7 +134,9 @@ function withoutConsequences(problems: readonly HealthProblem[]): HealthProblem[
   });
 }
 
-/** Adds the problems of the stored backups. The repository shows them best; without it, the results of the last tasks show some. */
+/**
+ * Adds the problems of the stored backups. They come from the repository if it was read, and otherwise from the results of the last tasks.
+ */
 function withBackups(running: HealthProblem[], facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
   const { report, members, backups } = facts;
   if (backups === undefined) {
@@ -147,7 +149,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   }
   const stored = judgeRepository(backups, { ...options, live: members && liveHead(members) });
   if (report === undefined) return [...running, ...stored];
-  // A daemon with a new state directory knows nothing of the backups that it continues, so the repository decides this.
+  // A daemon with a new state directory has no record of earlier backups, so only the repository can show whether a first backup exists.
   const others = running.filter(({ id }) => id !== 'first-backup');
   const isGone = others.some(({ id }) => id === 'repository-gone');
   if (isGone && backups.newestFull === undefined) return others;
@@ -155,18 +157,18 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     const isFailing = others.some(({ id }) => id === 'backup-fails' || id === 'not-stored');
     return isFailing ? others : [...others, { id: 'first-backup', facts: {} }];
   }
-  // The services know which alarms are open, and their reading has the pins of those that another daemon has raised.
+  // The services know which of their own alarms are open. Their repository scan adds the pins of alarms that another daemon has raised.
   const inherited = report.repository?.problems.map(({ facts: { pin } }) => pin) ?? [];
   const additional = stored.filter(
     (one) =>
       (one.id !== 'deletion' || inherited.includes(one.facts.pin)) && !others.some((other) => isSame(one, other)),
   );
-  // Only the services can compare the record with their settings.
+  // Only the services can compare `cluster.json` with their settings.
   const differing = isReadingSuperseded(facts)
     ? []
     : problemsOfReading(report).filter(({ id }) => id === 'recipients-differ');
   const all = [...others, ...differing, ...additional];
-  // Only the services know what they have stored last, and the recipients in their files.
+  // Only the services know what they uploaded last, and which recipients their recipients files contain.
   const broken = isReadingSuperseded(facts) ? [] : problemsOfReading(report).filter(breaksInvariant);
   return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
 }
@@ -179,7 +181,7 @@ function breaksInvariant(problem: HealthProblem): boolean {
   return ruleOf(problem).breaks !== undefined;
 }
 
-/** Adds the problems that a restorer found in the repository, unless a later full or proof has made them obsolete. */
+/** Adds the problems that a restorer found in the repository, unless a later full snapshot or test restore has made them obsolete. */
 function withReading(
   running: HealthProblem[],
   report: ClusterReport,

@@ -10,7 +10,7 @@ const KUBELET_FOLDERS = ['/var/lib/kubelet', '/var/lib/k0s/kubelet'];
 const RANCHER_FOLDERS = ['/var/lib/rancher/k3s/agent', '/var/lib/rancher/rke2/agent'];
 const IMAGE_FOLDERS = ['/var/lib/containerd', '/var/lib/containers', '/var/lib/k0s/containerd', ...RANCHER_FOLDERS];
 const DEFAULTS = { 'nodefs.available': '10%', 'imagefs.available': '15%' };
-/** k3s and RKE2 write these into their kubelet's configuration, as rancher/rke2#4043 shows. */
+/** The thresholds that k3s and RKE2 write into their kubelet's configuration. Source: rancher/rke2#4043. */
 const RANCHER_DEFAULTS = { 'nodefs.available': '5%', 'imagefs.available': '5%' };
 const RANCHER_HOMES = ['/var/lib/rancher/k3s', '/var/lib/rancher/rke2'];
 const FLAG_FILES = [
@@ -20,19 +20,19 @@ const FLAG_FILES = [
   '/etc/rancher/k3s/config.yaml',
   '/etc/rancher/rke2/config.yaml',
 ];
-/** The first is that of Kubespray, whose kubelet ignores the one that kubeadm has left. */
+/** The kubelet's configuration files. Kubespray's file comes first, because its kubelet ignores the file that kubeadm leaves behind. */
 const CONFIG_FILES = ['/etc/kubernetes/kubelet-config.yaml', '/var/lib/kubelet/config.yaml'];
 /** Matches the flag and the rest of its line, up to a comment or the soft thresholds. A comma or a backslash continues the line. */
 const EVICTION_FLAG = /^[^#\r\n]*?eviction-hard[= ]((?:,\s*|\\\r?\n|(?!eviction-soft)[^#\r\n])*)/gm;
 /** The kubelet trims the signal and its value. Source: `LangleSeparatedMapStringString` in k8s.io/component-base. */
 const THRESHOLD = /\b([a-z]+\.[a-zA-Z]+)\s*(?:\\?<|\\u003c)\s*([\w.%]*)/g;
 
-/** Returns the percentage of a path's disk that a kubelet wants free. It is 0 if no kubelet uses that disk. */
+/** Returns the percentage of a path's disk that must stay free to avoid evictions. It is 0 if no kubelet uses that disk. */
 export async function readEvictionPercent(path: string, totalBytes: number): Promise<number> {
   if (!KUBELET_FOLDERS.some(exists) || totalBytes === 0) return 0;
   const defaults = RANCHER_HOMES.some(exists) ? RANCHER_DEFAULTS : DEFAULTS;
   const thresholds: Thresholds = (await readEvictionHard()) ?? currentDiskRecord().evictionHard ?? defaults;
-  // An unreadable value must not look like a kubelet that evicts nothing.
+  // An unreadable threshold must not be mistaken for disabled eviction.
   const percentFor = (folders: string[], signal: keyof typeof DEFAULTS): number =>
     folders.some((folder) => exists(folder) && isSameFileSystem(hostPath(folder), path))
       ? (percentOf(thresholds[signal] ?? '0', totalBytes) ?? percentOf(defaults[signal], totalBytes)!)
@@ -40,7 +40,7 @@ export async function readEvictionPercent(path: string, totalBytes: number): Pro
   return Math.max(percentFor(KUBELET_FOLDERS, 'nodefs.available'), percentFor(IMAGE_FOLDERS, 'imagefs.available'));
 }
 
-/** Returns the thresholds that the kubelet's files set, which often only root may read. A flag outranks the configuration. */
+/** Returns the thresholds in the kubelet's files, which often only root can read. A flag overrides the configuration file. */
 export async function readEvictionHard(): Promise<Thresholds | undefined> {
   const flags = FLAG_FILES.map((path) => readHostFile(path) ?? '').join('\n');
   const lists = [...flags.matchAll(EVICTION_FLAG)].map(([, list]) => list!);
@@ -56,7 +56,7 @@ export async function readEvictionHard(): Promise<Thresholds | undefined> {
   const given = document.get('evictionHard');
   if (faults.length > 0 || !isMap(given)) return undefined;
   return {
-    // Without this, the kubelet has no threshold for a signal that is not named.
+    // Without this setting, the kubelet has no threshold for a signal that the file does not list.
     ...(document.get('mergeDefaultEvictionSettings') === true && DEFAULTS),
     ...Object.fromEntries(given.items.map(({ key, value }) => [String(key), String(value)])),
   };
@@ -66,7 +66,7 @@ function exists(path: string): boolean {
   return existsSync(hostPath(path));
 }
 
-/** Returns undefined for a value that is neither a percentage nor a size. The kubelet takes 100 % for no threshold. */
+/** Converts a threshold to a percentage, or to undefined if it is neither a percentage nor a size. The kubelet treats 100 % as disabled. */
 function percentOf(threshold: string, totalBytes: number): number | undefined {
   if (/^(?:\d+\.?\d*|\.\d+)%$/.test(threshold)) return Number(threshold.slice(0, -1)) % 100;
   try {

@@ -6,32 +6,35 @@ import type { HostDisk } from './host-disk.ts';
 import type { Assessment } from './members/assessment.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
-/** A defragmentation fills pages to nine tenths (`defragdb` in backend.go). */
+/** A defragmentation fills each page to 90 % (`defragdb` in etcd's backend.go). */
 const FILL_SHARE = 0.9;
 
-/** Any mount of a file system reports its free space (statfs(2)), so an empty folder reveals nothing of etcd's data. */
+/**
+ * The advice for a disk that cannot be measured. Any mount of a file system reports its free space (statfs(2)), so an empty directory is
+ * enough, and exposes none of etcd's data.
+ */
 export const HOW_TO_MEASURE: LocalizedText = {
-  en: 'To make the disk measurable, bind-mount an empty folder of it where the service may enter, such as /mnt/etcd-disk, and add that to /etc/fstab.',
+  en: 'To make the disk measurable, bind-mount an empty directory from that disk at a path that the service can access, such as /mnt/etcd-disk, and add the mount to /etc/fstab.',
   zh: '要使该磁盘可被测量，请把其上的一个空目录绑定挂载到服务可以进入的位置（如 /mnt/etcd-disk），并写入 /etc/fstab。',
 };
 
 export interface JudgedDisks {
   problems: HealthProblem[];
-  /** Each names a disk that cannot be measured. */
+  /** One note for each disk that cannot be measured. */
   notes: LocalizedText[];
-  /** Without this, the lack of problems is no evidence. */
+  /** Whether all disks were checked. If not, an empty list of problems does not mean that there is enough space. */
   isKnown: boolean;
 }
 
-/** Returns the room that a defragmentation takes on the disk of the data directory. */
+/** Returns the disk space that a defragmentation needs in the data directory. */
 export function defragBytes(inUseBytes: number, { hasGrowingWal }: { hasGrowingWal: boolean }): number {
-  // A small database is copied too quickly for the log to need another file meanwhile.
+  // A small database is copied so quickly that etcd does not need another WAL file in the meantime.
   return Math.ceil(inUseBytes / FILL_SHARE) + (hasGrowingWal ? Math.min(inUseBytes, WAL_FILE_BYTES) : 0);
 }
 
 /**
- * Judges the disks of the members on this host, except the daemon's own, for which `judgeDisk` demands more. As there, a
- * reserve of 0 turns the warnings off.
+ * Checks the free disk space of the members on this host. The daemon's own disk is skipped, because `judgeDisk` applies a stricter limit to
+ * it. As in `judgeDisk`, reserving 0 bytes disables the warnings.
  */
 export async function judgeMemberDisks(
   cluster: Pick<Assessment, 'members'> | undefined,
@@ -53,7 +56,7 @@ export async function judgeMemberDisks(
       problems.push({ id: 'etcd-disk-low', facts: { host: hostname(), member: name, path, freeBytes, neededBytes } });
     }
   }
-  // A member that does not answer may be the one whose disk has run out.
+  // A member that does not respond may be the one whose disk is full.
   const isAllSeen = hasLocal || (members.length > 0 && members.every(({ status }) => status !== undefined));
   return { problems, notes, isKnown: isAllSeen && notes.length === 0 };
 }
@@ -73,7 +76,7 @@ function unmeasuredNotes(name: string, disk: MemberDisk): LocalizedText[] {
   if (disk.kind === 'not-found') {
     return [
       {
-        en: `The disk of ${name} cannot be measured, because its data directory is not known. Where init has set up this host, \`sudo etcd-ops init\` records it.`,
+        en: `The disk of ${name} cannot be measured, because its data directory is not known. If this host was set up with init, run \`sudo etcd-ops init\` to record the directory.`,
         zh: `无法测量 ${name} 的磁盘，因为不知道其数据目录。若本机由 init 设置，可用 \`sudo etcd-ops init\` 记录该目录。`,
       },
     ];
@@ -92,7 +95,7 @@ function unmeasuredNotes(name: string, disk: MemberDisk): LocalizedText[] {
 
 function unmeasurableNote(path: string): LocalizedText {
   return {
-    en: `The disk of etcd's ${path} cannot be measured: it is mounted below a closed folder, or reports no size. Watch it yourself.`,
+    en: `The disk of etcd's ${path} cannot be measured: it is mounted below an inaccessible directory, or reports no size. Monitor its free space separately.`,
     zh: `无法测量 etcd 的 ${path} 所在的磁盘：它挂载在无权进入的目录之下，或不报告大小。请自行监控。`,
   };
 }

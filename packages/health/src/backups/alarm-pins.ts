@@ -1,16 +1,16 @@
 import type { LocalizedText, PinRecord } from '@etcd-ops/core';
 
-/** The pin of a deletion's alarm. `id` and `at` are those of the deletion. */
+/** The pin that a deletion alarm has created. `id` and `at` are the id and the time of the deletion. */
 export interface AlarmPin {
   id: string;
   at: string;
   pin: string;
   pinnedUntil: string;
-  /** What was deleted, if the reader has looked that up. */
+  /** What was deleted, if the caller has looked it up. */
   subject?: LocalizedText;
 }
 
-/** Returns the pins of alarms that have not expired, and whose keys are not back. */
+/** Returns the pins of deletion alarms that have not expired, and whose deleted keys have not been restored. */
 export function alarmPins(pins: readonly { record: PinRecord }[], nowMs: number): AlarmPin[] {
   return pins.flatMap(({ record: { id, deletion, createdAt, until = '' } }) =>
     deletion !== undefined && Date.parse(until) > nowMs && !pins.some(({ record }) => record.undone === deletion)

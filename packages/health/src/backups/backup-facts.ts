@@ -38,30 +38,33 @@ import { DELETION_ALARM_MS } from '../health-limits.ts';
 import { alarmPins, type AlarmPin } from './alarm-pins.ts';
 import { findDifferingStandbys } from './shared-settings.ts';
 
-/** What the repository shows of the health of the backups. Times in milliseconds are 0 when they are unknown. */
+/** The facts about the health of the backups that can be read from the repository. Times in milliseconds are 0 if unknown. */
 export interface BackupFacts {
-  /** `timeMs` is when the cluster was in that state. */
+  /** The newest full snapshot. `timeMs` is when the cluster was in that state. */
   newestFull?: { key: string; revision: number; bytes: number; timeMs: number; clusterId: string } | undefined;
   /** The newest restorable revision, and when it was captured. */
   end?: { revision: number; timeMs: number } | undefined;
   lastStored?: LastStored;
-  /** The promised revisions that cannot be restored, oldest first. `timeline` is set for an earlier one. */
+  /** The gaps within the recorded restorable range, oldest first. `timeline` is set only for a gap in an earlier timeline. */
   gaps: { timeline?: number; after: number; before?: number | undefined; since?: string | undefined }[];
-  /** What was captured after `end` and cannot be restored. */
+  /** Describes changes that were captured after `end` but cannot be restored. */
   later?: string | undefined;
   damaged: readonly DamagedEntry[];
-  /** Whether the given identities decrypt the newest backup. It is absent when that was not tried. */
+  /** Whether the given private keys decrypt the newest backup. It is absent if decryption was not tried. */
   opens?: (NewestOpens & { hasIdentity: boolean }) | undefined;
-  /** `to` is the last revision up to which the chain that begins with this full was proven against the cluster. */
+  /** The last successful test restore. The chain that starts at the full snapshot `full` matched the cluster up to revision `to`. */
   proven?: { full: string; to: number; timeMs: number } | undefined;
   /** The record of a test restore cannot be read. */
   hasUnreadableProof?: boolean;
   /**
-   * Set when the newest full is encrypted. `sinceMs` is when the backups began. `decryptedMs` is when a test restore last decrypted them,
-   * and `refusedMs` when one last could not.
+   * Set if the newest full snapshot is encrypted. `sinceMs` is when the backups began. `decryptedMs` is when a test restore last decrypted
+   * them, and `refusedMs` is when a test restore last failed to decrypt them.
    */
   sealed?: { sinceMs: number; decryptedMs: number; refusedMs: number } | undefined;
-  /** The newest failed proof of a full, unless a newer proof of it succeeded. `damage` is set if the only cause is damaged objects. */
+  /**
+   * The newest failed test restore, unless the same full snapshot passed a later test. `damage` is set if the only cause is damaged
+   * objects.
+   */
   failedProof?: { at?: string | undefined; problem?: string | undefined; damage?: FoundDamage | undefined } | undefined;
   /** The occasions on which the cluster lost its data, each with the last backed-up state before the loss. */
   lost: LostState[];
@@ -76,11 +79,11 @@ export interface BackupFacts {
   refusedDeletions: number;
   alarmPins: AlarmPin[];
   chain?: NewestChain | undefined;
-  /** `cluster.json`. It is absent where a repository without a writer has none, as an imported one may. */
+  /** The content of `cluster.json`. It is absent if the file does not exist and no daemon writes to the repository, as after an import. */
   record?: FoundRecord | undefined;
   /** The fingerprints of the configured recipients. It is absent when they are unknown. */
   recipients?: readonly string[] | undefined;
-  /** The host whose services write here, if `cluster.json` names other recipients than their settings. */
+  /** The host that writes these backups, if its configured recipients differ from those in `cluster.json`. */
   differingHost?: string | undefined;
 }
 
@@ -89,9 +92,9 @@ export interface BackupFactsOptions {
   proofs: Proofs;
   /** Set to try the decryption of the newest backup. */
   decryption?: { identities: Identities | undefined };
-  /** Set to look up what the deletions of open alarms have removed. */
+  /** Set to look up what was deleted for each open deletion alarm. */
   naming?: { identities: () => Promise<Identities | undefined> };
-  /** Set by the services that write here. Their settings count instead of the recorded ones. */
+  /** Set by the services that write to this repository. Their settings override those in `cluster.json`. */
   writer?: { recipients: readonly string[] | undefined; identities: Identities | undefined };
   nowMs: number;
   signal?: AbortSignal;
@@ -148,7 +151,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   if (newest === undefined) return facts;
   const open = facts.alarmPins.filter(({ at }) => nowMs - Date.parse(at) < DELETION_ALARM_MS);
   if (naming !== undefined && open.length > 0) {
-    // It needs the tables of Kubernetes, which must not delay each status.
+    // The module is loaded on demand, because its Kubernetes tables would slow down every run of `status`.
     const { nameAlarms } = await import('./name-alarms.ts');
     const named = await nameAlarms(open, { store, inventory, identities: await naming.identities() });
     facts.alarmPins = [...facts.alarmPins.filter((one) => !open.includes(one)), ...named];
@@ -167,7 +170,10 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   return { ...facts, opens: { ...opens, hasIdentity: decryption.identities !== undefined } };
 }
 
-/** Up to 0.6, the holes of earlier timelines were no problem. They become one only by a record, so that an upgrade raises no alarm. */
+/**
+ * Returns whether a gap in an earlier timeline lies within the recorded restorable range. Versions up to 0.6 did not report such gaps, so
+ * only recorded ones count, and an upgrade causes no new alert.
+ */
 function isRecorded({ timeline, after, before = Infinity }: Gap, { promise, retention }: Inventory): boolean {
   const isPinned = retention?.pins.some(
     ({ record }) => record.timeline === timeline && after < record.revision && record.revision < before,
@@ -175,7 +181,7 @@ function isRecorded({ timeline, after, before = Infinity }: Gap, { promise, rete
   return promise?.record !== undefined || isPinned === true;
 }
 
-/** Returns the recorded recipients, or undefined if the record names a file of them, because that file is on another host. */
+/** Returns the recipients in `cluster.json`. Returns undefined if it refers to a recipients file, because that file is on another host. */
 async function readRecordedRecipients(record: FoundRecord): Promise<readonly string[] | undefined> {
   const { encryption } = recordedSettings(record);
   return encryption && encryption.recipientsFile === undefined ? await readFingerprints({ encryption }) : undefined;
@@ -194,12 +200,12 @@ export function withStoredEnd(
   if (stored === undefined || chain === undefined || later !== undefined) return facts;
   const isShort = (stored.timeline - chain.timeline || stored.revision - chain.revision) > 0;
   return isShort
-    ? { ...facts, later: `the store lacks revision ${stored.revision} of timeline ${stored.timeline}` }
+    ? { ...facts, later: `revision ${stored.revision} of timeline ${stored.timeline} is missing from the store` }
     : facts;
 }
 
 function keyUses({ chains, provenChains }: Proofs): { decryptedMs: number; refusedMs: number } {
-  // A proof of a chain from before the encryption says nothing about the key.
+  // A test restore of an unencrypted chain says nothing about the key.
   const records = [...chains, ...provenChains].map(({ record }) => record).filter(({ full }) => full.endsWith('.age'));
   const newestMs = (isUnreadable: true | undefined): number =>
     Math.max(
@@ -225,7 +231,7 @@ function failedProof(inventory: Inventory, { chains }: Proofs): BackupFacts['fai
   return { at, problem, damage: assessDamage(inventory, keys) };
 }
 
-/** Returns the last credible time at which the cluster was seen in a range, or 0 when there is none. */
+/** Returns the last plausible time at which the cluster was seen within a range of revisions, or 0 if there is none. */
 function lastSeenMs(dated: TimelineInventory, { from, to }: { from: number; to: number }): number {
   const times = [
     ...dated.fulls.map((full) => ({ revision: full.revision, timeMs: seenMsAtOrBelow(full, dated) ?? 0 })),

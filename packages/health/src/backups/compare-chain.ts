@@ -6,10 +6,10 @@ import type { Assessment } from '../members/assessment.ts';
 import type { BackupFacts } from './backup-facts.ts';
 
 const TIMEOUT_MS = 3_000;
-/** Maximum distance from the head at which rows are compared. A watch from further back would slow down etcd's writers. */
+/** The most revisions that the backups may be behind etcd for a comparison. A watch from further back would slow down writes to etcd. */
 const BACKLOG_MAX = 10_000;
 
-/** How the end of the backups compares with the running etcd. `ahead` counts the revisions that etcd has after it. */
+/** How the newest backup compares with the running etcd. `ahead` is the number of revisions by which etcd is ahead of the backup. */
 export interface ChainComparison {
   rows: 'same' | 'other' | 'unknown';
   ahead: number;
@@ -32,7 +32,7 @@ export async function compareChain(
   const compared = await orError(async (): Promise<ChainComparison> => {
     using member = new EtcdMember(endpoint, etcdAccess(spec));
     const call = { timeoutMs: TIMEOUT_MS, signal: responseTimeout(3 * TIMEOUT_MS) };
-    // This read follows the listing, so even a member that lags has every stored revision of its own history.
+    // This read happens after the store was listed, so even a lagging member has every backed-up revision of its own history.
     const ahead = (await member.linearizableRead(call)).revision - chain.revision;
     if (ahead < 0 || ahead > BACKLOG_MAX) return { rows: ahead < 0 ? 'other' : 'unknown', ahead };
     const rows = await compareHistory(member, chain, call);

@@ -27,12 +27,12 @@ test.for([
   ],
   [
     [deltas[3]],
-    'A backup file is damaged; the newest state that can still be restored is revision 15, and later changes cannot.',
+    'A backup file is damaged; the newest state that can still be restored is revision 15, and later changes cannot be restored.',
     'backup',
   ],
   [
     [fulls[1], deltas[1]],
-    '2 backup files are damaged; the newest state that can still be restored is revision 5, and later changes cannot.',
+    '2 backup files are damaged; the newest state that can still be restored is revision 5, and later changes cannot be restored.',
     'backup',
   ],
   [fulls, '2 backup files are damaged; nothing can be restored.', 'backup'],

@@ -4,19 +4,19 @@ import { z } from 'zod';
 /** What damaged objects mean for restores. It is part of a problem's facts and of a task's summary, so fields may only be added. */
 export const foundDamageSchema = z.object({
   count: z.int(),
-  /** The newest of the objects, and its time if it is a full snapshot. */
+  /** The key of the newest damaged object, and its time if it is a full snapshot. */
   key: z.string(),
   fullAt: z.string().optional(),
-  /** The newest state that can be restored without them. It is absent if nothing can. */
+  /** The newest state that can be restored without the damaged objects. It is absent if nothing can be restored. */
   newest: z.object({ revision: z.int(), isCurrent: z.boolean() }).optional(),
-  /** The newest revisions that cannot be restored without them, and the number of such ranges. */
+  /** The newest range of revisions that the damage has made unrestorable, and the number of such ranges. */
   lost: z.object({ timeline: z.int(), from: z.int(), to: z.int(), ranges: z.int() }).optional(),
   /** A later full snapshot exists, so new backups do not depend on the damaged objects. */
   hasLaterFull: z.boolean(),
 });
 export type FoundDamage = z.infer<typeof foundDamageSchema>;
 
-/** Works out what can be restored without the objects that `verify` or another reader has found damaged. */
+/** Determines what can still be restored without the objects that `verify` or another job has found damaged. */
 export function assessDamage(inventory: Inventory, keys: readonly string[]): FoundDamage | undefined {
   const rest = without(inventory, new Set(keys));
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);

@@ -15,10 +15,10 @@ import type { BackupFacts } from './backup-facts.ts';
 import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from '../health-limits.ts';
 import type { HealthProblem } from '../problems/problem.ts';
 
-/** A host whose clock is slow by less than this still reaches S3, and sees a new proof of another host in the future. */
+/** The largest clock error that S3 accepts. On a host with a slow clock, another host's test restore can appear this far in the future. */
 const SKEW_MS_MAX = 900_000;
 
-/** The cluster at the endpoints, if it was asked and has answered. */
+/** The state of the cluster at the endpoints, if it was queried and has responded. */
 export interface LiveHead {
   headRevision: number;
   clusterId: string;
@@ -30,7 +30,7 @@ export interface RepositoryContext {
   limits?: AgeLimits | undefined;
 }
 
-/** Returns the problems of the stored backups: their age, damage and gaps, lost data, failed test restores (proofs) and wrong keys. */
+/** Returns the problems of the stored backups: their age, damage and gaps, lost data, failed test restores and wrong keys. */
 export function judgeRepository(backups: BackupFacts, context: RepositoryContext): HealthProblem[] {
   const { newestFull, opens, future, refusedDeletions } = backups;
   const { live } = context;
@@ -50,7 +50,7 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   for (const facts of backups.differingStandbys ?? []) problems.push({ id: 'standby-differs', facts });
   const recipients = lockedOut(backups);
   if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
-  // After a change of the settings, the full that mends the chain also updates the record.
+  // After a change of the encryption settings, the next full snapshot also updates `cluster.json`, so that case is not reported twice.
   else if (backups.differingHost !== undefined) {
     problems.push({ id: 'recipients-differ', facts: { host: backups.differingHost } });
   }
@@ -65,7 +65,7 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   if (refusedDeletions > 0) {
     const message = `The store refused to delete ${formatNumberOf(refusedDeletions, 'expired object')}`;
     const remedy: Remedy<string> = (say) =>
-      `Give the daemon the right to delete, or wait until a lock ends; ${say.command('gc', 'plan')} names them.`;
+      `Give the daemon permission to delete objects, or wait until their locks expire; ${say.command('gc', 'plan')} lists the objects.`;
     const failure = failureOf(EtcdOpsError.relayed('STORE_DENIED', { message, remedy }));
     problems.push({ id: 'task-fails', facts: { failure: { of: 'gc', ...failure } } });
   }
@@ -132,12 +132,12 @@ function problemOfHold(held: HeldRetention, record: ClusterRecord): HealthProble
   return { id: 'settings-weakened', since: at, facts };
 }
 
-/** Returns undefined when the time is unknown, or cannot be true. */
+/** Returns the age of a timestamp, or undefined if the timestamp is unknown or implausible. */
 export function credibleAgeMs(timeMs: number, nowMs: number): number | undefined {
   return timeMs === 0 || isInFuture(timeMs, nowMs) ? undefined : Math.max(0, nowMs - timeMs);
 }
 
-/** Returns the `since` of a problem if a time is older than its limit. An unknown age is beyond every limit. */
+/** Returns the `since` of a problem if a timestamp is older than the limit. An unknown age counts as exceeding every limit. */
 function olderThan(timeMs: number, limitMs: number, nowMs: number): { since?: string } | undefined {
   const ageMs = credibleAgeMs(timeMs, nowMs);
   if (ageMs === undefined) return {};
@@ -155,7 +155,7 @@ function judgeAges({ newestFull, end }: BackupFacts, { nowMs, live, limits = {} 
     const old = olderThan(newestFull!.timeMs, maxAgeMs, nowMs);
     if (old !== undefined) problems.push({ id: 'full-old', ...old, facts: { limitMs: maxAgeMs } });
   }
-  // An idle cluster makes no deltas, so their age has no limit while etcd shows that nothing is missing.
+  // An idle cluster produces no deltas, so the age limit does not apply while the backups have etcd's newest revision.
   if (maxDeltaAgeMs !== undefined && end !== undefined && (live === undefined || live.headRevision > end.revision)) {
     const old = olderThan(end.timeMs, maxDeltaAgeMs, nowMs);
     if (old !== undefined) problems.push({ id: 'not-stored', ...old, facts: { limitMs: maxDeltaAgeMs } });
@@ -193,8 +193,8 @@ function lossProblem({ what, before, now, pin, isOpen }: LostState): HealthProbl
 }
 
 /**
- * Returns the problems of proofs. Never having been proven is none by itself, as the first proof may be a day away or proofs may
- * be off.
+ * Returns the problems of test restores. It is not a problem in itself if none has ever run, because the first one may be due only in a
+ * day, or test restores may be disabled.
  */
 export function judgeProofs(
   {
@@ -209,7 +209,7 @@ export function judgeProofs(
     const reason = problem === undefined ? undefined : { en: problem, zh: problem };
     return [{ id: 'proof-failed', since: at, facts: { reason, ...(damage && { damage }) } }];
   }
-  // The backups are encrypted, and test restores have lacked the private key for too long.
+  // Test restores have been unable to decrypt the backups for too long, because the private key is missing.
   const isRefused =
     sealed !== undefined && sealed.refusedMs > sealed.decryptedMs && nowMs - sealed.decryptedMs > UNPROVEN_MS;
   const keyless: HealthProblem[] = isRefused

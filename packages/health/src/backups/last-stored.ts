@@ -9,7 +9,7 @@ import {
 import { isInFuture } from '@etcd-ops/texts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
 
-/** The last backups and test restores that a repository holds. Zeros mean that it has none, and what is unknown is absent. */
+/** The last backups and test restores in a repository. A value of 0 means that there is none, and an unknown value is absent. */
 export type LastStored = NonNullable<NonNullable<ClusterReport['repository']>['lastStored']>;
 
 const NONE = { timeMs: 0, revision: 0, bytes: 0 };

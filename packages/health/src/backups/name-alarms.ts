@@ -3,10 +3,13 @@ import { deletionInWords } from '@etcd-ops/texts';
 import { findDeletionAt, nameDeletion, revisionOfId } from '@etcd-ops/undo/deletions';
 import type { AlarmPin } from './alarm-pins.ts';
 
-/** An alarm is shown without its name rather than late. */
+/** The timeout for looking up what was deleted. It is better to show an alarm without that description than to show it late. */
 const NAMING_MS_MAX = 5_000;
 
-/** Adds to each alarm what was deleted, as far as it can be read here. Pins are not encrypted, so only the summaries of deletions say that. */
+/**
+ * Adds to each alarm what was deleted, if that can be read on this host. Pins are not encrypted, so they do not contain key names, and the
+ * deletion summaries must be read instead.
+ */
 export async function nameAlarms(
   alarms: readonly AlarmPin[],
   { store, inventory, identities }: { store: ObjectStore; inventory: Inventory; identities: Identities | undefined },

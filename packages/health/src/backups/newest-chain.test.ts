@@ -80,8 +80,8 @@ test('reports a delta whose first or last revision differs from its name', async
   await store.put(keyOf(11, 20), deltaOf(15, 20));
   await store.put(keyOf(21, 30), deltaOf(21, 28));
   expect(await found()).toEqual([
-    { key: keyOf(11, 20), reason: 'its bytes are those of the revisions 15 to 20 of timeline 1' },
-    { key: keyOf(21, 30), reason: 'its bytes are those of the revisions 21 to 28 of timeline 1' },
+    { key: keyOf(11, 20), reason: 'it contains revisions 15 to 20 of timeline 1, which does not match its name' },
+    { key: keyOf(21, 30), reason: 'it contains revisions 21 to 28 of timeline 1, which does not match its name' },
   ]);
 });
 
@@ -89,7 +89,7 @@ test('distinguishes the bytes of another delta from an unreadable end', async ()
   await store.put(keyOf(11, 20), deltaOf(21, 30));
   await store.put(keyOf(21, 30), deltaOf(21, 30).fill(0, deltaOf(21, 30).length - 40));
   expect(await found()).toEqual([
-    { key: keyOf(11, 20), reason: 'its bytes are those of the revisions 21 to 30 of timeline 1' },
+    { key: keyOf(11, 20), reason: 'it contains revisions 21 to 30 of timeline 1, which does not match its name' },
     { key: keyOf(21, 30), reason: expect.any(String) },
   ]);
 });

@@ -11,20 +11,20 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 
-/** Number of the newest deltas to check: each costs one small read. `verify` checks all. */
+/** How many of the newest deltas are checked. Each check costs one small read. `verify` checks all deltas. */
 const DELTAS_MAX = 32;
 
 type DeltaEnd = Awaited<ReturnType<typeof readDeltaEnd>>;
 
-/** The full and the deltas that a restore of the newest state would read. */
+/** The full snapshot and the deltas that a restore of the newest state would read. */
 export interface NewestChain {
   timeline: number;
   revision: number;
   /** The digest of the rows of `revision`, or null if that is unknown. */
   digest: string | null;
-  /** No object of it was found damaged, doubted by a proof, or contradicted by another one. */
+  /** Whether no object in the chain is damaged, has failed verification, or contradicts another object. */
   isSound: boolean;
-  /** The deltas whose ends contradict their names or cannot be read. */
+  /** The deltas whose footers contradict their names or cannot be read. */
   damaged: DamagedEntry[];
   /** The fingerprints of the recipients of each encrypted object that was read, the oldest first. */
   recipients: (readonly string[])[];
@@ -70,10 +70,10 @@ async function readEnd(
   try {
     const end = await readDeltaEnd(store, delta, signal);
     if (end.timeline === timeline && end.firstRevision === first && end.lastRevision === last) return { end };
-    const reason = `its bytes are those of the revisions ${end.firstRevision} to ${end.lastRevision} of timeline ${end.timeline}`;
+    const reason = `it contains revisions ${end.firstRevision} to ${end.lastRevision} of timeline ${end.timeline}, which does not match its name`;
     return { damage: { key, reason } };
   } catch (error) {
-    // A missing delta was merged or collected since the listing.
+    // A missing delta was merged or deleted by retention after the store was listed.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return {};
     if (!isEtcdOpsError(error, 'DELTA_DAMAGED') && !isEtcdOpsError(error, 'OBJECT_DAMAGED')) throw error;
     return { damage: { key, reason: error.message } };

@@ -19,7 +19,7 @@ export function newestSeen(timelines: readonly TimelineInventory[], nowMs: numbe
   return fulls.findLast(({ timeMs }) => !isInFuture(timeMs, nowMs)) ?? fulls.at(-1);
 }
 
-/** Splits a timeline into the objects whose dates can be true, and those that are dated in the future. */
+/** Splits the objects of a timeline into those with plausible dates and those that are dated in the future. */
 export function splitByDate(
   timeline: TimelineInventory,
   nowMs: number,

@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/** Only these settings are read, so that the record of a later version serves, too. */
+/** The settings that are read from `cluster.json`. Others are ignored, so that a file written by a newer version can be read, too. */
 const settingsSchema = z.object({
   snapshots: z.object({ deltaPeriodMs: z.number() }).optional(),
   encryption: z
@@ -33,7 +33,7 @@ export async function findClusterRecord(
   try {
     return (await readClusterRecord(store, cluster, signal && { signal })) ?? 'missing';
   } catch (error) {
-    // An archived record is just as unknown, and must not be replaced either.
+    // A file in archive storage is treated like one of a newer format: its content is unknown, and it must not be replaced.
     if (error instanceof LaterFormatError || isArchived(error)) return 'later-format';
     if (isDamagedRecord(error)) return 'damaged';
     throw error;
@@ -52,7 +52,10 @@ export async function readFingerprints({
   return encryption === undefined ? [] : (await readRecipients(encryption).catch(() => undefined))?.fingerprints;
 }
 
-/** Returns whether the record names other recipients than these fingerprints. A recorded file may hold any that it does not list. */
+/**
+ * Returns whether the recipients in `cluster.json` differ from these fingerprints. If it refers to a recipients file, that file may contain
+ * any recipient that is not listed.
+ */
 export function recordDiffers(record: FoundRecord | undefined, own: readonly string[] | undefined): boolean {
   if (own === undefined || typeof record !== 'object' || record.spec === undefined) return false;
   const { recipients = [], recipientsFile } = recordedSettings(record).encryption ?? {};

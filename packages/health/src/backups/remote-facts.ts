@@ -4,9 +4,9 @@ import type { HealthFacts } from '../health-facts.ts';
 import { OUTAGE_IDS } from '../problems/problem-rules.ts';
 
 const NOTICES_BYTES_MAX = 1024 * 1024;
-/** A daemon asks etcd more often than this, so a record with an older answer shows that etcd was silent. */
+/** A daemon queries etcd more often than this, so an older response in its record means that etcd was unreachable. */
 const ANSWER_AGE_MS_MAX = 30_000;
-/** An outage may be dated a little before etcd's last answer. */
+/** A tolerance for the start of an outage, which may be dated slightly before etcd's last response. */
 const OUTAGE_MS_MIN = 10_000;
 
 /**
@@ -33,14 +33,20 @@ export async function readRemoteFacts(
   };
 }
 
-/** A daemon that stops soon after an outage leaves its alert open, but its record shows that etcd has answered since. */
+/**
+ * Returns whether a daemon's record shows that etcd has responded since an outage alert. The alert itself stays open if the daemon stopped
+ * soon after the outage.
+ */
 function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
   const last = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1)!;
   const hasAnswered = Date.parse(last.record.seenAt) > Date.parse(beganAt) + OUTAGE_MS_MIN;
   return !command.includes('--resume') && hasAnswered && etcdSilentMs(last) < ANSWER_AGE_MS_MAX;
 }
 
-/** A daemon records each alert in the repository before it sends it. An empty list is no evidence of health, or of a delivery. */
+/**
+ * Reads the firing alerts, which a daemon records in the repository before it sends them. An empty list does not show that the cluster is
+ * healthy, or that alerts are delivered.
+ */
 async function readFiringAlerts(store: ObjectStore, cluster: string): Promise<LoggedAlert[]> {
   try {
     let newest: string | undefined;

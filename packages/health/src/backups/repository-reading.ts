@@ -19,7 +19,7 @@ import { reviewKey, type Prover } from './review-key.ts';
 /** The result of one scan of a cluster's backups, which the restorer service publishes in that cluster's health report. */
 export type RepositoryReading = NonNullable<ClusterReport['repository']>;
 
-/** What a reading was judged from. */
+/** The data that a repository scan has read. */
 export interface RepositoryContents {
   inventory: Inventory;
   backups: BackupFacts;
@@ -27,7 +27,7 @@ export interface RepositoryContents {
 
 interface ReadingOptions {
   cluster: string;
-  /** What the services had stored before this reading. */
+  /** The position up to which the services had uploaded changes before this scan. */
   durable: ClusterReport['durable'];
   /** The fingerprints of the configured recipients, if they are known. */
   recipients: readonly string[] | undefined;
@@ -66,7 +66,7 @@ export async function readRepositoryProblems(
     if (backups.hasUnreadableProof === true) found.hasUnreadableProof = true;
     if (backups.lastStored !== undefined) found.lastStored = backups.lastStored;
     const { proven } = proofs;
-    // After a restore, the revisions of an earlier timeline mean other states.
+    // After a restore, the same revision number means a different state in each timeline, so only the newest timeline counts.
     if (proven !== undefined && proven.record.timeline === inventory.timelines.at(-1)?.timeline) {
       found.proven = { at: proven.record.provedAt, verdict: 'ok', revision: proven.provenTo };
     }
@@ -76,7 +76,7 @@ export async function readRepositoryProblems(
     contents = { inventory, backups };
   } catch (thrown) {
     const error = firstFailure(thrown);
-    // A store names its own failure, but the time may also run out between two of its calls.
+    // The store reports its own errors, but the timeout may also expire between two calls to the store.
     const isLate = isTimedOut(signal) && (!isEtcdOpsError(error) || error.code === 'CANCELLED');
     const cause = isLate ? new EtcdOpsError('STORE_FAILED', { message: 'The store did not answer in time' }) : error;
     if (!isEtcdOpsError(cause) || cause.code === 'CANCELLED') throw error;
@@ -89,9 +89,9 @@ export async function readRepositoryProblems(
 }
 
 /**
- * Removes duplicate deletion alarms from a report. A scan finds an alarm by its pin in the store, but the services' own alarm is better,
- * because it knows whether the keys are back. So a scanned alarm stays only if it is not `known` and predates the current watcher, as after
- * a takeover or after NATS lost its data.
+ * Removes duplicate deletion alarms from a report. A scan finds an alarm by its pin in the store, but the services' own alarm is preferred,
+ * because it shows whether the keys were restored. So a scanned alarm is kept only if it is not `known` and predates the current watcher,
+ * as after a failover or after NATS lost its data.
  */
 export function withoutKnownAlarms(report: ClusterReport, known: readonly DeletionAlarm[]): ClusterReport {
   const { repository, watchedSince = '' } = report;

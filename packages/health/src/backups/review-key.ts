@@ -2,18 +2,19 @@ import { canOpenNewest, type Identities, type ObjectStore } from '@etcd-ops/core
 import type { BackupFacts } from './backup-facts.ts';
 import { KEYLESS_MS, UNPROVEN_MS } from '../health-limits.ts';
 
-/** The restorer service's private keys (`identities`), and its way to request a proof, which is a test restore. Neither may reject. */
+/** Functions of the restorer service that return its private keys (`identities`) and request a test restore. Neither may throw. */
 export interface Prover {
   identities: () => Promise<Identities | undefined>;
-  /** It is absent when proofs are switched off. */
+  /** Requests a test restore. It is absent if test restores are disabled. */
   orderProof?: ((hasKey: boolean) => Promise<void>) | undefined;
 }
 
 /**
- * Checks whether this restorer has the key for the encrypted backups. Other hosts learn that only from the proofs recorded in the store, so
- * a new proof is requested if those are outdated: the key has arrived since, or its absence is not recorded yet.
- * `sealed` is undefined for unencrypted backups. Otherwise it says when the backups began (`sinceMs`), when a proof last decrypted them
- * (`decryptedMs`), and when one last could not (`refusedMs`).
+ * Checks whether this restorer has the key for the encrypted backups. Other hosts can see that only from the test restores recorded in the
+ * store. So a new test restore is requested if those records are outdated: the key has been added since, or its absence is not recorded
+ * yet.
+ * `sealed` is undefined for unencrypted backups. Otherwise it holds when the backups began (`sinceMs`), when a test restore last decrypted
+ * them (`decryptedMs`), and when a test restore last failed to decrypt them (`refusedMs`).
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function reviewKey(

@@ -5,8 +5,8 @@ import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { FoundRecord } from './recorded-facts.ts';
 
 /**
- * Returns digests of the settings that a takeover should not change. Addresses and paths may differ between hosts.
- * Hosts of different versions compare these digests, so a group that gets other content needs another name.
+ * Returns digests of the settings that should stay the same after a failover. Addresses and paths may differ between hosts. Hosts with
+ * different versions compare these digests, so a group of settings must be renamed when its content changes.
  */
 export function sharedSettings({
   retention,
@@ -25,7 +25,10 @@ export function sharedSettings({
   );
 }
 
-/** Compares the standbys with the active host. Its own record comes first, because `cluster.json` awaits the next backup. */
+/**
+ * Finds the standbys whose settings differ from the active daemon's. That daemon's own record is preferred to `cluster.json`, which is
+ * updated only with the next backup.
+ */
 export function findDifferingStandbys(
   { active, waiting }: Standbys,
   record: FoundRecord,

@@ -17,7 +17,7 @@ type Assessed = Omit<Assessment, 'advice'>;
 
 /**
  * Returns a message and a remedy for each problem of an etcd cluster, in the order in which they can be solved. A remedy is a `manual`
- * step, an etcd-ops `command`, or both. Pure.
+ * step, an etcd-ops `command`, or both. This function has no side effects.
  */
 export function adviceFor(cluster: Assessed): Advice[] {
   if (cluster.facts.sides !== undefined) return [splitAdvice(cluster.facts.sides)];
@@ -25,7 +25,7 @@ export function adviceFor(cluster: Assessed): Advice[] {
   const found = [
     accessAdvice(cluster),
     hasQuorum ? listAdvice(cluster) : quorumAdvice(cluster),
-    // Without a quorum, no member can be changed, and no alarm disarmed.
+    // Without a quorum, members cannot be changed and alarms cannot be disarmed.
     ...(hasQuorum
       ? [...outsiderAdvice(cluster), ...memberAdvice(cluster), ...dataAdvice(cluster), spaceAdvice(cluster)]
       : []),
@@ -49,25 +49,25 @@ export function runCommand(words: string[], lead: LocalizedText): NonNullable<Wa
 }
 
 export const GIVE_ENDPOINTS = manual('give-endpoints', {
-  en: 'Give an address of each member with --endpoints, or run this where their client URLs can be reached.',
+  en: 'Give the address of each member with --endpoints, or run this command on a host that can reach their client URLs.',
   zh: '请用 --endpoints 给出每个成员的地址，或在能访问其客户端 URL 的主机上执行。',
 });
 
-/** Without settings for SSH, a repair only prints the steps for the hosts. */
+/** A hint for repair commands, which only print the steps for each host unless they have SSH settings. */
 export const WITH_SSH = {
   en: '(add --ssh user@host unless init has saved the hosts)',
   zh: '（若 init 未保存主机，请加上 --ssh user@host）',
 };
 
 const REBUILD = runCommand(['recover', 'quorum'], {
-  en: `If a majority is lost for good, rebuild the cluster ${WITH_SSH.en}`,
+  en: `If a majority is permanently lost, rebuild the cluster ${WITH_SSH.en}`,
   zh: `若多数成员已无法恢复，请重建集群${WITH_SSH.zh}`,
 });
 
-/** This advice applies when no endpoint of the cluster answers. */
+/** The advice for when no endpoint of the cluster responds. */
 export const NO_ANSWER: WayOut = {
   manual: manual('check-hosts', {
-    en: 'Check the endpoints, the network and whether etcd runs. If it has stopped on a full disk, make room and start it.',
+    en: 'Check the endpoints, the network and whether etcd is running. If etcd stopped because its disk is full, free up disk space and start it.',
     zh: '请检查 endpoint、网络以及 etcd 是否在运行。若它因磁盘已满而停止，请腾出空间后启动。',
   }),
   command: REBUILD,
@@ -100,8 +100,8 @@ function quorumAdvice(cluster: Assessed): Advice {
     const message = { en: `The quorum is unknown: ${en}.`, zh: `无法确定法定人数：${zh}。` };
     if (voters.length === 0) return { problem: 'quorum-unknown', members: [], message, manual: GIVE_ENDPOINTS };
     const check = manual('check-hosts', {
-      en: `Find out on the hosts of ${who.en} whether etcd runs, hangs, or is only hidden from here.`,
-      zh: `请在 ${who.zh} 的主机上确认 etcd 是在运行、已卡住，还是仅仅无法从本机访问。`,
+      en: `Check on the hosts of ${who.en} whether etcd is stopped, hung, or only unreachable from this host.`,
+      zh: `请在 ${who.zh} 的主机上确认 etcd 是已停止、已卡住，还是仅仅无法从本机访问。`,
     });
     return { problem: 'quorum-unknown', members: who.words, message, manual: check, command: REBUILD };
   }
@@ -112,7 +112,7 @@ function quorumAdvice(cluster: Assessed): Advice {
 
 function startMembers({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
   return manual('start-members', {
-    en: `Start etcd on the host of ${en}. If its disk is full, as after a failed defragmentation, make room first.`,
+    en: `Start etcd on the host of ${en}. If its disk is full, for example after a failed defragmentation, free up disk space first.`,
     zh: `请在 ${zh} 的主机上启动 etcd。若其磁盘已满（例如碎片整理失败之后），请先腾出空间。`,
   });
 }
@@ -124,7 +124,7 @@ function fixNetwork({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
   });
 }
 
-/** Advice on what runs at the cluster's addresses without being one of its members, and on endpoints that lead to none. */
+/** Returns advice about etcd processes that run at the cluster's addresses without being members, and about unused endpoints. */
 function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }: Assessed): Advice[] {
   const stop = (name: string): NonNullable<WayOut['manual']> =>
     manual('stop-members', { en: `Stop etcd on the host of ${name}.`, zh: `请停止 ${name} 主机上的 etcd。` });
@@ -134,11 +134,14 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
       problem: 'member-removed',
       members: [name],
       message: {
-        en: `${name} was removed from the cluster, but still runs at ${member.endpoint}, where clients can read its old data.`,
+        en: `${name} was removed from the cluster, but is still running at ${member.endpoint}, where clients may read stale data.`,
         zh: `${name} 已从集群中移除，但仍在 ${member.endpoint} 上运行，客户端可能从那里读到旧数据。`,
       },
       manual: stop(name),
-      command: runCommand(rejoinWords([member], members), { en: 'To let it join again', zh: '若要让其重新加入' }),
+      command: runCommand(rejoinWords([member], members), {
+        en: 'To rejoin it to the cluster',
+        zh: '若要让其重新加入',
+      }),
     };
   });
   for (const { word, otherClusterId, peerUrls } of members) {
@@ -148,16 +151,16 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
       problem: 'member-foreign',
       members: [word],
       message: {
-        en: `The etcd at ${urls} is not the member ${word}: it runs as the cluster ${id}, as after a recovery without it, or a start without data and with --initial-cluster-state new.`,
+        en: `The etcd at ${urls} is not the member ${word}: it belongs to the cluster ${id}. This happens if it was left out of a recovery, or was started without data and with --initial-cluster-state new.`,
         zh: `${urls} 上的 etcd 不是成员 ${word}：它属于集群 ${id}，通常是因为恢复时没有包含它，或它在没有数据时以 --initial-cluster-state new 启动。`,
       },
       command: runCommand(['recover', 'member', word], {
-        en: 'Get its settings, and let it join',
+        en: 'Get its start-up settings, and join it to the cluster',
         zh: '获取其设置并让其加入',
       }),
     });
   }
-  // While a member is missing, such an endpoint may be its address.
+  // While a member is missing, an unreachable endpoint may be that member's address, so it is not reported as unused.
   const isComplete = listed.value === 'yes' && members.every(({ status }) => status !== undefined);
   const unused = endpoints.filter(
     ({ status, failure }) => status === undefined && failure?.code === 'ETCD_UNREACHABLE',
@@ -168,11 +171,11 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
     .toSorted()
     .join(', ');
   const message = {
-    en: `Nothing answers at ${urls}, and no member of the cluster is missing.`,
+    en: `Nothing responds at ${urls}, although all members of the cluster are reachable.`,
     zh: `${urls} 没有响应，而集群的成员并无缺失。`,
   };
   const drop = manual('drop-endpoints', {
-    en: 'If that was a member that has been removed, take it out of the endpoints, or add it again with `etcd-ops members add`.',
+    en: 'If the address belonged to a removed member, delete it from the endpoints, or add the member again with `etcd-ops members add`.',
     zh: '若那是已被移除的成员，请将其从 endpoints 中去掉，或用 `etcd-ops members add` 重新添加。',
   });
   return [...advice, { problem: 'endpoint-unused', members: [], message, manual: drop }];
@@ -180,7 +183,7 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
 
 type Diagnosis = Pick<Advice, 'message' | 'alternative'> & { command: NonNullable<WayOut['command']> };
 
-/** A join is worth finishing if it replaces a member, or if its vote lets one more member fail. */
+/** Returns whether a learner should be promoted: it replaces a member, or its vote lets the cluster tolerate one more failure. */
 export function isVoteWanted(voters: number, isReplacement: boolean): boolean {
   return isReplacement || voters % 2 === 0;
 }
@@ -190,36 +193,39 @@ export interface JoinFacts {
   peerUrl: string;
   isRunning: boolean;
   isWanted: boolean;
-  /** An etcd of another cluster runs at its address. */
+  /** Whether an etcd of a different cluster runs at the learner's address. */
   isForeign?: boolean;
 }
 
-/** Diagnoses a learner for all commands. By default etcd accepts only one (`--max-learners`), so a dead one blocks the next join. */
+/** Returns the advice about a learner. By default, etcd accepts only one learner (`--max-learners`), so a dead one blocks the next join. */
 export function diagnoseJoin({ member, peerUrl, isRunning, isWanted, isForeign }: JoinFacts): Diagnosis {
   if (isRunning) {
     return {
       message: { en: `${member} is a learner, and has no vote.`, zh: `${member} 是 learner，没有投票权。` },
-      command: runCommand(['members', 'promote', member], { en: 'Let it vote', zh: '让其参与投票' }),
+      command: runCommand(['members', 'promote', member], {
+        en: 'Promote it to a voting member',
+        zh: '请将其提升为投票成员',
+      }),
     };
   }
   const join = runCommand(['recover', 'member', member], {
-    en: 'To get its settings, and let it join',
+    en: 'To get its start-up settings, and join it to the cluster',
     zh: '若要获取其设置并让其加入',
   });
   if (isForeign === true) {
     const message = {
-      en: `${member} was added as a learner, but the etcd at ${peerUrl} still runs as another cluster.`,
+      en: `${member} was added as a learner, but the etcd at ${peerUrl} still belongs to a different cluster.`,
       zh: `${member} 已作为 learner 添加，但 ${peerUrl} 上的 etcd 仍属于另一个集群。`,
     };
     return { message, command: join };
   }
   const remove = runCommand(['members', 'remove', member], {
-    en: 'If its host is gone for good, remove it',
+    en: 'If its host is permanently lost, remove the member',
     zh: '若其主机已不存在，请将其移除',
   });
   return {
     message: {
-      en: `${member} was added as a learner at ${peerUrl} and does not run, so it has no vote and blocks the next join.`,
+      en: `${member} was added as a learner at ${peerUrl} but is not running, so it has no vote and prevents other members from joining.`,
       zh: `${member} 已作为 learner 添加（${peerUrl}）但未运行，因此没有投票权，并会阻止其他成员加入。`,
     },
     ...(isWanted ? { command: join, alternative: remove } : { command: remove, alternative: join }),
@@ -295,32 +301,32 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
             zh: `${zh} 已添加（${member.peerUrls.join('、')}），但尚未启动。`,
           },
           command: runCommand(['recover', 'member', ...words], {
-            en: 'Get its settings, and let it join',
+            en: 'Get its start-up settings, and join it to the cluster',
             zh: '获取其设置并让其加入',
           }),
         })),
       ),
     about('member-lost', lost, (who) => ({
-      message: { en: `The cluster has lost ${who.en}.`, zh: `集群已与 ${who.zh} 失去联系。` },
+      message: { en: `The cluster has lost contact with ${who.en}.`, zh: `集群已与 ${who.zh} 失去联系。` },
       manual: lost.every(({ peer }) => peer === 'refuses')
         ? startMembers(who)
         : manual('check-hosts', {
-            en: `Find out on the host of ${who.en} whether etcd is stopped, hangs, or is cut off.`,
+            en: `Check on the host of ${who.en} whether etcd is stopped, hung, or disconnected from the network.`,
             zh: `请在 ${who.zh} 的主机上确认 etcd 是已停止、已卡住，还是网络中断。`,
           }),
       command: runCommand(['recover', 'member', ...who.words], {
-        en: `If the data there is gone ${WITH_SSH.en}`,
-        zh: `若其数据已丢失${WITH_SSH.zh}`,
+        en: `If its data is lost, replace the member ${WITH_SSH.en}`,
+        zh: `若其数据已丢失，请更换该成员${WITH_SSH.zh}`,
       }),
     })),
     about('member-cut-off', inState('cut-off'), (who) => ({
-      message: { en: `No leader reaches ${who.en}.`, zh: `leader 无法联系到 ${who.zh}。` },
+      message: { en: `The leader cannot reach ${who.en}.`, zh: `leader 无法联系到 ${who.zh}。` },
       manual: fixNetwork(who),
     })),
     about('member-behind', inState('behind'), ({ en, zh }) => ({
-      message: { en: `Not up to date: ${en}.`, zh: `${zh} 的数据尚未跟上。` },
+      message: { en: `Lagging behind the leader: ${en}.`, zh: `${zh} 的数据尚未跟上。` },
       manual: manual('wait', {
-        en: 'Wait; if it lasts, check the disk and the load there.',
+        en: 'Wait for it to catch up. If the lag persists, check the disk and the load on that host.',
         zh: '请稍候；若持续如此，请检查其磁盘和负载。',
       }),
     })),
@@ -330,16 +336,16 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
       ({ en, zh, words }) => ({
         message: members.every(({ word, isHanging }) => isHanging === true || !words.includes(word))
           ? {
-              en: `etcd on ${en} accepts connections, and does not answer.`,
+              en: `etcd on ${en} accepts connections, but does not respond.`,
               zh: `${zh} 上的 etcd 接受连接，但没有响应。`,
             }
           : {
-              en: `${en} cannot be reached from here, which is no sign of a failure.`,
+              en: `${en} cannot be reached from here, which does not necessarily mean a failure.`,
               zh: `无法从本机访问 ${zh}，但这不表示其已故障。`,
             },
-        // A frozen member looks merely unreachable, because the others stay connected while its host accepts their bytes.
+        // A hung member can look merely unreachable, because the other members stay connected while its host still accepts TCP data.
         manual: manual('give-endpoints', {
-          en: `${renderOn(GIVE_ENDPOINTS.text).en} If it does not answer on its own host either, etcd hangs there: restart it.`,
+          en: `${renderOn(GIVE_ENDPOINTS.text).en} If a member does not respond on its own host either, it is hung, so restart it.`,
           zh: `${renderOn(GIVE_ENDPOINTS.text).zh}若在其所在主机上也没有应答，则 etcd 已卡住：请将其重启。`,
         }),
       }),
@@ -364,7 +370,7 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
       en: `The members hold different data. ${en}.${keep.en}`,
       zh: `各成员的数据不一致。${zh}。${keep.zh}`,
     };
-    // The repair asks a sound member for the backup, and a damaged leader to step down.
+    // The repair must reach a member of the majority for the backup, and a damaged leader to transfer its leadership.
     const leads = ({ id }: AssessedMember): boolean => members.some(({ status }) => status?.leaderId === id);
     const isHidden = ({ status }: AssessedMember): boolean => status === undefined;
     if (majority.every(isHidden) || diverged.filter(leads).some(isHidden)) {
@@ -372,15 +378,15 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
       return [{ problem: 'member-differs', members: needed, message, manual: GIVE_ENDPOINTS }];
     }
     const command = runCommand(['recover', 'member', ...words], {
-      en: 'Restore nothing from there, and replace it',
-      zh: '不要用它的数据恢复，请更换它',
+      en: 'Do not restore from that data. Replace the damaged member',
+      zh: '不要用这些数据恢复。请更换损坏的成员',
     });
     return [{ problem: 'member-differs', members: words, message, command }];
   }
   if (equal.value === 'no') {
     const message = { en: `The members hold different data, and ${en}.`, zh: `各成员的数据不一致，且${zh}。` };
     const choose = manual('choose-data', (say) => ({
-      en: `Start the members that are down, so that a majority decides. Otherwise stop all members, and rebuild the cluster from the backups with ${say.command('recover', 'quorum')}.`,
+      en: `Start the members that are down, so that a majority can show which data is correct. Otherwise, stop all members, and rebuild the cluster from the backups with ${say.command('recover', 'quorum')}.`,
       zh: `请启动已停止的成员，由多数成员来判定。否则请停止所有成员，并用 ${say.command('recover', 'quorum')} 从备份重建集群。`,
     }));
     return [{ problem: 'members-differ', members: named(members).words, message, manual: choose }];
@@ -401,8 +407,11 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   }
   const command =
     voters.length === 1
-      ? runCommand(words, { en: 'Compare it with the backups, and disarm the alarm', zh: '将其与备份比较并解除告警' })
-      : runCommand(words, { en: 'Compare them, and disarm the alarm', zh: '比较各成员并解除告警' });
+      ? runCommand(words, {
+          en: 'Compare the member with the backups, and disarm the alarm',
+          zh: '将该成员与备份比较并解除告警',
+        })
+      : runCommand(words, { en: 'Compare the members, and disarm the alarm', zh: '比较各成员并解除告警' });
   return [{ problem: 'corrupt-alarm', members: [word], message, command }];
 }
 
@@ -410,10 +419,10 @@ function spaceAdvice({ room, alarms, listed, members }: Assessed): Advice | unde
   if (room.value !== 'no') return undefined;
   const isFull = alarms.some(({ kind }) => kind === 'NOSPACE');
   const { en, zh } = room.reason;
-  // The advice names the disk space, because etcd does not show that an earlier defragmentation failed for lack of it.
+  // The advice mentions disk space, because etcd does not report that an earlier defragmentation failed on a full disk.
   const disk = formatBytes(Math.max(0, ...members.map(({ status }) => status?.dbInUseBytes ?? 0)));
   const lead = {
-    en: `With up to ${disk} free on the disk of each member, make room`,
+    en: `Make sure that each member has enough free disk space (up to ${disk}), and then shrink the database`,
     zh: `请确认每个成员的磁盘有空闲空间（最多需要 ${disk}），然后释放空间`,
   };
   return {

@@ -10,7 +10,7 @@ export interface Link {
   facts: EndpointFacts;
 }
 
-/** Asks for a status and a consistent read. No member serves reads during an election, so they are repeated for `electionMs`. */
+/** Requests the status and a linearizable read. No member serves reads during an election, so both are retried for `electionMs`. */
 export async function askEndpoint(client: EtcdMember, call: CallOptions, electionMs: number): Promise<Link> {
   const hasLeader = ({ failure }: Link['facts']): boolean => failure?.code !== 'ETCD_NO_LEADER';
   const polling = { everyMs: ELECTION_PAUSE_MS, timeoutMs: electionMs };
@@ -18,13 +18,14 @@ export async function askEndpoint(client: EtcdMember, call: CallOptions, electio
 }
 
 /**
- * In the result, `readRevision` shows that a linearizable read succeeded. `isMixed` shows that two members answered, as behind a balancer.
+ * Queries an endpoint once. In the result, `readRevision` is set if a linearizable read succeeded. `isMixed` is set if two different
+ * members responded, as happens behind a load balancer.
  */
 async function askOnce(client: EtcdMember, call: CallOptions): Promise<EndpointFacts> {
   const { endpoint } = client;
   const status = await orError(async () => await client.status(call));
   if (isEtcdOpsError(status)) {
-    // Some versions give their status only to the role root; a read needs less.
+    // Some etcd versions require the role root for the status, whereas a read needs fewer permissions.
     const read = status.code === 'ETCD_AUTH' ? await orError(async () => await client.linearizableRead(call)) : status;
     return { endpoint, failure: status, ...(isEtcdOpsError(read) ? {} : { readRevision: read.revision }) };
   }
@@ -35,11 +36,11 @@ async function askOnce(client: EtcdMember, call: CallOptions): Promise<EndpointF
   );
   const latencyMs = Math.round((performance.now() - startedMs) * 10) / 10;
   if (isEtcdOpsError(read)) {
-    // It may have lost its leader while the read waited.
+    // The member may have lost its leader while the read was waiting.
     const later = read.code === 'ETCD_TIMEOUT' ? await orError(async () => await client.status(call)) : status;
     return { endpoint, status: isEtcdOpsError(later) ? status : later, failure: read };
   }
-  // A status with an alarm is read again, because the member may have applied the end of that alarm during the read.
+  // A status that shows an alarm is requested again, because the alarm may have been disarmed during the read.
   const current = status.errors.length === 0 ? status : await orError(async () => await client.status(call));
   return {
     endpoint,

@@ -6,16 +6,19 @@ import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
 
 const CONNECT_TIMEOUT_MS = 2_000;
 
-/** `silent`: neither accepted nor refused. The host is down, or a firewall hides an etcd that runs. */
+/** The result of a TCP connection attempt. `silent` means a timeout: the host is down, or a firewall blocks a running etcd. */
 export type PeerAnswer = 'listens' | 'refuses' | 'silent';
 
 export interface AskAddressOptions {
-  /** A connection that is closed within this time counts as refused: a TCP balancer without a running member accepts it first. */
+  /**
+   * A connection that is closed within this time counts as refused, because a TCP load balancer accepts connections even without a running
+   * member.
+   */
   stayOpenMs?: number;
   dial?: typeof connect;
 }
 
-/** Returns how each URL answers a connection. */
+/** Tries a TCP connection to each URL, and returns the results. */
 export async function askAddresses(
   urls: readonly string[],
   options: AskAddressOptions = {},
@@ -58,7 +61,7 @@ async function askAddress(url: string, { stayOpenMs = 0, dial = connect }: AskAd
   });
 }
 
-/** True when a peer URL neither answers a request nor refuses it in time. A refused certificate shows that etcd runs. */
+/** Returns whether a request to a peer URL times out. A rejected certificate does not count, because it shows that etcd is responding. */
 export async function probeHang(peerUrl: string, tls: EtcdTlsAccess | undefined, timeoutMs: number): Promise<boolean> {
   const signal = responseTimeout(timeoutMs);
   const request = { endpoint: peerUrl, tls, path: '/version', timeoutMs: 2 * timeoutMs, signal };
@@ -70,19 +73,21 @@ export async function probeHang(peerUrl: string, tls: EtcdTlsAccess | undefined,
 
 export interface PeerCluster {
   clusterId: bigint;
-  /** The cluster had a quorum once, so it may have taken writes. */
+  /** Whether the cluster ever had a quorum, so that it may have accepted writes. */
   hadQuorum: boolean;
-  /** These are the names of the cluster's members. */
+  /** The names of the cluster's members. */
   names: string[];
 }
 
-/** A member publishes its client URLs through raft as soon as there is a quorum; restored data has none. */
+/**
+ * The member list at a peer URL. A member publishes its client URLs through raft once there is a quorum, so freshly restored data has none.
+ */
 const membersSchema = z.array(z.object({ name: z.string().default(''), clientURLs: z.array(z.string()).optional() }));
 
 /**
- * Asks an etcd for its cluster on a peer URL, where it answers even while it waits for a quorum (etcd
+ * Reads the cluster id and members from a peer URL, where etcd responds even while it waits for a quorum (etcd
  * server/etcdserver/api/etcdhttp/peer.go).
- * @returns undefined without an answer: it still reads its data, or accepts only the certificates of members.
+ * @returns undefined if there is no response, because etcd is still loading its data or accepts only the certificates of members.
  */
 export async function readPeerCluster(
   peerUrl: string,

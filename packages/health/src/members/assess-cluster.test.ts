@@ -28,11 +28,11 @@ describe('the quorum', () => {
       'one differs',
       [hashed(1), hashed(1), hashed(2)],
       'yes',
-      '2 healthy, 1 with other data; a quorum is 2: 3 still vote, so 1 more',
+      '2 healthy, 1 with different data; a quorum is 2: 3 still vote, so 1 more',
     ],
-    ['two are stopped', [{}, stopped, stopped], 'no', '1 healthy; a quorum is 2: the cluster takes no writes.'],
+    ['two are stopped', [{}, stopped, stopped], 'no', '1 healthy; a quorum is 2: the cluster accepts no writes.'],
     ['one has no leader, and two are silent', [{}, silent, silent], 'unknown', 'it is not known whether'],
-    ['one of two has no leader', [{}, silent], 'no', 'takes no writes'],
+    ['one of two has no leader', [{}, silent], 'no', 'accepts no writes'],
     ['a learner has no vote', [{}, { isLearner: true, ...stopped }], 'yes', '1 voting member, 1 healthy'],
   ])('%s', (_name, samples, value, said) => {
     const cluster = sampleCluster(samples);

@@ -9,27 +9,27 @@ import { describeSplit } from './split-advice.ts';
 import { countVotes } from './votes.ts';
 
 interface Comparison {
-  /** Two members are proven to hold different data. */
+  /** Whether at least two members are known to hold different data. */
   isDifferent: boolean;
   /** The members whose HashKV is shared by a majority of all voters, including the voters that did not answer. */
   sound: MemberFacts[];
   /** The members that agree with a majority of all voters, by hash or else by revision; empty without such a majority. */
   majority: MemberFacts[];
-  /** The members that differ from that majority. */
+  /** The members whose data differs from the majority's. */
   diverged: MemberFacts[];
 }
 
-/** From this share of the quota on, a database counts as almost full. Below it, a disarmed alarm does not soon return. */
+/** The share of the quota at which a database counts as almost full. Below this share, a disarmed NOSPACE alarm does not soon return. */
 export const QUOTA_SHARE_HIGH = 0.8;
-/** Raft entries that a healthy follower may lag behind while the cluster is written to. etcd refuses proposals above this gap. */
+/** How many raft entries a healthy follower may lag behind under write load. etcd refuses proposals above this lag. */
 export const LAG_ENTRIES_MAX = 5_000;
 
 type UndatedFact = Omit<Fact, 'atMs'>;
 
 /**
- * Judges an etcd cluster from its members' answers, for every command, service and page. Each verdict is yes, no or unknown, with a reason.
- * `listed` says that the member list is known, `equal` that the members hold the same data, and `room` that they are well below their
- * quota. `facts.sides` is set only in a split brain, and holds the clusters into which the members have split. Pure.
+ * Assesses an etcd cluster from its members' responses, without side effects. Each verdict is yes, no or unknown, with a reason. `listed`
+ * says that the member list is known, `equal` that the members hold the same data, and `room` that they are well below their quota.
+ * `facts.sides` is set only in a split brain, and holds the separate clusters.
  */
 export function assessCluster(facts: ClusterFacts): Assessment {
   const dated = (judged: UndatedFact): Fact => ({ ...judged, atMs: facts.atMs });
@@ -42,14 +42,14 @@ export function assessCluster(facts: ClusterFacts): Assessment {
   );
   const quorum = judgeQuorum(facts);
   const { sides } = facts;
-  // The sides of a split are not compared, because the larger side is not necessarily the right one.
+  // The sides of a split brain are not compared, because the larger side is not necessarily the right one.
   const comparison = compareMembers(sides === undefined ? facts.members : []);
-  // Members are asked at different moments, so a follower may be ahead of the leader's answer.
+  // Members are queried at slightly different times, so a follower may appear to be ahead of the leader.
   const newestRaftIndex = (member: MemberFacts): number => {
     const peers = sides?.find((side) => side.members.includes(member))?.members ?? facts.members;
     return Math.max(0, ...peers.map(({ status }) => Number(status?.raftIndex ?? 0)));
   };
-  // A quorum proves that most members run. If their peer ports refuse this host all the same, a firewall is the cause.
+  // With a quorum, most members must be running. If their peer ports still refuse connections from this host, a firewall is the cause.
   const voters = facts.members.filter(({ isLearner }) => !isLearner);
   const isFirewalled =
     quorum.value === 'yes' && sides === undefined && voters.filter(isStopped).length * 2 >= voters.length;
@@ -57,7 +57,7 @@ export function assessCluster(facts: ClusterFacts): Assessment {
     const { id, status, quotaBytes } = member;
     const lag =
       status === undefined ? undefined : Math.max(0, newestRaftIndex(member) - Number(status.raftAppliedIndex));
-    // Member id 0 means all members: etcd's periodic check finds a difference, but not which member is damaged.
+    // Member id 0 means all members: etcd's periodic corruption check has found a difference, but not which member is damaged.
     const alarms = facts.alarms.filter(({ memberId }) => memberId === id || memberId === 0n).map(({ kind }) => kind);
     return {
       ...member,
@@ -98,7 +98,7 @@ function splitVerdict(split: Fact): Pick<Assessment, 'listed' | 'leader' | 'equa
 }
 
 function judgeList({ listFailure }: ClusterFacts): UndatedFact {
-  if (listFailure === undefined) return yes({ en: 'a member has listed them', zh: '已从成员处获得列表' });
+  if (listFailure === undefined) return yes({ en: 'a member has returned the member list', zh: '已从成员处获得列表' });
   return unknown({ en: listFailure.message, zh: `无法获得成员列表：${failureLine(listFailure).zh}` });
 }
 
@@ -116,7 +116,7 @@ function judgeQuorum({ endpoints, members }: ClusterFacts): UndatedFact {
   if (voters.length > 0 && undecided.length * 2 <= voters.length) {
     const out = voters.length - undecided.length;
     return no({
-      en: `${out} of ${voters.length} voting members are stopped or know no leader`,
+      en: `${out} of ${voters.length} voting members are stopped or have no leader`,
       zh: `${voters.length} 个投票成员中有 ${out} 个已停止或没有 leader`,
     });
   }
@@ -156,11 +156,11 @@ function judgeLeader({ endpoints, members }: ClusterFacts, quorum: UndatedFact):
     ({ readRevision, status }) => readRevision !== undefined && status?.leaderId,
   )?.status?.leaderId;
   const word = id === undefined ? undefined : memberWords(members)(id);
-  return word === undefined ? quorum : yes({ en: `${word} leads`, zh: `${word} 是 leader` });
+  return word === undefined ? quorum : yes({ en: `${word} is the leader`, zh: `${word} 是 leader` });
 }
 
 function judgeData(member: MemberFacts, { sound, majority, diverged }: Comparison, facts: ClusterFacts): UndatedFact {
-  if (facts.sides !== undefined) return unknown({ en: 'the members have split', zh: '成员已分裂' });
+  if (facts.sides !== undefined) return unknown({ en: 'the cluster has a split brain', zh: '集群发生脑裂' });
   if (diverged.includes(member)) {
     const other = majority.find((one) => revisionsDiffer(member, one));
     if (other === undefined) {
@@ -168,11 +168,11 @@ function judgeData(member: MemberFacts, { sound, majority, diverged }: Compariso
     }
     const [own, theirs] = [member.readRevision, other.readRevision];
     return no({
-      en: `it has revision ${own} at the raft index at which the majority has ${theirs}`,
+      en: `it is at revision ${own} while the majority is at ${theirs}, for the same raft index`,
       zh: `在同一 raft index 上，其 revision 为 ${own}，多数成员为 ${theirs}`,
     });
   }
-  if (sound.includes(member)) return yes({ en: 'its HashKV is that of the majority', zh: '其 HashKV 与多数成员相同' });
+  if (sound.includes(member)) return yes({ en: 'its HashKV matches the majority', zh: '其 HashKV 与多数成员相同' });
   const { hash, hashFailure } = member;
   if (hashFailure?.code === 'ETCD_AUTH') {
     return unknown({ en: 'HashKV needs an etcd user with the role root', zh: 'HashKV 需要具有 root 角色的 etcd 用户' });
@@ -180,12 +180,12 @@ function judgeData(member: MemberFacts, { sound, majority, diverged }: Compariso
   if (hashFailure !== undefined) {
     return unknown({ en: `HashKV failed: ${hashFailure.message}`, zh: `HashKV 失败（${hashFailure.message}）` });
   }
-  if (!facts.isHashed) return unknown({ en: 'HashKV was not asked for', zh: '未请求 HashKV' });
-  if (hash === undefined) return unknown({ en: 'it does not answer here', zh: '无法从本机访问' });
+  if (!facts.isHashed) return unknown({ en: 'HashKV was not requested', zh: '未请求 HashKV' });
+  if (hash === undefined) return unknown({ en: 'it cannot be reached from here', zh: '无法从本机访问' });
   return sound.length === 0
-    ? unknown({ en: 'no majority of the members has one HashKV', zh: '没有多数成员具有相同的 HashKV' })
+    ? unknown({ en: 'no majority of the members has the same HashKV', zh: '没有多数成员具有相同的 HashKV' })
     : unknown({
-        en: 'it is compacted to another revision than the majority',
+        en: 'it is compacted to a different revision than the majority',
         zh: '其压缩到的 revision 与多数成员不同',
       });
 }
@@ -234,7 +234,7 @@ function judgeQuota(members: readonly AssessedMember[], { alarms }: ClusterFacts
   if (undecided.length === 0) return yes(fills);
   const words = undecided.map(({ word }) => word);
   return unknown({
-    en: `size or quota of ${words.join(', ')} is not known`,
+    en: `the database size or quota of ${words.join(', ')} is not known`,
     zh: `${words.join('、')} 的大小或配额未知`,
   });
 }
@@ -247,7 +247,7 @@ function judgeWrites({ alarms, failure }: ClusterFacts, quorum: UndatedFact): Un
   return yes({ en: 'there is a quorum, and no alarm', zh: '达到法定人数，且没有告警' });
 }
 
-/** Compares the data of the members by their revisions and hashes. Pure. */
+/** Compares the data of the members by their revisions and hashes, without side effects. */
 function compareMembers(members: readonly MemberFacts[]): Comparison {
   const voters = (group: readonly MemberFacts[]): number => group.filter(({ isLearner }) => !isLearner).length;
   const isMajority = (group: readonly MemberFacts[]): boolean => voters(group) * 2 > voters(members);

@@ -9,35 +9,36 @@ export const FACT_VALUES = ['yes', 'no', 'unknown'] as const;
 export interface Fact {
   value: (typeof FACT_VALUES)[number];
   reason: LocalizedText;
-  /** When it was observed. */
+  /** When the fact was observed. */
   atMs: number;
 }
 
 /**
- * - `waiting`: answers, while no quorum is proven
- * - `cut-off`: answers, and knows no leader, while the others have a quorum
- * - `behind`: knows the leader, and lags or serves no consistent read
- * - `unreachable`: cannot be asked from here, which says nothing about the member
- * - `lost`: the others are not connected to it, or nothing listens on its host
- * - `unstarted`: added, but never seen
+ * The states of a member, other than `healthy`:
+ * - `waiting`: it responds, but a quorum is not confirmed
+ * - `cut-off`: it responds but has no leader, while the other members have a quorum
+ * - `behind`: it has a leader, but lags or does not serve linearizable reads
+ * - `unreachable`: it cannot be reached from this host, so its health is unknown
+ * - `lost`: the other members are not connected to it, or nothing listens on its host
+ * - `unstarted`: it was added, but has never started
  */
 export const MEMBER_STATES = ['healthy', 'waiting', 'cut-off', 'behind', 'unreachable', 'lost', 'unstarted'] as const;
 export type MemberState = (typeof MEMBER_STATES)[number];
 
 export interface AssessedMember extends MemberFacts {
-  /** Commands identify the member by this word, which is its id if its name is empty or not unique. */
+  /** How commands refer to the member: its name, or its id if the name is empty or not unique. */
   word: string;
   state: MemberState;
   /** Whether the member has the same data as a majority. `no` means that it has diverged. */
   sound: Fact;
-  /** Raft entries that it still has to apply. */
+  /** The number of raft entries that the member still has to apply. */
   lag?: number;
-  /** Size of its file as a share of its quota. */
+  /** The size of the member's database file as a share of its quota. */
   quotaShare?: number;
   alarms: AlarmKind[];
 }
 
-/** The facts of which an action may need some. */
+/** The cluster-wide facts that an action can require before it runs. */
 export interface ClusterVerdict {
   /** The member list is known. */
   listed: Fact;
@@ -45,9 +46,9 @@ export interface ClusterVerdict {
   leader: Fact;
   /** All voting members hold the same data, and no learner is known to differ. */
   equal: Fact;
-  /** No alarm NOSPACE, and no member is almost full. */
+  /** There is no NOSPACE alarm, and no member is close to its quota. */
   room: Fact;
-  /** A quorum, and no alarm. */
+  /** There is a quorum, and no alarm. */
   writable: Fact;
 }
 
@@ -58,7 +59,7 @@ export interface Assessment extends ClusterVerdict {
   votes: Votes;
   /** The members that agree with a majority, by hash or else by revision. */
   majority: AssessedMember[];
-  /** `member` is absent when the alarm names none. */
+  /** The active alarms. `member` is absent if an alarm does not name a member. */
   alarms: { kind: AlarmKind; member?: string }[];
   /** What to do, the most urgent first; empty when all is well. */
   advice: Advice[];
@@ -67,13 +68,13 @@ export interface Assessment extends ClusterVerdict {
 export interface Votes {
   /** Voting members, including stopped ones; learners do not count. */
   voters: number;
-  /** Counts the members that answer, are not known to differ and, if there is a quorum, are up to date. */
+  /** The number of members that respond, whose data is not known to differ and that, if there is a quorum, are up to date. */
   healthy: number;
   /** Counts the members that cannot be reached from here. */
   unknown: number;
   /** Votes required for a write. */
   needed: number;
-  /** Further members that are known to be able to fail before writes stop; negative when no quorum is proven. */
+  /** How many more members are known to be able to fail before writes stop. It is negative if a quorum is not confirmed. */
   mayFail: number;
 }
 
@@ -111,7 +112,7 @@ export const PROBLEMS = [
 ] as const;
 export type Problem = (typeof PROBLEMS)[number];
 
-/** The problems that a change of members ends. */
+/** The problems that a membership change solves. */
 export const MEMBER_PROBLEMS = [
   'member-foreign',
   'member-address',
@@ -136,9 +137,9 @@ export const MANUAL_STEPS = [
 
 /** The remedy for a problem. If it has a manual step and a command, the command is for the case that the step is impossible. */
 export interface WayOut {
-  /** What only a person can do. */
+  /** A step that the operator must take manually. */
   manual?: { id: (typeof MANUAL_STEPS)[number]; text: Remedy };
-  /** `words` follow `etcd-ops`; `lead` is the sentence before them. */
+  /** The command to run. `words` are the arguments after `etcd-ops`, and `lead` is the sentence that introduces the command. */
   command?: { lead: LocalizedText; words: string[] };
   /** The command for the less likely case. */
   alternative?: { lead: LocalizedText; words: string[] };
@@ -148,7 +149,7 @@ export interface WayOut {
 
 export interface Advice extends WayOut {
   problem: Problem;
-  /** The members concerned, as commands name them. */
+  /** The affected members, by the names or ids that commands accept. */
   members: string[];
   message: LocalizedText;
 }

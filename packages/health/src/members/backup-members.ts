@@ -9,13 +9,13 @@ import { readMembers, type HashMode } from './read-members.ts';
 import { describeSplit } from './split-advice.ts';
 import { AdvisedError } from './way-out.ts';
 
-/** A member that is slower than this is left out of the comparison: it must not delay every backup. */
+/** The timeout after which a member is left out of the comparison, so that a slow member does not delay every backup. */
 const READ_TIMEOUT_MS = 2_000;
 
 /** The members that are safe to back up from, when not all are. */
 export interface BackupMembers {
   endpoints: string[];
-  /** How the others differ. */
+  /** How the excluded members differ. */
   reason: string;
 }
 
@@ -23,8 +23,8 @@ export interface BackupMembers {
  * Keeps a backup from being taken from a diverged member. If the members hold different data, it returns the majority's endpoints. In a
  * split brain, it returns those of the side (one of the separate clusters) that was being backed up. Otherwise it returns undefined, also
  * for an unreachable cluster, which the backup itself reports.
- * @param options.captured The revision that a watcher has captured last.
- * @throws EtcdOpsError as `soundEndpoints`; ETCD_WRONG_CLUSTER for members that have split, unless a watcher follows one side.
+ * @param options.captured The last revision that a watcher has captured.
+ * @throws EtcdOpsError as `soundEndpoints`; ETCD_WRONG_CLUSTER in a split brain, unless a watcher follows one side.
  */
 export async function chooseBackupMembers(
   source: EtcdAccess | EtcdCluster,
@@ -45,7 +45,10 @@ export async function chooseBackupMembers(
   return endpoints && { endpoints, reason: cluster.equal.reason.en };
 }
 
-/** Picks the side whose revision is nearest at or above the captured one. If that is wrong, the check of the snapshot rejects it. */
+/**
+ * Picks the side of a split brain with the lowest revision at or above the captured one. If that is the wrong side, the snapshot's
+ * consistency check fails.
+ */
 function capturedSide(sides: readonly Side[], captured = Infinity): BackupMembers {
   const [side] = sides.filter(({ revision }) => revision >= captured).toSorted((a, b) => a.revision - b.revision);
   if (side === undefined) throw splitRefusal(sides);
@@ -54,8 +57,8 @@ function capturedSide(sides: readonly Side[], captured = Infinity): BackupMember
 }
 
 /**
- * Returns the endpoints from which a backup may be taken if members differ, else undefined.
- * @throws EtcdOpsError PROOF_FAILED when there is no majority, or no address that leads only to it.
+ * If the members hold different data, returns the endpoints that are safe to back up from. Otherwise returns undefined.
+ * @throws EtcdOpsError PROOF_FAILED if there is no majority, or no endpoint that leads only to members of the majority.
  */
 export function soundEndpoints(cluster: Assessment): string[] | undefined {
   const { equal, majority } = cluster;

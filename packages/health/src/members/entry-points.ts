@@ -10,15 +10,18 @@ import { AdvisedError } from './way-out.ts';
 
 /** A member whose peer URL does not answer within this time counts as frozen. */
 const HANG_MS = 2_000;
-/** The longer timeout for when another etcd answers. If a slow majority counted as frozen, that etcd would be backed up instead. */
+/**
+ * The longer timeout that applies if a different etcd responds at an endpoint. If a slow majority counted as frozen, that etcd would be
+ * backed up instead.
+ */
 const HANG_BESIDE_OTHER_MS = 10_000;
 
 export interface EntryPoints {
   /** The connections through which the cluster is read. */
   links: Link[];
-  /** The record, if the endpoints are meant for the cluster that it describes. */
+  /** The cluster that was recorded with the backups, if the endpoints belong to it. */
   recorded?: RecordedCluster;
-  /** The answers of an etcd that has taken a member's place as another cluster. */
+  /** The etcd processes that run at a member's address but belong to a different cluster. */
   impostors?: { clusterId: bigint; endpoint: string; peerUrls: string[] }[];
 }
 
@@ -68,7 +71,7 @@ export async function findEntryPoints(
   if (others.length === 0 && given.every(({ facts }) => facts.status === undefined)) {
     others.push(...(await askReturned()));
   }
-  // One old member that has returned does not outweigh the cluster that was restored in its absence.
+  // A single old member that has come back must not be preferred to the cluster that was restored while it was down.
   const isAlive = others.some(hasServed) || others.length * 2 > recordedVoters(recorded).length;
   if (foreign.length > 0 ? !isAlive : others.length === 0) return { links: given, recorded };
   const kept = given
@@ -80,7 +83,7 @@ export async function findEntryPoints(
   return { links: [...kept, ...others], recorded, impostors };
 }
 
-/** Returns the client URLs of recorded members that may be asked, and that are not among the endpoints. */
+/** Returns the client URLs of recorded members that are safe to contact and are not already among the endpoints. */
 export function recordedUrls(members: readonly MemberInfo[], access: EtcdAccess): string[] {
   const urls = trustedUrls(
     members.flatMap(({ clientUrls }) => clientUrls),
@@ -90,8 +93,8 @@ export function recordedUrls(members: readonly MemberInfo[], access: EtcdAccess)
 }
 
 /**
- * Returns the connections to former members that have a quorum again, and still list a recorded member. That happens when one member went
- * on alone while the others were off. `ask` must accept any cluster id.
+ * Returns the connections to former members that have a quorum again, and still list a recorded member. That happens if one member was
+ * restarted as a cluster of its own while the others were down. `ask` must accept any cluster id.
  */
 export async function findReturned(
   access: EtcdAccess,
@@ -145,7 +148,7 @@ export async function findLeftOut(
   const ifRunning = async (member: MemberInfo): Promise<MemberFacts[]> => {
     const [url] = await findListeningAddresses(urlsFromHere(member.peerUrls, endpoints));
     if (url === undefined) return [];
-    // A peer URL may refuse the certificate. If it answers, the address may serve an unrelated cluster by now.
+    // A peer URL may reject our certificate. If it responds, the cluster is checked, because the address may have been reused.
     const found = await readPeerCluster(url, tls);
     const isOld = found === undefined || (found.clusterId !== clusterId && found.names.includes(member.name));
     return isOld ? [{ ...member, endpoint: member.clientUrls[0] ?? url }] : [];
@@ -156,7 +159,7 @@ export async function findLeftOut(
   return (await Promise.all(unlisted.map(ifRunning))).flat();
 }
 
-/** Returns the recorded voters that a member list lacks, if they are a majority. */
+/** Returns the recorded voters that are missing from a member list, if they are a majority. */
 export function unlistedMajority(recorded: RecordedCluster, list: readonly MemberInfo[]): MemberInfo[] {
   const voters = recordedVoters(recorded);
   // Ids change with a restore, and peer URLs with a move.
@@ -185,16 +188,16 @@ export async function findMajorityElsewhere(
   return running.length * 2 > voters && (list.length > 0 || running.length < voters) ? running : [];
 }
 
-/** Returns the failure for endpoints that lead to another etcd than the majority that still runs. */
+/** Returns the error for endpoints that lead to an etcd which is separate from the still running majority. */
 export function partitionedError(endpoints: readonly string[], majority: readonly MemberInfo[]): EtcdOpsError {
   const [at, names] = [endpoints.join(', '), majority.map(memberName)];
   const step = manual('give-endpoints', {
-    en: `Run \`etcd-ops members\` on the host of ${names[0]}, or give its address with --endpoints. It names the repair.`,
+    en: `Run \`etcd-ops members\` on the host of ${names[0]}, or give that member's address with --endpoints. The output shows the repair command.`,
     zh: `请在 ${names[0]} 的主机上执行 \`etcd-ops members\`，或用 --endpoints 给出其地址。它会给出修复命令。`,
   });
   return new AdvisedError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `The etcd at ${at} has parted from ${names.join(', ')}, which still run and cannot be asked from here`,
+      en: `The etcd at ${at} is no longer in the same cluster as ${names.join(', ')}, which are still running but cannot be queried from here`,
       zh: `${at} 上的 etcd 已脱离 ${names.join('、')}；这些成员仍在运行，但无法从本机访问`,
     },
     wayOut: { manual: step },
@@ -212,14 +215,14 @@ async function identify(
   return { clusterId, endpoint: facts.endpoint, peerUrls: own?.peerUrls ?? [] };
 }
 
-/** Turns the answer of another cluster into a failure. */
+/** Marks a connection as failed if the response came from a different cluster. */
 export function rejectOtherCluster(link: Link, clusterId: bigint | undefined): Link {
   const {
     client,
     facts: { endpoint, status },
   } = link;
   if (clusterId === undefined || status === undefined || status.clusterId === clusterId) return link;
-  const message = `${endpoint} belongs to cluster ${status.clusterId.toString(16)}, but the others to cluster ${clusterId.toString(16)}`;
+  const message = `${endpoint} belongs to cluster ${status.clusterId.toString(16)}, but the other endpoints belong to cluster ${clusterId.toString(16)}`;
   const failure = new EtcdOpsError('ETCD_WRONG_CLUSTER', { message, facts: { endpoint } });
   return { client, facts: { endpoint, failure } };
 }

@@ -13,7 +13,7 @@ export interface EtcdHealth extends Partial<VerdictResult> {
   databaseBytes: number;
   /** The lowest quota of the members; missing when none reports it. */
   quotaBytes?: number;
-  /** A sentence for each problem that is not one of alarms or space. */
+  /** One sentence for each problem, except alarms and space problems. */
   notes?: string[];
 }
 
@@ -44,7 +44,7 @@ export async function askMembers(
 /** Converts an assessment to the summary of etcd's health that `status` shows. */
 export function describeMembers(cluster: Assessment): EtcdHealth {
   const { alarms, facts, advice } = cluster;
-  // The daemon needs only its own endpoints, and other members may be closed to this host.
+  // The daemon needs only its configured endpoints. Other members may be unreachable from this host by design.
   const isAllAnswered = facts.endpoints.every(({ failure }) => failure === undefined);
   const relevant = advice.filter(
     ({ problem }) => !['member-unreachable', 'access'].includes(problem) || !isAllAnswered,

@@ -19,7 +19,7 @@ export async function explainSilence(
   const peer = (['listens', 'silent', 'refuses'] as const).find((one) => [...answers.values()].includes(one));
   const isConnected = ids?.includes(id);
   const url = [...answers].find(([, answer]) => answer === 'listens')?.[0];
-  // The others can stay connected to a frozen member, because its host still accepts their bytes.
+  // The other members can stay connected to a frozen member, because its host still accepts TCP data.
   if (isConnected === true && url !== undefined && (await probeHang(url, tls, known.timeoutMs))) {
     return { peer: 'silent', isHanging: true };
   }
@@ -32,8 +32,9 @@ export async function explainSilence(
 }
 
 /**
- * Returns the peer URLs at which a member runs, if the listed ones do not lead to it. etcd ignores `--initial-advertise-peer-urls` once it has
- * data, so a restore or a move can leave the list wrong. A closed port alone proves nothing, because containers and tunnels hide ports, too.
+ * Returns the peer URLs at which a member really runs, if those in the member list are wrong. etcd ignores `--initial-advertise-peer-urls`
+ * once it has data, so a restore or a move can leave the list outdated. A closed port alone is not enough evidence, because containers and
+ * tunnels also hide ports.
  */
 export async function findActualPeerUrls(member: MemberFacts, access: EtcdAccess): Promise<string[] | undefined> {
   const flags = await readMemberFlags(member.endpoint!, access.tls);

@@ -91,7 +91,7 @@ test('of a split, no member is called damaged, and each side is offered with its
   expect([cluster.leader.value, cluster.equal.value, cluster.writable.value]).toEqual(['no', 'no', 'unknown']);
   expect(cluster.advice.map(({ problem, command }) => [problem, command])).toEqual([['split', undefined]]);
   const { en } = describeAdvice(cluster.advice[0]!);
-  expect(en).toContain('two clusters with one id: m1 and m2+m3');
+  expect(en).toContain('two separate clusters that have the same ID: m1 and m2+m3');
   expect(en).toContain('stop etcd on m2, m3, and run: `etcd-ops recover member m2 m3 --peer-urls');
   expect(en).toContain('stop etcd on m1, and run: `etcd-ops recover member m1`');
 });

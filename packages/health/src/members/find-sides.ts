@@ -4,13 +4,13 @@ import { type Link } from './ask-endpoint.ts';
 import { memberName, type MemberFacts, type Side } from './member-facts.ts';
 import { isAmong } from './member-urls.ts';
 
-/** A connection, with the member list that its member has. */
+/** A connection, with the member list that was read through it. */
 export interface ListingLink extends Link {
   list: readonly MemberInfo[];
 }
 
 export interface FoundSides {
-  /** Empty unless the members form several clusters. */
+  /** The sides of a split brain. It is empty if the members form one cluster. */
   sides: { side: Side; client: EtcdMember }[];
   /** Members that still run, although the cluster no longer lists them. */
   removed: MemberFacts[];
@@ -51,7 +51,7 @@ export async function findSides(
       return isEtcdOpsError(own) ? [] : [{ ...link, list: own }];
     }),
   );
-  // A member that was removed a moment ago has served a read, too, but it serves no second one.
+  // A member that was just removed may have served the first read, but does not serve a second one.
   const confirmed = await Promise.all(
     listing.flat().map(async (link): Promise<ListingLink> => {
       if (!hasServedRead(link)) return link;
@@ -63,7 +63,7 @@ export async function findSides(
   return sidesOf(confirmed);
 }
 
-/** Groups members that list each other. Pure. */
+/** Groups the members that list each other into sides, without side effects. */
 export function sidesOf(links: readonly ListingLink[]): FoundSides {
   const groups: ListingLink[][] = [];
   for (const link of mostCurrentFirst(links)) {
@@ -76,7 +76,7 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
   const firsts = groups.map(([first]) => first!);
   const [main] = firsts;
   if (main === undefined) return { sides: [], removed: [] };
-  // A member may have been asked at several addresses, of which only one is listed.
+  // A member may have been queried at several addresses, of which only one is in the member list.
   const isInPlace = (one: ListingLink, other: ListingLink): boolean =>
     groups.some((group) => group[0] === one && group.some((link) => takesPlaceIn(link, other.list)));
   const isRival = (one: ListingLink, other: ListingLink): boolean =>
@@ -121,8 +121,8 @@ function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLi
 }
 
 /**
- * Whether an etcd runs at the addresses of a listed member. Only then are clusters with different ids a split. The peer URL alone does not
- * show it, because unrelated clusters often have the same ones, each in its own network.
+ * Returns whether an etcd runs at the addresses of a listed member. Only then do clusters with different ids count as a split brain. The
+ * peer URL alone is not enough, because unrelated clusters in separate networks often use the same peer URLs.
  */
 function takesPlaceIn({ list, facts }: ListingLink, others: readonly MemberInfo[]): boolean {
   const own = list.find(({ id }) => id === facts.status!.memberId);

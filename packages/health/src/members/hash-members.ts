@@ -12,10 +12,13 @@ export interface HashOptions {
   isMajorityEnough: boolean;
 }
 
-/** A compaction between two answers makes them incomparable; the next round is at a newer revision. */
+/**
+ * The maximum number of attempts. A compaction between two responses makes the hashes incomparable, so hashing is retried at a newer
+ * revision.
+ */
 const ROUNDS_MAX = 3;
 
-/** Adds to each member its HashKV at one revision, or the reason why it gave none. */
+/** Adds to each member its HashKV at a common revision, or the error that prevented it. */
 export async function hashMembers(members: readonly MemberFacts[], options: HashOptions): Promise<MemberFacts[]> {
   for (let round = 1; ; round++) {
     const hashed = await hashRound(members, options);
@@ -25,7 +28,7 @@ export async function hashMembers(members: readonly MemberFacts[], options: Hash
   }
 }
 
-/** Hashes can be compared only if they cover the same revisions. */
+/** Returns the range of revisions that a hash covers. Only hashes of the same range can be compared. */
 export function hashRange({ revision, compactRevision }: HashKv): string {
   return `${revision} ${compactRevision}`;
 }
@@ -51,9 +54,9 @@ async function hashRound(members: readonly MemberFacts[], options: HashOptions):
 }
 
 /**
- * Orders the members for hashing, where the first one decides the revision. With a quorum, that is the member with the median
- * revision, because that of a lagging member may be compacted elsewhere. Without a quorum no member catches up, so the lowest is
- * first.
+ * Orders the members for hashing. The first member determines the revision at which all are hashed. With a quorum, the member with the
+ * median revision goes first, because a lagging member's revision may already be compacted on the others. Without a quorum, no member can
+ * catch up, so the member with the lowest revision goes first.
  */
 function hashingOrder(members: readonly MemberFacts[]): MemberFacts[] {
   const voters = members
@@ -74,7 +77,7 @@ function withLeaderLast(ordered: readonly MemberFacts[]): readonly MemberFacts[]
   return ordered.filter(({ isLearner }) => !isLearner).toSorted((left, right) => rank(left) - rank(right));
 }
 
-/** Returns whether the hashes so far are equal and come from a majority, of which one member is at a given endpoint. */
+/** Returns whether the hashes so far are equal, come from a majority, and include a member at a configured endpoint. */
 function hasMajorityHash(
   members: readonly MemberFacts[],
   answers: ReadonlyMap<bigint, HashKv | EtcdOpsError>,
@@ -103,10 +106,10 @@ async function requestHash(
     const hash = await hashAt(revision, head.revision, async (at) => await client.hashKV(at, { signal }));
     if (hash.memberId === id) return hash;
     throw new EtcdOpsError('ETCD_FAILED', {
-      message: `${client.endpoint} led to another member than ${memberName(member)}`,
+      message: `${client.endpoint} led to a different member than ${memberName(member)}`,
     });
   }
-  // A learner refuses HashKV to clients, but answers on its peer URL, as does a member whose client URL cannot be reached.
+  // The peer URL serves HashKV for a learner, which refuses it to clients, and for a member whose client URL is unreachable.
   const [peerUrl] = urlsFromHere(peerUrls, access.endpoints);
   const runs = status !== undefined || (peer === 'listens' && member.isConnected !== false);
   if (!runs || revision === undefined || peerUrl === undefined) return undefined;
@@ -132,6 +135,6 @@ async function hashAt(
   if (revision === undefined || newest.revision === revision) return newest;
   if (newest.revision > revision) return await ask(revision);
   throw new EtcdOpsError('ETCD_FAILED', {
-    message: `it has only revision ${newest.revision}, and the others were hashed at ${revision}`,
+    message: `it is only at revision ${newest.revision}, and the other members were hashed at revision ${revision}`,
   });
 }

@@ -18,7 +18,7 @@ export function judgeMembers(etcd: EtcdFacts): HealthProblem[] {
       { id: 'majority-elsewhere', since: etcd.problemsSince?.['majority-elsewhere'], facts: { members: elsewhere } },
     ];
   }
-  // The other facts of a split cluster are a mixture of its sides.
+  // In a split brain, the other facts mix data from all sides, so they are ignored.
   const problems: HealthProblem[] =
     sides === undefined
       ? [...judgeVotes(etcd), ...judgeData(etcd), ...judgeSpace(etcd)]
@@ -29,7 +29,7 @@ export function judgeMembers(etcd: EtcdFacts): HealthProblem[] {
   return problems.map((problem) => ({ ...problem, since: etcd.problemsSince?.[problem.id] }));
 }
 
-/** Adds when each problem of the members was first seen, given the facts of the reading before. */
+/** Adds the time at which each member problem was first seen, carrying it over from the previous poll (`before`). */
 export function withProblemTimes(etcd: EtcdFacts, before: EtcdFacts | undefined): EtcdFacts {
   const times = judgeMembers(etcd).map(({ id }) => [id, before?.problemsSince?.[id] ?? etcd.at] as const);
   return times.length === 0 ? etcd : { ...etcd, problemsSince: Object.fromEntries(times) };
@@ -97,7 +97,7 @@ function judgeData({ members, alarms, verdict }: EtcdFacts): HealthProblem[] {
 function judgeSpace(etcd: EtcdFacts): HealthProblem[] {
   if (etcd.alarms.some(({ kind }) => kind !== 'CORRUPT')) return [{ id: 'refuses-writes', facts: {} }];
   if (isQuotaUnknown(etcd)) {
-    // A database that has outgrown the default without an alarm has a larger quota.
+    // A database that exceeds the default quota without an alarm must have a larger quota.
     const share = (databaseBytes(etcd) ?? 0) / DEFAULT_QUOTA_BYTES;
     const isNear = share >= QUOTA_SHARE_HIGH && share <= 1;
     return isNear ? [{ id: 'near-default-quota', facts: { percent: Math.floor(share * 100) } }] : [];
@@ -106,7 +106,7 @@ function judgeSpace(etcd: EtcdFacts): HealthProblem[] {
   return [{ id: 'almost-full', facts: { bytes: databaseBytes(etcd)!, quotaBytes: etcd.quotaBytes! } }];
 }
 
-/** Before 3.6 the quota is only in the metrics, which k3s and RKE2 serve only to their own host. */
+/** Returns whether the quota is unknown. Before etcd 3.6, it is only in the metrics, which k3s and RKE2 serve only on the local host. */
 export function isQuotaUnknown({ quotaBytes, verdict }: EtcdFacts): boolean {
   return quotaBytes === undefined && verdict?.room !== 'yes';
 }
@@ -115,7 +115,7 @@ export function isAlmostFull(etcd: EtcdFacts | undefined): boolean {
   const bytes = databaseBytes(etcd);
   const { quotaBytes, verdict } = etcd ?? {};
   if (bytes === undefined || quotaBytes === undefined) return false;
-  // Members mostly share one quota, so the known one stands in for those that only their own hosts can see.
+  // Members usually have the same quota, so a known quota is also assumed for members whose quota cannot be read from this host.
   return verdict?.room === 'no' || (verdict?.room !== 'yes' && bytes >= QUOTA_SHARE_HIGH * quotaBytes);
 }
 

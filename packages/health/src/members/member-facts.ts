@@ -2,15 +2,15 @@ import type { EtcdOpsError } from '@etcd-ops/core';
 import type { EtcdAlarm, HashKv, MemberInfo, MemberStatus } from '@etcd-ops/etcd-client';
 import type { PeerAnswer } from './ask-peers.ts';
 
-/** What an address answered. It may lead to one member, or to several: a load balancer or a proxy. */
+/** The responses from one endpoint. The endpoint may lead to one member, or to several if it is a load balancer or a proxy. */
 export interface EndpointFacts {
   endpoint: string;
   status?: MemberStatus;
-  /** Revision of a consistent read through it. */
+  /** The revision that a linearizable read through this endpoint returned. */
   readRevision?: number;
-  /** Duration of that read. Learners serve no such reads: for them, duration of a status request. */
+  /** The duration of the linearizable read. For a learner, which serves no such reads, it is the duration of a status request. */
   latencyMs?: number;
-  /** Why it gave no status, or served no consistent read. */
+  /** Why the status request or the linearizable read failed. */
   failure?: EtcdOpsError;
   /** Two requests on one connection were answered by different members. */
   isMixed?: boolean;
@@ -18,13 +18,13 @@ export interface EndpointFacts {
 
 /** One entry of the cluster's member list, with what was observed of that member. */
 export interface MemberFacts extends MemberInfo, Partial<Omit<EndpointFacts, 'isMixed'>> {
-  /** A new connection to `endpoint` may lead to another member. */
+  /** Whether `endpoint` is shared, so that a new connection to it may lead to a different member. */
   isShared?: boolean;
   /** Revision of a second consistent read, begun after the first reads of all members had ended. */
   laterRevision?: number;
   /** For a member without a status: whether a member of the quorum is connected to it. */
   isConnected?: boolean;
-  /** For a member without a status: how its peer URL answers a connection from here. */
+  /** For a member without a status: the result of a TCP connection from this host to its peer URL. */
   peer?: PeerAnswer;
   /** For a member without a status: the etcd at its peer URL belongs to this other cluster. */
   otherClusterId?: bigint;
@@ -32,58 +32,58 @@ export interface MemberFacts extends MemberInfo, Partial<Omit<EndpointFacts, 'is
   isHanging?: boolean;
   /** For a member that has not started: the removed member that had its peer URL. */
   replaces?: MemberInfo;
-  /** The peer URLs at which it runs, if the cluster lists others that do not lead to it. */
+  /** The peer URLs at which the member really runs, if the URLs in the member list are wrong. */
   actualPeerUrls?: string[];
   quotaBytes?: number;
   hash?: HashKv;
-  /** Why it gave no hash when it was asked. */
+  /** Why the HashKV request failed. */
   hashFailure?: EtcdOpsError;
 }
 
-/** One of the clusters into which the members have split. */
+/** One of the separate clusters in a split brain. */
 export interface Side {
   clusterId: bigint;
-  /** Its members, without those that answer on another side. */
+  /** The members of this side, excluding those that respond as part of another side. */
   members: MemberFacts[];
-  /** Its whole member list. */
+  /** The complete member list of this side. */
   listed: readonly MemberInfo[];
   revision: number;
   hasQuorum: boolean;
-  /** It is absent if the histories were not compared. */
+  /** What only this side has written. It is absent if the histories were not compared. */
   writes?: SideWrites;
 }
 
-/** What one side of a split has written alone. */
+/** What one side of a split brain has written since the sides diverged. */
 export interface SideWrites {
-  /** The last revision that all sides share. Unless `isExact`, they parted at or before it. */
+  /** The last revision that all sides share. Unless `isExact` is set, the sides may have diverged at or before this revision. */
   since: number;
   isExact: boolean;
   revisions: number;
-  /** The first keys, as text. */
+  /** The first keys that were written, as text. */
   keys: string[];
   hasMoreKeys: boolean;
 }
 
-/** The observations from one reading of a cluster. `assessCluster` turns them into a verdict. */
+/** The observations from querying all members of a cluster once. `assessCluster` turns them into a verdict. */
 export interface ClusterFacts {
-  /** When the reading began. */
+  /** When the queries began. */
   atMs: number;
   clusterId: bigint;
-  /** The given endpoints, and those of the recorded members that answered in their place. */
+  /** The configured endpoints, plus the endpoints of recorded members that were used as a fallback. */
   endpoints: EndpointFacts[];
   /** Empty when `listFailure` is set. */
   members: MemberFacts[];
   alarms: EtcdAlarm[];
-  /** The members were asked for their HashKV. */
+  /** Whether HashKV was requested from the members. */
   isHashed: boolean;
   /** Set when the members form several clusters. `members` then has those of all sides. */
   sides?: Side[];
   /** Members that answer at a given endpoint, although the cluster has removed them. */
   removed?: MemberFacts[];
-  /** A majority of the recorded members that still runs, although no endpoint leads to it and none of them can be asked from here. */
+  /** A majority of the recorded members that is still running, although no endpoint leads to it and it cannot be queried from this host. */
   elsewhere?: MemberInfo[];
   listFailure?: EtcdOpsError;
-  /** Set when no endpoint gave a status, or they belong to different clusters. */
+  /** Set if no endpoint returned a status, or if the endpoints belong to different clusters. */
   failure?: EtcdOpsError;
 }
 
@@ -100,13 +100,13 @@ export function isAccessFailure(failure: EtcdOpsError | undefined): failure is E
 /**
  * Returns whether two members have diverged in their revisions. All members serve one linearizable read (`readRevision`), and then a second
  * one (`laterRevision`). However busy a healthy cluster is, no second read can be lower than any first read. The revision and raft index of
- * a Status response cannot be used instead, because etcd reads them at different moments.
+ * a Status response cannot be used instead, because etcd does not read them atomically.
  */
 export function revisionsDiffer(one: MemberFacts, other: MemberFacts): boolean {
   return one !== other && (isAhead(one, other) || isAhead(other, one));
 }
 
-/** Whether the first member has a higher revision than the second at one raft index. */
+/** Returns whether the first member has a higher revision than the second at the same raft index. */
 export function isAhead({ readRevision }: MemberFacts, { laterRevision }: MemberFacts): boolean {
   return laterRevision !== undefined && readRevision !== undefined && laterRevision < readRevision;
 }

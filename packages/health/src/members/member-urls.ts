@@ -2,8 +2,9 @@ import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import { parseEndpoint, type EtcdAccess, type MemberInfo } from '@etcd-ops/etcd-client';
 
 /**
- * Returns the advertised URLs that may be used from here. Leaves out loopback URLs, which would lead to another host, and plain-text URLs of
- * a cluster with TLS, which would reveal the password, unless a given endpoint is of the same kind.
+ * Returns the advertised URLs that are safe to use from this host. Loopback URLs are excluded, because they refer to the member's own host.
+ * So are plain-text URLs of a cluster with TLS, which would reveal the password. Either kind is allowed if a configured endpoint is of the
+ * same kind.
  */
 export function usableUrls(advertised: readonly string[], { endpoints, tls }: EtcdAccess): string[] {
   const mayBePlain = endpoints.some((endpoint) => !parseEndpoint(endpoint, tls).secure);
@@ -30,13 +31,13 @@ export function urlsFromHere(advertised: readonly string[], given: readonly stri
     .filter((url) => /^https?:\/\/[^/@?#]+$/.test(url) && URL.canParse(url) && (mayBeLocal || !dialsOwnHost(url)));
 }
 
-/** Returns the client URLs that no other member advertises. One that several do is that of a load balancer, or etcd's default. */
+/** Returns the client URLs that no other member advertises. A URL that several members advertise is a load balancer or etcd's default. */
 export function ownClientUrls(member: MemberInfo, all: readonly MemberInfo[]): string[] {
   const others = all.filter(({ id }) => id !== member.id).flatMap(({ clientUrls }) => clientUrls.map(plainEndpoint));
   return member.clientUrls.map(plainEndpoint).filter((url) => !others.includes(url));
 }
 
-/** Returns whether the endpoint is one of the URLs. The endpoint may lack its scheme. */
+/** Returns whether the endpoint is one of the URLs. The endpoint may be given without a scheme. */
 export function isAmong(endpoint: string, urls: readonly string[]): boolean {
   const plain = plainEndpoint(endpoint);
   return urls.map(plainEndpoint).some((url) => url === plain || url.endsWith(`://${plain}`));

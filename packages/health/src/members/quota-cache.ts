@@ -1,7 +1,10 @@
 import type { MemberStatus } from '@etcd-ops/etcd-client';
 import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
 
-/** A follower can restart with a new quota unnoticed. So a quota that is unknown or almost used up is read again after these times. */
+/**
+ * How long a quota is cached if it is unknown or almost used up. It must be read again, because a follower can restart with a new quota
+ * unnoticed.
+ */
 const AGE_MS_MAX = { unknown: 300_000, almostFull: 30_000 };
 
 interface Entry {
@@ -32,7 +35,7 @@ export class QuotaCache {
     return quotaBytes;
   }
 
-  /** A member that does not answer may return with other flags. */
+  /** Drops the cached quota of a member that does not respond, because it may restart with different flags. */
   forget(memberId: bigint): void {
     for (const [key, entry] of this.#entries) {
       if (entry.memberId === memberId) this.#entries.delete(key);

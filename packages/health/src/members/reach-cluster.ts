@@ -20,7 +20,7 @@ import { MemberReader, type HashMode } from './read-members.ts';
 
 /** Timeout for reading the recorded members, so that an unreachable store does not delay a request to etcd for long. */
 const RECORD_MS = 5_000;
-/** A member that is slower than this is not chosen. The time includes a TLS handshake on a busy host. */
+/** The timeout after which a member is not considered as an endpoint. It allows for a TLS handshake on a busy host. */
 const MEMBER_MS = 5_000;
 
 /** Returns the cluster id and members that were recorded with the backups. Undefined means none, or that the store failed or was slow. */
@@ -58,7 +58,10 @@ export async function surveyCluster(
   return assessCluster(await reader.observe({ signal, hash, split: 'sides', isMajorityEnough: true }));
 }
 
-/** Returns endpoints for a plain client: the given ones, unless only other members lead to the recorded cluster. */
+/**
+ * Returns the endpoints for an ordinary etcd client: the configured ones, unless the recorded cluster is reachable only through other
+ * members.
+ */
 export async function findReachableEndpoints(access: EtcdAccess): Promise<string[]> {
   if (access.recorded === undefined) return access.endpoints;
   const cluster = await orError(async () => await surveyCluster(access));
@@ -92,7 +95,7 @@ export async function followMajority(
   context.etcd.setFallback(spec, chooseFallback(cluster, access));
 }
 
-/** Returns the endpoints of the majority if none of the given ones leads to it. Without a quorum, any member that answers counts. */
+/** Returns the majority's endpoints if no configured endpoint leads to the majority. Without a quorum, any responding member counts. */
 export function chooseFallback(
   cluster: Assessment,
   { endpoints, recorded }: Pick<EtcdAccess, 'endpoints' | 'recorded'>,

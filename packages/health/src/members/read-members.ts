@@ -1,20 +1,21 @@
 /**
- * Reads the members of a cluster. An endpoint is only an entry point, so one reading has these steps:
- * 1. The given endpoints are asked. If none serves the recorded cluster, the recorded members are asked, too (`entry-points.ts`).
- * 2. The most current member gives the list. Each listed member is sought at its own client URL, or behind a load balancer.
- * 3. Members that the record has and the list lacks are asked, because they may form another side (`find-sides.ts`).
- * 4. A silent member is explained by the metrics of another one and by its peer URL (`explain-member.ts`).
- * 5. Revisions are compared by two rounds of reads, and hashes on request (`hash-members.ts`).
+ * Queries all members of a cluster. An endpoint is only an entry point to the cluster, so each pass (a *reading*) has these steps:
+ * 1. Query the configured endpoints. If none leads to the recorded cluster, also query the recorded members (`entry-points.ts`).
+ * 2. Read the member list from the most up-to-date member. Connect to each member at its own client URL, or through a load balancer.
+ * 3. Query the recorded members that are missing from the list, because they may be one side of a split brain (`find-sides.ts`).
+ * 4. Diagnose each member that does not respond, using its peer URL and another member's metrics (`explain-member.ts`).
+ * 5. Compare the revisions with two rounds of reads, and compare the hashes if requested (`hash-members.ts`).
  *
- * The result holds only observations. `assessCluster` judges them, `advice.ts` adds the ways out, and `judge-members.ts` makes problems.
+ * The result holds only observations. `assessCluster` evaluates them, `advice.ts` adds remedies, and `judge-members.ts` derives problems.
  *
- * What always holds:
- * - A member that cannot be asked is unknown. It is lost only if the others are not connected to it, or its host refuses its peer port.
- * - The record applies only to endpoints that belong to it, so another cluster under the same name is never exchanged for the recorded one.
- * - Addresses that the user did not give get no weaker transport than the given ones (`member-urls.ts`).
+ * These rules always hold:
+ * - The health of an unreachable member is unknown. It counts as lost only if the other members are not connected to it, or if its host
+ *   refuses connections to its peer port.
+ * - The recorded members are used only if the endpoints belong to that cluster, so two clusters with the same name are never confused.
+ * - Addresses that the user did not configure are never contacted with weaker security than the configured ones (`member-urls.ts`).
  *
- * Terms: the *record* is the member list in the backups. An *impostor* runs in a member's place under another cluster id. *Fallback
- * endpoints* are those of other members, which replace the given ones (`reach-cluster.ts`).
+ * Terms: the *record* is the member list that is saved with the backups. An *impostor* is an etcd that runs at a member's address with a
+ * different cluster id. *Fallback endpoints* are the URLs of other members, which replace the configured endpoints (`reach-cluster.ts`).
  */
 import { EtcdOpsError, isEtcdOpsError, orError, stretched, type RecordedCluster } from '@etcd-ops/core';
 import {
@@ -51,52 +52,57 @@ import {
   type EntryPoints,
 } from './entry-points.ts';
 
-/** `auto`: only databases that are hashed quickly. */
+/** When the members' hashes are compared. With `auto`, only databases that are small enough to hash quickly are compared. */
 export const HASH_MODES = ['auto', 'always', 'never'] as const;
 export type HashMode = (typeof HASH_MODES)[number];
 
 export interface ReaderOptions {
-  /** For each request; default: that of the access, at most 5 s. */
+  /** The timeout for each request. It defaults to the timeout in the connection settings, but at most 5 s. */
   timeoutMs?: number;
-  /** How long a member without a leader is asked again; default 3 s. */
+  /** How long to retry a member that has no leader. The default is 3 s. */
   electionMs?: number;
-  /** Members are sought at the given endpoints only, and missing ones explained only if an endpoint fails. */
+  /** If set, only the configured endpoints are contacted, and missing members are diagnosed only if an endpoint fails. */
   isGivenOnly?: boolean;
-  /** For a reader that is kept and asked every few seconds. An idle cluster then costs each member one status and one read. */
+  /**
+   * Set for a long-lived reader that polls every few seconds. Each poll of an idle cluster then costs one status request and one read per
+   * member.
+   */
   isPolling?: boolean;
-  /** It keeps the quotas for later readings. False: no settings are read. */
+  /** Caches the quotas between readings. With `false`, the members' settings are not read at all. */
   quotas?: QuotaCache | false;
 }
 
 export interface ObserveOptions {
   signal?: AbortSignal | undefined;
   hash: HashMode;
-  /** Replaces the recorded members of the access. */
+  /** Overrides the recorded members in the connection settings. */
   recorded?: RecordedCluster | undefined;
-  /** For a backup: the leader is hashed only if the others do not settle it. A lone member has nothing to be compared with. */
+  /** Set for a backup, to hash the leader only if the followers do not form a majority that agrees. A single member is not hashed. */
   isMajorityEnough?: boolean;
   /**
-   * For callers that show members that have split, instead of failing. `sides` leaves out what each side wrote, which takes a watch of
-   * their histories.
+   * Set by callers that display a split brain instead of failing on it. `sides` omits what each side wrote, because finding that out
+   * requires a watch of their histories.
    */
   split?: 'sides' | 'writes';
 }
 
-/** Long enough for a busy member, and short enough for an interactive command. */
+/** The maximum request timeout, which is long enough for a busy member and short enough for an interactive command. */
 const TIMEOUT_MS_MAX = 5_000;
 /** An election takes one to two seconds with etcd's defaults. */
 const ELECTION_MS = 3_000;
-/** `auto` hashes databases up to this size: a member serves no writes meanwhile, some tenths of a second. */
+/**
+ * The largest database that `auto` hashes. A member serves no writes while it hashes, which takes a few tenths of a second at this size.
+ */
 const HASHED_BYTES_MAX = 100_000_000;
 /** If this many new connections to an address reach the same member, the address is assumed not to be a load balancer. */
 const DIALS_TO_DETECT_BALANCER = 4;
-/** New connections to a load balancer for each member: one that chooses at random then misses a member once in 3,000 readings. */
+/** How many connections per member are opened to a load balancer. A random balancer then misses a member once in 3,000 readings. */
 const DIALS_PER_MEMBER = 8;
-/** How long a polling reader keeps its explanation of a silent member, which takes another member's metrics. */
+/** How long a polling reader caches the diagnosis of an unresponsive member, which requires downloading another member's metrics. */
 const EXPLAINED_MS = 30_000;
 
 /**
- * Reads the member list and queries each member, also those missing in the given endpoints.
+ * Reads the member list and queries each member, including those that are not among the configured endpoints.
  * @throws EtcdOpsError as `MemberReader.read`.
  */
 export async function readMembers(
@@ -108,8 +114,8 @@ export async function readMembers(
 }
 
 /**
- * The one reader of a cluster's members. It keeps its connections: behind a TCP load balancer, only an open connection leads to a known
- * member.
+ * Queries the members of a cluster. It keeps its connections open, because behind a TCP load balancer only an open connection leads to a
+ * known member.
  */
 export class MemberReader implements Disposable {
   readonly #access: EtcdAccess;
@@ -160,7 +166,7 @@ export class MemberReader implements Disposable {
   }
 
   /**
-   * As `read`, with the failure among the facts.
+   * Works like `read`, but returns a failure of the cluster in `failure` instead of throwing it.
    * @throws EtcdOpsError CONFIG_INVALID, ETCD_TLS for files that cannot be read, CANCELLED.
    */
   async observe({ signal, hash, isMajorityEnough = false, split, recorded }: ObserveOptions): Promise<ClusterFacts> {
@@ -173,7 +179,7 @@ export class MemberReader implements Disposable {
         message: { en: 'No etcd endpoint is given', zh: '没有给出 etcd 的 endpoint' },
       });
     }
-    // An address that is silent costs a timeout, so each is asked once in a reading.
+    // Each address is queried only once per reading, because an unreachable address costs a whole timeout.
     const answered = new Map<string, Promise<Link>>();
     const ask = async (url: string): Promise<Link> => {
       if (!answered.has(url)) answered.set(url, this.#ask(this.#clientAt(url), call));
@@ -204,7 +210,7 @@ export class MemberReader implements Disposable {
     const related = unlisted.filter(({ facts }) => facts.status?.clusterId === this.#clusterId);
     const returned = known === undefined || listed.length === 0 ? [] : await askReturned();
     const outdated = known === undefined ? [] : superseded(returned, ordered[0], known);
-    // Clusters with different ids are a split only where one answers at an address that the other lists.
+    // Clusters with different ids count as a split brain only if one responds at an address in the other's member list.
     if (returned.length > outdated.length) {
       related.push(...returned, ...(await Promise.all(recordedUrls(listed, this.#access).map(ask))));
     }
@@ -226,7 +232,7 @@ export class MemberReader implements Disposable {
       ? await hashMembers(found, { clients: this.#clients, access: this.#access, clusterId, signal, isMajorityEnough })
       : found;
     const answers = [...members, ...endpoints].filter(({ status }) => status !== undefined);
-    // A member that is cut off still names alarms that have ended.
+    // A member that is cut off from the leader still reports alarms that have since been disarmed.
     const current = answers.filter(({ readRevision }) => readRevision !== undefined);
     return {
       atMs,
@@ -242,7 +248,7 @@ export class MemberReader implements Disposable {
     };
   }
 
-  /** The list changes only by a raft entry, so a polling reader keeps it while no member has applied one. */
+  /** Returns the member list. It changes only through a raft entry, so a polling reader reuses it until a member applies a new entry. */
   async #list(ordered: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
     const state = ordered
       .map(({ facts: { status } }) => [status?.memberId, status?.raftTerm, status?.raftAppliedIndex])
@@ -341,7 +347,7 @@ export class MemberReader implements Disposable {
     return links;
   }
 
-  /** Connects again and again to an address that may be a load balancer, until each member has answered on some connection. */
+  /** Connects repeatedly to an address that may be a load balancer, until each member has responded on some connection. */
   async #dialFor(list: readonly MemberInfo[], first: Link, links: Map<bigint, Link>, call: CallOptions): Promise<void> {
     const { endpoint } = first.client;
     const isMissing = (id: bigint | undefined): boolean =>
@@ -362,7 +368,10 @@ export class MemberReader implements Disposable {
     }
   }
 
-  /** Returns the members to which one of the quorum is connected, at best the leader; undefined when its metrics are not served. */
+  /**
+   * Returns the peers that a member of the quorum, preferably the leader, is connected to. Returns undefined if its metrics are
+   * unavailable.
+   */
   async #readConnectedPeers(served: readonly MemberFacts[]): Promise<bigint[] | undefined> {
     const asked = served.find(({ status }) => status?.isLeader === true) ?? served[0];
     const found = asked === undefined ? undefined : await readPeerConnections(asked.endpoint!, this.#access, asked.id);
@@ -379,11 +388,12 @@ export class MemberReader implements Disposable {
     const state = [servedCount, name, failure?.code].join();
     const last = this.#explained.get(id);
     if (isPolling && last?.state === state && performance.now() < last.untilMs) return last.explanation;
-    // etcd logs each probe of a peer URL with TLS, so a member that was always hidden from here is left alone while it is connected.
+    // etcd logs each probe of a TLS peer URL. So a member that was never reachable from this host is not probed while its peers are
+    // connected to it.
     const isHidden = isPolling && !this.#answered.has(id) && (await connected())?.includes(id) === true;
     const known = { connected: connected(), clusterId: this.#clusterId, timeoutMs: this.#timeoutMs };
     const explanation = isHidden ? { isConnected: true } : await explainSilence(member, this.#access, known);
-    // A member that only restarts must not count as lost for long.
+    // Only a connected member's diagnosis is cached, so that a member that is merely restarting does not count as lost for long.
     if (explanation.isConnected === true) {
       this.#explained.set(id, { state, untilMs: performance.now() + EXPLAINED_MS, explanation });
     }
@@ -391,7 +401,9 @@ export class MemberReader implements Disposable {
     return explanation;
   }
 
-  /** Flags change only with a restart, which shows as a new term or as a reading without an answer. */
+  /**
+   * Returns a member's real peer URLs, with caching. Its flags change only on a restart, which shows as a new term or a missed response.
+   */
   async #readActualPeerUrls(member: MemberFacts): Promise<string[] | undefined> {
     const { id, endpoint = '', clientUrls, peerUrls, status, isShared } = member;
     // Through a load balancer, the flags may be those of another member.
@@ -412,7 +424,7 @@ export class MemberReader implements Disposable {
 
   async #readQuota({ endpoint = '', status }: MemberFacts): Promise<number | undefined> {
     const { quotas } = this.#options;
-    // The first releases of 3.6 report 0 for the default.
+    // The first releases of etcd 3.6 report a quota of 0 if the default applies.
     if (status?.quotaBytes || quotas === false) return status?.quotaBytes || undefined;
     const ask = (): Promise<number | undefined> => readQuotaMetric(endpoint, this.#access, status?.memberId);
     return await (quotas === undefined || status === undefined ? ask() : quotas.read(endpoint, status, ask));
@@ -422,7 +434,7 @@ export class MemberReader implements Disposable {
     return askEndpoint(client, call, this.#options.electionMs ?? ELECTION_MS);
   }
 
-  /** From now on, an address that leads to another cluster fails. */
+  /** Pins the cluster id of this connection, so that any address that leads to a different cluster fails. */
   #expect({ facts: { endpoint, status } }: Link): void {
     this.#clusterId ??= status!.clusterId;
     for (const client of this.#opened) client.expectCluster(this.#clusterId, endpoint);
@@ -447,7 +459,7 @@ export class MemberReader implements Disposable {
   }
 }
 
-/** Returns what the recorded members reveal of one that gave no status. */
+/** Returns what the recorded member list shows about a member that returned no status. */
 function byRecord(
   member: MemberInfo,
   { recorded, impostors = [] }: EntryPoints,
@@ -481,14 +493,16 @@ function failureOf(given: readonly Link[]): EtcdOpsError | undefined {
     );
   }
   if (new Set(reached.map(({ status }) => status.clusterId)).size === 1) return undefined;
-  const found = reached.map(({ endpoint, status }) => `${endpoint} is of cluster ${status.clusterId.toString(16)}`);
+  const found = reached.map(
+    ({ endpoint, status }) => `${endpoint} belongs to cluster ${status.clusterId.toString(16)}`,
+  );
   return new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: `The endpoints belong to different clusters: ${found.join(', ')}`,
     facts: { endpoint: all.map(({ endpoint }) => endpoint).join(', ') },
   });
 }
 
-/** Reads the member list from the first connection that gives it. `given` has the most current member first. */
+/** Reads the member list from the first connection that returns it. `given` must be sorted with the most up-to-date member first. */
 async function readMemberList(given: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
   const failures: EtcdOpsError[] = [];
   for (const { client } of given.filter(({ facts }) => (facts.readRevision ?? facts.status) !== undefined)) {

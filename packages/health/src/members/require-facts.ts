@@ -24,9 +24,9 @@ export function accessFailureOf({ facts }: Assessment): EtcdOpsError | undefined
 }
 
 /**
- * Stops an action that needs a quorum and the member list, unless both are proven.
- * @param what What cannot be done: `No member can be changed`.
- * @throws EtcdOpsError ETCD_TLS or ETCD_AUTH where that is the cause; else `code`, with the way out.
+ * Stops an action unless the cluster is confirmed to have a quorum and its member list is known.
+ * @param what The start of the error message, such as `No member can be changed`.
+ * @throws EtcdOpsError ETCD_TLS or ETCD_AUTH if that is the cause, and otherwise `code` with a remedy.
  */
 export function requireQuorum(cluster: Assessment, code: ErrorCode, what: LocalizedText): void {
   const { quorum, listed, facts } = cluster;

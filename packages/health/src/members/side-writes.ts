@@ -17,7 +17,7 @@ export interface RevisionRows {
 /**
  * Finds what each side of a split brain has written since they diverged, so that the user can choose which to keep. A side is one of the
  * separate clusters. Their recent revisions are replayed with a watch and compared.
- * @returns undefined if a side does not show its history: it has no quorum, or the user may not watch all keys.
+ * @returns undefined if a side's history cannot be read, because it has no quorum or the user may not watch all keys.
  */
 export async function readSideWrites(
   sides: readonly { client: EtcdMember; revision: number }[],
@@ -40,8 +40,8 @@ export async function readSideWrites(
 }
 
 /**
- * Finds the first revision at which the sides differ. Pure.
- * @param after The rows of each side begin with the next revision, and may end before its newest.
+ * Finds the first revision at which the sides of a split brain differ, without side effects.
+ * @param after The revision after which the rows of each side begin. The rows may end before that side's newest revision.
  */
 export function compareSides(
   after: number,

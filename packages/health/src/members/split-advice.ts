@@ -10,20 +10,20 @@ export function describeSplit(sides: readonly Side[]): LocalizedText {
   const isOneId = new Set(sides.map(({ clusterId }) => clusterId)).size === 1;
   const count = sides.length === 2 ? 'two' : String(sides.length);
   return {
-    en: `The members have split into ${count} clusters ${isOneId ? 'with one id' : 'with different ids'}: ${names.join(' and ')}`,
-    zh: `成员已分裂为 ${sides.length} 个 ID ${isOneId ? '相同' : '不同'}的集群：${names.join(' 和 ')}`,
+    en: `etcd has a split brain, with ${count} separate clusters that have ${isOneId ? 'the same ID' : 'different IDs'}: ${names.join(' and ')}`,
+    zh: `etcd 发生脑裂，成员已分裂为 ${sides.length} 个 ID ${isOneId ? '相同' : '不同'}的集群：${names.join(' 和 ')}`,
   };
 }
 
-/** Returns a sentence that names the split, and one about each side. */
+/** Returns one sentence that reports the split brain, followed by one sentence about each side. */
 export function splitSentences(sides: readonly Side[]): LocalizedText[] {
   const { en, zh } = describeSplit(sides);
   return [{ en: `${en}.`, zh: `${zh}。` }, ...sides.map(outlineOf).map(describeSide)];
 }
 
 /**
- * Returns the advice for a split brain. Neither a majority of members nor the higher revision shows which writes matter, so each
- * side is offered alike.
+ * Returns the advice for a split brain. It recommends no side, because neither a majority of members nor a higher revision shows which
+ * writes matter.
  */
 export function splitAdvice(sides: readonly Side[]): Advice {
   const sentences = splitSentences(sides);
@@ -34,7 +34,7 @@ export function splitAdvice(sides: readonly Side[]): Advice {
     manual: {
       id: 'choose-side',
       text: {
-        en: 'Only you can decide which side to keep. Save the writes of the other side first, with `etcdctl snapshot save` at its endpoint.',
+        en: 'You must decide which side to keep. First save the data of the other side, by running `etcdctl snapshot save` against its endpoint.',
         zh: '保留哪一方只能由你决定。请先在另一方的 endpoint 上用 `etcdctl snapshot save` 保存其写入。',
       },
     },
@@ -42,7 +42,7 @@ export function splitAdvice(sides: readonly Side[]): Advice {
   };
 }
 
-/** A side with the names of its members. */
+/** A summary of one side of a split brain, with the names of its members. */
 export type SideOutline = Pick<Side, 'revision' | 'hasQuorum' | 'writes'> & { members: string[] };
 
 export function outlineOf({ members, revision, hasQuorum, writes }: Side): SideOutline {
@@ -53,14 +53,14 @@ export function describeSide({ members, revision, hasQuorum, writes }: SideOutli
   const name = members.join('+');
   const head = formatCount(revision);
   const state = hasQuorum
-    ? { en: `${name} takes writes, is at revision ${head}`, zh: `${name} 可以写入，revision 为 ${head}` }
+    ? { en: `${name} accepts writes, is at revision ${head}`, zh: `${name} 可以写入，revision 为 ${head}` }
     : { en: `${name} has no quorum, is at revision ${head}`, zh: `${name} 不足法定人数，revision 为 ${head}` };
   if (writes === undefined) return { en: `${state.en.replace(', is', ' and is')}.`, zh: `${state.zh}。` };
   const [since, count] = [formatCount(writes.since), formatCount(writes.revisions)];
   const parted = writes.isExact
     ? { en: `since the last shared revision ${since}`, zh: `自最后一个共同的 revision ${since} 以来` }
     : {
-        en: `since revision ${since}, before which nothing was compared`,
+        en: `since revision ${since}, where the comparison began`,
         zh: `自 revision ${since} 以来（更早的未比较）`,
       };
   if (writes.revisions === 0) {
@@ -86,7 +86,7 @@ function choiceOf(kept: Side, sides: readonly Side[]): NonNullable<WayOut['choic
   };
 }
 
-/** Returns the command that lets members join a cluster. It needs the addresses of those that the cluster does not list. */
+/** Returns the command that rejoins members to a cluster. It includes the URLs of those that are not in the cluster's member list. */
 export function rejoinWords(members: readonly MemberInfo[], listed: readonly MemberInfo[]): string[] {
   const entryOf = ({ peerUrls }: MemberInfo): MemberInfo | undefined =>
     listed.find((one) => one.peerUrls.some((url) => isAmong(url, peerUrls)));

@@ -1,17 +1,20 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { AssessedMember, Assessment, Fact, Votes } from './assessment.ts';
 
-/** A majority of all voting members, including stopped ones. */
+/** Returns the size of a quorum, which is a majority of all voting members, including stopped ones. */
 export function votesNeeded(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
-/** True for a member that answers and, if there is a quorum, is up to date. */
+/** Returns whether a member responds and, if there is a quorum, is up to date. */
 export function isHealthy({ state }: AssessedMember): boolean {
   return state === 'healthy' || state === 'waiting';
 }
 
-/** True when its vote can be counted on. As for etcd's own checks of a change, a connection to the others is enough. */
+/**
+ * Returns whether a member counts towards the quorum. As in etcd's own checks of a membership change, being connected to its peers is
+ * enough.
+ */
 export function hasVote(member: AssessedMember): boolean {
   return !member.isLearner && (isHealthy(member) || (member.state === 'unreachable' && member.isConnected === true));
 }
@@ -40,16 +43,16 @@ export function describeVotes({
   const { en, zh } = consequence(votes, quorum);
   if (voters === 0) return { en: `The members are not known: ${en}`, zh: `成员未知：${zh}` };
   const members = voters === 1 ? '1 voting member' : `${voters} voting members`;
-  // A member that differs still votes.
+  // A member whose data differs can still vote.
   const differing = all.filter((member) => hasVote(member) && isHealthy(member) && member.sound.value === 'no').length;
   return {
-    en: `${members}, ${healthy} healthy${differing === 0 ? '' : `, ${differing} with other data`}${unknown === 0 ? '' : `, ${unknown} not reachable from here`}; a quorum is ${needed}: ${en}`,
+    en: `${members}, ${healthy} healthy${differing === 0 ? '' : `, ${differing} with different data`}${unknown === 0 ? '' : `, ${unknown} not reachable from here`}; a quorum is ${needed}: ${en}`,
     zh: `${voters} 个投票成员，${healthy} 个健康${differing === 0 ? '' : `，${differing} 个数据不一致`}${unknown === 0 ? '' : `，${unknown} 个无法从本机访问`}；法定人数为 ${needed}：${zh}`,
   };
 }
 
 function consequence({ voters, healthy, needed, mayFail, unknown }: Votes, { value }: Fact): LocalizedText {
-  if (value === 'no') return { en: 'the cluster takes no writes.', zh: '集群无法写入。' };
+  if (value === 'no') return { en: 'the cluster accepts no writes.', zh: '集群无法写入。' };
   if (value === 'unknown') {
     return { en: 'it is not known whether there is a quorum.', zh: '无法确定是否达到法定人数。' };
   }
@@ -63,7 +66,7 @@ function consequence({ voters, healthy, needed, mayFail, unknown }: Votes, { val
   }
   if (mayFail > 0) return { en: `${mayFail} more may fail.`, zh: `还可容忍 ${mayFail} 个成员故障。` };
   if (unknown > 0 || voters === 0) {
-    return { en: 'a consistent read proves a quorum.', zh: '一致性读证明已达到法定人数。' };
+    return { en: 'a consistent read has confirmed the quorum.', zh: '一致性读已确认达到法定人数。' };
   }
   return { en: 'one more failure stops all writes.', zh: '再有一个成员故障就无法写入。' };
 }

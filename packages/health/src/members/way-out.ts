@@ -46,7 +46,7 @@ export interface AdvisedErrorDetails {
 export class AdvisedError extends EtcdOpsError {
   readonly details: AdvisedErrorDetails;
 
-  /** @param flags The connection flags, where the call alone does not name the cluster. */
+  /** @param flags The connection flags to append to suggested commands, if those would not otherwise identify the cluster. */
   constructor(code: ErrorCode, details: AdvisedErrorDetails, flags?: readonly string[]) {
     const { message, wayOut, facts = {}, cause } = details;
     const remedy = remedyOfWayOut(wayOut);

@@ -7,12 +7,12 @@ export const APPLY_PROBLEMS = {
     page: 'compose-fleet.md#the-machine-is-lost',
     describe: ({ name }) => ({
       message: {
-        en: `The cluster ${name} is no longer backed up: the fleet had it before it was rebuilt, and its file lacks it.`,
-        zh: `集群 ${name} 已不再备份：这套服务重建之前还在备份它，而现在的配置文件中没有它。`,
+        en: `The cluster ${name} is no longer backed up: it was in the fleet before the fleet was rebuilt, but is missing from the fleet file.`,
+        zh: `集群 ${name} 已不再备份：多集群部署重建之前包含该集群，而现在的配置文件中没有它。`,
       },
       advice: {
-        en: 'Add it to the file, and apply that. Only if it needs no more backups, confirm its removal:',
-        zh: '请把它加入配置文件并应用。仅当它不再需要备份时，才确认移除：',
+        en: 'Add the cluster to the fleet file, and apply the file. Only if the cluster needs no more backups, confirm its removal:',
+        zh: '请把该集群加入配置文件并应用。仅当该集群不再需要备份时，才确认移除：',
       },
       command: ['cluster', 'remove', '--cluster-name', name],
     }),
@@ -24,7 +24,7 @@ export const APPLY_PROBLEMS = {
     describe: ({ file, message }) => ({
       message: { en: `${file} was not applied: ${message.en}.`, zh: `${file} 未能应用：${message.zh}。` },
       advice: {
-        en: 'Only the clusters that were registered before are backed up. Correct the mistake and apply the file again, as with `docker compose up --wait`. Then ask again:',
+        en: 'Only the clusters that were already registered are backed up. Fix the error and apply the file again, for example with `docker compose up --wait`. Then check the status:',
         zh: '目前只备份此前已登记的集群。请更正错误并重新应用该文件（如执行 `docker compose up --wait`），然后再次查询：',
       },
       command: ['status'],

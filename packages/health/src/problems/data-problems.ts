@@ -15,7 +15,8 @@ import type { AlarmPin } from '../backups/alarm-pins.ts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 /**
- * An alarm about a suspicious deletion. Read from the repository, it has little more than id and pin. Older restorers omit pin and command.
+ * An alarm about a suspicious deletion. If it was read from the repository, it has little more than `id` and `pin`. Older restorers omit
+ * `pin` and `command`.
  */
 export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 
@@ -23,23 +24,23 @@ export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 interface Before {
   before?: Pick<LostState['before'], 'revision' | 'timeline'>;
   pin?: string;
-  /** The loss happened within a timeline, where no pin is made. */
+  /** Whether the loss happened within one timeline, in which case no pin is created. */
   isSameTimeline?: boolean;
-  /** etcd came back without that state. */
+  /** Whether the loss is unresolved, which means that etcd restarted without that state. */
   isOpen?: boolean;
 }
 
-/** The command of an alarm begins with the program, and ends with this flag and the name of the cluster. */
+/** The command in an alarm starts with the program name, and ends with this flag and the cluster name. */
 const NAME_FLAG = '--cluster-name';
 
 const SEE_IT: Remedy = (say) => ({
-  en: `${say.command('deleted')} shows what went. `,
+  en: `${say.command('deleted')} shows what was deleted. `,
   zh: `${say.command('deleted')} 可显示被删除的内容。`,
 });
 const UNDO_IT = { en: 'To undo the deletion:', zh: '找回被删除的内容：' };
-const HISTORY_LOST = { en: 'etcd came back without its earlier data.', zh: 'etcd 重新启动后丢失了此前的数据。' };
+const HISTORY_LOST = { en: 'etcd restarted without its previous data.', zh: 'etcd 重新启动后丢失了此前的数据。' };
 
-/** The message and advice for each health problem about lost or deleted keys. A pin keeps retention from deleting the state before. */
+/** The message and advice for each health problem about lost or deleted keys. A pin stops retention from deleting the earlier state. */
 export const DATA_PROBLEMS = {
   'keys-lost': problemKind<{ keys: number; keysBefore: number } & Before>({
     severity: 'critical',
@@ -50,7 +51,7 @@ export const DATA_PROBLEMS = {
         before.isOpen === true && 2 * keys >= keysBefore
           ? HISTORY_LOST
           : {
-              en: `Most keys are gone: ${formatCount(keys)} are left of ${formatCount(keysBefore)}.`,
+              en: `Most keys are gone: ${formatCount(keys)} of ${formatCount(keysBefore)} remain.`,
               zh: `大部分 key 已消失：${formatCount(keysBefore)} 个中仅剩 ${formatCount(keys)} 个。`,
             },
       ...adviseAfterLoss(before),
@@ -62,7 +63,7 @@ export const DATA_PROBLEMS = {
     page: 'restore.md#a-fork-after-a-restore',
     describe: ({ clusterId, clusterIdBefore, ...before }) => ({
       message: {
-        en: `The endpoints now belong to another cluster: ${clusterId}, before ${clusterIdBefore}.`,
+        en: `The endpoints now belong to a different cluster: the cluster ID changed from ${clusterIdBefore} to ${clusterId}.`,
         zh: `endpoint 现属于另一个集群：${clusterId}，此前为 ${clusterIdBefore}。`,
       },
       ...adviseAfterLoss(before),
@@ -99,7 +100,7 @@ export const DATA_PROBLEMS = {
     page: 'deleted.md#an-alarm-reports-a-deletion',
     describe: ({ count }) => ({
       message: {
-        en: `${formatCount(count)} more of the last day's deletions may be accidents.`,
+        en: `${formatCount(count)} more deletions in the last 24 hours may be accidents.`,
         zh: `最近一天另有 ${formatCount(count)} 次删除可能是误操作。`,
       },
       advice: { en: 'List them:', zh: '列出这些删除：' },
@@ -108,7 +109,7 @@ export const DATA_PROBLEMS = {
   }),
 };
 
-/** Says why an alarm still stands, and how to prevent a series of them. */
+/** Explains why an alarm is still open, and how to prevent repeated alarms for routine deletions. */
 function describeAlarmState({ volumes = [], unreadClaims, missing, series }: DeletionFacts): Remedy[] {
   const namesOf = (state: string): string =>
     volumes.flatMap(({ name, claim, now }) => (now === state ? `${name} (${claim})` : [])).join(', ');
@@ -117,20 +118,20 @@ function describeAlarmState({ volumes = [], unreadClaims, missing, series }: Del
   return [
     lost !== '' && { en: `These volumes are gone: ${lost}. `, zh: `这些卷已被删除：${lost}。` },
     unreadClaims !== undefined && {
-      en: `Encryption hides what becomes of the data of ${formatNumberOf(unreadClaims, 'claim')}; look at \`kubectl get pv\` now. `,
+      en: `The state of the data of ${formatNumberOf(unreadClaims, 'volume claim')} is unknown because of encryption; check \`kubectl get pv\` now. `,
       zh: `${formatCount(unreadClaims)} 个 PVC 已加密，无法得知其数据的情况；请立即查看 \`kubectl get pv\`。`,
     },
     replaced !== '' && {
-      en: `Claims were created anew, without the data on ${replaced}. `,
+      en: `Volume claims were re-created, but without the data on ${replaced}. `,
       zh: `PVC 已被重新创建，不含 ${replaced} 上的数据。`,
     },
     missing !== undefined && {
-      en: `A part exists again, but not ${formatNumberOf(missing, 'object')}. `,
+      en: `Some of the deleted objects exist again, with ${formatNumberOf(missing, 'object')} still missing. `,
       zh: `部分内容已重新出现，但仍有 ${formatCount(missing)} 个对象未恢复。`,
     },
     series !== undefined &&
       ((say: Surface) => ({
-        en: `It stands for ${formatCount(series.count)} similar deletions, which ${say.command('deleted')} lists. If they are routine, start the daemon with \`${flag}\` (deletionAlarm.ignore in a fleet). `,
+        en: `This alarm covers ${formatCount(series.count)} similar deletions, which ${say.command('deleted')} lists. If they are routine, start the daemon with \`${flag}\` (deletionAlarm.ignore in a fleet). `,
         zh: `此告警代表 ${formatCount(series.count)} 次相似的删除，可用 ${say.command('deleted')} 列出。若属例行操作，请用 \`${flag}\` 启动守护进程（多集群部署中为 deletionAlarm.ignore）。`,
       })),
   ].filter((note) => note !== false);
@@ -142,7 +143,7 @@ function describeVolumes(alarm: DeletionFacts): LocalizedText {
   const names = volumes.map(({ name, claim }) => `${name} (${claim})`).join(', ');
   const command = keepCommands(volumes).map(shellLine).join('; ');
   return {
-    en: `Kubernetes is about to delete these volumes with their data: ${names}. Keep them now: \`${command}\`. `,
+    en: `Kubernetes is about to delete these volumes with their data: ${names}. To keep them, run this now: \`${command}\`. `,
     zh: `Kubernetes 即将删除这些卷及其数据：${names}。请立即保住它们：\`${command}\`。`,
   };
 }
@@ -150,11 +151,11 @@ function describeVolumes(alarm: DeletionFacts): LocalizedText {
 function describePin({ pin, pinnedUntil, command }: DeletionFacts): Remedy {
   if (pin === undefined) {
     if (command === undefined) return { en: '', zh: '' };
-    return { en: 'The state before is not pinned. ', zh: '删除前的状态未被固定。' };
+    return { en: 'The state before the deletion is not pinned. ', zh: '删除前的状态未被固定。' };
   }
   const until = formatTime(pinnedUntil ?? '');
   return (say) => ({
-    en: `The state before is pinned until ${until}, so that the undelete below can bring it back. Only if the deletion was meant, ${say.command('unpin', pin)} releases that state and ends this alarm. `,
+    en: `The state before the deletion is pinned until ${until}, so that the undelete command below can restore it. Only if the deletion was intended, run ${say.command('unpin', pin)} to release that state and clear this alarm. `,
     zh: `删除前的状态已固定至 ${until}，可用下面的 undelete 找回。仅当确属有意删除时，才用 ${say.command('unpin', pin)} 释放该状态并结束此告警。`,
   });
 }
@@ -167,30 +168,33 @@ function adviseAfterLoss({
 }: Before): Omit<ProblemTexts, 'message'> {
   if (before === undefined) {
     const advice = {
-      en: 'What was backed up before stays restorable. Find that state:',
-      zh: '此前备份的内容仍可恢复。查找该状态：',
+      en: 'The earlier backups can still be restored. List them to find the state before the loss:',
+      zh: '此前的备份仍可恢复。列出这些备份，以查找数据丢失前的状态：',
     };
     return { advice, command: ['list'] };
   }
   const flags = `--revision ${before.revision} --timeline ${before.timeline}`;
-  const restorable = { en: `The state before is restorable: ${flags}.`, zh: `此前的状态可以恢复：${flags}。` };
+  const restorable = { en: `The earlier state can be restored with ${flags}.`, zh: `此前的状态可以恢复：${flags}。` };
   const unpinned = isSameTimeline
     ? {
-        en: 'The alarm ends when retention removes that state. A pin delays that.',
+        en: 'The alarm clears when retention deletes that state. Pin the state to keep it longer.',
         zh: '保留策略清理该状态后，告警结束。固定点会推迟清理。',
       }
-    : { en: 'The daemon pins that state with its next delta.', zh: '守护进程写入下一个增量备份时会固定该状态。' };
+    : {
+        en: 'The daemon will pin that state when it uploads the next delta.',
+        zh: '守护进程上传下一个增量备份时会固定该状态。',
+      };
   const end = (say: Surface): LocalizedText =>
     pin === undefined
       ? unpinned
       : {
-          en: `If the change was intended, release it: ${say.command('unpin', pin)}.`,
+          en: `If the change was intended, remove the pin: ${say.command('unpin', pin)}.`,
           zh: `若属有意更改，请解除固定：${say.command('unpin', pin)}。`,
         };
-  // Releasing the pin cannot be undone, so it is not the command that a reader copies without reading.
+  // Removing the pin cannot be undone, so `unpin` is not offered as the final command, which users may copy without reading.
   if (isOpen) {
     const advice: Remedy = (say) => ({
-      en: `${restorable.en} ${end(say).en} Otherwise restore it:`,
+      en: `${restorable.en} ${end(say).en} Otherwise, restore the earlier state:`,
       zh: `${restorable.zh}${end(say).zh}否则请恢复该状态：`,
     });
     return { advice, command: ['restore', ...flags.split(' ')] };

@@ -8,14 +8,14 @@ export function describeDamage(damage: FoundDamage): ProblemTexts {
   const [what, left] = [nameDamaged(damage), describeRestorable(damage)];
   const object =
     count === 1
-      ? { en: `The object is ${key}.`, zh: `该对象是 ${key}。` }
-      : { en: `The newest of these objects is ${key}.`, zh: `其中最新的对象是 ${key}。` };
+      ? { en: `The damaged file is ${key}.`, zh: `损坏的文件是 ${key}。` }
+      : { en: `The newest damaged file is ${key}.`, zh: `其中最新的损坏文件是 ${key}。` };
   const next = hasLaterFull
     ? {
-        en: 'A later full snapshot exists, and this warning ends when retention removes what is damaged. Check the disk or the store for the cause, and then verify all backups:',
-        zh: '已有更新的全量备份；保留策略删除损坏的对象后，此警告结束。请检查磁盘或存储以找出原因，然后校验全部备份：',
+        en: 'A later full snapshot exists, and this warning clears when retention deletes the damaged files. Check the disk or the store for the cause, and then verify all backups:',
+        zh: '已有更新的全量备份；保留策略删除损坏的文件后，此警告消除。请检查磁盘或存储以找出原因，然后验证全部备份：',
       }
-    : { en: 'Take a new full snapshot while etcd runs:', zh: '请趁 etcd 仍在运行时做一次新的全量备份：' };
+    : { en: 'Take a new full snapshot while etcd is still running:', zh: '请趁 etcd 仍在运行时做一次新的全量备份：' };
   return {
     message: { en: `${what.en}; ${left.en}.`, zh: `${what.zh}；${left.zh}。` },
     advice: { en: `${object.en} ${next.en}`, zh: `${object.zh}${next.zh}` },
@@ -40,7 +40,7 @@ function describeRestorable({ newest, lost }: FoundDamage): LocalizedText {
   if (!newest.isCurrent) {
     const revision = formatCount(newest.revision);
     return {
-      en: `the newest state that can still be restored is revision ${revision}, and later changes cannot`,
+      en: `the newest state that can still be restored is revision ${revision}, and later changes cannot be restored`,
       zh: `仍可恢复的最新状态是 revision ${revision}，之后的变更无法恢复`,
     };
   }

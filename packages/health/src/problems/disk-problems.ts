@@ -10,21 +10,21 @@ interface DiskFacts {
 }
 
 interface SetAsideFacts extends Omit<DiskFacts, 'freeBytes'> {
-  /** The folder has changes that were not found in the backups, and not a whole store that was unusable. */
+  /** Whether the directory holds a backlog that was not found in the backups. Otherwise it holds unusable NATS data. */
   isBacklog?: boolean;
 }
 
 function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
   return {
     message: {
-      en: `The private NATS store on ${host} was unusable, and is set aside in ${path}.`,
-      zh: `主机 ${host} 的私有 NATS 数据无法使用，已移至 ${path}。`,
+      en: `The data of the daemon's built-in NATS server on ${host} was unusable, and was moved to ${path}.`,
+      zh: `主机 ${host} 上守护进程内置的 NATS 的数据无法使用，已移至 ${path}。`,
     },
     advice: {
-      en: 'The daemon catches up from etcd by itself. Remove that folder if the backups have no new gap.',
+      en: 'The daemon catches up from etcd automatically. Delete that directory if the backups have no new gap.',
       zh: '守护进程会自动从 etcd 追赶。若备份没有新的缺口，请删除该目录。',
     },
-    lead: { en: 'To look for one:', zh: '查找缺口：' },
+    lead: { en: 'To check for gaps:', zh: '查找缺口：' },
     command: ['check'],
   };
 }
@@ -32,11 +32,11 @@ function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
 function describeSetAsideBacklog({ host, path }: SetAsideFacts): ProblemTexts {
   return {
     message: {
-      en: `Changes that ${host} had captured were not found in the backups, or could not be compared with them. They are set aside in ${path}.`,
+      en: `Changes captured on ${host} were not found in the backups, or could not be compared with the backups, so they were moved to ${path}.`,
       zh: `主机 ${host} 捕获的变更在备份中找不到，或无法与备份比较，已移至 ${path}。`,
     },
     advice: {
-      en: 'If etcd was restored since, that folder may hold the only copy of those writes. Otherwise they are captured from etcd again, so remove the folder if the backups have no new gap.',
+      en: 'If etcd has been restored since then, that directory may hold the only copy of those changes. Otherwise, they are captured from etcd again, so delete the directory if the backups have no new gap.',
       zh: '若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则会从 etcd 重新捕获它们，若备份没有新的缺口，请删除该目录。',
     },
     lead: { en: 'To test the backups:', zh: '检查备份：' },
@@ -44,18 +44,18 @@ function describeSetAsideBacklog({ host, path }: SetAsideFacts): ProblemTexts {
   };
 }
 
-/** The problems of the disks that hold a daemon's state directory or etcd's data. Only their own host can see them. */
+/** Problems with the disks that hold a daemon's state directory or etcd's data. They can be detected only on the affected host. */
 export const DISK_PROBLEMS = {
   'changes-dropped': problemKind<Omit<DiskFacts, 'freeBytes'> & { bytes: number }>({
     severity: 'warning',
     page: PAGE,
     describe: ({ host, path, bytes }) => ({
       message: {
-        en: `The disk of ${path} on ${host} was almost too full for etcd, so ${formatBytes(bytes)} of waiting changes were dropped.`,
-        zh: `主机 ${host} 上 ${path} 所在的磁盘即将不够 etcd 使用，因此丢弃了 ${formatBytes(bytes)} 待存变更。`,
+        en: `The disk of ${path} on ${host} was almost too full for etcd, so ${formatBytes(bytes)} of changes that were not yet uploaded had to be discarded.`,
+        zh: `主机 ${host} 上 ${path} 所在的磁盘即将不够 etcd 使用，因此丢弃了 ${formatBytes(bytes)} 待上传的变更。`,
       },
       advice: {
-        en: 'They are captured again unless etcd has compacted them. Free space there.',
+        en: 'The changes are captured again, unless etcd has compacted them. Free up space on that disk.',
         zh: '若 etcd 尚未压缩这些变更，它们会被重新捕获。请腾出空间。',
       },
       lead: { en: 'Then test the store:', zh: '然后检查存储：' },
@@ -78,14 +78,14 @@ export const DISK_PROBLEMS = {
         zh: `主机 ${host} 上 ${path} 所在的磁盘已满，仅剩 ${formatBytes(freeBytes)}。`,
       },
       advice: {
-        en: 'Free space there first, because neither backups nor an etcd can work on a full disk. If etcd has stopped, start it again before you try a recovery. Then ask again:',
+        en: 'Free up disk space first, because neither backups nor etcd can work on a full disk. If etcd has stopped, start it again before you try a recovery. Then check the status:',
         zh: '请先腾出空间，因为备份和 etcd 都无法在写满的磁盘上工作。若 etcd 已停止，请先重新启动它，再考虑恢复。然后重新查询：',
       },
       command: ['status'],
     }),
   }),
 
-  /** `evictionPercent` is set if a kubelet wants more free space than the reserve. */
+  /** `evictionPercent` is set if the kubelet's eviction threshold is higher than the reserved disk space. */
   'disk-low': problemKind<DiskFacts & { neededBytes: number; evictionPercent?: number }>({
     severity: 'warning',
     page: PAGE,
@@ -94,18 +94,18 @@ export const DISK_PROBLEMS = {
       const percent = Number(evictionPercent?.toPrecision(3));
       const kept =
         evictionPercent === undefined
-          ? { en: 'the reserve for etcd', zh: '为 etcd 预留的空间' }
+          ? { en: 'the disk space reserved for etcd', zh: '为 etcd 预留的空间' }
           : {
-              en: `the ${percent} % below which a kubelet evicts pods`,
+              en: `the ${percent} % below which the kubelet evicts pods`,
               zh: ` ${percent}% 的空间（低于此值时 kubelet 会驱逐 Pod）`,
             };
       return {
         message: {
-          en: `The disk of ${path} on ${host} has ${free} free, but backups and their proofs need ${needed}, including ${kept.en}.`,
-          zh: `主机 ${host} 上 ${path} 所在的磁盘剩余 ${free}，而备份及其验证需要 ${needed}，其中包括${kept.zh}。`,
+          en: `The disk of ${path} on ${host} has ${free} free, but backups and test restores need ${needed}, including ${kept.en}.`,
+          zh: `主机 ${host} 上 ${path} 所在的磁盘剩余 ${free}，而备份和恢复测试需要 ${needed}，其中包括${kept.zh}。`,
         },
         advice: {
-          en: 'Free space there, or give the daemon a --state-dir on another disk. Then ask again:',
+          en: 'Free up disk space, or give the daemon a --state-dir on another disk. Then check the status:',
           zh: '请腾出空间，或用 --state-dir 为守护进程指定其他磁盘上的目录。然后重新查询：',
         },
         command: ['status'],
@@ -118,11 +118,11 @@ export const DISK_PROBLEMS = {
     page: PAGE,
     describe: ({ host, member, path, freeBytes, neededBytes }) => ({
       message: {
-        en: `The disk of ${path} on ${host} has ${formatBytes(freeBytes)} free, but the member ${member} needs ${formatBytes(neededBytes)} there for its log or a defragmentation.`,
+        en: `The disk of ${path} on ${host} has ${formatBytes(freeBytes)} free, but the member ${member} needs ${formatBytes(neededBytes)} for its write-ahead log or a defragmentation.`,
         zh: `主机 ${host} 上 ${path} 所在的磁盘剩余 ${formatBytes(freeBytes)}，而成员 ${member} 的日志或碎片整理需要 ${formatBytes(neededBytes)}。`,
       },
       advice: {
-        en: 'Free space there, or enlarge that volume, because etcd stops when its disk is full. Then ask again:',
+        en: 'Free up disk space or enlarge the volume, because etcd stops when its disk is full. Then check the status:',
         zh: '请腾出空间或扩容该卷，因为磁盘写满时 etcd 会停止。然后重新查询：',
       },
       command: ['status'],

@@ -7,7 +7,7 @@ import { describeRecovery, type RecoveryFacts } from './recovery-problems.ts';
 interface Voters {
   voters: number;
   answering: number;
-  /** The members that do not answer. */
+  /** The names of the members that do not respond. */
   members: string[];
 }
 
@@ -33,25 +33,25 @@ function asProblem({ message, command: { lead, words } }: ReturnType<typeof diag
   return { message, advice: { en: `${lead.en}:`, zh: `${lead.zh}：` }, command: words };
 }
 
-/** Only a read proves a quorum, and a member that refuses one may still tell its status. */
+/** The advice for when all members report their status but none serves a read. Only a successful read confirms a quorum. */
 const ALL_ANSWER = {
   advice: {
-    en: 'No member is missing, but none has served a read. If etcd now demands a login, give the daemon --etcd-username and --etcd-password-file. See the cause:',
-    zh: '没有成员缺席，但都未能完成读取。若 etcd 现在要求登录，请为守护进程给出 --etcd-username 和 --etcd-password-file。查看原因：',
+    en: 'All members respond, but none has served a read. If etcd now requires authentication, give the daemon --etcd-username and --etcd-password-file. To see the cause:',
+    zh: '所有成员都有响应，但都未能完成读取。若 etcd 现在要求认证，请为守护进程给出 --etcd-username 和 --etcd-password-file。查看原因：',
   },
   command: ['members'],
 };
 
 const ALERTED = {
-  en: 'A daemon has announced an outage of etcd, and the members cannot be asked from here.',
-  zh: '守护进程已通告 etcd 中断，而本机无法查询各成员。',
+  en: 'A daemon has reported an etcd outage, and the members cannot be reached from this host.',
+  zh: '守护进程报告了 etcd 故障，而本机无法访问各成员。',
 };
 const ALERTED_RECOVERY: ProblemTexts = {
   message: {
-    en: 'A daemon has announced that an unfinished recovery has stopped etcd.',
-    zh: '守护进程已通告：一次未完成的恢复停止了 etcd。',
+    en: 'A daemon has reported that an unfinished recovery has stopped etcd.',
+    zh: '守护进程报告：一次未完成的恢复停止了 etcd。',
   },
-  advice: { en: `See how it continues ${WITH_SSH.en}:`, zh: `查看如何继续${WITH_SSH.zh}：` },
+  advice: { en: `Show the remaining steps of the recovery ${WITH_SSH.en}:`, zh: `查看恢复的剩余步骤${WITH_SSH.zh}：` },
   command: ['recover', 'cluster', '--resume', '--plan'],
 };
 
@@ -62,7 +62,7 @@ function outageKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts
 
 /** The problems of the running cluster, in the order in which they can be solved. */
 export const ETCD_PROBLEMS = {
-  /** Each side has the names of its members. */
+  /** A split brain. Each entry of `sides` lists the member names of one of the separate clusters. */
   split: problemKind<{ sides: string[][]; states?: SideOutline[] }>({
     severity: 'critical',
     state: 'corrupt',
@@ -72,11 +72,11 @@ export const ETCD_PROBLEMS = {
       const wrote = states.map(describeSide);
       return {
         message: {
-          en: `The members have split into ${sides.length} clusters: ${names.join(' and ')}.${wrote.map(({ en }) => ` ${en}`).join('')}`,
-          zh: `成员已分裂为 ${sides.length} 个集群：${names.join(' 和 ')}。${wrote.map(({ zh }) => zh).join('')}`,
+          en: `etcd has a split brain, with ${sides.length} separate clusters: ${names.join(' and ')}.${wrote.map(({ en }) => ` ${en}`).join('')}`,
+          zh: `etcd 发生脑裂，成员已分裂为 ${sides.length} 个集群：${names.join(' 和 ')}。${wrote.map(({ zh }) => zh).join('')}`,
         },
         advice: {
-          en: 'Only you can decide which side to keep. See what each has written, and the command for each choice:',
+          en: 'You must decide which side to keep. Show what each side has written, and the command for each choice:',
           zh: '保留哪一方只能由你决定。查看各方写入了什么，以及每种选择对应的命令：',
         },
         command: ['members'],
@@ -96,11 +96,11 @@ export const ETCD_PROBLEMS = {
           : { en: `Start etcd on the host of ${down.en}.`, zh: `请在 ${down.zh} 的主机上启动 etcd。` };
       return {
         message: {
-          en: `etcd has no quorum and takes no writes: ${answers(facts).en}.`,
+          en: `etcd has no quorum and accepts no writes: ${answers(facts).en}.`,
           zh: `etcd 不足法定人数，无法写入：${answers(facts).zh}。`,
         },
         advice: {
-          en: `${first.en} If a majority is lost for good, rebuild the cluster from the newest data of the survivors and the backups ${WITH_SSH.en}:`,
+          en: `${first.en} If a majority is permanently lost, rebuild the cluster from the newest data in the surviving members and the backups ${WITH_SSH.en}:`,
           zh: `${first.zh}若多数成员已无法恢复，请用幸存成员与备份中最新的数据重建集群${WITH_SSH.zh}：`,
         },
         command: ['recover', 'quorum'],
@@ -114,11 +114,11 @@ export const ETCD_PROBLEMS = {
     page: QUORUM_PAGE,
     describe: () => ({
       message: {
-        en: 'No member of etcd answers, so no change is backed up.',
+        en: 'No etcd member responds, so changes are not being backed up.',
         zh: 'etcd 没有任何成员响应，因此无法备份变更。',
       },
       advice: {
-        en: `Check the endpoints, the network and whether etcd runs. If the members are lost for good, rebuild the cluster ${WITH_SSH.en}:`,
+        en: `Check the endpoints, the network and whether etcd is running. If the members are permanently lost, rebuild the cluster ${WITH_SSH.en}:`,
         zh: `请检查 endpoint、网络以及 etcd 是否在运行。若成员已无法恢复，请重建集群${WITH_SSH.zh}：`,
       },
       command: ['recover', 'quorum'],
@@ -131,18 +131,18 @@ export const ETCD_PROBLEMS = {
     page: MEMBER_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `The endpoints do not lead to the cluster, but ${listed(members).en} still run and cannot be asked from here.`,
+        en: `The endpoints no longer lead to the cluster, and its members ${listed(members).en} are still running but cannot be queried from this host.`,
         zh: `endpoint 已无法通向集群，但 ${listed(members).zh} 仍在运行，只是无法从本机访问。`,
       },
       advice: {
-        en: `Do not rebuild the cluster. Ask for the repair on the host of ${members[0]}:`,
+        en: `Do not rebuild the cluster. To see the repair steps, run this on the host of ${members[0]}:`,
         zh: `请勿重建集群。请在 ${members[0]} 的主机上查询修复方法：`,
       },
       command: ['members'],
     }),
   }),
 
-  /** With `alerted`, only the alert of a daemon is known, and no member was asked. */
+  /** If `alerted` is set, the only evidence is a daemon's alert, and no member was queried. */
   'quorum-unknown': outageKind<Voters & { alerted?: { isOfRecovery: boolean } }>({
     severity: 'warning',
     state: 'quorum-unknown',
@@ -158,7 +158,7 @@ export const ETCD_PROBLEMS = {
                   zh: `无法确定 etcd 是否达到法定人数：${answers(facts).zh}。`,
                 },
             advice: {
-              en: `Check the hosts that do not answer. If a majority is lost for good, this rebuilds the cluster; it refuses while there is a quorum ${WITH_SSH.en}:`,
+              en: `Check the hosts that do not respond. If a majority is permanently lost, rebuild the cluster with this command, which refuses to run while there is a quorum ${WITH_SSH.en}:`,
               zh: `请检查没有响应的主机。若多数成员已无法恢复，以下命令可重建集群；仍有法定人数时它会拒绝执行${WITH_SSH.zh}：`,
             },
             command: ['recover', 'quorum'],
@@ -166,7 +166,7 @@ export const ETCD_PROBLEMS = {
           },
   }),
 
-  /** `members` are those that differ from a majority, and it is empty while that is unknown. */
+  /** `members` lists the members whose data differs from the majority's. It is empty if they have not been identified. */
   corrupt: problemKind<{ members: string[] }>({
     severity: 'critical',
     state: 'corrupt',
@@ -183,7 +183,10 @@ export const ETCD_PROBLEMS = {
               en: `The data of ${listed(members).en} differs from that of the other members.`,
               zh: `${listed(members).zh} 的数据与其他成员不一致。`,
             },
-            advice: { en: 'Restore nothing from there, and replace it:', zh: '不要用它的数据恢复，请更换它：' },
+            advice: {
+              en: 'Do not restore from that data. Replace the damaged member:',
+              zh: '不要用这些数据恢复。请更换损坏的成员：',
+            },
             command: ['recover', 'member', ...members],
           },
   }),
@@ -197,7 +200,7 @@ export const ETCD_PROBLEMS = {
         en: 'etcd refuses writes, because its database has reached the quota (NOSPACE).',
         zh: '数据库已达到配额，etcd 拒绝写入（NOSPACE）。',
       },
-      advice: { en: 'Make room, and disarm the alarm:', zh: '请释放空间并解除告警：' },
+      advice: { en: 'Free up space in the database, and disarm the alarm:', zh: '请释放数据库空间并解除告警：' },
       command: ['recover', 'space'],
     }),
   }),
@@ -213,10 +216,13 @@ export const ETCD_PROBLEMS = {
     page: MEMBER_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `etcd runs again on ${listed(members).en}, outside of this cluster, so clients can read old data there and lose their writes.`,
+        en: `etcd is running again on ${listed(members).en}, but outside this cluster, so its clients may read stale data and lose their writes.`,
         zh: `${listed(members).zh} 上的 etcd 又在本集群之外运行，客户端可能从那里读到旧数据，写入也可能丢失。`,
       },
-      advice: { en: `Let it join this cluster at once ${WITH_SSH.en}:`, zh: `请立即让其加入本集群${WITH_SSH.zh}：` },
+      advice: {
+        en: `Rejoin the member to this cluster immediately ${WITH_SSH.en}:`,
+        zh: `请立即让该成员重新加入本集群${WITH_SSH.zh}：`,
+      },
       command: ['recover', 'member', ...members],
     }),
   }),
@@ -227,7 +233,10 @@ export const ETCD_PROBLEMS = {
     describe: (facts) => asProblem(diagnoseJoin(facts)),
   }),
 
-  /** `cutOff` are those among `members` that run, and that no leader reaches. At the address of `foreign` ones, another cluster runs. */
+  /**
+   * Of the `members` that are down, `cutOff` are running but have no connection to the leader. For those in `foreign`, a different cluster
+   * runs at their address.
+   */
   'member-down': problemKind<Voters & { cutOff: string[]; foreign?: string[]; hanging?: string[] }>({
     severity: 'warning',
     state: 'member-down',
@@ -241,27 +250,27 @@ export const ETCD_PROBLEMS = {
       };
       if (hanging.length > 0) {
         const advice = {
-          en: `etcd on ${listed(hanging).en} accepts connections, and does not answer. Restart it, and ask again:`,
+          en: `etcd on ${listed(hanging).en} accepts connections, but does not respond. Restart etcd there, and check the members again:`,
           zh: `${listed(hanging).zh} 上的 etcd 接受连接，但没有响应。请将其重启，然后重新查询：`,
         };
         return { message, advice, command: ['members'] };
       }
       if (foreign.length > 0) {
         const advice = {
-          en: `The etcd on the host of ${listed(foreign).en} runs as another cluster, and gives its clients other data. Replace the member ${WITH_SSH.en}:`,
+          en: `The etcd on the host of ${listed(foreign).en} runs as a different cluster, and serves different data to its clients. Replace the member ${WITH_SSH.en}:`,
           zh: `${listed(foreign).zh} 主机上的 etcd 属于另一个集群，其客户端读到的是不同的数据。请更换该成员${WITH_SSH.zh}：`,
         };
         return { message, advice, command: ['recover', 'member', ...stopped] };
       }
       if (stopped.length === 0) {
         const advice = {
-          en: `Check the network, the peer URLs and the peer certificates of ${all.en}, and ask again:`,
+          en: `Check the network, the peer URLs and the peer certificates of ${all.en}. Then check the members again:`,
           zh: `请检查 ${all.zh} 的网络、peer URL 和 peer 证书，然后重新查询：`,
         };
         return { message, advice, command: ['members'] };
       }
       const advice = {
-        en: `Start etcd on the host of ${who.en}. If the data there is gone, replace the member ${WITH_SSH.en}:`,
+        en: `Start etcd on the host of ${who.en}. If its data is lost, replace the member ${WITH_SSH.en}:`,
         zh: `请在 ${who.zh} 的主机上启动 etcd。若其数据已丢失，请更换该成员${WITH_SSH.zh}：`,
       };
       return { message, advice, command: ['recover', 'member', ...stopped] };
@@ -279,7 +288,7 @@ export const ETCD_PROBLEMS = {
           en: `The database fills ${percent} % of its quota, and at 100 % etcd refuses writes.`,
           zh: `数据库已用配额的 ${percent} %，达到 100 % 时 etcd 将拒绝写入。`,
         },
-        advice: { en: 'Make room:', zh: '请释放空间：' },
+        advice: { en: 'Free up space in the database:', zh: '请释放数据库空间：' },
         command: ['recover', 'space'],
       };
     },
@@ -290,11 +299,11 @@ export const ETCD_PROBLEMS = {
     page: SPACE_PAGE,
     describe: ({ percent }) => ({
       message: {
-        en: `etcd does not report its quota, and the database fills ${percent} % of the default of 2 GiB.`,
+        en: `etcd does not report its quota, and the database fills ${percent} % of the default quota of 2 GiB.`,
         zh: `etcd 未报告其配额，数据库已达到默认配额 2 GiB 的 ${percent} %。`,
       },
       advice: {
-        en: 'Unless etcd runs with a larger --quota-backend-bytes, it will soon refuse writes. Make room:',
+        en: 'Unless etcd runs with a larger --quota-backend-bytes, it will soon refuse writes. Free up space in the database:',
         zh: '除非 etcd 设置了更大的 --quota-backend-bytes，否则它很快会拒绝写入。请释放空间：',
       },
       command: ['recover', 'space'],
@@ -306,11 +315,11 @@ export const ETCD_PROBLEMS = {
     page: MEMBERS_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `etcd still runs on ${listed(members).en}, which the cluster has removed, so clients can read old data there.`,
+        en: `etcd is still running on ${listed(members).en} after its removal from the cluster, so its clients may read stale data.`,
         zh: `${listed(members).zh} 已从集群中移除，但仍在运行，客户端可能从那里读到旧数据。`,
       },
       advice: {
-        en: 'Stop etcd there. For the command that lets it join again:',
+        en: 'Stop etcd on that host. To see the command that rejoins the member:',
         zh: '请停止那里的 etcd。查看让其重新加入的命令：',
       },
       command: ['members'],
@@ -326,7 +335,7 @@ export const ETCD_PROBLEMS = {
         zh: `${listed(members).zh} 落后于 leader。`,
       },
       advice: {
-        en: 'If that lasts, check the disk and the load there. See how far behind it is:',
+        en: 'If the lag persists, check the disk and the load on that host. To see the size of the lag:',
         zh: '若持续如此，请检查其磁盘和负载。查看落后多少：',
       },
       command: ['members'],

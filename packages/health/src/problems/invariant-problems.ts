@@ -9,7 +9,7 @@ const SETTINGS_PAGE = 'init.md#weaker-settings';
 
 const TAKE_FULL = {
   advice: {
-    en: 'A running daemon takes a full snapshot by itself. If this lasts, take one on the host that backs up:',
+    en: 'A running daemon takes a full snapshot automatically. If the problem persists, take a full snapshot on the backup host:',
     zh: '运行中的守护进程会自行做一次全量备份。若问题持续，请在执行备份的主机上手动执行：',
   },
   command: ['snapshot', '--once', '--like-daemon'],
@@ -22,11 +22,11 @@ const UNEXPLAINED: Partial<Record<InvariantId, ProblemTexts>> = {
   },
   history: {
     message: {
-      en: "The backups do not end in this etcd's history, so a restore would give other data.",
-      zh: '备份的末尾不属于此 etcd 的历史，恢复将得到不同的数据。',
+      en: "The newest backups do not match this etcd's history, so a restore would give different data.",
+      zh: '最新的备份与此 etcd 的历史不符，恢复将得到不同的数据。',
     },
     advice: {
-      en: 'After a restore of etcd, its daemon begins a new timeline. Otherwise a clone may be backed up in its place, so stop the daemon there. See which host writes:',
+      en: 'If etcd was just restored, its daemon will start a new timeline. Otherwise, a clone of the host may be writing these backups, so stop the daemon on the clone. To see which host writes the backups:',
       zh: '若 etcd 刚被恢复，其守护进程会开始新的时间线。否则被备份的可能是克隆的主机，请停止那里的守护进程。查看哪台主机在写入：',
     },
     command: ['status', '--verbose'],
@@ -39,31 +39,34 @@ const LOSSES: Readonly<Record<string, LocalizedText>> = {
     zh: '存储中的全部全量备份曾经消失，此前的状态可能已丢失。',
   },
   chain: {
-    en: 'A part of the newest backups was deleted or damaged in the store, so some revisions may be lost.',
+    en: 'Some of the newest backup files were deleted or damaged in the store, so some revisions may be lost.',
     zh: '存储中最新备份的一部分曾被删除或损坏，部分 revision 可能已丢失。',
   },
   records: {
-    en: 'A record of the repository was deleted or damaged, and the daemon has written it again.',
-    zh: '仓库的一条记录曾被删除或损坏，守护进程已将其重新写入。',
+    en: 'A metadata file of the repository was deleted or damaged, and the daemon has written it again.',
+    zh: '仓库的一个元数据文件曾被删除或损坏，守护进程已将其重新写入。',
   },
 };
 
 const WEAKENINGS: Readonly<Record<string, LocalizedText>> = {
   encryption: { en: 'stores backups without encryption now', zh: '现在保存的备份不再加密' },
-  recipients: { en: 'no longer encrypts to a key that earlier backups have', zh: '不再为此前备份所用的某个密钥加密' },
+  recipients: {
+    en: 'no longer encrypts to a key that earlier backups were encrypted to',
+    zh: '不再为此前备份所用的某个密钥加密',
+  },
   retention: {
-    en: 'keeps backups for less time than before, so its retention deletes older ones',
+    en: 'has a shorter retention than before, so older backups will be deleted',
     zh: '保留备份的时间比以前短，因此较早的备份会被删除',
   },
   destinations: {
-    en: 'no longer copies the backups to a destination, or keeps them there for less time',
-    zh: '不再把备份复制到某个副本位置，或缩短了那里的保留时间',
+    en: 'no longer copies the backups to a secondary store, or has a shorter retention for that store',
+    zh: '不再把备份复制到某个副本存储，或缩短了该存储的保留时间',
   },
 };
 
 const SETTINGS_ZH: Readonly<Record<string, string>> = {
   retention: '保留策略',
-  destinations: '副本位置',
+  destinations: '复制目标',
   encryption: '加密',
   schedule: '备份计划',
 };
@@ -74,7 +77,7 @@ type WeakenedFacts = {
   heldUntil?: string;
   destination?: string;
   retentions?: { from: PolicySettings; to: PolicySettings };
-  /** An edit has cut a duration below a day. */
+  /** Whether the cause is an edit that shortened a duration to less than a day. */
   isEdit?: boolean;
 };
 
@@ -82,28 +85,28 @@ function describeBoth(retentions: WeakenedFacts['retentions']): LocalizedText {
   if (retentions === undefined) return { en: '', zh: '' };
   const from = summarizePolicy(retentions.from);
   const to = summarizePolicy(retentions.to);
-  return { en: ` Recorded: ${from.en}. New: ${to.en}.`, zh: `已记录：${from.zh}。新策略：${to.zh}。` };
+  return { en: ` Previous: ${from.en}. New: ${to.en}.`, zh: `原策略：${from.zh}。新策略：${to.zh}。` };
 }
 
 function describeHeldRetention({ host, destination, retentions, isEdit }: WeakenedFacts, until: string): ProblemTexts {
   const place = destination ? { en: ` for ${destination}`, zh: `对 ${destination} ` } : { en: '', zh: '' };
   const cause = isEdit
     ? {
-        en: `The retention${place.en} was cut to a very short time (m means minutes, and mo months).`,
+        en: `The retention${place.en} was changed to a very short time (m means minutes, and mo means months).`,
         zh: `${place.zh}设置的保留时间被缩得很短（m 表示分钟，mo 表示月）。`,
       }
     : {
-        en: `The host ${host} came with a shorter retention${place.en}.`,
+        en: `The host ${host} is configured with a shorter retention${place.en}.`,
         zh: `主机 ${host} ${place.zh}使用了更短的保留策略。`,
       };
   const values = describeBoth(retentions);
   return {
     message: {
-      en: `${cause.en}${values.en} The recorded one holds until ${until}, and then older backups are removed.`,
-      zh: `${cause.zh}${values.zh}已记录的策略保持到 ${until}，之后较早的备份将被删除。`,
+      en: `${cause.en}${values.en} The previous retention applies until ${until}, after which older backups are deleted.`,
+      zh: `${cause.zh}${values.zh}原策略继续生效至 ${until}，之后较早的备份将被删除。`,
     },
     advice: {
-      en: 'If the settings are wrong or outdated, correct them before then. If the shorter retention is meant, confirm it:',
+      en: 'If the settings are wrong or outdated, correct them before that time. If the shorter retention is intended, confirm it:',
       zh: '若设置有误或已过时，请在此之前修正。若确实要缩短保留时间，请确认：',
     },
     command: ['gc', 'confirm'],
@@ -115,7 +118,7 @@ function describeHeldRetention({ host, destination, retentions, isEdit }: Weaken
  * always hold, such as `chain` (the newest state is restorable) or `history` (the backups are of this etcd).
  */
 export const INVARIANT_PROBLEMS = {
-  /** It stands for a false invariant that no other problem explains. */
+  /** Reports a violated invariant that no other problem explains. */
   'invariant-broken': problemKind<{ invariant: InvariantId }>({
     severity: 'critical',
     page: INVARIANTS_PAGE,
@@ -123,7 +126,7 @@ export const INVARIANT_PROBLEMS = {
       const { en, zh } = INVARIANT_TEXTS[invariant];
       return (
         UNEXPLAINED[invariant] ?? {
-          message: { en: `It is not true that ${en}, and the cause is unknown.`, zh: `“${zh}”不成立，原因未知。` },
+          message: { en: `The check that ${en} has failed for an unknown reason.`, zh: `“${zh}”不成立，原因未知。` },
           advice: { en: '', zh: '' },
           lead: { en: 'Test etcd and the store:', zh: '请检查 etcd 与存储：' },
           command: ['check'],
@@ -137,7 +140,7 @@ export const INVARIANT_PROBLEMS = {
     page: REPAIRS_PAGE,
     describe: ({ recipients }) => ({
       message: {
-        en: `The newest backups are not encrypted to ${recipients.join(', ')}, so a restore still needs an earlier key.`,
+        en: `The newest backups are not encrypted to ${recipients.join(', ')}, so a restore still needs an earlier private key.`,
         zh: `最新的备份没有为 ${recipients.join('、')} 加密，恢复时仍需要此前的私钥。`,
       },
       ...TAKE_FULL,
@@ -150,7 +153,7 @@ export const INVARIANT_PROBLEMS = {
     describe: ({ what }) => ({
       message: LOSSES[what] ?? LOSSES['chain']!,
       advice: {
-        en: 'The daemon makes the present state restorable again, and this warning ends by itself. Find the cause, such as a lifecycle rule.',
+        en: 'The daemon backs up the current state again, and this warning clears automatically. Find the cause, such as a lifecycle rule of the bucket.',
         zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明原因，例如生命周期规则。',
       },
       lead: { en: 'To test the store:', zh: '检查存储：' },
@@ -163,19 +166,22 @@ export const INVARIANT_PROBLEMS = {
     page: REPAIRS_PAGE,
     describe: () => ({
       message: {
-        en: 'The record cluster.json is missing or damaged, so a new machine does not find the settings of these backups.',
-        zh: '记录 cluster.json 缺失或已损坏，新机器无法找到这些备份的设置。',
+        en: 'The metadata file cluster.json is missing or damaged, so a new machine cannot find the settings of these backups.',
+        zh: '元数据文件 cluster.json 缺失或已损坏，新机器无法找到这些备份的设置。',
       },
       advice: {
-        en: 'A restore does not need it, and a running daemon writes it again.',
-        zh: '恢复不需要该记录，运行中的守护进程会将其重新写入。',
+        en: 'A restore does not need this file, and a running daemon writes it again.',
+        zh: '恢复不需要该文件，运行中的守护进程会将其重新写入。',
       },
-      lead: { en: 'Test the rights and the lifecycle rules of the store:', zh: '请检查存储的权限和生命周期规则：' },
+      lead: {
+        en: 'Test the permissions and the lifecycle rules of the store:',
+        zh: '请检查存储的权限和生命周期规则：',
+      },
       command: ['check'],
     }),
   }),
 
-  /** Only the host that sends knows the channel and the reason. */
+  /** `channel` and `reason` are known only on the host that sends the notifications. */
   'alerts-undelivered': problemKind<{ channel?: string; reason?: string }>({
     severity: 'warning',
     page: 'notifications.md',
@@ -185,7 +191,7 @@ export const INVARIANT_PROBLEMS = {
         zh: `通知无法送达${reason === undefined ? '' : `（${reason}）`}。`,
       },
       advice: {
-        en: 'Correct the receiver or its address, which `etcd-ops notify test` tries. The daemon keeps calling it, so ask again a minute later:',
+        en: 'Fix the receiver or its address, and test it with `etcd-ops notify test`. The daemon keeps retrying, so check the status again after a minute:',
         zh: '请修正接收端或其地址，可用 `etcd-ops notify test` 测试。守护进程会持续重试，请在一分钟后重新查询：',
       },
       command: ['status'],
@@ -206,7 +212,7 @@ export const INVARIANT_PROBLEMS = {
       const message = { en: `The host ${host} ${en}.${both.en}`, zh: `主机 ${host} ${zh}。${both.zh}` };
       if (what === 'retention' || what === 'destinations') {
         const advice = {
-          en: 'If that was not meant, correct the settings there. Otherwise this warning ends after a day, or with:',
+          en: 'If that was not intended, correct the settings on that host. Otherwise, this warning clears after a day, or when you confirm the change:',
           zh: '若非有意为之，请修正该主机的设置；否则此警告一天后结束，也可立即结束：',
         };
         return { message, advice, command: ['gc', 'confirm'] };
@@ -214,7 +220,7 @@ export const INVARIANT_PROBLEMS = {
       return {
         message,
         advice: {
-          en: 'If that was not meant, correct the settings there. Otherwise this warning ends by itself. See what is stored:',
+          en: 'If that was not intended, correct the settings on that host. Otherwise, this warning clears automatically. To list the stored backups:',
           zh: '若非有意为之，请修正该主机的设置；否则此警告会自行结束。查看已保存的内容：',
         },
         command: ['list'],
@@ -227,11 +233,11 @@ export const INVARIANT_PROBLEMS = {
     page: SETTINGS_PAGE,
     describe: ({ host, settings }) => ({
       message: {
-        en: `The standby ${host} would take over with other settings: ${settings.join(', ')}.`,
-        zh: `备用主机 ${host} 接管时将使用不同的设置：${settings.map((name) => SETTINGS_ZH[name] ?? name).join('、')}。`,
+        en: `The standby ${host} would use different settings after a failover: ${settings.join(', ')}.`,
+        zh: `故障转移后，备用守护进程 ${host} 将使用不同的设置：${settings.map((name) => SETTINGS_ZH[name] ?? name).join('、')}。`,
       },
       advice: {
-        en: 'Give all hosts the same settings, restart the daemons whose files you have changed, and ask again:',
+        en: 'Give all hosts the same settings, and restart each daemon whose settings you changed. Then check the status:',
         zh: '请让所有主机使用相同的设置，重启配置文件有改动的守护进程，然后再次查询：',
       },
       command: ['status'],
@@ -243,10 +249,13 @@ export const INVARIANT_PROBLEMS = {
     page: SETTINGS_PAGE,
     describe: ({ file, settings }) => ({
       message: {
-        en: `${file} was edited after the daemon started, so these changes are not in force: ${settings.join(', ')}.`,
+        en: `${file} was edited after the daemon started, so changes to these settings have not taken effect: ${settings.join(', ')}.`,
         zh: `${file} 在守护进程启动后被修改，以下改动尚未生效：${settings.join('、')}。`,
       },
-      advice: { en: 'Restart the daemon of this host, and ask again:', zh: '请重启本机的守护进程，然后再次查询：' },
+      advice: {
+        en: 'Restart the daemon on this host. Then check the status:',
+        zh: '请重启本机的守护进程，然后再次查询：',
+      },
       command: ['status'],
     }),
   }),
@@ -256,12 +265,12 @@ export const INVARIANT_PROBLEMS = {
     page: SETTINGS_PAGE,
     describe: ({ host }) => ({
       message: {
-        en: `The host ${host} encrypts to other keys than cluster.json in the store names.`,
+        en: `The encryption keys of the host ${host} differ from the keys listed in cluster.json in the store.`,
         zh: `主机 ${host} 加密所用的密钥与存储中 cluster.json 的记录不同。`,
       },
       advice: {
-        en: 'If no other host has those keys, someone has changed the record, so replace the credentials of the store. Otherwise set this host up again, with the recovery key:',
-        zh: '若其他主机都不使用这些密钥，说明有人改动了记录，请更换存储的凭证；否则请用恢复密钥重新设置该主机：',
+        en: 'If no other host uses the listed keys, someone has tampered with cluster.json, so replace the credentials of the store. Otherwise, set up this host again with the recovery key:',
+        zh: '若其他主机都不使用所记录的密钥，说明有人篡改了 cluster.json，请更换存储的凭证；否则请用恢复密钥重新设置该主机：',
       },
       command: ['init', '--overwrite'],
     }),

@@ -3,13 +3,13 @@ import { ERROR_CODES, EtcdOpsError, type ErrorCode, type Remedy, renderOn } from
 import { oneLine, type LocalizedText } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 
-/** `critical`: the cluster does not serve, data is gone, or new changes are not protected. */
+/** A problem is `critical` if the cluster does not serve requests, data is lost, or new changes are not backed up. */
 export const SEVERITIES = ['critical', 'warning'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /**
- * The HTTP API and the operator name one state for a cluster: the first of these that one of its problems has. Programs depend on these
- * names and on their order, so a new problem takes one of them or none.
+ * The cluster states that the HTTP API and the operator report. A cluster gets the first state in this list that one of its problems has.
+ * Programs depend on these names and their order, so a new kind of problem must use an existing state or none.
  */
 export const CLUSTER_STATES = [
   'no-quorum',
@@ -38,7 +38,7 @@ export interface ProblemTexts {
   advice: Remedy;
   /** The last sentence of the advice if the command is `check`. It ends with a colon, and the report of `check` leaves it out. */
   lead?: LocalizedText;
-  /** The words after `etcd-ops`, without the flags that lead to the cluster. */
+  /** The arguments after `etcd-ops`, without the flags that connect to the cluster. */
   command: readonly string[];
 }
 
@@ -50,17 +50,17 @@ export interface ProblemKind<Facts> {
   describe: (facts: Facts) => ProblemTexts;
 }
 
-/** Returns its argument, and only infers the type of the facts. */
+/** Declares a kind of problem. It returns its argument unchanged, and exists only to infer the type of the facts. */
 export function problemKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts> {
   return kind;
 }
 
-/** Returns the cause of a failure that a service has reported, without a full stop, and its remedy. */
+/** Returns the cause and the remedy of a failure that a service has reported. The cause has no full stop at its end. */
 export function describeCause(failure: Failure): { cause: LocalizedText; remedy: Remedy } {
   const { code, facts } = failure;
   const message = oneLine(failure.message).replace(/\.$/, '');
   const inEnglish = { en: `${message} (${code})`, zh: `${message} (${code})` };
-  // A service of a later version may have codes that this one does not know.
+  // A newer service may send error codes that this version does not know.
   if (!Object.hasOwn(ERROR_CODES, code)) {
     const [en, zh] = ['The log of the daemon has the details.', '详情见守护进程的日志。'];
     return { cause: inEnglish, remedy: { en: failure.remedy ?? en, zh: failure.remedy ?? zh } };

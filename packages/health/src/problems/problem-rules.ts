@@ -9,13 +9,13 @@ import type { HealthProblem, ProblemId } from './problem.ts';
 export interface ProblemRule {
   /** The invariant that is false while this problem lasts. */
   breaks?: InvariantId;
-  /** An invariant that this problem does not prove false, but accounts for if it is. Damage, for example, may affect only old backups. */
+  /** An invariant whose violation this problem explains, without implying it. Damage, for example, may affect only old backups. */
   explains?: InvariantId;
   /** These invariants cannot be reported as true while the problem lasts. */
   obscures?: readonly InvariantId[];
-  /** How long its alert is pending before it fires. */
+  /** How long the alert is pending before it fires. */
   delayMs: number;
-  /** Problems of one group share an alert. By default, each kind is a group. */
+  /** Problems in the same group share one alert. By default, each kind of problem is its own group. */
   group?: string;
   /** Works like a label of the alert: with `service`, each missing service gets its own alert. */
   per?:
@@ -32,20 +32,25 @@ export interface ProblemRule {
     | 'name';
   /** A firing alert is sent again when this fact gets a new value, as when a second member goes down. */
   extent?: 'members' | 'after' | 'since';
-  /** The groups that cause it, and inhibit its alert. One that begins with a slash is of the whole daemon or fleet. */
+  /**
+   * The groups that can cause this problem, and whose alerts inhibit its alert. A leading slash marks a group of the whole daemon or fleet.
+   */
   causes?: readonly string[];
-  /** It is the same in every cluster, so it is one alert of the daemon or fleet. */
+  /** Set if the problem is the same for every cluster, so that the daemon or fleet sends only one alert. */
   isFleetWide?: true;
 }
 
-/** `outage`: etcd does not serve. `store`: the cluster's own store fails. `access`: etcd or NATS refuses. `rival`: another writer. */
+/**
+ * The class of a failure: etcd is down (`outage`), the primary store fails (`store`), etcd or NATS refuses a request (`access`), or another
+ * daemon writes to the repository (`rival`).
+ */
 type FailureClass = 'outage' | 'store' | 'access' | 'rival' | 'other';
-/** `on` has what differs when the problem carries a failure of some class. */
+/** A rule with overrides: `on` holds the values that apply when the problem has a failure of a given class. */
 type Row = ProblemRule & { on?: Partial<Record<FailureClass, Partial<ProblemRule>>> };
 
 /** This delay outlasts an election or the restart of a single member, and leaves 30 seconds for detection and delivery. */
 const ELECTION = 25_000;
-/** The event that reports such a problem has more fields, so it gets the time to arrive first. */
+/** This delay lets the event that reports the same problem arrive first, because the event has more details. */
 const AFTER_EVENT = 20_000;
 /** The reboot of a host may take this long. */
 const REBOOT = 150_000;
@@ -72,19 +77,19 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'near-default-quota': { obscures: ['etcd'], delayMs: MINUTE },
   'member-removed': { delayMs: MINUTE },
   'member-behind': { delayMs: REBOOT },
-  // A recovery that runs as planned is over by then.
+  // A normal recovery finishes within this delay.
   'recovery-unfinished': { delayMs: 10 * MINUTE },
 
-  // Until a user accepts such a loss, a restore refuses to take the end of the chain for the cluster's state.
+  // Until a user accepts the data loss, a restore refuses to treat the newest backup as the cluster's state.
   'keys-lost': { obscures: ['history'], delayMs: AFTER_EVENT },
   'cluster-replaced': { obscures: ['history'], delayMs: AFTER_EVENT },
   deletion: { per: 'id', delayMs: AFTER_EVENT },
   'more-deletions': { delayMs: MINUTE },
 
   'no-daemon': { delayMs: 45_000 },
-  // After an outage of all hosts, the records have expired, and the hosts boot in any order.
+  // After an outage of all hosts, the standbys' records have expired, and the hosts may boot in any order.
   'standby-down': { per: 'host', delayMs: 2 * REBOOT, causes: ['member-down'] },
-  // Files are copied to one machine after another.
+  // The delay leaves time to copy new certificates or keys to one machine after another.
   'machine-unable': { per: 'host', delayMs: MINUTE },
   'repository-disputed': { obscures: ['history'], delayMs: ELECTION },
   'nats-empty': { delayMs: MINUTE },
@@ -104,7 +109,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
     group: 'storing',
     causes: [...UNCAPTURED, NO_UPLOADER, NO_WATCHER],
   },
-  // The failure of a task outlasts the outage that caused it, until the task has run again.
+  // A task stays failed after the outage that caused the failure has ended, until the task runs again.
   'backup-fails': {
     explains: 'chain',
     obscures: ['history'],
@@ -121,7 +126,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'mirror-differs': { per: 'mirror', delayMs: MINUTE },
   'first-backup': { breaks: 'chain', delayMs: 4 * MINUTE, causes: [...UNCAPTURED, 'storing', NO_UPLOADER] },
 
-  // The result of a reading is kept for a minute, so this delay needs two failed readings in a row.
+  // The result of a repository scan is cached for a minute, so the alert fires only after two failed scans in a row.
   'store-unreadable': { obscures: ['chain', 'history', 'keys', 'records'], delayMs: 90_000, group: 'storing' },
   'no-backup': { breaks: 'chain', delayMs: MINUTE },
   damaged: { explains: 'chain', delayMs: MINUTE },
@@ -133,9 +138,9 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'proof-failed': { explains: 'chain', delayMs: AFTER_EVENT },
   'not-proven': { delayMs: MINUTE },
   gap: { extent: 'after', delayMs: MINUTE },
-  // NTP gets this long to correct a clock after a boot or a step.
+  // The delay gives NTP time to correct a clock after a boot or a clock jump.
   'clocks-differ': { delayMs: 10 * MINUTE },
-  // After NTP has corrected a fast clock, these dates pass by themselves. S3 accepts no error above 15 minutes.
+  // After NTP has corrected a fast clock, the future dates soon become past dates. S3 accepts a clock error of at most 15 minutes.
   'future-dates': { delayMs: 15 * MINUTE },
   'check-warns': { delayMs: MINUTE },
 
@@ -148,7 +153,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'record-missing': { breaks: 'records', delayMs: MINUTE, causes: ['storing'] },
   'alerts-undelivered': { per: 'channel', breaks: 'alerts', delayMs: 0, isFleetWide: true },
   'settings-weakened': { per: 'what', delayMs: 0 },
-  // Hosts are edited and restarted one after another.
+  // The delay leaves time to edit and restart the hosts one after another.
   'standby-differs': { per: 'host', delayMs: 30 * MINUTE },
   'restart-needed': { delayMs: 30 * MINUTE },
   'recipients-differ': { per: 'host', delayMs: MINUTE },
@@ -157,7 +162,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'nats-set-aside': { per: 'host', delayMs: 0 },
   'disk-full': { group: 'disk', per: 'host', delayMs: 10_000 },
   'disk-low': { group: 'disk', per: 'host', delayMs: MINUTE },
-  // A running defragmentation takes that room for a while.
+  // A running defragmentation uses the disk space only temporarily.
   'etcd-disk-low': { per: 'host', delayMs: 3 * MINUTE },
 
   'store-is-local': { delayMs: MINUTE },
@@ -168,7 +173,10 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'nothing-proven': { delayMs: MINUTE },
 };
 
-/** A failure says more about the cause than the kind does. A refused login, or a NATS that takes no writes, stops the capture and every task. */
+/**
+ * The groups that can cause each class of failure. They override the rule's `causes`, because the error is more specific than the kind of
+ * problem. For example, a refused login or a NATS server that rejects writes stops both the capture and every task.
+ */
 const CAUSES_OF_FAILURES: Readonly<Record<FailureClass, readonly string[]>> = {
   outage: OUTAGE_IDS,
   access: ['not-captured'],

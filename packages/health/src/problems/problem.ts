@@ -9,7 +9,7 @@ import { REPOSITORY_PROBLEMS } from './repository-problems.ts';
 import { SERVICE_PROBLEMS } from './service-problems.ts';
 import { UPKEEP_PROBLEMS } from './upkeep-problems.ts';
 
-/** Among problems of one severity, the earlier kind is the more urgent one. */
+/** All kinds of problems. Among problems of the same severity, a kind that is listed earlier is more urgent. */
 const KINDS = {
   // A full disk comes first, because it may be why etcd is down.
   'disk-full': DISK_PROBLEMS['disk-full'],
@@ -30,7 +30,7 @@ const KINDS = {
 export type ProblemId = keyof typeof KINDS;
 export const PROBLEM_IDS = Object.keys(KINDS) as ProblemId[];
 
-/** Something that needs a person. `since` is when it began or was first seen, and is absent when that is unknown. */
+/** A problem that needs an operator's attention. `since` is when it began or was first seen, and is absent when that is unknown. */
 export type HealthProblem = {
   [Id in ProblemId]: {
     id: Id;

@@ -2,21 +2,21 @@ import type { Surface } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
-/** A recovery over SSH that runs, or was interrupted. */
+/** A recovery over SSH that is still running or was interrupted. */
 export interface RecoveryFacts {
   /** The subcommand of `recover`, such as `cluster`. */
   action: string;
   /** The flags that chose the state to restore, such as `--time 10m`. */
   targetFlags: string[];
-  /** The flags that lead to the hosts. */
+  /** The flags for connecting to the hosts. */
   hostFlags: string[];
   step: string;
-  /** Names what the recovery keeps stopped. `starting` means that etcd was started but has not answered yet. */
+  /** What is currently stopped by the recovery. `starting` means that etcd was started but has not responded yet. */
   stopped: 'etcd' | 'kubernetes' | 'starting' | 'nothing';
 }
 
 const STOPPED: Readonly<Record<RecoveryFacts['stopped'], LocalizedText>> = {
-  etcd: { en: 'keeps etcd stopped, also after a reboot', zh: 'etcd 保持停止，重启主机后也是如此' },
+  etcd: { en: 'keeps etcd stopped, even after a reboot', zh: 'etcd 保持停止，重启主机后也是如此' },
   kubernetes: {
     en: 'keeps the control plane of Kubernetes stopped, but not etcd',
     zh: 'Kubernetes 控制平面保持停止，etcd 未被停止',
@@ -32,14 +32,14 @@ export function describeRecovery(facts: RecoveryFacts): ProblemTexts {
   const back = (say: Surface): LocalizedText =>
     action === 'undo'
       ? { en: '', zh: '' }
-      : { en: `${undo(say)} returns to the old data. `, zh: `${undo(say)} 可回到旧数据。` };
+      : { en: `${undo(say)} rolls back to the old data. `, zh: `${undo(say)} 可回到旧数据。` };
   return {
     message: {
       en: `recover ${action} has not finished its step ${step}, and ${STOPPED[stopped].en}.`,
       zh: `recover ${action} 尚未完成步骤 ${step}，${STOPPED[stopped].zh}。`,
     },
     advice: (say) => ({
-      en: `If that command still runs, wait for it. ${back(say).en}To continue after an interruption:`,
+      en: `If that command is still running, wait for it. ${back(say).en}To continue after an interruption:`,
       zh: `若该命令仍在运行，请等待。${back(say).zh}若要在中断后继续：`,
     }),
     command: ['recover', action, ...targetFlags, ...hostFlags, '--resume'],

@@ -9,7 +9,7 @@ const BROKEN_PAGE = 'restore.md#the-newest-state-cannot-be-restored';
 const CHECK_PAGE = 'monitoring.md#check-everything-check';
 const PROVE = ['verify', '--prove', '--newest', '--record'];
 
-/** A probe of `check` that did not pass. Only `check` runs probes, in the process that shows them, so the facts hold finished texts. */
+/** A probe of `check` that did not pass. These facts never leave the process that ran the probe, so they can hold finished texts. */
 interface Probe {
   /** The id of the finding. */
   check: string;
@@ -30,7 +30,7 @@ function probeKind(severity: 'critical' | 'warning') {
   });
 }
 
-/** The problems of what is stored. */
+/** The problems of the stored backups. */
 export const REPOSITORY_PROBLEMS = {
   'store-unreadable': problemKind<{ failure: Failure }>({
     severity: 'critical',
@@ -55,7 +55,7 @@ export const REPOSITORY_PROBLEMS = {
         zh: '存储中没有该集群的全量备份，因此无法恢复。',
       },
       advice: {
-        en: 'Check --bucket and --cluster-name, and that the disk of the store is mounted. If the backups are lost or never began, run `etcd-ops snapshot --once` on the host that backs up. See what is there:',
+        en: 'Check --bucket and --cluster-name, and that the disk of the store is mounted. If the backups are lost or were never started, run `etcd-ops snapshot --once` on the backup host. To list what the store contains:',
         zh: '请检查 --bucket 和 --cluster-name，并确认存储的磁盘已挂载。若备份已丢失或从未开始，请在执行备份的主机上运行 `etcd-ops snapshot --once`。查看其中的内容：',
       },
       command: ['list'],
@@ -67,12 +67,12 @@ export const REPOSITORY_PROBLEMS = {
     page: BROKEN_PAGE,
     describe: ({ count, key, reason, isUnavailable }) => ({
       message: {
-        en: `${formatNumberOf(count, 'object')} of the backups ${count === 1 ? 'is' : 'are'} ${isUnavailable ? 'unreadable' : 'damaged'}, among them ${key}: ${reason}.`,
-        zh: `备份中有 ${formatCount(count)} 个对象${isUnavailable ? '无法读取' : '已损坏'}，其中有 ${key}（${reason}）。`,
+        en: `${formatNumberOf(count, 'backup file')} ${count === 1 ? 'is' : 'are'} ${isUnavailable ? 'unreadable' : 'damaged'}, including ${key}: ${reason}.`,
+        zh: `${formatCount(count)} 个备份文件${isUnavailable ? '无法读取' : '已损坏'}，其中有 ${key}（${reason}）。`,
       },
       advice: {
-        en: 'List all of them, and what can be restored without them:',
-        zh: '列出全部损坏的对象，以及不用它们还能恢复什么：',
+        en: 'List all affected files, and what can be restored without them:',
+        zh: '列出全部受影响的文件，以及不用它们还能恢复什么：',
       },
       command: [isUnavailable ? 'list' : 'verify'],
     }),
@@ -83,11 +83,11 @@ export const REPOSITORY_PROBLEMS = {
     page: BROKEN_PAGE,
     describe: ({ revision, later }) => ({
       message: {
-        en: `The backups end at revision ${formatCount(revision)}, but more was captured: ${later}.`,
-        zh: `备份止于 revision ${formatCount(revision)}，但捕获过更多数据（${later}）。`,
+        en: `The backups can be restored only up to revision ${formatCount(revision)}, although later changes were captured: ${later}.`,
+        zh: `备份只能恢复到 revision ${formatCount(revision)}，但捕获过之后的变更（${later}）。`,
       },
       advice: (say) => ({
-        en: `Bring the missing objects back, or take a full snapshot (${say.command('snapshot', '--once', '--like-daemon')}) while the cluster still runs. See what is missing:`,
+        en: `Copy the missing files back into the store, or take a full snapshot (${say.command('snapshot', '--once', '--like-daemon')}) while the cluster is still running. To see what is missing:`,
         zh: `请找回缺失的对象，或趁集群仍在运行时做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}）。查看缺失的内容：`,
       }),
       command: ['list'],
@@ -99,11 +99,11 @@ export const REPOSITORY_PROBLEMS = {
     page: 'restore.md#two-clusters-one-repository',
     describe: ({ stored, live }) => ({
       message: {
-        en: `The newest full snapshot is of the cluster ${stored}, but ${live} answers at the endpoints.`,
+        en: `The newest full snapshot belongs to the cluster ${stored}, but the endpoints lead to the cluster ${live}.`,
         zh: `最新的全量备份属于集群 ${stored}，而 endpoint 上的是 ${live}。`,
       },
       advice: {
-        en: 'This is expected after a restore, until the next full snapshot is stored. A daemon that reports REPOSITORY_IN_USE stores no snapshot, so follow the advice of that error first. If etcd was not restored, check --endpoints and --cluster-name, and give each cluster a repository of its own. See whose backups these are:',
+        en: 'This is expected after a restore, until the next full snapshot is uploaded. A daemon that reports REPOSITORY_IN_USE uploads no snapshots, so follow the advice of that error first. If etcd was not restored, check --endpoints and --cluster-name, and give each cluster its own repository. To see which cluster the backups belong to:',
         zh: '恢复之后、下一次全量备份存入之前，出现此情况属于正常。报告 REPOSITORY_IN_USE 的守护进程不会存入备份，请先按该错误的建议处理。若 etcd 未曾恢复，请检查 --endpoints 和 --cluster-name；每个集群应使用自己的仓库。查看这些备份的来源：',
       },
       command: ['info'],
@@ -119,8 +119,8 @@ export const REPOSITORY_PROBLEMS = {
         zh: '给出的私钥无法解密最新的备份。',
       },
       advice: {
-        en: 'Find the identity of a recipient before you need it, because without one these backups are lost. See the recipients:',
-        zh: '请在需要之前找到某个接收者的私钥；没有私钥，这些备份将无法使用。查看接收者：',
+        en: 'Find a matching private key now, because these backups cannot be restored without one. To list the public keys (recipients) that they are encrypted to:',
+        zh: '请立即找到匹配的私钥；没有私钥，这些备份将无法恢复。查看加密所用的公钥（接收者）：',
       },
       command: ['info'],
     }),
@@ -131,17 +131,23 @@ export const REPOSITORY_PROBLEMS = {
     page: 'monitoring.md#backups-stand-still',
     describe: ({ limitMs }) => ({
       message: {
-        en: `The newest full snapshot is older than ${formatSpan(limitMs, 'en')}, or of an unknown age.`,
+        en: `The newest full snapshot is older than ${formatSpan(limitMs, 'en')}, or its age is unknown.`,
         zh: `最新的全量备份已超过 ${formatSpan(limitMs, 'zh')}，或时间未知。`,
       },
-      advice: { en: 'See whether the daemon runs, and what fails:', zh: '查看守护进程是否在运行以及哪里出错：' },
+      advice: {
+        en: 'Check whether the daemon is running, and which errors it reports:',
+        zh: '查看守护进程是否在运行以及哪里出错：',
+      },
       command: ['status'],
     }),
   }),
 
   'check-fails': probeKind('critical'),
 
-  /** With `damage`, a reader has found damaged objects. That keeps this id, on which alerts and the exit code of `check` depend. */
+  /**
+   * `damage` is set if the cause is damaged backup files. That case uses this id too, because alerts and the exit code of `check` depend on
+   * it.
+   */
   'proof-failed': problemKind<{ reason?: LocalizedText | undefined; damage?: FoundDamage | undefined }>({
     severity: 'warning',
     state: 'proof-failed',
@@ -151,12 +157,12 @@ export const REPOSITORY_PROBLEMS = {
         ? describeDamage(damage)
         : {
             message: {
-              en: `A test restore gave no working copy of the cluster${reason === undefined ? '' : `: ${reason.en.replace(/\.$/, '')}`}.`,
-              zh: `恢复验证未得到可用的集群副本${reason === undefined ? '' : `（${reason.zh}）`}。`,
+              en: `A test restore did not produce a working copy of the cluster${reason === undefined ? '' : `: ${reason.en.replace(/\.$/, '')}`}.`,
+              zh: `恢复测试未得到可用的集群副本${reason === undefined ? '' : `（${reason.zh}）`}。`,
             },
             advice: (say) => ({
-              en: `Take a full snapshot while the cluster runs (${say.command('snapshot', '--once', '--like-daemon')}), and prove it:`,
-              zh: `请趁集群仍在运行时做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}），然后验证：`,
+              en: `Take a full snapshot while the cluster is still running (${say.command('snapshot', '--once', '--like-daemon')}). Then run a test restore:`,
+              zh: `请趁集群仍在运行时做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}），然后执行恢复测试：`,
             }),
             command: PROVE,
           },
@@ -168,15 +174,17 @@ export const REPOSITORY_PROBLEMS = {
     page: 'proofs.md#test-the-backups-by-hand',
     describe: ({ limitMs }) => ({
       message: {
-        en: `No test restore is known to have proven the backups within the last ${formatSpan(limitMs, 'en')}.`,
-        zh: `最近 ${formatSpan(limitMs, 'zh')}内没有已知通过恢复验证的备份。`,
+        en: `No successful test restore is on record for the last ${formatSpan(limitMs, 'en')}.`,
+        zh: `最近 ${formatSpan(limitMs, 'zh')}内没有恢复测试成功的记录。`,
       },
-      advice: { en: 'Prove the newest backups now:', zh: '请立即验证最新的备份：' },
+      advice: { en: 'Run a test restore of the newest backups now:', zh: '请立即对最新的备份执行恢复测试：' },
       command: PROVE,
     }),
   }),
 
-  /** `after` and `before` are the revisions around the newest gap. `timeline` is absent for the current one. */
+  /**
+   * `after` and `before` are the revisions on either side of the newest gap. `timeline` is absent if the gap is in the current timeline.
+   */
   gap: problemKind<{ count: number; timeline?: number; after: number; before?: number | undefined }>({
     severity: 'warning',
     page: 'retention.md#lost-backups',
@@ -188,7 +196,7 @@ export const REPOSITORY_PROBLEMS = {
           zh: `备份中有 ${formatCount(count)} 个缺口：${timeline === undefined ? '' : `时间线 ${timeline} 中 `}${to === undefined ? `${from} 之后` : `${from} 与 ${to} 之间`}的 revision 无法恢复。`,
         },
         advice: (say) => ({
-          en: `They were deleted or never captured. The warning ends when they are copied back or expire, or with ${say.command('gc', 'apply', '--accept-losses')}; a lost pin needs \`etcd-ops unpin\`. See the ranges:`,
+          en: `Those revisions were deleted or never captured. This warning clears when the files are copied back or expire, or when you run ${say.command('gc', 'apply', '--accept-losses')}. If a pinned state was lost, remove its pin with \`etcd-ops unpin\`. To list the restorable ranges:`,
           zh: `它们已被删除或从未被捕获。从副本复制回来、超出保留期或执行 ${say.command('gc', 'apply', '--accept-losses')} 后，此警告结束；丢失的固定点需用 \`etcd-ops unpin\` 解除。查看可恢复的范围：`,
         }),
         command: ['list'],
@@ -203,11 +211,11 @@ export const REPOSITORY_PROBLEMS = {
       const seconds = formatCount(Math.abs(aheadSeconds));
       return {
         message: {
-          en: `The clock of ${host} is ${seconds} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} that of the store.`,
+          en: `The clock of ${host} is ${seconds} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} the clock of the store.`,
           zh: `${host} 的时钟比存储${aheadSeconds > 0 ? '快' : '慢'} ${seconds} 秒。`,
         },
         advice: {
-          en: 'Either may be wrong, so synchronise both (NTP). Choose a state of this period by its revision, not by its time.',
+          en: 'Either clock may be wrong, so synchronise both (NTP). To restore a state from this period, select it by revision instead of by time.',
           zh: '两者都可能不准，请同步两边的时钟（NTP）。这段时间内的状态请按 revision 选择，不要按时间。',
         },
         lead: { en: 'Compare the clocks on that host:', zh: '在该主机上比较时钟：' },
@@ -221,11 +229,11 @@ export const REPOSITORY_PROBLEMS = {
     page: CHECK_PAGE,
     describe: ({ count, key }) => ({
       message: {
-        en: `${formatNumberOf(count, 'backup')} ${count === 1 ? 'is' : 'are'} dated in the future, among them ${key}.`,
+        en: `${formatNumberOf(count, 'backup')} ${count === 1 ? 'is' : 'are'} dated in the future, including ${key}.`,
         zh: `${formatCount(count)} 个备份的日期在未来，其中有 ${key}。`,
       },
       advice: {
-        en: 'Correct the clock of this host or of the one that backs up (NTP), and restore these backups by --revision, not by --time. See their dates:',
+        en: 'Correct the clock of this host or of the backup host (NTP), and restore these backups with --revision instead of --time. To list their dates:',
         zh: '请校正本机或执行备份的主机的时钟（NTP）。恢复这些备份时请用 --revision，不要用 --time。查看其日期：',
       },
       command: ['list'],

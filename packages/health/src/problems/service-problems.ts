@@ -7,29 +7,29 @@ import { describeCause, problemKind, type ProblemTexts } from './problem-kind.ts
 const STILL_PAGE = 'monitoring.md#backups-stand-still';
 const CAPTURE_PAGE = 'monitoring.md#capture-falls-behind';
 
-/** What stops when a service does not run. */
+/** The consequence of each service being down. */
 const WORK_OF: Readonly<Record<string, LocalizedText>> = {
-  scheduler: { en: 'no schedule is followed', zh: '不执行任何计划' },
+  scheduler: { en: 'no scheduled task is started', zh: '不执行任何计划任务' },
   watcher: { en: 'no change is captured', zh: '不捕获任何变更' },
-  uploader: { en: 'no full snapshot and no delta is stored', zh: '不保存全量备份与增量备份' },
+  uploader: { en: 'no full snapshots or deltas are uploaded', zh: '不上传全量备份与增量备份' },
   'garbage-collector': {
-    en: 'old backups stay, and destinations get no copies',
+    en: 'old backups are not deleted, and no copies are made to other stores',
     zh: '旧备份不会清理，也不会复制到其他存储',
   },
-  restorer: { en: 'nothing is restored, proven or merged', zh: '不执行恢复、验证与合并' },
+  restorer: { en: 'restores, test restores and merges of deltas do not run', zh: '不执行恢复、恢复测试与增量备份合并' },
   maintainer: { en: 'nothing is defragmented, and no hashes are collected', zh: '不做碎片整理，也不收集成员的哈希' },
 };
 
-/** The tasks by their kind, as the subject of a sentence. */
+/** The name of each kind of task, worded as the subject of a sentence. */
 const TASKS: Readonly<Record<string, LocalizedText>> = {
   full: { en: 'The full snapshot', zh: '全量备份' },
-  delta: { en: 'Storing a delta', zh: '增量备份' },
+  delta: { en: 'Uploading a delta', zh: '增量备份' },
   gc: { en: 'Removing old backups', zh: '清理旧备份' },
   defrag: { en: 'The defragmentation', zh: '碎片整理' },
-  verify: { en: 'The test restore', zh: '恢复验证' },
+  verify: { en: 'The test restore', zh: '恢复测试' },
   merge: { en: 'Merging deltas', zh: '合并增量备份' },
   witness: { en: 'Collecting the hashes of the members', zh: '收集成员哈希' },
-  copy: { en: 'The copy to a destination', zh: '复制到其他存储' },
+  copy: { en: 'The copy to a secondary store', zh: '复制到其他存储' },
   restore: { en: 'The restore', zh: '恢复' },
   'host files': { en: 'Backing up the host files', zh: '备份主机文件' },
 };
@@ -39,17 +39,14 @@ export type FailedTask = Failure & Pick<StandingFailure, 'of'> & Partial<Pick<St
 const CHECK = { en: 'To test etcd and the store:', zh: '检查 etcd 与存储：' };
 const DETAILS = { en: 'See the last tasks and failures:', zh: '查看最近的任务与错误：' };
 const QUEUED = {
-  en: `They wait in NATS. The store may be slow or the uploaders too few, which the logs of the uploader and the scheduler show. ${DETAILS.en}`,
-  zh: `它们正在 NATS 中等待。可能是存储缓慢或 uploader 不足，详见 uploader 与 scheduler 的日志。${DETAILS.zh}`,
+  en: `The changes are queued in NATS. The store may be slow, or there may be too few uploaders; check the logs of the uploader and the scheduler. ${DETAILS.en}`,
+  zh: `这些变更正在 NATS 中排队。可能是存储缓慢或 uploader 不足，详见 uploader 与 scheduler 的日志。${DETAILS.zh}`,
 };
 
-/**
- * Prepends advice about a full NATS disk to a problem without a known cause. The services cannot report that cause while NATS refuses
- * writes.
- */
+/** The advice for a problem without a known cause. It mentions a full NATS disk, which the services cannot report while NATS refuses writes. */
 const NATS_DISK_ADVICE = {
-  en: "If the disk of a fleet's NATS was full, make room and restart nats-server.",
-  zh: '若多集群服务的 NATS 磁盘曾写满，请释放空间并重启 nats-server。',
+  en: 'In a fleet, if the disk of the NATS server was full, free up disk space and restart nats-server.',
+  zh: '若多集群部署的 NATS 磁盘曾写满，请释放空间并重启 nats-server。',
 };
 
 function withNatsDiskAdvice({ en, zh }: LocalizedText): LocalizedText {
@@ -57,7 +54,7 @@ function withNatsDiskAdvice({ en, zh }: LocalizedText): LocalizedText {
 }
 
 const SERVICES_SILENT = {
-  en: 'The services do not answer, so new changes may not be backed up',
+  en: 'The backup services do not respond, so new changes may not be backed up',
   zh: '服务没有响应，新的变更可能没有备份',
 };
 const REMOVED: ProblemTexts = {
@@ -66,19 +63,19 @@ const REMOVED: ProblemTexts = {
     zh: '该集群已从本机的守护进程中移除，新的变更不会被备份。',
   },
   advice: {
-    en: 'To continue the backups, restart the daemon with this cluster in its settings, and ask again:',
+    en: 'To continue the backups, restart the daemon with this cluster in its settings. Then check the status:',
     zh: '要继续备份，请确认设置中有该集群并重启守护进程，然后再次查询：',
   },
   command: ['status'],
 };
 const STANDING_BY: ProblemTexts = {
   message: {
-    en: 'The daemon of this host stands by, and no other has renewed its record, so new changes may not be backed up.',
-    zh: '本机的守护进程处于待命状态，且没有其他守护进程续期其记录，新的变更可能没有备份。',
+    en: 'The daemon on this host is a standby, and no active daemon has renewed its lease, so new changes may not be backed up.',
+    zh: '本机的守护进程是备用守护进程，且没有活动守护进程续期租约，新的变更可能没有备份。',
   },
   advice: {
-    en: 'It takes over by itself, but only while the store takes writes and etcd answers.',
-    zh: '它会自行接管，前提是存储可以写入且 etcd 有响应。',
+    en: 'The standby becomes active automatically, but only if the store accepts writes and etcd responds.',
+    zh: '备用守护进程会自动成为活动守护进程，前提是存储可以写入且 etcd 有响应。',
   },
   lead: CHECK,
   command: ['check'],
@@ -86,31 +83,31 @@ const STANDING_BY: ProblemTexts = {
 const FLEET_SILENT: ProblemTexts = {
   message: { en: `${SERVICES_SILENT.en}.`, zh: `${SERVICES_SILENT.zh}。` },
   advice: withNatsDiskAdvice({
-    en: 'Otherwise make sure that NATS and a restorer run.',
+    en: 'Otherwise, make sure that NATS and a restorer are running.',
     zh: '否则请确认 NATS 与 restorer 正在运行。',
   }),
   lead: CHECK,
   command: ['check'],
 };
-/** The states in which the start of a daemon would not help. */
+/** The texts for the states in which starting a daemon would not help. */
 const SILENCES = { removed: REMOVED, 'standing-by': STANDING_BY, 'fleet-silent': FLEET_SILENT };
 const STARTS_ITSELF: Omit<ProblemTexts, 'message'> = {
   advice: {
-    en: 'The daemon starts its services itself, so it may be starting or stopping. If this stays, read its log and restart it. Ask again:',
+    en: 'The daemon runs this service internally, so the daemon may be starting or stopping. If the problem persists, read its log and restart it. Then check the status:',
     zh: '守护进程会自行启动各项服务，因此它可能正在启动或停止。若问题持续，请查看其日志并重启它。再次查询：',
   },
   command: ['status'],
 };
 const NO_DAEMON: ProblemTexts = {
   message: {
-    en: 'No daemon answers here, so new changes may not be backed up.',
-    zh: '此处没有守护进程响应，新的变更可能没有备份。',
+    en: 'No daemon responds on this host, so new changes may not be backed up.',
+    zh: '本机没有守护进程响应，新的变更可能没有备份。',
   },
   advice: (say) => ({
-    en: `Start \`etcd-ops snapshot\` or its service again, on the host that backs up. If the cluster is lost, ${say.command('restore')} needs only the backups.`,
+    en: `Start \`etcd-ops snapshot\` or its service again on the backup host. If the cluster is lost, ${say.command('restore')} needs only the backups.`,
     zh: `请在执行备份的主机上重新启动 \`etcd-ops snapshot\` 或其服务。若集群已丢失，${say.command('restore')} 只需要备份即可恢复。`,
   }),
-  lead: { en: 'To compare them with etcd:', zh: '将备份与 etcd 比较：' },
+  lead: { en: 'To compare the backups with etcd:', zh: '将备份与 etcd 比较：' },
   command: ['check'],
 };
 
@@ -143,24 +140,27 @@ export const SERVICE_PROBLEMS = {
     },
   }),
 
-  /** `isRecorded`: the repository shows it, and not only the host itself. */
+  /** `isRecorded` means that the standby is registered in the repository, and not only known on its own host. */
   'standby-down': problemKind<{ host: string; isRecorded?: boolean }>({
     severity: 'warning',
     page: 'kubernetes.md#back-up-this-kubeadm-cluster',
     describe: ({ host, isRecorded = false }) => ({
       message: {
-        en: `The daemon of the host ${host} does not run, so it cannot take over the backups.`,
-        zh: `主机 ${host} 的守护进程没有运行，因此无法接管备份。`,
+        en: `The standby daemon on ${host} is not running, so the backups cannot fail over to it.`,
+        zh: `主机 ${host} 的备用守护进程没有运行，因此备份无法故障转移到该主机。`,
       },
       advice: {
-        en: `Start \`etcd-ops snapshot\` or its service there${isRecorded ? '. If that daemon is gone for good, retire it' : ', and ask again'}:`,
+        en: `Start \`etcd-ops snapshot\` or its service on that host${isRecorded ? '. If that daemon was removed permanently, retire it' : '. Then check the status'}:`,
         zh: `请在该主机上启动 \`etcd-ops snapshot\` 或其服务${isRecorded ? '。若该守护进程已永久停用，请注销它' : '，然后再次查询'}：`,
       },
       command: isRecorded ? ['snapshot', `--retire-standby=${host}`] : ['status'],
     }),
   }),
 
-  /** The reason is not called `failure`, because the work succeeds elsewhere, and must not count as a fault of etcd or the store. */
+  /**
+   * The error is called `reason` instead of `failure`, because the work succeeds on another machine and must not count as a fault of etcd
+   * or the store.
+   */
   'machine-unable': problemKind<{ host: string; services: string[]; reason?: Failure }>({
     severity: 'warning',
     page: 'compose-fleet.md#a-second-machine',
@@ -168,11 +168,11 @@ export const SERVICE_PROBLEMS = {
       const cause = reason && describeCause(reason).cause;
       return {
         message: {
-          en: `The machine ${host} cannot stand in (${services.join(', ')}), so another does its work.${cause ? ` ${cause.en}.` : ''}`,
-          zh: `机器 ${host} 无法接替工作（${services.join('、')}），其工作由另一台机器完成。${cause ? `${cause.zh}。` : ''}`,
+          en: `The machine ${host} cannot run its tasks (${services.join(', ')}), so another machine runs them.${cause ? ` ${cause.en}.` : ''}`,
+          zh: `机器 ${host} 无法执行其任务（${services.join('、')}），这些任务由另一台机器完成。${cause ? `${cause.zh}。` : ''}`,
         },
         advice: {
-          en: `Copy the current certificates, passwords and keys to ${host}, which then takes work again by itself. Ask again after a minute:`,
+          en: `Copy the current certificates, passwords and keys to ${host}, which then resumes its tasks automatically. Check the status again after a minute:`,
           zh: `请把当前的证书、密码和密钥复制到 ${host}，之后它会自行恢复工作。一分钟后再次查询：`,
         },
         command: ['status'],
@@ -187,39 +187,41 @@ export const SERVICE_PROBLEMS = {
       isSettled
         ? {
             message: {
-              en: `The displaced host ${host} was chosen, but the newest backups are still those of ${rival}.`,
-              zh: `已选定被取代的主机 ${host}，但最新的备份仍来自 ${rival}。`,
+              en: `The host ${host} was chosen to continue the backups, but the newest backups are still from ${rival}.`,
+              zh: `已选定由主机 ${host} 继续备份，但最新的备份仍来自 ${rival}。`,
             },
             advice: {
-              en: 'Its daemon takes over within about three minutes. If not, start it, stop that of the copy, and ask again:',
-              zh: '其守护进程约三分钟内接管。若未接管，请启动它，停止副本上的守护进程，然后再次查询：',
+              en: `The daemon on ${host} should become active within about three minutes. If it does not, start it, and stop the daemon on ${rival}. Then check the status:`,
+              zh: `${host} 上的守护进程应在约三分钟内成为活动守护进程。若没有，请启动它，并停止 ${rival} 上的守护进程，然后再次查询：`,
             },
             command: ['status'],
           }
         : {
             message: {
-              en: `The host ${rival} has displaced ${host} and backs up another etcd, so a restore asks which is meant.`,
-              zh: `主机 ${rival} 取代了 ${host}，且备份的是另一个 etcd，因此恢复时会要求选择。`,
+              en: `The host ${rival} has replaced ${host} as the backup host, but its etcd has a diverged history, so a restore requires you to choose one of the two.`,
+              zh: `主机 ${rival} 取代 ${host} 成为备份主机，但其 etcd 的历史已分叉，因此恢复时需要在两者中选择。`,
             },
             advice: (say) => ({
-              en: `If the new writer ${rival} has the real cluster, run ${say.command('unpin', disputePin('host', timeline))}. If the displaced ${host} has it:`,
-              zh: `若新的写入者 ${rival} 才是真正的集群，请运行 ${say.command('unpin', disputePin('host', timeline))}。若是被取代的 ${host}：`,
+              en: `If the new host ${rival} has the real cluster, run ${say.command('unpin', disputePin('host', timeline))}. If the previous host ${host} has the real cluster, run:`,
+              zh: `若真正的集群在新主机 ${rival} 上，请运行 ${say.command('unpin', disputePin('host', timeline))}。若在原主机 ${host} 上，请运行：`,
             }),
             command: ['unpin', disputePin('rival', timeline)],
           },
   }),
 
-  /** `storeFlags` is empty when no restorer remembers the store. */
+  /** `storeFlags` is empty if no running restorer knows the address of the store. */
   'nats-empty': problemKind<{ storeFlags: string[] }>({
     severity: 'critical',
     page: 'fleet.md#nats-is-lost',
     describe: ({ storeFlags }) => {
       const store =
-        storeFlags.length === 0 ? { en: ', which --bucket names', zh: '（用 --bucket 指定）' } : { en: '', zh: '' };
+        storeFlags.length === 0
+          ? { en: ' (specify it with --bucket)', zh: '（用 --bucket 指定）' }
+          : { en: '', zh: '' };
       return {
         message: {
           en: 'NATS has no data of this fleet, so new changes are not backed up.',
-          zh: 'NATS 中没有这套服务的数据，因此新的变更没有备份。',
+          zh: 'NATS 中没有该多集群部署的数据，因此新的变更没有备份。',
         },
         // A server that starts on a full disk cannot load its streams, and looks empty.
         advice: withNatsDiskAdvice({
@@ -237,10 +239,10 @@ export const SERVICE_PROBLEMS = {
     describe: ({ service, isOfDaemon }) => {
       const { en, zh } = WORK_OF[service] ?? { en: 'its work is not done', zh: '其工作无人执行' };
       return {
-        message: { en: `No ${service} runs, so ${en}.`, zh: `没有运行中的 ${service}，因此${zh}。` },
+        message: { en: `No ${service} is running, so ${en}.`, zh: `没有运行中的 ${service}，因此${zh}。` },
         ...(isOfDaemon
           ? STARTS_ITSELF
-          : { advice: { en: 'Start one:', zh: '请启动一个：' }, command: ['service', service] }),
+          : { advice: { en: 'Start the service:', zh: '请启动该服务：' }, command: ['service', service] }),
       };
     },
   }),
@@ -250,12 +252,12 @@ export const SERVICE_PROBLEMS = {
     page: 'fleet.md#three-nats-nodes',
     describe: ({ node, isDown }) => ({
       message: {
-        en: `The NATS node ${node} ${isDown ? 'is down' : 'stays behind'}, so the loss of another may stop all backups.`,
+        en: `The NATS node ${node} ${isDown ? 'is down' : 'is lagging'}, so losing another node may stop all backups.`,
         zh: `NATS 节点 ${node} ${isDown ? '已宕机' : '持续落后'}，再损失一个节点就可能使所有备份停止。`,
       },
       advice: {
-        en: 'Read the log of its nats-server, and restart it. Stop no other node until this warning has ended:',
-        zh: '请查看该节点 nats-server 的日志并重启它。此警告消失之前，不要停止其他节点：',
+        en: 'Read the log of nats-server on that node, and restart it. Do not stop any other node until this warning clears. To check:',
+        zh: '请查看该节点 nats-server 的日志并重启它。此警告消失之前，不要停止其他节点。查看状态：',
       },
       command: ['status'],
     }),
@@ -266,11 +268,11 @@ export const SERVICE_PROBLEMS = {
     page: STILL_PAGE,
     describe: ({ services }) => ({
       message: {
-        en: `It is unknown whether these services run: ${services.join(', ')}.`,
+        en: `It is unknown whether these services are running: ${services.join(', ')}.`,
         zh: `无法确定以下服务是否在运行：${services.join('、')}。`,
       },
       advice: {
-        en: 'Check that all NATS nodes are up and that JetStream has a leader. If NATS has lost its data, run `etcd-ops apply`. Then ask again:',
+        en: 'Check that all NATS nodes are up and that JetStream has a leader. If NATS has lost its data, run `etcd-ops apply`. Then check the status:',
         zh: '请确认所有 NATS 节点都在运行且 JetStream 有 leader。若 NATS 的数据已丢失，请执行 `etcd-ops apply`。然后重新查询：',
       },
       command: ['status'],
@@ -285,11 +287,11 @@ export const SERVICE_PROBLEMS = {
       const left =
         destination === undefined
           ? { en: 'nothing', zh: '无法' }
-          : { en: `only the destination ${destination}`, zh: `只能从副本位置 ${destination} ` };
+          : { en: `only the copy in ${destination}`, zh: `只能从副本 ${destination} ` };
       const { remedy } = generalTexts('REPOSITORY_GONE');
       return {
         message: {
-          en: `The backups are gone from their folder, so ${left.en} can be restored and nothing new is stored.`,
+          en: `The backups have disappeared from their directory, so ${left.en} can be restored and no new backups are saved.`,
           zh: `备份已从其目录中消失，因此${left.zh}恢复，也不会保存新的备份。`,
         },
         advice: remedy,
@@ -306,9 +308,12 @@ export const SERVICE_PROBLEMS = {
     describe: ({ failure }) =>
       failure === undefined
         ? {
-            message: { en: 'No watcher captures the changes of this cluster.', zh: '没有 watcher 捕获该集群的变更。' },
+            message: {
+              en: 'No watcher is capturing the changes of this cluster.',
+              zh: '没有 watcher 捕获该集群的变更。',
+            },
             advice: withNatsDiskAdvice({
-              en: 'A watcher takes it within seconds, if one runs. See which services run:',
+              en: 'A running watcher picks up the cluster within seconds. To see which services are running:',
               zh: '只要有 watcher 在运行，几秒内就会接手。查看哪些服务在运行：',
             }),
             command: ['status'],
@@ -316,7 +321,7 @@ export const SERVICE_PROBLEMS = {
         : withCause({ en: 'Changes are not captured', zh: '变更未被捕获' }, failure),
   }),
 
-  /** `limitMs` is set when the user has given the limit, and `isQueued` when NATS is seen to take the changes. */
+  /** `limitMs` is set if the user specified the limit. `isQueued` is set if the changes are known to reach NATS. */
   'not-stored': problemKind<{ failure?: FailedTask; limitMs?: number; isQueued?: boolean }>({
     severity: 'critical',
     state: 'not-stored',
@@ -324,10 +329,10 @@ export const SERVICE_PROBLEMS = {
     describe: ({ failure, limitMs, isQueued = false }) => {
       const late =
         limitMs === undefined
-          ? { en: 'Changes have not reached the store for too long', zh: '变更已长时间未写入存储' }
+          ? { en: 'The upload of changes to the store is overdue', zh: '变更已长时间未上传到存储' }
           : {
-              en: `The newest stored change is older than ${formatSpan(limitMs, 'en')}, or of an unknown age`,
-              zh: `最新保存的变更已超过 ${formatSpan(limitMs, 'zh')}，或时间未知`,
+              en: `The newest uploaded change is older than ${formatSpan(limitMs, 'en')}, or its age is unknown`,
+              zh: `最新上传的变更已超过 ${formatSpan(limitMs, 'zh')}，或时间未知`,
             };
       if (failure !== undefined) return withCause(late, failure);
       return {
@@ -351,7 +356,7 @@ export const SERVICE_PROBLEMS = {
     page: CAPTURE_PAGE,
     describe: () => ({
       message: {
-        en: 'The watcher of this cluster does not report, so its present state is unknown.',
+        en: 'The watcher (the service that captures changes) has stopped reporting, so the current state of this cluster is unknown.',
         zh: '该集群的 watcher 没有报告，其当前状态未知。',
       },
       advice: NATS_DISK_ADVICE,
@@ -376,7 +381,7 @@ export const SERVICE_PROBLEMS = {
         zh: `镜像 ${mirror} 有 ${formatCount(keys)} 个 key 与源集群不一致。`,
       },
       advice: {
-        en: '`etcd-ops mirror status` names the keys, given the flags of that mirror. See its target and lag:',
+        en: 'To list the keys, run `etcd-ops mirror status` with the flags of that mirror. To see its target and lag:',
         zh: '带上该镜像的参数执行 `etcd-ops mirror status` 可列出这些 key。查看其目标与延迟：',
       },
       command: ['status', '--verbose'],
@@ -388,8 +393,11 @@ export const SERVICE_PROBLEMS = {
     state: 'first-backup',
     page: STILL_PAGE,
     describe: () => ({
-      message: { en: 'The first full snapshot is not stored yet.', zh: '首个全量备份尚未保存。' },
-      advice: { en: 'That takes seconds to minutes. Then ask again:', zh: '这需要几秒到几分钟，之后请重新查询：' },
+      message: { en: 'The first full snapshot has not been uploaded yet.', zh: '首个全量备份尚未上传。' },
+      advice: {
+        en: 'The upload takes seconds to minutes. Then check the status again:',
+        zh: '上传需要几秒到几分钟，之后请重新查询：',
+      },
       command: ['status'],
     }),
   }),

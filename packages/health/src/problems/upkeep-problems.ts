@@ -35,7 +35,7 @@ export const UPKEEP_PROBLEMS = {
           zh: `${zh}的有效期止于 ${formatTime(endsAt)}。`,
         },
         advice: {
-          en: 'Renew it, because new connections fail after that time.',
+          en: 'Renew the certificate, because new connections fail after that time.',
           zh: '此后将无法建立新的连接，请续期该证书。',
         },
         lead: { en: 'Then test the connections:', zh: '然后检查连接：' },
@@ -49,11 +49,11 @@ export const UPKEEP_PROBLEMS = {
     page: 'copies.md#off-site-copies',
     describe: ({ destination }) => ({
       message: {
-        en: `The copy to ${destination} is late, so the newest backups are not there.`,
+        en: `The copy to ${destination} is overdue, so that store does not have the newest backups.`,
         zh: `向 ${destination} 的复制已延误，最新的备份尚未到达。`,
       },
       advice: {
-        en: 'Check that this store answers and is fast enough, and that a garbage-collector runs. See the last copy:',
+        en: 'Check that the store is reachable and fast enough, and that the garbage-collector service, which makes the copies, is running. To see the last copy:',
         zh: '请确认该存储有响应且速度足够，并且有 garbage-collector 在运行。查看最近一次复制：',
       },
       command: ['status', '--verbose'],
@@ -65,34 +65,34 @@ export const UPKEEP_PROBLEMS = {
     page: 'mirror.md',
     describe: ({ mirror }) => ({
       message: {
-        en: `The mirror ${mirror} does not report, so its target may be behind.`,
+        en: `The mirror ${mirror} has stopped reporting, so its target cluster may be out of date.`,
         zh: `镜像 ${mirror} 没有报告，其目标集群可能已落后。`,
       },
       advice: {
-        en: 'Check that its process runs and reaches the target. If it was given up, `etcd-ops mirror promote --from-repository` with its flags ends this warning, and so does a week of silence. See its target:',
+        en: 'Check that the mirror process is running and can reach the target cluster. If the mirror is no longer used, run `etcd-ops mirror promote --from-repository` with its flags to clear this warning, which also clears after a week without reports. To see its target:',
         zh: '请确认其进程在运行且能访问目标集群。若已不再使用，可带上其参数执行 `etcd-ops mirror promote --from-repository` 结束此警告；持续一周没有报告后警告也会消失。查看其目标：',
       },
       command: ['status', '--verbose'],
     }),
   }),
 
-  /** Without a `reader`, no collection has run. */
+  /** `reader` names the job that blocks the deletion. If it is absent, garbage collection has not run. */
   'retention-stands': problemKind<{ reader?: string }>({
     severity: 'warning',
     page: 'retention.md#what-is-kept',
     describe: ({ reader }) => ({
       message: {
-        en: 'Retention stands still, so expired backups fill the store.',
-        zh: '保留策略已停滞，过期的备份正在占用存储。',
+        en: 'Expired backups are not being deleted, so they are filling the store.',
+        zh: '过期的备份没有被删除，正在占用存储。',
       },
       advice:
         reader === undefined
           ? {
-              en: 'No collection has followed the last full snapshots. See whether a garbage-collector runs:',
-              zh: '最近的全量备份之后没有执行清理。查看是否有 garbage-collector 在运行：',
+              en: 'Garbage collection has not run since the last full snapshots. Check whether the garbage-collector service is running:',
+              zh: '最近的全量备份之后没有执行垃圾回收。查看是否有 garbage-collector 在运行：',
             }
           : {
-              en: `A reader holds them: ${reader}. End it, or let it run less often. See what waits:`,
+              en: `They are still in use by this job: ${reader}. Stop the job, or run it less often. To list the backups that await deletion:`,
               zh: `它们正被读取：${reader}。请结束该任务，或降低其频率。查看等待清理的内容：`,
             },
       command: reader === undefined ? ['status', '--verbose'] : ['gc', 'plan'],
@@ -104,12 +104,12 @@ export const UPKEEP_PROBLEMS = {
     page: 'encryption.md#nothing-is-proven',
     describe: () => ({
       message: {
-        en: 'Nothing is proven, because the daemon has no private key for the encrypted backups.',
-        zh: '守护进程没有加密备份的私钥，因此备份未经任何验证。',
+        en: 'Test restores cannot run, because the daemon has no private key for the encrypted backups.',
+        zh: '守护进程没有加密备份的私钥，因此无法执行恢复测试。',
       },
       advice: {
-        en: 'Either give the daemon the key with --identity-file, or record a proof every day from a host that has the key in ETCD_OPS_IDENTITY_FILE:',
-        zh: '可以用 --identity-file 把私钥交给守护进程，也可以每天在已用 ETCD_OPS_IDENTITY_FILE 指定私钥的主机上记录一次验证：',
+        en: 'Either give the daemon the key with --identity-file, or run this test restore every day on a host where ETCD_OPS_IDENTITY_FILE names the key:',
+        zh: '可以用 --identity-file 把私钥交给守护进程，也可以每天在已用 ETCD_OPS_IDENTITY_FILE 指定私钥的主机上执行以下恢复测试：',
       },
       command: ['verify', '--prove', '--newest', '--record'],
     }),

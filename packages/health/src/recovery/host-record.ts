@@ -9,7 +9,7 @@ import { hasSwapped, STEP_NAMES, type HostAction } from './host-steps.ts';
  */
 export const RECORD_FOLDER = '/var/lib/etcd-ops-recover';
 export const RECORD_FILE = `${RECORD_FOLDER}/record.json`;
-/** The snapshot that `recover member` keeps until its end. */
+/** The snapshot that `recover member` keeps until it has finished. */
 export const SNAPSHOT_FILE = `${RECORD_FOLDER}/before-member.db`;
 
 const token = z.string().regex(/^recovered-[\da-f]+$/);
@@ -18,7 +18,7 @@ const members = z.array(z.object({ name: z.string(), peerUrls: z.array(z.string(
 
 const recordSchema = z.object({
   version: z.literal(1),
-  /** Grows with each step, across recoveries. The highest one of all hosts counts. */
+  /** A counter that increases with each step, across recoveries. The record with the highest value on any host is the current one. */
   serial: z.int(),
   action: z.enum(['cluster', 'quorum', 'undo']),
   /** The flags that chose the state to restore, as typed, such as `--time 10m`. */
@@ -49,9 +49,11 @@ const recordSchema = z.object({
   ssh: z.array(z.string()).optional(),
   /** The files of this host that exist while a recovery keeps a service stopped. */
   stopFiles: z.object({ etcd: z.string(), kubernetes: z.array(z.string()) }).optional(),
-  /** Set for an undo that raises the revision. It has the action `cluster`, and restores the data that this earlier recovery kept. */
+  /**
+   * Set for an undo that bumps the revision. Such an undo has the action `cluster`, and restores the data that the earlier recovery kept.
+   */
   undoes: z.object({ keptAs: token, previousId: clusterId.optional() }).optional(),
-  /** The time of --store-as-of. It is no part of `wish`, which version 0.6 compares with its own flags. */
+  /** The value of --store-as-of. It is kept out of `wish`, because version 0.6 compares `wish` with its own flags. */
   storeAsOf: z.iso.datetime().optional(),
 });
 
@@ -60,7 +62,7 @@ export type HostRecord = z.infer<typeof recordSchema>;
 
 /**
  * Parses a host's recovery record.
- * @throws EtcdOpsError HOST_FAILED, because a recovery whose state is unknown must not be run over.
+ * @throws EtcdOpsError HOST_FAILED, because a recovery whose state is unknown must not be overwritten by a new one.
  */
 export function parseRecord(text: string, host: string): HostRecord {
   try {
@@ -68,10 +70,13 @@ export function parseRecord(text: string, host: string): HostRecord {
   } catch {
     throw new EtcdOpsError('HOST_FAILED', {
       message: {
-        en: `${host}: ${RECORD_FILE} is damaged, or of a newer version of etcd-ops`,
+        en: `${host}: ${RECORD_FILE} is damaged, or was written by a newer version of etcd-ops`,
         zh: `${host}：${RECORD_FILE} 已损坏，或由更新版本的 etcd-ops 写入`,
       },
-      remedy: { en: 'Use that version, or remove the damaged file.', zh: '请使用该版本，或删除已损坏的文件。' },
+      remedy: {
+        en: 'Use the newer version, or remove the damaged file.',
+        zh: '请使用更新的版本，或删除已损坏的文件。',
+      },
     });
   }
 }
@@ -93,7 +98,7 @@ export function currentClusterId(record: HostRecord): bigint | undefined {
   return record.action !== 'undo' && hasSwapped(record.step) ? newClusterId(record) : previousClusterId(record);
 }
 
-/** Returns the cluster ids before and after the last recovery of this machine; undefined without a record that this user can read. */
+/** Returns the cluster ids before and after the last recovery on this machine, or undefined if this user can read no record of one. */
 export async function readRecoveredIds(): Promise<{ from: bigint | undefined; to: bigint } | undefined> {
   const record = await readFile(RECORD_FILE, 'utf8')
     .then((text) => parseRecord(text, 'localhost'))
@@ -101,12 +106,12 @@ export async function readRecoveredIds(): Promise<{ from: bigint | undefined; to
   return record && { from: previousClusterId(record), to: newClusterId(record) };
 }
 
-/** The action as the user has typed it. */
+/** Returns the subcommand of `recover` that the user typed. */
 export function typedAction({ action, undoes }: HostRecord): HostAction {
   return undoes === undefined ? action : 'undo';
 }
 
-/** Whether all members of that recovery have been seen to run. */
+/** Returns whether all members of the recovered cluster have been seen running. */
 export function hasServed({ step }: HostRecord): boolean {
   return ['start-kubernetes', 'compare', 'await-backups', 'done'].includes(step);
 }

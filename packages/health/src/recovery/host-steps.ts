@@ -1,15 +1,15 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** The steps with which `etcd-ops recover --ssh` rebuilds all members. "Here" is the machine that runs the command. */
+/** The steps with which `etcd-ops recover --ssh` rebuilds all members. "This machine" is the one that runs the command. */
 export const STEPS = {
-  'read-disks': { en: 'Copy the old data of each member here.', zh: '把每个成员的旧数据复制到本机。' },
-  build: { en: 'Restore the state here, with a raised revision.', zh: '在本机恢复该状态，并提升 revision。' },
+  'read-disks': { en: 'Copy the old data of each member to this machine.', zh: '把每个成员的旧数据复制到本机。' },
+  build: { en: 'Restore the state on this machine, and bump the revision.', zh: '在本机恢复该状态，并提升 revision。' },
   prepare: {
-    en: 'Copy it beside the old data of each host, and verify it.',
-    zh: '将其复制到各主机的旧数据旁边，并校验。',
+    en: 'Copy the restored data to each host, and verify it.',
+    zh: '把恢复的数据复制到各主机，并校验。',
   },
   'restore-files': {
-    en: 'Write the files of the blank hosts, and start their kubelets.',
+    en: 'Restore the host files on empty hosts, and start their kubelets.',
     zh: '写入空白主机的文件，并启动其 kubelet。',
   },
   'stop-kubernetes': {
@@ -17,12 +17,12 @@ export const STEPS = {
     zh: '停止 API server、控制器和调度器。',
   },
   'stop-etcd': { en: 'Stop etcd on all hosts.', zh: '停止所有主机上的 etcd。' },
-  swap: { en: 'Put the new data into place, and keep the old.', zh: '换入新数据，并保留旧数据。' },
-  'put-back': { en: 'Put the old data back, and keep the new.', zh: '放回旧数据，并保留新数据。' },
+  swap: { en: 'Move the new data into place, and keep the old data.', zh: '换入新数据，并保留旧数据。' },
+  'put-back': { en: 'Move the old data back, and keep the new data.', zh: '放回旧数据，并保留新数据。' },
   'start-etcd': { en: "Start etcd with each host's own configuration.", zh: '用各主机自己的配置启动 etcd。' },
-  'await-members': { en: 'Wait until all members run.', zh: '等待全部成员运行。' },
+  'await-members': { en: 'Wait until all members are running.', zh: '等待全部成员运行。' },
   'start-kubernetes': {
-    en: 'Start the API servers and, once they are ready, the rest.',
+    en: 'Start the API servers, and then the rest of the control plane.',
     zh: '启动 API server，待其就绪后启动其余组件。',
   },
   compare: { en: 'Compare the members, and test a write.', zh: '比较各成员，并测试写入。' },
@@ -44,14 +44,14 @@ const ORDERS = {
 } as const satisfies Record<string, readonly StepName[]>;
 export type HostAction = keyof typeof ORDERS;
 
-/** Whether the data of some host may have been exchanged, once this step was begun. */
+/** Returns whether the data directory of any host may have been replaced once this step has begun. */
 export function hasSwapped(reached: StepName | 'done'): boolean {
   return reached === 'done' || STEP_NAMES.indexOf(reached) >= STEP_NAMES.indexOf('swap');
 }
 
 /**
- * Returns the steps that are left after an interruption in the step `reached`. Before the swap, all are repeated, because the old cluster may
- * have gone on. After it, no data is made again, because the new cluster may have taken writes.
+ * Returns the steps that are left after an interruption in the step `reached`. Before the swap, all steps are repeated, because the old
+ * cluster may have accepted more writes. After the swap, the data is not restored again, because the new cluster may have accepted writes.
  */
 export function stepsLeft(action: HostAction, reached?: StepName): StepName[] {
   const order: readonly StepName[] = ORDERS[action];

@@ -24,15 +24,15 @@ function stoppedAt({ action, step }: HostRecord): RecoveryFacts['stopped'] {
 }
 
 /**
- * Returns the unfinished recovery that this host takes part in. One that keeps nothing stopped counts only for an hour, so that it cannot
- * hide a later outage.
+ * Returns the unfinished recovery that this host takes part in. A recovery that keeps no service stopped is reported only for an hour, so
+ * that it cannot hide a later outage.
  */
 export async function readHostRecovery(
   cluster: string,
   nowMs: number,
   root = processEnvironment()['ETCD_OPS_SYSTEM_ROOT'] ?? '',
 ): Promise<RecoveryFacts | undefined> {
-  // A damaged record is reported by `recover`, which depends on it.
+  // A damaged record is ignored here, because `recover` reports it.
   const record = await readFile(root + RECORD_FILE, 'utf8')
     .then((text) => parseRecord(text, ''))
     .catch(() => undefined);

@@ -9,9 +9,9 @@ import {
 import { parseObjectKey, type Origin } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/** A report must stay small, because a page holds those of hundreds of clusters. */
+/** The maximum length of a message in a report. Reports must stay small, because one response holds those of hundreds of clusters. */
 export const MESSAGE_LENGTH_MAX = 400;
-/** Further open alarms are only counted. */
+/** The maximum number of open alarms that a report lists. Further alarms are only counted. */
 const ALARMS_MAX = 5;
 
 /**
@@ -66,7 +66,7 @@ export function buildReport(parts: ReportParts): ClusterReport {
   };
 }
 
-/** Returns the deletion alarms that are still open. An alarm ends when its keys are back, or when its pin has expired. */
+/** Returns the deletion alarms that are still open. An alarm clears when the deleted keys exist again, or when its pin has expired. */
 export function alarmsNotUndone(alarms: readonly DeletionAlarm[], nowMs: number): DeletionAlarm[] {
   return alarms.filter(
     ({ backAt, pinnedUntil }) => backAt === undefined && (pinnedUntil === undefined || Date.parse(pinnedUntil) > nowMs),
@@ -140,9 +140,9 @@ interface ProofSummary {
 }
 
 /**
- * Picks the proof (the result of a test restore) to report from the last verify task, `done`. A failed proof wins. Otherwise it is the
- * newest one since the cluster was last restored, because earlier ones are about another history. The verdict `open` means undecided. A
- * task that only read the backups has no proof.
+ * Picks the test restore result (`proof`) to report from the last verify task, `done`. A failed test restore takes priority. Otherwise the
+ * newest result since the cluster was last restored is used, because earlier results are about a different history. The verdict `open`
+ * means not yet compared with etcd. A task that only read the backups has no such result.
  */
 export function lastProof(
   done: LastDone | undefined,
@@ -159,7 +159,7 @@ export function lastProof(
   const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
   if (done === undefined || worst === undefined) return undefined;
   const { verdict = 'open', problem } = worst;
-  // The newest chain often has nothing to be compared with yet.
+  // The newest chain often cannot be compared with etcd yet, so the last verified revision of an earlier chain is used.
   const { provenTo } = verdict === 'open' ? (proofs.findLast((proof) => proof.provenTo !== undefined) ?? worst) : worst;
   const recoveryMs = verdict === 'failed' ? undefined : (worst.outcome?.recovery?.recoveryMs ?? worst.restoreMs);
   return {
@@ -171,7 +171,7 @@ export function lastProof(
   };
 }
 
-/** Returns the proof to show: the daemon's last one, unless another host has recorded a newer or a more decisive one. */
+/** Returns the test restore to show: the daemon's last one, unless another host has recorded a newer or more conclusive one. */
 export function newestProof({ proven: own, repository }: ClusterReport): ClusterReport['proven'] {
   const recorded = repository?.proven;
   if (own === undefined || recorded === undefined) return own ?? recorded;
@@ -179,7 +179,7 @@ export function newestProof({ proven: own, repository }: ClusterReport): Cluster
   return isDecided && Date.parse(own.at) >= Date.parse(recorded.at) ? own : recorded;
 }
 
-/** Returns whether the repository may hold a proof that the services have not read. */
+/** Returns whether the repository may hold a test restore result that the services have not read. */
 export function isProofUnknown({ repository }: Pick<ClusterReport, 'repository'> = {}): boolean {
   return (
     repository === undefined ||

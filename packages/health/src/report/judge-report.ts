@@ -23,11 +23,11 @@ export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem
   ];
 }
 
-/** Returns what the watcher knows of the members, unless it is too old, or the capture has lost etcd since. */
+/** Returns the member status that the watcher reported, unless it is stale or the capture has since lost its connection to etcd. */
 export function currentEtcd(capture: ClusterReport['capture'], nowMs: number): EtcdFacts | undefined {
   const { etcd, watching, failure } = capture ?? {};
   if (etcd === undefined || nowMs - Date.parse(etcd.at) >= MEMBERS_SILENT_MS) return undefined;
-  // While members are in trouble, they are asked at least every 20 s: those facts are newer than the failure, or soon will be.
+  // Unhealthy members are polled at least every 20 s, so their status is newer than the capture's failure, or soon will be.
   const wasWell = etcd.members.every(({ version }) => version !== undefined) && etcd.verdict?.quorum !== 'no';
   const isLost =
     watching === false && failure?.code === 'ETCD_UNREACHABLE' && Date.parse(failure.at) > Date.parse(etcd.at);
@@ -35,8 +35,8 @@ export function currentEtcd(capture: ClusterReport['capture'], nowMs: number): E
 }
 
 /**
- * Returns the newest restorable state. The last reading of the store may be minutes old, so the services' stored position is
- * preferred. The reading wins if NATS has lost that position, or if the store lacks a full or a delta for it.
+ * Returns the newest restorable state. The last scan of the store may be minutes old, so the upload position that the services recorded is
+ * preferred. The scan is used if NATS has lost that position, or if a full snapshot or delta that it needs is missing from the store.
  */
 export function restorableState(report: ClusterReport): ClusterReport['durable'] {
   const { durable } = report;
@@ -48,12 +48,12 @@ export function restorableState(report: ClusterReport): ClusterReport['durable']
   return isBroken || durable.revision < restorable.revision ? restorable : durable;
 }
 
-/** Returns whether a full was stored after the repository was last read. It may have repaired what that reading found. */
+/** Returns whether a full snapshot was uploaded after the last repository scan, and so may have fixed the problems that the scan found. */
 export function hasFullSinceReading({ last: { full }, repository }: ClusterReport): boolean {
   return full?.ok === true && Date.parse(full.at) > Date.parse(repository?.at ?? '');
 }
 
-/** Returns whether the cluster has no full yet. Deltas are stored before the first full, and restore nothing without it. */
+/** Returns whether the cluster has no full snapshot yet. Deltas may be uploaded earlier, but cannot be restored without a full snapshot. */
 function lacksFull(report: ClusterReport): boolean {
   const { repository, last } = report;
   if (repository === undefined) return last['full'] === undefined;
@@ -61,7 +61,7 @@ function lacksFull(report: ClusterReport): boolean {
 }
 
 /**
- * Returns the time before which every change is stored. While all captured revisions are stored, that is when etcd was last asked, also if
+ * Returns the time up to which all changes are uploaded. If there is no backlog, that is the time at which etcd was last polled, even if
  * the last change was long ago.
  */
 export function restorableMs(report: ClusterReport): number | undefined {
@@ -71,7 +71,8 @@ export function restorableMs(report: ClusterReport): number | undefined {
 function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport['durable']): number | undefined {
   if (durable === undefined) {
     const { ok = false, at, tick } = last['full'] ?? {};
-    // After a full that failed for good, only the tick of the last good one is known: it has every change before its tick.
+    // If the last full snapshot failed, only the scheduled time (`tick`) of the last successful one is known. That snapshot has all earlier
+    // changes.
     const storedAt = ok ? at : tick;
     return storedAt === undefined ? undefined : Date.parse(storedAt);
   }
@@ -85,8 +86,8 @@ function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport[
 }
 
 /**
- * Returns whether the changes of etcd reach NATS now, where they outlast an outage of the store. Returns undefined without a current report
- * of the watcher.
+ * Returns whether etcd's changes currently reach NATS, where they survive an outage of the store. Returns undefined if the watcher has not
+ * reported recently.
  */
 export function isCapturing({ capture, schedules }: ClusterReport, nowMs: number): boolean | undefined {
   if (schedules.deltaPeriodMs === 0) return false;
@@ -96,12 +97,12 @@ export function isCapturing({ capture, schedules }: ClusterReport, nowMs: number
 
 function judgeCapture(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { capture, schedules, watcher, failures } = report;
-  // Without deltas, no watcher captures.
+  // If deltas are disabled, no watcher captures changes.
   if (schedules.deltaPeriodMs === 0) return [];
   if (capture === undefined) return watcher === undefined ? [{ id: 'not-captured', facts: {} }] : [];
   if (nowMs - Date.parse(capture.at) > WATCHER_SILENT_MS) return [{ id: 'no-answer', since: capture.at, facts: {} }];
   const failure = failures.find(({ of }) => of === 'capture');
-  // A capture that only begins, or waits for its first full, has no failure.
+  // A capture that is still starting, or is waiting for the first full snapshot, has no failure and is not a problem.
   if (capture.watching || failure === undefined) return [];
   return [{ id: 'not-captured', since: capture.failingSince ?? failure.at, facts: { failure } }];
 }
@@ -114,7 +115,7 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
     const [copy] = report.destinations ?? [];
     return [{ id: 'repository-gone', since: goneSince, facts: copy === undefined ? {} : { destination: copy.name } }];
   }
-  // While only a full fails, changes are still stored, so its failure must not hide that of a delta.
+  // A failed delta is reported first, because changes are still uploaded while only full snapshots fail.
   const failure = failures.find(({ of }) => of === 'delta') ?? failures.find(({ of }) => of === 'full');
   // Whether changes reach the store is judged by the services' own record.
   const storedMs = storedUntilMs(report, report.durable);
@@ -125,7 +126,7 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
   if (schedules.deltaPeriodMs === 0) {
     if (missesFull(report, nowMs)) return [{ id: 'not-stored', since: last['full']!.at, facts }];
   } else if (storedMs !== undefined) {
-    // A capture that lags stores deltas on time, but they hold old changes.
+    // A lagging capture uploads its deltas on time, but they contain old changes.
     const sinceMs = Math.min(storedMs, nowMs - (capture?.lagMs ?? 0));
     if (nowMs - sinceMs > unstoredLimitMs(schedules.deltaPeriodMs)) {
       return [{ id: 'not-stored', since: new Date(sinceMs).toISOString(), facts }];
@@ -139,14 +140,18 @@ export function unstoredLimitMs(deltaPeriodMs: number): number {
   return UNSTORED_MS + 3 * deltaPeriodMs;
 }
 
-/** Returns what is known of a late backup whose task has not failed. */
+/** Returns the likely cause of an overdue backup whose task has not failed. */
 function explainDelay({ store, storeOutage, capture, durable }: ClusterReport): {
   failure?: StandingFailure;
   isQueued?: true;
 } {
   if (store !== undefined && storeOutage !== undefined) {
     return {
-      failure: { ...storeOutage, of: 'delta', message: `Other backups fail at ${store.server ?? store.bucket}` },
+      failure: {
+        ...storeOutage,
+        of: 'delta',
+        message: `Backups of other clusters are failing at ${store.server ?? store.bucket}`,
+      },
     };
   }
   const { watching = false, revision = 0, lagMs = 0 } = capture ?? {};
@@ -162,8 +167,8 @@ export function failedTaskProblem(failure: StandingFailure): HealthProblem {
 }
 
 /**
- * Returns whether a scheduled full is overdue. Every tick gives a full, also when nothing has changed. A full that failed for good
- * is reported as a failure instead.
+ * Returns whether a scheduled full snapshot is overdue. A snapshot is taken at every scheduled time, even if nothing has changed. A
+ * snapshot that has failed permanently is reported as a failure instead.
  */
 function missesFull({ last, schedules: { full: schedule, timezone } }: ClusterReport, nowMs: number): boolean {
   const full = last['full'];

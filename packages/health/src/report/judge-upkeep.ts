@@ -32,13 +32,13 @@ export function expiresSoon(endMs: number, nowMs: number): boolean {
   return endMs - nowMs < CERTIFICATE_MS;
 }
 
-/** Reports that expired backups are not being deleted: either a reader still holds them, or garbage collection has not run. */
+/** Reports that expired backups are not being deleted: either a job is still reading them, or garbage collection has not run. */
 function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
   if (report.failures.some(({ of }) => of === 'gc')) return [];
   const { at, blocked } = report.last['gc'] ?? {};
   if (blocked !== undefined) {
     const limitMs = blocked.fulls >= BLOCKED.fulls ? BLOCKED.withFullsMs : BLOCKED.ms;
-    // The reader may have ended since that collection, so the time after it does not count.
+    // The blocking job may have finished since the last garbage collection, so the time after that collection does not count.
     if (msOf(at) - msOf(blocked.since) > limitMs) {
       return [{ id: 'retention-stands', since: blocked.since, facts: { reader: blocked.by } }];
     }
@@ -58,15 +58,17 @@ function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
   });
 }
 
-/** Returns since when work has been due, if that is before `limitMs`. The time before the daemon started does not count. */
+/**
+ * Returns the time since which work has been due, if it is overdue by more than `limitMs`. Time before the daemon started does not count.
+ */
 function lateSince({ watchedSince }: ClusterReport, dueMs: number, limitMs: number): string | undefined {
   const sinceMs = Math.max(dueMs, msOf(watchedSince));
   return sinceMs < limitMs ? new Date(sinceMs).toISOString() : undefined;
 }
 
 /**
- * Returns the latest time by which the first full after `time` was stored, or Infinity if there is none. The report has only the
- * newest full, so earlier ones are estimated from the schedule: the full of one tick has ended by the next tick.
+ * Returns the latest time by which the first full snapshot after `time` was uploaded, or Infinity if there is none. The report has only the
+ * newest full snapshot, so earlier ones are estimated from the schedule: each snapshot finishes before the next one is due.
  */
 function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: string | undefined): number {
   const full = last['full'];
@@ -80,7 +82,7 @@ function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: 
 function firstDeltaAfter({ last, capture, schedules }: ClusterReport, time: string | undefined): number {
   const delta = last['delta'];
   if (!delta?.bytes || capture === undefined || msOf(delta.at) <= msOf(time)) return Infinity;
-  // A delta of leases alone does not end an idle time.
+  // A delta that contains only leases does not end an idle period.
   if (delta.plainBytes === 0) return msOf(delta.at);
   return Math.min(msOf(delta.at), Math.max(msOf(time), msOf(capture.idle?.until)) + schedules.deltaPeriodMs);
 }

@@ -1,7 +1,7 @@
 import type { ClusterReport, StandingFailure, StoreLocation } from '@etcd-ops/bus';
 import { placeOfObject, type StoreSpec } from '@etcd-ops/core';
 
-/** These failures concern a server with all its buckets, whatever the credentials. */
+/** The error codes for failures that affect all buckets of a server, regardless of the credentials. */
 const OUTAGE_CODES = new Set(['STORE_UNREACHABLE', 'STORE_BUSY']);
 
 export function isStoreOutage({ code }: { code: string }): boolean {
@@ -18,7 +18,7 @@ export function locateStore(spec: StoreSpec): StoreLocation {
   return { bucket: placeOfObject(whole, '').replace(/\/$/, ''), ...(server && { server }) };
 }
 
-/** Returns the same text for clusters whose stores fail together. */
+/** Returns a key for the storage server, which is equal for clusters whose stores fail together. */
 export function serverOf({ store }: Pick<ClusterReport, 'store'>): string {
   return store?.server ?? store?.bucket ?? '';
 }
