@@ -3,9 +3,9 @@ import { callApi, pinAnswerSchema, type Bus, type LastDone, type PinAnswer } fro
 import { EtcdOpsError, isEtcdOpsError, type RetryOptions } from '@etcd-ops/core';
 import { isBusy, repeatWhileBusy } from './repeat-while-busy.ts';
 
-/** Time that a restorer has for a pin with a tag. It lists the repository and plans a restore. */
+/** The time that a restorer has to create a tagged pin, for which it lists the repository and plans a restore. */
 export const TAGGED_PIN_MS = 60_000;
-/** Lets the restorer's own timeout arrive first. */
+/** Extra time to wait for the reply, so that the restorer's own timeout error arrives first. */
 const REPLY_MS = 2_000;
 
 interface NewPin {
@@ -16,7 +16,9 @@ interface NewPin {
 }
 type Waiting = Pick<RetryOptions, 'signal' | 'delayMs'>;
 
-/** Lets the services pin a revision. The request is repeated after a timeout, and its tag then finds the pin of the earlier attempt. */
+/**
+ * Requests a pin from the services. The request is retried after a timeout, and its tag identifies a pin that an earlier attempt created.
+ */
 export async function orderPin(
   bus: Bus,
   pin: NewPin & { revision: unknown; timeline: unknown },
@@ -25,7 +27,7 @@ export async function orderPin(
   const request = { ...pin, tag: randomBytes(4).toString('hex') };
   let wasBusy = false;
   const shouldRetry = (error: unknown): boolean => {
-    // The attempt that timed out may have taken the name just now.
+    // The name may be in use only because the attempt that timed out has just created the pin.
     const mayBeOwnName = wasBusy && isEtcdOpsError(error, 'USAGE');
     wasBusy = isBusy(error);
     return wasBusy || mayBeOwnName;
@@ -35,8 +37,8 @@ export async function orderPin(
 }
 
 /**
- * Pins the full that `takeFull` has returned.
- * @throws EtcdOpsError as the services do. After a passing failure, its remedy is the command that makes the pin.
+ * Pins the full snapshot that `takeFull` has returned.
+ * @throws EtcdOpsError with the services' error. After a temporary failure, its remedy is the command that creates the pin.
  */
 export async function pinFull(
   bus: Bus,
@@ -58,7 +60,7 @@ export async function pinFull(
         zh: `备份 ${point} 已保存，但其固定未得到确认：${cause.message}`,
       },
       remedy: (say) => ({
-        en: `If the pin is missing, make it with ${say.command('pin', point, ...flags)}.`,
+        en: `If the pin is missing, create it with ${say.command('pin', point, ...flags)}.`,
         zh: `若缺少该固定点，请用 ${say.command('pin', point, ...flags)} 创建。`,
       }),
       cause,

@@ -4,7 +4,7 @@ import { isEtcdOpsError, retry, type RetryOptions } from '@etcd-ops/core';
 const ATTEMPTS_MAX = 4;
 const FIRST_DELAY_MS = 2_000;
 
-/** Returns whether a request has timed out, at the caller or in the service, or has met a passing failure of NATS. */
+/** Returns whether a request timed out, in the caller or in the service, or failed because of a temporary NATS error. */
 export function isBusy(error: unknown): boolean {
   const isOfBus = isEtcdOpsError(error, 'BUS_UNREACHABLE') || isEtcdOpsError(error, 'BUS_FAILED');
   return isOfBus && !isNotServed(error) && !isNotPermitted(error);

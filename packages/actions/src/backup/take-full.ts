@@ -23,12 +23,13 @@ interface Waiting {
 }
 
 const PAUSE_MS = 500;
-/** How long to wait for the changes up to the full. What is missing then stays in etcd. */
+/** How long to wait for the upload of the changes that precede the full snapshot. Changes that are not uploaded by then stay in etcd. */
 const STORED_MS_MAX = 30_000;
 
 /**
- * Lets the services of a fleet take a full. One that was already running may have begun before the last writes, so it does not count.
- * @throws EtcdOpsError BUS_*, the failure of the full, CANCELLED.
+ * Requests a full snapshot from the services of a fleet. A snapshot that was already running does not count, because it may have begun
+ * before the last writes.
+ * @throws EtcdOpsError BUS_*, the error of the snapshot, CANCELLED.
  */
 export async function takeFull(
   bus: Bus,
@@ -36,7 +37,7 @@ export async function takeFull(
   { progress, signal }: Waiting,
 ): Promise<LastDone['summary']> {
   const startedMs = performance.now();
-  // An order that timed out may still be carried out, and its full would get no pin. A recovery does not wait for busy services.
+  // A request that timed out may still be carried out, and its snapshot would get no pin. A recovery does not wait for busy services.
   const order = (): Promise<SnapshotAnswer> => askForFull(bus, cluster);
   for (;;) {
     const { id, outcome } = await (isRecovery() ? order() : repeatWhileBusy(order, { signal }));
@@ -52,11 +53,11 @@ export async function takeFull(
     if (waitedMs > timeouts.snapshotMs) {
       throw new EtcdOpsError('ETCD_TIMEOUT', {
         message: {
-          en: `An earlier full snapshot of ${cluster} has not ended in time, so no new one was begun`,
+          en: `An earlier full snapshot of ${cluster} did not finish in time, so no new snapshot was started`,
           zh: `${cluster} 之前的全量备份未能及时结束，因此没有开始新的备份`,
         },
         remedy: (say) => ({
-          en: `Look at ${say.command('status')}: it shows whether an uploader runs, and its last error.`,
+          en: `Run ${say.command('status')} to see whether an uploader is running, and its last error.`,
           zh: `请查看 ${say.command('status')}：它会显示 uploader 是否在运行及其最近的错误。`,
         }),
       });
@@ -66,8 +67,8 @@ export async function takeFull(
 }
 
 /**
- * Lets the services store the changes up to `revision`.
- * @returns the last revision whose changes are in the store; undefined when only fulls are taken.
+ * Requests the upload of the changes up to `revision`.
+ * @returns the last revision whose changes are in the store, or undefined if deltas are disabled.
  */
 export async function storedByServices(
   bus: Bus,
@@ -82,7 +83,7 @@ export async function storedByServices(
     const stored = clusters[0]?.position?.revision ?? 0;
     if (stored >= revision || performance.now() > deadline) return stored;
     await request(bus, { cluster, kind: 'delta' }).catch((error: unknown) => {
-      // Without any event, there is nothing to store yet.
+      // If no change has been captured, there is nothing to upload yet.
       if (!isEtcdOpsError(error, 'NOTHING_TO_DO')) throw error;
     });
     await pause(PAUSE_MS, signal);
@@ -98,7 +99,7 @@ async function requireStore(bus: Bus, cluster: string): Promise<void> {
   if (outage !== undefined) throw asFailure(cluster, outage);
 }
 
-/** Orders a full from the services. That of a recovery is urgent, which services up to 0.7 refuse as an unknown field. */
+/** Requests a full snapshot from the services. A recovery marks its request as urgent, a field that services up to 0.7 reject. */
 export async function askForFull(bus: Bus, cluster: string): Promise<SnapshotAnswer> {
   try {
     if (isRecovery()) return await request(bus, { cluster, kind: 'full', urgent: true });
@@ -117,7 +118,7 @@ export function asFailure(cluster: string, recorded: unknown): EtcdOpsError {
   return relay(recorded ?? {}, `No full snapshot of ${cluster} was stored: `);
 }
 
-/** Tells a person who waits for a full why it takes longer. A command prints each distinct notice once. */
+/** Notifies the waiting user that an attempt at the full snapshot has failed. A command prints each distinct notice once. */
 export function tellFailedAttempt(failure: Failure): void {
   const { en, zh } = failureLine(relay(failure));
   channel('etcd-ops:notice').publish({

@@ -44,7 +44,7 @@ import { probeProblems } from './probe-problems.ts';
 import { readStoreFacts } from './store-facts.ts';
 
 export interface ServicesReport {
-  /** It is absent when the services have not answered, or do not manage the cluster. */
+  /** The cluster's report. It is absent if the services have not responded, or do not manage the cluster. */
   report?: ClusterReport | undefined;
   /** The problems of the daemon or fleet as a whole. */
   problems: HealthProblem[];
@@ -52,9 +52,9 @@ export interface ServicesReport {
 
 export interface CheckRequest {
   cluster: string;
-  /** How to reach the running cluster. Without it, etcd is not asked. */
+  /** How to connect to the running cluster. If it is undefined, etcd is not checked. */
   etcd: ClusterSpec | undefined;
-  /** etcd is left out for lack of an address, and not at the user's request. */
+  /** Whether etcd is skipped because no endpoints are known, and not because the user requested it. */
   lacksEndpoints?: boolean;
   store: ObjectStore;
   storeSpec: StoreSpec;
@@ -62,18 +62,18 @@ export interface CheckRequest {
   identities: Identities | undefined;
   /** Whether a small object may be written and removed. */
   probe: boolean;
-  /** Whether every behaviour of the store that backups rely on is tried, too. */
+  /** Whether to also test every store feature that backups rely on. */
   fullProbe?: boolean | undefined;
-  /** Set to search the versions of the bucket for changes by others. */
+  /** Set to search the bucket's object versions for backups that another program has deleted or replaced. */
   changes: { sinceMs: number | undefined } | undefined;
-  /** Whether the pin of a deletion's alarm fails the check. */
+  /** Whether an open deletion alarm, as shown by its pin, fails the check. */
   deletions: boolean;
   limits: AgeLimits;
   /** Asks the services for their report, given the pins that the repository has. A report adds problems, and changes no finding. */
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport | undefined>;
-  /** Returns the problems of this host, where no services report. */
+  /** Returns the problems of this host. It is used if no services report. */
   findHostProblems?: (backups: BackupFacts | EtcdOpsError) => Promise<HealthProblem[]>;
-  /** Returns why the daemon of this host runs without backing up, if it does. */
+  /** Returns why the daemon on this host is not backing up, if it is running but idle. */
   findIdleDaemon?: () => HealthProblem[] | undefined;
   signal: AbortSignal;
   /** The results of the caller's own checks. */
@@ -90,10 +90,10 @@ export interface CheckResult {
   lacksKey: boolean;
 }
 
-const NOT_ASKED = { id: 'etcd', what: 'etcd', why: { en: 'not asked (--no-etcd)', zh: '未检查（--no-etcd）' } };
+const NOT_ASKED = { id: 'etcd', what: 'etcd', why: { en: 'not checked (--no-etcd)', zh: '未检查（--no-etcd）' } };
 const NO_ENDPOINTS = {
   ...NOT_ASKED,
-  why: { en: 'not asked without --endpoints', zh: '未给出 --endpoints，因此未检查' },
+  why: { en: 'not checked without --endpoints', zh: '未给出 --endpoints，因此未检查' },
 };
 
 /**
@@ -148,7 +148,10 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   };
 }
 
-/** Returns whether a daemon has written here, and none does now. Copies have no record of a writer, and single backups have no deltas. */
+/**
+ * Returns whether a daemon once wrote to this repository, but none is active. Copies have no daemon records, and one-off backups have no
+ * deltas.
+ */
 function isUnattendedRepository({ timelines }: Inventory, entries: readonly WriterEntry[]): boolean {
   const writing = entries.filter(({ record }) => record.state === 'writes');
   const hadDaemon = writing.length > 0 || (entries.length > 0 && timelines.some(({ deltas }) => deltas.length > 0));
@@ -165,10 +168,10 @@ interface CheckedStore {
 
 async function checkCopies(request: CheckRequest, { backups, inventory }: CheckedStore): Promise<CheckFinding[]> {
   const { cluster, store, offsite, identities, signal } = request;
-  // A past state of the first store cannot be compared with the present copy.
+  // A past state of the primary store cannot be compared with the current off-site copy.
   if (store.asOfMs !== undefined) return [];
   const context = { cluster, first: inventory && { store, inventory }, identities, nowMs: Date.now(), signal };
-  // A copy records the destinations of its source, but has no writer.
+  // A copy also lists the copy destinations of its source. It is recognised by having no daemon records.
   const isSource = inventory?.writers !== undefined && !(backups instanceof EtcdOpsError);
   return [
     ...(offsite === undefined ? [] : [await checkOffsite(offsite, context)]),

@@ -2,7 +2,7 @@ import type { ErrorCode, EtcdOpsError, Remedy } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 
-/** A check with the level `skip` could not be made. It is reported, and does not affect the result. */
+/** The levels of a finding. `skip` means that the check could not run; it is reported, but does not affect the result. */
 export const CHECK_LEVELS = ['ok', 'skip', 'warn', 'fail'] as const;
 export type CheckLevel = (typeof CHECK_LEVELS)[number];
 
@@ -15,11 +15,11 @@ export interface CheckFinding {
   what: LocalizedText;
   /** What the check found, without a full stop. */
   why: LocalizedText;
-  /** Warnings and failures say what to do. */
+  /** What to do about a warning or failure. */
   remedy?: Remedy;
   /** The code of a warning or failure determines the exit code. */
   code?: ErrorCode;
-  /** Whether the store has a behaviour that the full probe has tried. */
+  /** Whether the store supports a feature that the full probe has tested. */
   answer?: 'yes' | 'no' | 'unknown';
 }
 
@@ -36,7 +36,7 @@ function finding(level: CheckLevel, { what, ...found }: Found): CheckFinding {
   return { level, ...found, what: typeof what === 'string' ? { en: what, zh: what } : what };
 }
 
-/** Returns the parts of a finding that a failure gives: what it says, what to do, and its code. */
+/** Converts an error to the parts of a finding: its message, its remedy and its code. */
 export function findingOfFailure(failure: EtcdOpsError): Omit<Trouble, 'id' | 'what'> {
   return { why: failureLine(failure), remedy: (say) => failureTexts(failure, say).remedy, code: failure.code };
 }

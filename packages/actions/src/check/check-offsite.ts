@@ -18,7 +18,7 @@ import { copyLimitMs, readBackupFacts, type BackupFacts } from '@etcd-ops/health
 import { findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeBackups } from './judge-backups.ts';
 
-/** The off-site store that the settings of this machine name. */
+/** The off-site store that is configured on this machine. */
 export interface OffsiteStore extends Pick<DestinationSpec, 'name' | 'periodMs'> {
   open: () => Promise<OpenedStore>;
   /** Set on a workstation, which gets the address of the store, but need not have credentials for it. */
@@ -27,7 +27,7 @@ export interface OffsiteStore extends Pick<DestinationSpec, 'name' | 'periodMs'>
 
 interface OffsiteContext {
   cluster: string;
-  /** The first store, if it could be read. */
+  /** The primary store, if it could be read. */
   first: { store: ObjectStore; inventory: Inventory } | undefined;
   identities: Identities | undefined;
   nowMs: number;
@@ -37,8 +37,8 @@ interface OffsiteContext {
 const ABOUT = { id: 'offsite.copy', what: { en: 'off-site copy', zh: '异地副本' } };
 
 /**
- * Tests that the off-site store can be read, is undamaged, and has all that should have been copied by now. It writes nothing there. A fault
- * is a warning, because the first store still has the backups, and so it changes the exit code only with --strict.
+ * Checks that the off-site store is readable and undamaged, and has all backups that should have been copied by now. It writes nothing to
+ * that store. A fault is only a warning, because the primary store still has the backups, so it changes the exit code only with --strict.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function checkOffsite(offsite: OffsiteStore, context: OffsiteContext): Promise<CheckFinding> {
@@ -54,7 +54,7 @@ export async function checkOffsite(offsite: OffsiteStore, context: OffsiteContex
       why: { en: `not tested from this workstation: ${why.en}`, zh: `未在本工作站上检查：${why.zh}` },
     });
   }
-  // The usual remedies name the flags of the first store.
+  // The error's own remedy is replaced, because it would name the flags of the primary store.
   const remedy = {
     en: 'Check the off-site store, and its address and credentials in the settings (--offsite-bucket, --offsite-credentials-file).',
     zh: '请检查异地存储，以及设置中它的地址和凭证（--offsite-bucket、--offsite-credentials-file）。',
@@ -62,7 +62,7 @@ export async function checkOffsite(offsite: OffsiteStore, context: OffsiteContex
   return warn({ ...ABOUT, ...(code === 'STORE_EXISTS' ? findingOfFailure(found) : { why, remedy, code }) });
 }
 
-/** Names the destinations that the first store records, but that were not tested. The store is not trusted with their addresses. */
+/** Lists the copy destinations that are recorded in the primary store but were not tested. Addresses read from a store are not trusted. */
 export function untestedDestinations({ record }: BackupFacts, tested: OffsiteStore | undefined): CheckFinding[] {
   const recorded = typeof record === 'object' ? parseRecordedSpec(record.spec)?.destinations : undefined;
   return (recorded ?? [])
@@ -103,12 +103,12 @@ async function judgeCopy(
     const isFirstCopyPending = receipts !== undefined && (due ?? receipts.sent ?? receipts.received) === undefined;
     return isFirstCopyPending
       ? skip({ ...ABOUT, why: at({ en: 'the first copy has not been made yet', zh: '尚未进行首次复制' }) })
-      : warn({ ...ABOUT, why: at({ en: 'it has no backups', zh: '其中没有备份' }), remedy: COPY, code: 'NO_BACKUP' });
+      : warn({ ...ABOUT, why: at({ en: 'contains no backups', zh: '其中没有备份' }), remedy: COPY, code: 'NO_BACKUP' });
   }
   if (due !== undefined && (due.timeline - end.timeline || due.revision - end.to) > 0) {
     const [has, needs] = [revisionOfTimeline(end.to, end.timeline), revisionOfTimeline(due.revision, due.timeline)];
     const why = at({
-      en: `it ends at revision ${has.en}, and revision ${needs.en} should have been copied by now`,
+      en: `the copy ends at revision ${has.en}, but revision ${needs.en} should have been copied by now`,
       zh: `止于 revision ${has.zh}，而 revision ${needs.zh}本应已复制`,
     });
     return warn({ ...ABOUT, why, remedy: COPY, code: 'BACKUP_STALE' });
@@ -120,7 +120,7 @@ async function judgeCopy(
   });
 }
 
-/** Applies the checks of the first store that are about the stored objects. */
+/** Runs the same checks of the stored objects as for the primary store. */
 function findDamage(facts: BackupFacts, nowMs: number): CheckFinding | undefined {
   // Without a usable full snapshot, the checks would report only that there is no backup.
   const [object] = facts.newestFull === undefined ? facts.damaged : [];

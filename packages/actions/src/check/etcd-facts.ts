@@ -5,7 +5,7 @@ import { EtcdCluster, EtcdMember, type EtcdAccess, getFromEtcd, type EtcdTlsAcce
 import { etcdAccess } from '@etcd-ops/service-kit';
 import type { EtcdFacts } from './judge-etcd.ts';
 
-/** Long enough for a busy etcd, and short enough for an interactive check. */
+/** The maximum request timeout, which is long enough for a busy etcd and short enough for an interactive check. */
 const TIMEOUT_MS_MAX = 10_000;
 
 /**
@@ -66,9 +66,8 @@ function unusable({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFact
 }
 
 /**
- * Returns how far the clock of a member is ahead of ours. etcd's API has no time in it, but each response of its HTTP side has a `Date`
- * header, in whole seconds. Returns undefined when the time cannot be read, for whatever reason, because this request serves no other
- * purpose.
+ * Returns how far a member's clock is ahead of this host's. etcd's API does not report the time, but each HTTP response has a `Date` header
+ * in whole seconds. Returns undefined on any error, because this request serves no other purpose.
  */
 async function measureClockSkew(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<number | undefined> {
   try {

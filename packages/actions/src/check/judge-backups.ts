@@ -15,15 +15,15 @@ import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
 /** The findings about backups by their id, in the order of the report. */
 const SUBJECTS = {
-  'backup.full': { en: 'newest full', zh: '最新的全量备份' },
+  'backup.full': { en: 'newest full snapshot', zh: '最新的全量备份' },
   'backup.end': { en: 'newest change', zh: '最新的变更' },
   'backup.clock': { en: 'dates of backups', zh: '备份的日期' },
-  'backup.whole': { en: 'chains', zh: '备份链' },
+  'backup.whole': { en: 'backup chains', zh: '备份链' },
   'backup.retention': { en: 'retention', zh: '保留策略' },
   'backup.origin': { en: 'cluster of the backups', zh: '备份所属的集群' },
-  'backup.loss': { en: 'sudden loss', zh: '数据骤减' },
-  'backup.key': { en: 'key', zh: '密钥' },
-  'backup.proof': { en: 'proof', zh: '验证' },
+  'backup.loss': { en: 'sudden data loss', zh: '数据骤减' },
+  'backup.key': { en: 'decryption key', zh: '解密密钥' },
+  'backup.proof': { en: 'test restore', zh: '恢复测试' },
 } satisfies Record<string, LocalizedText>;
 type FindingId = keyof typeof SUBJECTS;
 
@@ -51,7 +51,7 @@ export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof 
  * subject without problems reports what was observed, such as the age of the newest full snapshot.
  */
 export function judgeBackups(facts: BackupFacts, context: RepositoryContext): CheckFinding[] {
-  // The age of a proof decides the exit code only when the user has given a limit for it.
+  // The age of the last test restore affects the exit code only if the user has specified a limit for it.
   const counts = ({ id }: HealthProblem): boolean => id !== 'not-proven' || context.limits?.maxProofAgeMs !== undefined;
   const problems = judgeRepository(facts, context).filter(counts);
   return (Object.keys(SUBJECTS) as FindingId[]).flatMap((id) => {
@@ -102,31 +102,37 @@ const OBSERVATIONS: Partial<
       zh: `直到 revision ${formatCount(end.revision)}`,
     };
     if (live !== undefined && live.headRevision <= end.revision) {
-      return { level: ok, why: { en: `${upTo.en}: all that etcd holds`, zh: `${upTo.zh}：包含 etcd 的全部数据` } };
+      return {
+        level: ok,
+        why: { en: `${upTo.en}, which is etcd's current revision`, zh: `${upTo.zh}：包含 etcd 的全部数据` },
+      };
     }
     const missing = live && formatCount(live.headRevision - end.revision);
     const { en, zh } = ago(credibleAgeMs(end.timeMs, nowMs));
     const why = {
-      en: `${upTo.en}, captured ${en}${missing === undefined ? '' : `; etcd is ${missing} revisions further`}`,
+      en: `${upTo.en}, captured ${en}${missing === undefined ? '' : `; etcd is ${missing} revisions ahead`}`,
       zh: `${upTo.zh}，捕获时间：${zh}${missing === undefined ? '' : `；etcd 已多出 ${missing} 个 revision`}`,
     };
     return { level: ok, why };
   },
 
-  'backup.whole': () => ({ level: ok, why: { en: 'without a gap', zh: '没有缺口' } }),
+  'backup.whole': () => ({ level: ok, why: { en: 'no gaps', zh: '没有缺口' } }),
 
   'backup.origin': (_, { live }) =>
     live && {
       level: ok,
-      why: { en: `is the one at the endpoints, ${live.clusterId}`, zh: `正是 endpoint 上的集群 ${live.clusterId}` },
+      why: {
+        en: `matches the cluster at the endpoints, ${live.clusterId}`,
+        zh: `正是 endpoint 上的集群 ${live.clusterId}`,
+      },
     },
 
   'backup.key': ({ opens }) => {
     if (opens?.encrypted !== true) return undefined;
-    if (opens.opens) return { level: ok, why: { en: 'opens the newest backup', zh: '可以解密最新的备份' } };
+    if (opens.opens) return { level: ok, why: { en: 'decrypts the newest backup', zh: '可以解密最新的备份' } };
     const why = {
-      en: `the newest backup is encrypted to ${opens.recipients.join(', ')}; no --identity-file to try`,
-      zh: `最新的备份为 ${opens.recipients.join('、')} 加密；没有可尝试的 --identity-file`,
+      en: `the newest backup is encrypted to ${opens.recipients.join(', ')}; give --identity-file to test decryption`,
+      zh: `最新的备份为 ${opens.recipients.join('、')} 加密；给出 --identity-file 可测试解密`,
     };
     return { level: skip, why };
   },
@@ -135,23 +141,29 @@ const OBSERVATIONS: Partial<
     if (proven === undefined && hasUnreadableProof === true) {
       return {
         level: unproven,
-        why: { en: 'unknown, because the record of a proof cannot be read', zh: '未知，因为验证记录无法读取' },
+        why: {
+          en: 'unknown, because the result of a test restore cannot be read',
+          zh: '未知，因为恢复测试的记录无法读取',
+        },
       };
     }
     if (proven === undefined) {
       const needsKey =
         sealed === undefined
           ? { en: '', zh: '' }
-          : { en: ', and a proof needs the private key', zh: '，且验证需要私钥' };
+          : { en: ', and a test restore needs the private key', zh: '，且恢复测试需要私钥' };
       return {
         level: unproven,
-        why: { en: `no chain was ever proven${needsKey.en}`, zh: `从未验证过任何备份链${needsKey.zh}` },
+        why: {
+          en: `no backup has passed a test restore yet${needsKey.en}`,
+          zh: `还没有备份通过恢复测试${needsKey.zh}`,
+        },
       };
     }
     const ageMs = credibleAgeMs(proven.timeMs, nowMs);
     const when = ageMs === undefined ? { en: 'at a date in the future', zh: '日期在未来' } : ago(ageMs);
     const why = {
-      en: `the chain of ${proven.full} was proven to revision ${formatCount(proven.to)}, ${when.en}`,
+      en: `the chain of ${proven.full} passed up to revision ${formatCount(proven.to)}, ${when.en}`,
       zh: `${proven.full} 的备份链已验证到 revision ${formatCount(proven.to)}，${when.zh}`,
     };
     return { level: ageMs === undefined ? unproven : ok, why };
@@ -162,8 +174,8 @@ const unproven: Observation['level'] = (facts) =>
   warn({
     ...facts,
     remedy: (say) => ({
-      en: `A daemon proves the backups once a day; ${say.command('verify', '--prove', '--newest', '--record')} does it now.`,
-      zh: `守护进程每天验证一次备份；${say.command('verify', '--prove', '--newest', '--record')} 可立即验证。`,
+      en: `A daemon runs a test restore once a day. To run one now: ${say.command('verify', '--prove', '--newest', '--record')}.`,
+      zh: `守护进程每天执行一次恢复测试；${say.command('verify', '--prove', '--newest', '--record')} 可立即执行。`,
     }),
     code: 'BACKUP_STALE',
   });
@@ -182,7 +194,8 @@ export function unknownBackups(error: EtcdOpsError): CheckFinding {
 /** Fails `check --deletions` for each deletion alarm that still has a pin. The pin is the only record of an alarm in the store. */
 export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
   const about = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };
-  if (pins.length === 0) return [ok({ ...about, why: { en: 'no alarm has a pin', zh: '没有告警所建的固定点' } })];
+  if (pins.length === 0)
+    return [ok({ ...about, why: { en: 'no deletion alarm is open', zh: '没有未处理的删除告警' } })];
   return pins.map(({ id, at, pin }) =>
     fail({
       ...about,
@@ -191,7 +204,7 @@ export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
         zh: `${formatTime(at)} 的删除 ${id} 触发了告警`,
       },
       remedy: (say) => ({
-        en: `${say.command('deleted')} shows it, and ${say.command('undelete', '--deletion', accidentId(id))} undoes it. ${say.command('unpin', pin)} ends this finding.`,
+        en: `${say.command('deleted')} shows the deletion, and ${say.command('undelete', '--deletion', accidentId(id))} undoes it. ${say.command('unpin', pin)} clears the alarm.`,
         zh: `${say.command('deleted')} 可查看，${say.command('undelete', '--deletion', accidentId(id))} 可找回。${say.command('unpin', pin)} 可消除此项。`,
       }),
       code: 'DELETION_ALARM',

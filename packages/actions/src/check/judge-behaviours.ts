@@ -5,7 +5,7 @@ import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
 /** The result of the full probe, which tests each object store behaviour that backups rely on, such as range reads and paging. */
 export interface BehaviourFacts {
-  /** The objects of the probe were written below it. */
+  /** The key prefix of the probe's test objects. */
   prefix: string;
   results: BehaviourResult[];
   /** All objects of the probe were deleted again. */
@@ -14,41 +14,44 @@ export interface BehaviourFacts {
 
 interface BehaviourTexts {
   what: LocalizedText;
-  /** Describes what breaks in a store that lacks this behaviour. */
+  /** Describes what breaks if a store does not support this behaviour. */
   breaks: LocalizedText;
-  /** Only optional behaviours have advice, and a store that lacks one gets only a warning. */
+  /** The advice for an optional behaviour. A store without such a behaviour gets only a warning. */
   advice?: LocalizedText;
 }
 
 const OTHER_STORE = {
-  en: 'Check the permissions of the credentials, and what stands between this host and the store. If that is not the cause, use another store.',
+  en: 'Check the permissions of the credentials, and any proxy or gateway between this host and the store. If neither is the cause, use another store.',
   zh: '请检查凭证的权限，以及本机与存储之间的代理或网关。若原因不在于此，请改用其他存储。',
 };
 
 export const WITHOUT_CONDITIONS = {
-  en: 'Standbys are safe, because their election does not need it. Run init on one host at a time, and start no second daemon without --standby.',
-  zh: '待命守护进程是安全的，因为选举不依赖条件写入。请逐台主机运行 init，并且不要启动不带 --standby 的第二个守护进程。',
+  en: 'Standbys are safe, because their election does not need conditional writes. Run init on one host at a time, and do not start a second daemon without --standby.',
+  zh: '备用守护进程是安全的，因为选举不依赖条件写入。请逐台主机运行 init，并且不要启动不带 --standby 的第二个守护进程。',
 };
 
 const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
   read: {
-    what: { en: 'reads of ranges', zh: '按范围读取' },
+    what: { en: 'range reads', zh: '按范围读取' },
     breaks: { en: 'no backup can be restored', zh: '任何备份都无法恢复' },
   },
   replace: {
     what: { en: 'replacing an object', zh: '覆盖对象' },
     breaks: {
-      en: 'holds and the records of daemons expire while they work',
-      zh: 'hold 和守护进程的记录会在工作期间过期',
+      en: 'the leases of daemons, and the holds that protect backups in use, expire too early',
+      zh: '守护进程的租约和保护使用中备份的 hold 会提前过期',
     },
     advice: {
-      en: 'Give each repository one daemon. With locks, turn on versioning.',
+      en: 'Run only one daemon for each repository. If the bucket uses object locks, turn on versioning.',
       zh: '请让每个仓库只有一个守护进程。使用锁定时请开启版本控制。',
     },
   },
   conditional: {
     what: { en: 'conditional writes', zh: '条件写入' },
-    breaks: { en: 'two writers at once can replace what the other has stored', zh: '两个并发的写入者可能互相覆盖' },
+    breaks: {
+      en: "two concurrent daemons can overwrite each other's objects",
+      zh: '两个并发的守护进程可能互相覆盖对象',
+    },
     advice: WITHOUT_CONDITIONS,
   },
   listing: {
@@ -62,7 +65,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
     what: { en: 'deletion', zh: '删除对象' },
     breaks: { en: 'retention frees no space, and unpin fails', zh: '保留策略无法释放空间，unpin 会失败' },
     advice: {
-      en: 'Give the credentials the right to delete, or remove old backups by other means.',
+      en: 'Give the credentials permission to delete objects, or remove old backups by other means.',
       zh: '请授予凭证删除权限，或用其他方式删除旧备份。',
     },
   },
@@ -73,7 +76,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
   paging: {
     what: { en: 'paging of listings', zh: '列表的分页' },
     breaks: {
-      en: 'a repository with more than 1,000 objects loses its newest backups from sight',
+      en: 'the newest backups are not found in a repository with more than 1,000 objects',
       zh: '对象超过 1,000 个的仓库会看不到最新的备份',
     },
   },
@@ -88,15 +91,15 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
       zh: '被删除或覆盖的备份无法找回，--store-as-of 会被拒绝',
     },
     advice: {
-      en: 'To survive a stolen key, use a bucket with versioning: docs/operations/locked-buckets.md.',
-      zh: '要防范密钥被盗，请使用开启了版本控制的 bucket，见 docs/zh/operations/locked-buckets.md。',
+      en: 'To protect the backups against stolen credentials, use a bucket with versioning: docs/operations/locked-buckets.md.',
+      zh: '要防范凭证被盗，请使用开启了版本控制的 bucket，见 docs/zh/operations/locked-buckets.md。',
     },
   },
   locks: {
     what: { en: 'locks of single objects', zh: '锁定单个对象' },
     breaks: { en: 'protect and --extend-locks fail', zh: 'protect 和 --extend-locks 会失败' },
     advice: {
-      en: 'To protect backups against administrators, use a bucket with locks: docs/operations/locked-buckets.md.',
+      en: 'To prevent even administrators from deleting backups, use a bucket with object locks: docs/operations/locked-buckets.md.',
       zh: '要防止管理员删除备份，请使用开启了锁定的 bucket，见 docs/zh/operations/locked-buckets.md。',
     },
   },
@@ -112,9 +115,9 @@ const ANSWERS: Record<BehaviourResult['answer'], LocalizedText> = {
 export function judgeBehaviours({ prefix, results, isClean }: BehaviourFacts): CheckFinding[] {
   const leftovers = skip({
     id: 'store.probe.cleanup',
-    what: { en: 'objects of the probe', zh: '探测对象' },
+    what: { en: 'test objects', zh: '测试对象' },
     why: {
-      en: `some below ${prefix} could not be deleted; a later check tries again`,
+      en: `some test objects below ${prefix} could not be deleted; a later check tries again`,
       zh: `${prefix} 下有对象未能删除；之后的检查会再次尝试`,
     },
   });

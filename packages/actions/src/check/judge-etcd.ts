@@ -53,7 +53,7 @@ function remedyFor(cluster: Assessment, ...problems: Problem[]): Remedy {
   const wayOut = wayOutOf(cluster, ...problems, 'no-quorum', 'quorum-unknown');
   return (
     remedyOfWayOut(wayOut) ??
-    ((say) => ({ en: `Look at ${say.command('members')}.`, zh: `请用 ${say.command('members')} 查看。` }))
+    ((say) => ({ en: `Run ${say.command('members')} for details.`, zh: `请用 ${say.command('members')} 查看。` }))
   );
 }
 
@@ -102,20 +102,23 @@ function judgeVersions({ facts, members }: Assessment): CheckFinding {
     return warn({
       ...about,
       why: {
-        en: `etcd ${old} is older than what etcd-ops is tested with (3.4)`,
+        en: `etcd ${old} is older than 3.4, the oldest version that etcd-ops is tested with`,
         zh: `etcd ${old} 低于 etcd-ops 测试过的版本（3.4）`,
       },
-      remedy: { en: 'Upgrade it to 3.4 or newer.', zh: '请升级到 3.4 或更高版本。' },
+      remedy: { en: 'Upgrade etcd to 3.4 or newer.', zh: '请升级到 3.4 或更高版本。' },
       code: 'ETCD_FAILED',
     });
   }
   if (versions.length === 1) {
-    const why = { en: `all members that answer run ${versions[0]}`, zh: `有响应的成员均为 ${versions[0]}` };
+    const why = { en: `all responding members run ${versions[0]}`, zh: `有响应的成员均为 ${versions[0]}` };
     return ok({ ...about, why });
   }
   return warn({
     ...about,
-    why: { en: `members differ: ${versions.join(', ')}`, zh: `各成员版本不同：${versions.join('、')}` },
+    why: {
+      en: `the members run different versions: ${versions.join(', ')}`,
+      zh: `各成员版本不同：${versions.join('、')}`,
+    },
     remedy: { en: 'Complete the running upgrade.', zh: '请完成正在进行的升级。' },
     code: 'ETCD_FAILED',
   });
@@ -133,7 +136,7 @@ function judgeLag(cluster: Assessment): CheckFinding {
   if (listed.value !== 'yes') return skip({ ...about, why: listed.reason });
   const alone = members.find(({ status }) => status?.leaderId === 0n);
   if (alone !== undefined) {
-    const why = { en: `${alone.endpoint} sees no leader`, zh: `${alone.endpoint} 没有 leader` };
+    const why = { en: `${alone.endpoint} has no leader`, zh: `${alone.endpoint} 没有 leader` };
     return fail({ ...about, why, remedy: remedyFor(cluster, 'member-cut-off'), code: 'ETCD_NO_LEADER' });
   }
   const late = members.find(({ state, lag = 0 }) => state === 'behind' || lag > LAG_ENTRIES_MAX);
@@ -145,7 +148,7 @@ function judgeLag(cluster: Assessment): CheckFinding {
       zh: `${late.endpoint} 的数据未跟上，还有 ${late.lag} 条日志待应用`,
     },
     remedy: {
-      en: 'Check its disk and its load; meanwhile, snapshots come from other members.',
+      en: "Check that member's disk and load. Until it catches up, snapshots are taken from other members.",
       zh: '请检查其磁盘和负载；在此期间快照取自其他成员。',
     },
     code: 'ETCD_FAILED',
@@ -157,7 +160,7 @@ function judgeMembers(cluster: Assessment): CheckFinding {
   const { members, listed, facts, advice } = cluster;
   if (facts.sides !== undefined) return skip({ ...about, why: listed.reason });
   if (listed.value !== 'yes') {
-    const why = { en: `their list cannot be read: ${listed.reason.en}`, zh: listed.reason.zh };
+    const why = { en: `the member list cannot be read: ${listed.reason.en}`, zh: listed.reason.zh };
     // ETCD_FAILED here means that the endpoint is a proxy, which does not list the real members. Only that case gets a warning.
     if (facts.failure !== undefined || facts.listFailure?.code !== 'ETCD_FAILED') return skip({ ...about, why });
     return warn({ ...about, why, remedy: remedyFor(cluster, 'not-listed'), code: 'ETCD_FAILED' });
@@ -183,7 +186,7 @@ function judgeMembers(cluster: Assessment): CheckFinding {
   const words = missing.map(({ word }) => word);
   if (missing.every(({ isConnected }) => isConnected === true)) {
     const why = {
-      en: `${words.join(', ')} cannot be asked from here, but the others are connected to them`,
+      en: `${words.join(', ')} cannot be reached from here, but the other members are connected to them`,
       zh: `无法从本机访问 ${words.join('、')}，但其他成员与其保持连接`,
     };
     return skip({ ...about, why });
@@ -198,7 +201,7 @@ function judgeMembers(cluster: Assessment): CheckFinding {
     remedy: isLost
       ? remedyFor(cluster, 'member-lost')
       : {
-          en: 'Give --endpoints of all members, so that backups continue when one is lost.',
+          en: 'List all members in --endpoints, so that backups continue if one member is lost.',
           zh: '请用 --endpoints 给出全部成员，这样丢失一个成员时备份仍可继续。',
         },
     code: 'ETCD_UNREACHABLE',
@@ -246,7 +249,7 @@ function judgeAlarms(cluster: Assessment): CheckFinding {
 }
 
 function judgeRights(rights: EtcdFacts['rights']): CheckFinding[] {
-  const about = { id: 'etcd.rights', what: { en: 'rights', zh: '权限' } };
+  const about = { id: 'etcd.rights', what: { en: 'permissions', zh: '权限' } };
   if (!Array.isArray(rights)) {
     const { en, zh } = findingOfFailure(rights).why;
     return [skip({ ...about, why: { en: `they could not be checked: ${en}`, zh: `无法检查：${zh}` } })];

@@ -4,7 +4,7 @@ import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './che
 import { judgeBehaviours, WITHOUT_CONDITIONS, type BehaviourFacts } from './judge-behaviours.ts';
 import { judgeClock } from './judge-clock.ts';
 
-/** Results of the steps with a probe object; an error takes the place of a failed step, and the steps after it are left out. */
+/** The results of the operations on a test object. A failed step holds its error, and the steps after it are absent. */
 export interface ProbeFacts {
   key: string;
   write: true | EtcdOpsError;
@@ -15,7 +15,7 @@ export interface ProbeFacts {
   /** The result of a multipart upload, as for `read`. */
   multipart?: 'same' | 'other' | EtcdOpsError;
   remove?: true | EtcdOpsError;
-  /** The object that could not be deleted has a lock. */
+  /** Whether the test object could not be deleted because it is locked. */
   isLocked?: boolean;
   /** The clock skew is derived from the modification time of the probe object. */
   clockAheadMs?: number;
@@ -26,13 +26,15 @@ export interface StoreFacts {
   /** The key prefix of the repository in the bucket, including the folder of the store. */
   prefix: string;
   list: true | EtcdOpsError;
-  /** It is undefined if no probe was requested, and `locked-today` if a probe object of the last day is still locked. */
+  /**
+   * The probe's results. It is undefined if no probe was requested, and `locked-today` if a test object of the last day is still locked.
+   */
   probe?: ProbeFacts | 'locked-today' | undefined;
   behaviours?: BehaviourFacts | undefined;
   bucket?: BucketFacts | EtcdOpsError | undefined;
   /** Free space is known only for a local store. */
   freeBytes?: number | undefined;
-  /** The largest of the newest objects, as an estimate for the next one. */
+  /** The size of the largest recent backup, as an estimate for the next full snapshot. */
   newestFullBytes?: number | undefined;
 }
 
@@ -43,7 +45,7 @@ export function judgeStore(facts: StoreFacts): CheckFinding[] {
     list === true
       ? ok({ id: 'store.list', what: description, why: { en: 'its objects can be listed', zh: '可以列出其中的对象' } })
       : failure(
-          { id: 'store.list', what: description, why: { en: 'they cannot be listed', zh: '无法列出对象' } },
+          { id: 'store.list', what: description, why: { en: 'its objects cannot be listed', zh: '无法列出对象' } },
           list,
         );
   if (list !== true) return [reach];
@@ -84,7 +86,7 @@ function notProbed(reason: 'locked-today' | undefined): CheckFinding {
       reason === undefined
         ? { en: 'not tried (--no-probe)', zh: '未尝试（--no-probe）' }
         : {
-            en: 'tried once a day, because the store keeps each probe locked',
+            en: 'tested only once a day, because the store locks each test object',
             zh: '每天只尝试一次，因为存储会锁定每个探测对象',
           },
   });
@@ -119,11 +121,11 @@ function judgeProbe({ key, write, read, list, conditional, multipart, remove, is
 
 function judgeRead(read: NonNullable<ProbeFacts['read']>): CheckFinding {
   const about = { id: 'store.read', what: { en: 'read', zh: '读取' } };
-  if (read === 'same') return ok({ ...about, why: { en: 'what was written is read', zh: '可以读出写入的内容' } });
+  if (read === 'same') return ok({ ...about, why: { en: 'an object can be read back', zh: '可以读出写入的内容' } });
   if (read !== 'other') return failure({ ...about, why: { en: 'an object cannot be read', zh: '无法读取对象' } }, read);
   return fail({
     ...about,
-    why: { en: 'what is read is not what was written', zh: '读出的内容与写入的不同' },
+    why: { en: 'the data read back differs from the data written', zh: '读出的内容与写入的不同' },
     remedy: {
       en: 'Do not use this store for backups: something between it and this host changes the data.',
       zh: '请勿用该存储保存备份：它与本机之间有环节改动了数据。',
@@ -141,14 +143,14 @@ function judgeMultipart(multipart: NonNullable<ProbeFacts['multipart']>): CheckF
 function judgeSeen(list: boolean | EtcdOpsError): CheckFinding {
   const about = { id: 'store.consistent', what: { en: 'consistent list', zh: '列表一致性' } };
   if (list === true) {
-    return ok({ ...about, why: { en: 'what was written is listed at once', zh: '写入后立即出现在列表中' } });
+    return ok({ ...about, why: { en: 'a new object is listed immediately', zh: '写入后立即出现在列表中' } });
   }
   if (list !== false) {
     return failure({ ...about, why: { en: 'listing failed after a write', zh: '写入后列出对象失败' } }, list);
   }
   return fail({
     ...about,
-    why: { en: 'what was written is not listed', zh: '写入的对象未出现在列表中' },
+    why: { en: 'a new object is missing from the listing', zh: '写入的对象未出现在列表中' },
     remedy: {
       en: 'etcd-ops needs a store that lists an object as soon as it is written.',
       zh: 'etcd-ops 需要写入后立即能列出对象的存储。',
@@ -162,11 +164,12 @@ function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
   if (conditional === true) {
     return ok({ ...about, why: { en: 'an object that exists is not replaced', zh: '已有的对象不会被覆盖' } });
   }
-  if (conditional !== false) return failure({ ...about, why: { en: 'it fails', zh: '执行失败' } }, conditional);
+  if (conditional !== false)
+    return failure({ ...about, why: { en: 'the request fails', zh: '执行失败' } }, conditional);
   return warn({
     ...about,
     why: {
-      en: 'the store ignores it: etcd-ops can only check before each put whether the object exists',
+      en: 'the store ignores the condition, so etcd-ops can only check before each upload whether the object exists',
       zh: '存储忽略了该条件：etcd-ops 只能在每次写入前检查对象是否存在',
     },
     remedy: WITHOUT_CONDITIONS,
@@ -185,7 +188,7 @@ function judgeRemove(
     return skip({
       ...about,
       why: {
-        en: 'unknown: the store refuses it while the object is locked; a later check tries again',
+        en: 'unknown: the test object cannot be deleted while it is locked; a later check tries again',
         zh: '未知：对象处于锁定期，存储拒绝删除；之后的检查会再次尝试',
       },
     });
@@ -194,7 +197,7 @@ function judgeRemove(
     ...about,
     why: { en: `${key} could not be deleted: ${message}`, zh: `无法删除 ${key}（${message}）` },
     remedy: {
-      en: 'Retention needs the right to delete; without it, delete the probes (check-*) and old backups by other means.',
+      en: 'Retention needs permission to delete objects. Without that permission, delete the test objects (check-*) and old backups by other means.',
       zh: '保留策略需要删除权限；否则请用其他方式删除探测对象（check-*）和旧备份。',
     },
     code,
@@ -214,11 +217,11 @@ function judgeSpace(freeBytes: number, newestFullBytes: number | undefined): Che
     });
   }
   const why = {
-    en: `${free}, the newest full has ${formatBytes(newestFullBytes)}`,
+    en: `${free}; the newest full snapshot takes ${formatBytes(newestFullBytes)}`,
     zh: `可用 ${formatBytes(freeBytes)}，最新的全量备份为 ${formatBytes(newestFullBytes)}`,
   };
   const remedy: Remedy = (say) => ({
-    en: `Free space there, or keep less (${say.command('gc', 'plan')}).`,
+    en: `Free up disk space, or shorten the retention (${say.command('gc', 'plan')}).`,
     zh: `请释放空间，或减少保留量（${say.command('gc', 'plan')}）。`,
   });
   if (freeBytes < newestFullBytes) return fail({ ...about, why, remedy, code: 'DISK_FAILED' });
@@ -258,7 +261,7 @@ function judgeVersioning(
   const about = { id: 'store.versioning', what: { en: 'versioning', zh: '版本控制' } };
   const freesSpace = (rule: LifecycleRule): boolean =>
     prefix.startsWith(rule.prefix) && (rule.expiresAllVersions ?? rule.expireVersionsAfterDays !== undefined);
-  // Rules that cannot be read have a finding of their own.
+  // Unreadable lifecycle rules are reported by a separate finding.
   if (versioning === 'on' && rules?.some(freesSpace) === false) {
     return warn({
       ...about,
@@ -311,7 +314,7 @@ function judgeLock({
     return ok({
       ...about,
       why: {
-        en: 'on; the store does not tell for how long it locks new objects',
+        en: 'on; the store does not report how long it locks new objects',
         zh: '已开启；存储不提供新对象的锁定时长',
       },
     });
@@ -320,7 +323,7 @@ function judgeLock({
     return ok({
       ...about,
       why: {
-        en: 'on, without a default: only objects that are locked individually',
+        en: 'on, without a default lock period: only individually locked objects are protected',
         zh: '已开启，但没有默认规则：只对单独锁定的对象生效',
       },
     });
@@ -328,7 +331,7 @@ function judgeLock({
   return ok({
     ...about,
     why: {
-      en: `on: ${defaultMode ?? 'locked'} for ${defaultDays} days; retention removes nothing younger`,
+      en: `on: ${defaultMode ?? 'locked'} for ${defaultDays} days; retention cannot delete newer backups`,
       zh: `已开启：${defaultMode ?? '锁定'} ${defaultDays} 天；保留策略不会删除更新的对象`,
     },
   });
@@ -346,7 +349,7 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
         fail({
           ...about,
           why: {
-            en: `${name} deletes objects ${expires.en}: it removes fulls before the deltas that need them, and clusters without changes lose every backup`,
+            en: `${name} deletes objects ${expires.en}: it removes full snapshots before the deltas that need them, and an idle cluster loses all its backups`,
             zh: `规则 ${JSON.stringify(rule.id)} 会在 ${expires.zh}删除对象：全量备份会先于依赖它的增量备份被删除，没有变更的集群将失去全部备份`,
           },
           remedy: (say) => ({
@@ -367,7 +370,7 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
           zh: `规则 ${JSON.stringify(rule.id)} 会在 ${moves.zh}把对象转为 ${rule.storageClass ?? '其他存储类型'}：归档的对象无法立即读取`,
         },
         remedy: {
-          en: 'Use only storage classes with immediate access, or test a restore from this one.',
+          en: 'Use only storage classes with immediate access, or test a restore from this storage class.',
           zh: '请只使用可立即读取的存储类型，或测试从该类型恢复。',
         },
         code: 'STORE_UNSAFE',
@@ -376,7 +379,7 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
   });
   return findings.length > 0
     ? findings
-    : [ok({ ...about, why: { en: 'none deletes or moves backups', zh: '没有规则会删除或转移备份' } })];
+    : [ok({ ...about, why: { en: 'no rule deletes or moves backups', zh: '没有规则会删除或转移备份' } })];
 }
 
 function timeOf(days: number | undefined, date: string | undefined): LocalizedText | undefined {

@@ -4,9 +4,11 @@ import type { ProtectedRange, Protection, VersionsView, Remedy } from '@etcd-ops
 import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
-/** Judges whether others have deleted or replaced backups. A bucket without versions cannot show that, and gets no finding. */
+/**
+ * Checks whether another program has deleted or replaced backups. Only a versioned bucket can show that, so other stores get no finding.
+ */
 export function judgeChanges(view: VersionsView): CheckFinding[] {
-  const about = { id: 'backup.changes', what: { en: 'changes by others', zh: '他人的改动' } };
+  const about = { id: 'backup.changes', what: { en: 'outside changes', zh: '外部改动' } };
   if (view.kind === 'unversioned') return [];
   if (view.kind === 'unreadable') {
     const { message, code } = view.error;
@@ -19,7 +21,7 @@ export function judgeChanges(view: VersionsView): CheckFinding[] {
   }
   const described = describeChanges(view);
   if (described === undefined) {
-    return [ok({ ...about, why: { en: "none in the bucket's versions", zh: 'bucket 的历史版本中没有' } })];
+    return [ok({ ...about, why: { en: "none found in the bucket's object versions", zh: 'bucket 的历史版本中没有' } })];
   }
   return [fail({ ...about, why: described.what, remedy: described.remedy, code: 'OBJECT_DAMAGED' })];
 }
@@ -47,7 +49,7 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
   const until = shown(newest.untilMs);
   const older = describeOlderRanges(ranges);
   const why = {
-    en: `revision ${revision} until ${until}${older.en}${isLiftable ? '; a special permission lifts these locks' : ''}`,
+    en: `revision ${revision} until ${until}${older.en}${isLiftable ? '; a user with a special permission can remove these locks' : ''}`,
     zh: `revision ${revision} 保护至 ${until}${older.zh}${isLiftable ? '；拥有特殊权限者可解除这些锁定' : ''}`,
   };
   // Unless locks are extended, a full snapshot's lock ends before those of its later deltas (`couldBeMs`). The warning begins when that
@@ -74,8 +76,12 @@ function describeOlderRanges(ranges: readonly ProtectedRange[]): LocalizedText {
   const run = ranges.slice(ranges.findLastIndex(breaks) + 1);
   const earliestMs = Math.min(...run.map(({ untilMs }) => untilMs!));
   const [from, until] = [formatCount(run[0]!.from), shown(earliestMs)];
-  if (shown(newestMs!) === until) return { en: `, like all from ${from} on`, zh: `，自 ${from} 起的 revision 均如此` };
-  return { en: `; all from ${from} on at least until ${until}`, zh: `；自 ${from} 起的 revision 至少保护至 ${until}` };
+  if (shown(newestMs!) === until)
+    return { en: `, as are all revisions from ${from} on`, zh: `，自 ${from} 起的 revision 均如此` };
+  return {
+    en: `; all revisions from ${from} on at least until ${until}`,
+    zh: `；自 ${from} 起的 revision 至少保护至 ${until}`,
+  };
 }
 
 function shown(timeMs: number): string {

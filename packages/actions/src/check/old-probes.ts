@@ -1,6 +1,6 @@
 import { clusterPrefix, isLockedNow, type ObjectInfo, type ObjectStore } from '@etcd-ops/core';
 
-/** A younger object may belong to a check that is still running. */
+/** The minimum age at which a test object is cleaned up. A newer object may belong to a check that is still running. */
 const PROBE_AGE_MS_MIN = 15 * 60_000;
 const DAY_MS = 86_400_000;
 const DELETIONS_AT_ONCE = 100;

@@ -41,7 +41,10 @@ export function probeProblems(findings: readonly CheckFinding[], problems: reado
   });
 }
 
-/** Returns whether a finding only warns that backups are unproven. That is no health problem: the first proof may be a day away. */
+/**
+ * Returns whether a finding only warns that no test restore has passed. That is not a health problem, because the first one may be due only
+ * in a day.
+ */
 export function isOnlyHint({ id, level }: CheckFinding): boolean {
   return id === 'backup.proof' && level === 'warn';
 }

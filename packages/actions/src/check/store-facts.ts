@@ -21,7 +21,7 @@ export interface InspectOptions {
   spec: StoreSpec;
   /** Whether a probe object may be written and removed. */
   probe: boolean;
-  /** Whether every behaviour of the store is tried, too. It needs `probe`. */
+  /** Whether to also test every store feature that backups rely on. It requires `probe`. */
   fullProbe?: boolean | undefined;
   /** Whether the probe also makes a multipart upload, as a full snapshot does. That sends one whole part, by default 5 MiB. */
   multipart?: boolean;
@@ -41,7 +41,8 @@ export async function readStoreFacts(
   const old = await orError(async () => await listOldProbes(store, cluster, signal));
   if (!Array.isArray(old)) return { ...facts, list: old };
   const hasLockedProbe = probe && (await removeOldProbes(store, old)) && options.fullProbe !== true;
-  // In a bucket, the probe has its own folder, which is cheap to list. On a disk, that folder would stay behind.
+  // In a bucket, the test objects get their own prefix, which is cheap to list. On a local disk, that would leave an empty directory
+  // behind.
   const key = probePrefix(cluster) + randomBytes(8).toString('hex') + (spec.provider === 'Local' ? '' : '/object');
   const probed = probe && !hasLockedProbe ? await tryObject(store, key) : undefined;
   if (options.multipart === true && probed?.write === true && spec.provider !== 'Local') {
@@ -69,8 +70,8 @@ function keyPrefix(spec: StoreSpec): string {
 }
 
 /**
- * Writes, reads, lists and removes two small objects below the folder of the cluster, under keys that readers of a
- * repository ignore. They are removed in every case.
+ * Writes, reads, lists and deletes two small objects below the cluster's prefix, under keys that readers of a repository ignore. The
+ * objects are deleted even if a step fails.
  */
 async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
   const body = randomBytes(64);
@@ -86,20 +87,20 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
     return { key, write };
   }
   const probe: ProbeFacts = { key, write };
-  // One name begins with the other, like those of a full and its manifest.
+  // The second key starts with the first one, like the keys of a full snapshot and its manifest.
   const neighbour = `${key}-2`;
   const written = [key];
   try {
     probe.read = await orError(async () => ((await readsBack(store, key, body)) ? 'same' : 'other'));
     probe.conditional = await orError(async () => {
       const outcome = await store.put(key, randomBytes(64), { ifAbsent: true });
-      // An adapter may look for the object first, so only a new key shows whether the store honours the condition.
+      // An adapter may first check whether the object exists, so only a new key shows whether the store itself supports the condition.
       await store.put(neighbour, body, { ifAbsent: true });
       written.push(neighbour);
       return outcome === 'exists' && (await store.get(key)).equals(body) && store.capabilities.conditionalPut;
     });
     probe.list = await orError(async () => {
-      // A long list is read page by page, and in stretches that begin between two keys.
+      // Long listings are read page by page, and in ranges that start between two keys, so both ways are tested.
       const found = [
         ...(await findListed(store, written, { pageKeysMax: 1 })),
         ...(await findListed(store, written, { after: key.slice(0, -1) })),
@@ -108,7 +109,7 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
       return found.every((object) => object?.bytes === body.length);
     });
   } finally {
-    // A refused deletion is ignored here, because that of the first object reports it.
+    // An error is ignored here, because the deletion of the first object reports the same error.
     await store.delete([neighbour]).catch(() => undefined);
     probe.remove = await orError(async () => {
       await store.delete([key]);
@@ -119,7 +120,7 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
   return probe;
 }
 
-/** Uploads an object of two parts, reads the bytes at their border, and removes the object. A failed upload removes its own parts. */
+/** Uploads an object in two parts, reads the bytes at their boundary, and deletes the object. A failed upload cleans up its own parts. */
 async function tryMultipart(
   store: ObjectStore,
   key: string,
@@ -133,12 +134,12 @@ async function tryMultipart(
       return (await store.get(key, { offset: -border.length, signal })).equals(border) ? 'same' : 'other';
     });
   } finally {
-    // The small probe reports a refused deletion, and a later check removes what a lock has kept.
+    // An error is ignored here: the small probe reports a refused deletion, and a later check deletes an object that was locked.
     await store.delete([key]).catch(() => undefined);
   }
 }
 
-/** Reads an object in each way that a restore does: whole, a piece, the rest after a break, its end, and its size. */
+/** Reads an object in each way that a restore does: completely, a range, resumed from an offset, its last bytes, and its size. */
 async function readsBack(store: ObjectStore, key: string, body: Buffer): Promise<boolean> {
   const ranges = [
     { offset: 0 },
@@ -153,7 +154,7 @@ async function readsBack(store: ObjectStore, key: string, body: Buffer): Promise
   return (await store.stat(key))?.bytes === body.length;
 }
 
-/** Returns what a listing of their folder shows for each of these ascending keys. */
+/** Lists the directory of these keys, which must be sorted, and returns the entry for each key. */
 async function findListed(
   store: ObjectStore,
   keys: string[],

@@ -15,7 +15,7 @@ interface ApplyContext extends Pick<
 
 /**
  * Builds the planned full snapshot, checks it and stores it.
- * @throws EtcdOpsError NOTHING_TO_DO when the newest full is already at the head and compacted there; those of `storeCompacted`.
+ * @throws EtcdOpsError NOTHING_TO_DO if the newest full snapshot has the newest revision and is compacted; those of `storeCompacted`.
  */
 export async function applyCompaction(
   { inventory, plan, compactAt }: CompactPlan,
@@ -42,12 +42,12 @@ export async function applyCompaction(
   };
 }
 
-/** Throws NOTHING_TO_DO if the newest full is already compacted that far, because the result would have the same rows. */
+/** Throws NOTHING_TO_DO if the newest full snapshot is already compacted that far, because the result would have the same rows. */
 function requireWork({ full, deltas, revision, cluster }: RestorePlan, compactAt: number): void {
   if (deltas.length > 0 || full.revision !== revision || full.manifest.compactRevision < compactAt) return;
   throw new EtcdOpsError('NOTHING_TO_DO', {
     message: {
-      en: `The newest full of ${cluster} is at revision ${revision}, its head, and compacted at ${compactAt} already: ${full.key}`,
+      en: `The newest full snapshot of ${cluster} already has the newest revision, ${revision}, and is compacted at ${compactAt}: ${full.key}`,
       zh: `${cluster} 的最新全量备份已在最新的 revision ${revision}，且已压缩到 ${compactAt}：${full.key}`,
     },
   });

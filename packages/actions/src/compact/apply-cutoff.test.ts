@@ -77,7 +77,7 @@ test('nothing is removed if the store returns the new full with other bytes', as
   vi.spyOn(repository.store, 'stream').mockImplementation((key, options) =>
     stream(key.includes('/full/') ? oldKey : key, options),
   );
-  await expect(cut()).rejects.toThrow('other bytes than were written');
+  await expect(cut()).rejects.toThrow('differs from the data written');
   expect((await repository.inventory()).timelines).toEqual(timelines);
 });
 

@@ -22,7 +22,7 @@ import {
 } from '@etcd-ops/core';
 import { storeCompacted, type StoreCompactedOptions } from './store-compacted.ts';
 
-/** A running daemon may store a further full with old history during each round. */
+/** The maximum number of rounds. During each round, a running daemon may upload another full snapshot that contains old history. */
 const ROUNDS_MAX = 3;
 
 type CutoffContext = Omit<CollectionOptions, 'graceMs'> &
@@ -32,8 +32,8 @@ type CutoffContext = Omit<CollectionOptions, 'graceMs'> &
   };
 
 /**
- * Removes all data from before a cutoff (see plan-cutoff.ts in the core). Nothing is removed until every replacement is stored and read
- * back. There is no grace period, because a daemon would take back marks that its own policy does not explain.
+ * Erases all backup data from before a cutoff (see plan-cutoff.ts in core). Nothing is deleted until every replacement is uploaded and read
+ * back. There is no grace period, because a daemon would cancel deletion marks that its own retention policy does not call for.
  * @throws EtcdOpsError of `storeCompacted`, `mergeDeltas` and `applyCollection`; REMOVAL_INCOMPLETE.
  */
 export async function applyCutoff(
@@ -44,13 +44,14 @@ export async function applyCutoff(
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const collection = await planCutoff(cutoff, context);
     const { inventory, rebuild, trim } = collection;
-    // The newest state must survive, and the removal must not hide that the deltas around the cutoff are of two histories.
+    // The newest state must stay restorable, and the deletion must not hide a diverged history in the deltas around the cutoff.
     await planRestoreFrom(store, inventory, { kind: 'latest' }, { identities, signal });
     await requireAgreement(cutoff, inventory, context);
     if (rebuild.length + trim.length === 0) {
       await keepHostFiles(collection, context);
       const report = await applyCollection(collection, { ...context, graceMs: 0 });
-      // Proofs and witnesses hold no keys or values, so the next collection may remove those that are refused now.
+      // Test restore results and recorded hashes contain no keys or values. If they cannot be deleted, the next garbage collection may do
+      // it.
       await orError(
         async () => await removeObsoleteEvidence(store, await readInventory(store, cluster, { signal }), { signal }),
       );
@@ -77,14 +78,14 @@ export async function applyCutoff(
   }
   throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
     message: {
-      en: 'New backups with the old history keep arriving, so nothing was removed',
+      en: 'New backups that contain the old history keep arriving, so nothing was removed',
       zh: '含有旧历史的新备份不断写入，因此没有删除任何内容',
     },
     remedy: { en: 'Compact etcd, and run this command again.', zh: '请先压缩 etcd，再重新执行本命令。' },
   });
 }
 
-/** Copies each host's newest files from a full that goes to the next that stays, because the host may be down. */
+/** Copies each host's newest files from a full snapshot that will be deleted to the next one that is kept, because the host may be down. */
 async function keepHostFiles({ inventory, plan }: CutoffCollection, { store }: CutoffContext): Promise<void> {
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const removed = new Set(plan.remove.flatMap(({ keys }) => keys));
@@ -113,10 +114,10 @@ async function requireAgreement(
   if (diverged === undefined) return;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {
-      en: `${diverged.keys.join(' and ')} differ, so nothing was removed`,
+      en: `${diverged.keys.join(' and ')} have diverged histories, so nothing was removed`,
       zh: `${diverged.keys.join(' 与 ')} 不一致，因此没有删除任何内容`,
     },
-    remedy: { en: 'Name a moment after both.', zh: '请指定两者之后的时刻。' },
+    remedy: { en: 'Choose a point in time after both of these deltas.', zh: '请指定这两个增量备份之后的时间点。' },
   });
 }
 
@@ -152,7 +153,7 @@ async function rebuildFull(
   if (hash.digest('hex') === stored.manifest.storedSha256) return;
   await store.delete([manifestKey(stored.key), stored.key]);
   throw new EtcdOpsError('OBJECT_DAMAGED', {
-    message: `The store returns ${stored.key} with other bytes than were written, so nothing was removed`,
+    message: `The data read back from ${stored.key} differs from the data written, so nothing was removed`,
     facts: { key: stored.key },
   });
 }

@@ -24,10 +24,10 @@ export interface BuildOptions {
   store: ObjectStore;
   inventory: Inventory;
   plan: RestorePlan;
-  /** Revision to compact at: it and all later revisions stay restorable. */
+  /** The revision to compact at. This revision and all later ones stay restorable. */
   compactAt: number;
   identities: Identities | undefined;
-  /** An empty directory for this call only. */
+  /** An empty temporary directory for this call only. */
   scratch: string;
   signal: AbortSignal;
   onProgress: (phase: string, bytesDone: number, bytesTotal: number) => void;
@@ -36,26 +36,29 @@ export interface BuildOptions {
 export interface BuiltStore {
   /** The database file, compacted, without etcd's trailing hash. */
   path: string;
-  /** What the file was made from: the given plan, or another one that avoids a damaged object. */
+  /** The plan that the file was built from: the given plan, or an alternative that avoids a damaged object. */
   plan: RestorePlan;
   report: CompactStoreReport;
   /** The hash of the restored rows, which equals that of the new file. */
   hash: HashKVResult;
 }
 
-/** The member that the scratch restore is made for. It never runs: only its database is used, and every restore writes a new membership. */
+/**
+ * The placeholder member for the temporary restore. It never runs: only its database is used, and every restore writes a new membership.
+ */
 const SCRATCH_CLUSTER = [{ name: 'compact', peerUrls: ['http://localhost:2380'] }];
 
 /**
- * Restores a plan in scratch space, and writes a compacted copy of its database, from which a new full is made.
- * @throws EtcdOpsError of restore and compaction; PROOF_FAILED when the new file does not hash as the restored rows do.
+ * Restores a plan in a temporary directory, and writes a compacted copy of the database, which becomes the new full snapshot.
+ * @throws EtcdOpsError of restore and compaction; PROOF_FAILED if the hash of the new file differs from that of the restored rows.
  */
 export async function buildCompacted(options: BuildOptions): Promise<BuiltStore> {
   return await layeredIfSound((isLayered) => build(options, isLayered));
 }
 
 /**
- * Builds the database of an interim full. The restore itself compacts, which spares the disk a second copy.
+ * Builds the database of an interim full snapshot, which only shortens a long chain. The restore itself compacts, so no second copy is
+ * written to disk.
  * @throws EtcdOpsError of restore; BOLT_DAMAGED.
  */
 export async function buildInterim(options: BuildOptions): Promise<Omit<BuiltStore, 'report'>> {
@@ -90,7 +93,7 @@ async function restoreInScratch(
   return { ...report, path: join(dataDir, 'member', 'snap', 'db') };
 }
 
-/** With `isLayered`, the restore does not copy a local full snapshot. The pages that its database lacks are read from `lower`. */
+/** With `isLayered`, the restore does not copy a local full snapshot. Pages that are missing from its database are read from `lower`. */
 async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltStore> {
   const { compactAt, scratch, signal, onProgress } = options;
   const path = join(scratch, 'compacted.db');
@@ -108,8 +111,8 @@ async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltSt
   const found = isAtHead ? await checkAndHashRows(file, { signal }) : await computeHash(path, range);
   if (found !== expected) {
     throw new EtcdOpsError('PROOF_FAILED', {
-      message: `The compacted database hashes to ${found} at revision ${revision}, the restored rows to ${expected}; nothing was stored`,
-      remedy: { en: 'This is a defect of etcd-ops: please report it.', zh: '这是 etcd-ops 的缺陷，请报告。' },
+      message: `At revision ${revision}, the compacted database has the hash ${found}, but the restored data has ${expected}; nothing was stored`,
+      remedy: { en: 'This is a bug in etcd-ops. Please report it.', zh: '这是 etcd-ops 的缺陷，请报告。' },
     });
   }
   if (!isAtHead) await checkBoltFile(file, { signal });

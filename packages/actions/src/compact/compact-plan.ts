@@ -13,10 +13,10 @@ import { parseDuration } from '@etcd-ops/texts/parse';
 import { compactRequestSchema, type CompactRequest } from './compact-request.ts';
 
 export interface CompactPlan {
-  /** This inventory omits the fulls that hold too little history. */
+  /** The inventory, without the full snapshots that hold too little history. */
   inventory: Inventory;
   plan: RestorePlan;
-  /** Every revision from this one on can be restored from the new full. */
+  /** Every revision from this one on can be restored from the new full snapshot. */
   compactAt: number;
 }
 
@@ -30,8 +30,8 @@ interface PlanContext {
 
 /**
  * Plans `etcd-ops compact`, which merges a full snapshot and its deltas into a new full snapshot without contacting etcd. Returns the
- * revision to compact at, and the backups to build from. If the newest full has already lost the requested history to compaction, the plan
- * starts from an older full and applies more deltas.
+ * revision to compact at, and the backups to build from. If the newest full snapshot has already lost the requested history to compaction,
+ * the plan starts from an older snapshot and applies more deltas.
  * @throws EtcdOpsError NO_BACKUP, USAGE, REVISION_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE.
  */
 export async function planCompaction(request: CompactRequest, context: PlanContext): Promise<CompactPlan> {
@@ -46,8 +46,8 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
     .map((found) => ({ ...found, fulls: found.fulls.filter(({ manifest }) => manifest.compactRevision <= compactAt) }));
   const holding: Inventory = { ...inventory, timelines };
   if (timelines.every(({ fulls }) => fulls.length === 0)) throw noHistory(compactAt, newest);
-  // Without those fulls the chain may end earlier, before deltas that no longer follow anything. Then there is too little history, and the
-  // check below reports it.
+  // Without the omitted full snapshots, the chain may end at a gap before the newest revision. The check below then reports that there is
+  // too little history.
   const plan = await planRestoreFrom(store, holding, { kind: 'latest' }, { signal, allowOlder: true });
   if (plan.revision !== newest.revision || plan.full.manifest.compactRevision > compactAt) {
     throw noHistory(compactAt, newest);
@@ -64,11 +64,11 @@ async function resolveCompactRevision(
     if (revision >= 1 && revision <= head) return revision;
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
       message: {
-        en: `Revision ${revision} is not one of 1 to ${head}, which the backups hold`,
+        en: `Revision ${revision} is outside the range of the backups, 1 to ${head}`,
         zh: `revision ${revision} 不在备份所含的 1 至 ${head} 之内`,
       },
       remedy: {
-        en: `Only timeline ${timeline}, the newest, is compacted. \`restore --timeline\` reaches the revisions of earlier ones.`,
+        en: `Only the newest timeline, ${timeline}, can be compacted. Revisions of earlier timelines can be restored with \`restore --timeline\`.`,
         zh: `只压缩最新的时间线 ${timeline}。较早时间线的 revision 可用 \`restore --timeline\` 恢复。`,
       },
     });
@@ -86,8 +86,8 @@ async function resolveCompactRevision(
 }
 
 /**
- * Returns the first revision of the longest chain that leads to the head. Used when the backups do not reach back far enough, or a gap
- * interrupts them: then all history stays.
+ * Returns the first revision of the longest chain that leads to the newest revision. It is used to keep all history if the backups do not
+ * reach back far enough, or have a gap.
  */
 function wholeHistory(inventory: Inventory, { timeline, revision }: { timeline: number; revision: number }): number {
   const leading = inventory.timelines
@@ -101,7 +101,7 @@ function durationOf(text: string): number {
   try {
     return parseDuration(text);
   } catch (cause) {
-    const message = `--keep-history ${text}: it is a duration, as 24h, or a number of revisions`;
+    const message = `--keep-history ${text}: expected a duration, such as 24h, or a number of revisions`;
     throw new EtcdOpsError('USAGE', {
       message: { en: message, zh: `--keep-history ${text}：应为时长（如 24h）或 revision 个数` },
       cause,
@@ -112,11 +112,11 @@ function durationOf(text: string): number {
 function noHistory(compactAt: number, { revision, timeline }: RestorePlan): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message: {
-      en: `No full of timeline ${timeline} holds the history from revision ${compactAt} on and leads up to ${revision}`,
+      en: `No backup chain of timeline ${timeline} has the complete history from revision ${compactAt} to ${revision}`,
       zh: `时间线 ${timeline} 中没有既包含自 revision ${compactAt} 起的历史、又能到达 ${revision} 的全量备份`,
     },
     remedy: {
-      en: 'Keep less history; `list` shows the fulls and where each was compacted.',
+      en: 'Keep less history. `list` shows the full snapshots and the revision at which each was compacted.',
       zh: '请少保留一些历史；`list` 会列出各全量备份及其压缩位置。',
     },
   });

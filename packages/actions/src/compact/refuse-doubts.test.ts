@@ -13,7 +13,10 @@ test('refuses to compact a backup that is in doubt', () => {
   expect(() => refuseDoubts(plan, { doubts: [{ key: 'prod/other', reason: 'it differs' }] })).not.toThrow();
   for (const key of ['prod/full', 'prod/delta']) {
     expect(() => refuseDoubts(plan, { doubts: [{ key, reason: 'it differs at revision 7' }] })).toThrow(
-      expect.objectContaining({ code: 'PROOF_FAILED', message: expect.stringContaining(`${key}, which is in doubt`) }),
+      expect.objectContaining({
+        code: 'PROOF_FAILED',
+        message: expect.stringContaining(`${key}, which failed verification`),
+      }),
     );
   }
 });

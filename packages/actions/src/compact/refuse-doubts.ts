@@ -1,9 +1,9 @@
 import { EtcdOpsError, unusableObjects, type Inventory, type RestorePlan } from '@etcd-ops/core';
 
 /**
- * Refuses to build a compacted full snapshot from a backup object that has failed verification. The new
- * snapshot would hold the same suspect data under a new key, and so would look sound.
- * @throws EtcdOpsError PROOF_FAILED naming the first object in doubt.
+ * Refuses to build a compacted full snapshot from a backup object that has failed verification. The new snapshot would hold the same
+ * suspect data under a new key, and so would look intact.
+ * @throws EtcdOpsError PROOF_FAILED, naming the first such object.
  */
 export function refuseDoubts(
   { cluster, full, deltas }: Pick<RestorePlan, 'cluster' | 'full' | 'deltas'>,
@@ -14,11 +14,11 @@ export function refuseDoubts(
   if (hit === undefined) return;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {
-      en: `The newest backup of ${cluster} needs ${hit.key}, which is in doubt: ${unusable.get(hit.key)}. A full snapshot made from it would hide the problem`,
-      zh: `${cluster} 的最新备份需要 ${hit.key}，而它已存疑；由它生成的全量备份会掩盖问题`,
+      en: `The newest backup of ${cluster} needs ${hit.key}, which failed verification: ${unusable.get(hit.key)}. A full snapshot made from it would hide the problem`,
+      zh: `${cluster} 的最新备份需要 ${hit.key}，而它未通过验证；由它生成的全量备份会掩盖问题`,
     },
     remedy: (say) => ({
-      en: `Take a full of the running cluster (${say.command('snapshot', '--once', '--like-daemon')}); see "A proof failed" in docs/operations/proofs.md.`,
+      en: `Take a full snapshot of the running cluster (${say.command('snapshot', '--once', '--like-daemon')}); see docs/operations/proofs.md#a-proof-failed.`,
       zh: `请对运行中的集群做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}）；参见 docs/zh/operations/proofs.md。`,
     }),
   });

@@ -12,19 +12,19 @@ import {
 import type { ListedBackups } from '../moment/listed-backups.ts';
 import { resolveMoment } from '../moment/resolve-moment.ts';
 
-/** The revisions that a new watcher receives within this time of its first one count as caught up. */
+/** Revisions that a new watcher receives within this time after its first revision count as changes that it caught up on. */
 const CATCH_UP_MS = 30_000;
 
 export interface ResolvedCutoff extends Cutoff {
-  /** The later revisions up to this one may be as old as the time, too. */
+  /** The last revision that may also predate the requested time, although its timestamp is later. */
   uncertainTo?: number;
   warnings: readonly Warning[];
 }
 
 /**
- * Finds the oldest state that a removal keeps, which is the one that a restore gives for the same moment. Unlike
- * there, the moment may lie in a gap or before all backups.
- * @throws EtcdOpsError as `resolveMoment` for a moment after the backups; USAGE for a revision of several timelines.
+ * Finds the oldest state to keep when older backups are erased. It is the state that a restore to the same point in time would give. Unlike
+ * for a restore, that point may lie in a gap or before all backups.
+ * @throws EtcdOpsError as `resolveMoment` for a point after the backups; USAGE for a revision that several timelines have.
  */
 export async function resolveCutoff(
   backups: ListedBackups,
@@ -47,7 +47,7 @@ export async function resolveCutoff(
   }
 }
 
-/** Returns the cutoff for a moment that cannot be restored, if backups follow it. */
+/** Returns the cutoff for a point in time that cannot be restored, if there are later backups. */
 function findFallback(inventory: Inventory, target: RestoreTarget): Cutoff | undefined {
   if (target.kind === 'time') {
     const { timeMs } = target;
@@ -71,8 +71,9 @@ function findFallback(inventory: Inventory, target: RestoreTarget): Cutoff | und
 }
 
 /**
- * Changes that were made while no watcher ran bear the time at which the next one caught up, so they may be older than they seem. Returns the
- * last of them if such a pause, which begins a new epoch, follows `revision`. A merged delta does not show the pauses inside it.
+ * Returns the last revision that a watcher caught up on after a pause in the capture, if such a pause (a new epoch) follows `revision`.
+ * Changes made during a pause are stamped with the time of the catch-up, so they may be older than they seem. A merged delta does not show
+ * the pauses inside it.
  */
 async function endOfCatchUp(
   { store, inventory, identities }: ListedBackups,
@@ -85,7 +86,7 @@ async function endOfCatchUp(
     deltas.findLast(({ last }) => last === revision),
     deltas.find(({ first }) => first === revision + 1),
   ];
-  // An earlier removal has taken the delta whose epoch could be compared.
+  // An earlier cutoff may have deleted the preceding delta, whose epoch is needed for the comparison.
   const isCutThere =
     own === undefined && fulls.some((full) => full.revision === revision && full.manifest.cause === 'compact');
   if (next === undefined || isCutThere) return revision;

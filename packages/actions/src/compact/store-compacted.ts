@@ -5,9 +5,9 @@ import { storeFull } from './store-full.ts';
 
 export interface StoreCompactedOptions extends BuildOptions {
   packing: Packing;
-  /** The full only shortens a chain: see `interim` in the manifest. */
+  /** Whether the full snapshot only serves to shorten a chain. See `interim` in the manifest. */
   isInterim?: boolean;
-  /** A time at which the cluster had this state, if that may be earlier than the sources show. */
+  /** A time at which the cluster already had this state, if that may be earlier than the source backups show. */
   reachedByMs?: number | undefined;
 }
 
@@ -17,17 +17,17 @@ export interface CompactedFull extends Pick<BuiltStore, 'plan' | 'report'> {
 }
 
 /**
- * Combines a full and its deltas into a new full: restores them in scratch space, compacts, writes a file without free pages, proves and
- * stores it. Removes nothing.
- * @throws EtcdOpsError of restore, compaction and the store; PROOF_FAILED when an object that it would be made from is in doubt; USAGE
- * when encrypted backups would be stored unencrypted.
+ * Combines a full snapshot and its deltas into a new full snapshot. It restores them in a temporary directory, compacts the database,
+ * writes a file without free pages, verifies that file and uploads it. Nothing is deleted.
+ * @throws EtcdOpsError of restore, compaction and the store; PROOF_FAILED if a source object has failed verification; USAGE if encrypted
+ * backups would be stored unencrypted.
  */
 export async function storeCompacted(options: StoreCompactedOptions): Promise<CompactedFull> {
   const { built, ...stored } = await buildAndStore(options, buildCompacted);
   return { ...stored, plan: built.plan, report: built.report };
 }
 
-/** Works like `storeCompacted` for an interim full, and writes less. */
+/** Works like `storeCompacted` for an interim full snapshot, and writes less to disk. */
 export async function storeInterim(options: StoreCompactedOptions): Promise<Pick<CompactedFull, 'key' | 'manifest'>> {
   return await buildAndStore({ ...options, isInterim: true }, buildInterim);
 }
@@ -44,18 +44,18 @@ async function buildAndStore<Built extends Omit<BuiltStore, 'report'>>(
   return { ...stored, built };
 }
 
-/** Prevents a forgotten flag from storing encrypted data a second time in clear. */
+/** Refuses to store encrypted data again without encryption, which would happen if the user forgot a flag. */
 function refusePlainCopy({ full, deltas, cluster }: RestorePlan, { recipients }: Packing): void {
   const encrypted = full.manifest.encryption !== undefined || deltas.some(({ encryption }) => encryption !== undefined);
   if (!encrypted || recipients !== undefined) return;
   const to = full.manifest.encryption?.recipients.join(' and ') ?? 'recipients named in its deltas';
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The newest backup of ${cluster} is encrypted to ${to}, and the new full would be stored unencrypted`,
+      en: `The newest backup of ${cluster} is encrypted to ${to}, but the new full snapshot would be stored unencrypted`,
       zh: `${cluster} 的最新备份已加密给 ${to}，而新的全量备份将不加密`,
     },
     remedy: {
-      en: 'Name the recipients, as for backing up: --encryption-recipients or --encryption-recipients-file.',
+      en: 'Give the same recipients as for backups, with --encryption-recipients or --encryption-recipients-file.',
       zh: '请像备份时一样指定接收者：--encryption-recipients 或 --encryption-recipients-file。',
     },
   });

@@ -34,8 +34,8 @@ export interface StoreFullOptions {
 }
 
 /**
- * Stores a compacted database as a new full: with etcd's SHA-256 at its end, as in every snapshot, and its manifest last. Writes only new
- * keys.
+ * Uploads a compacted database as a new full snapshot. It appends the SHA-256 that every etcd snapshot ends with, and uploads the manifest
+ * last. No existing object is overwritten.
  */
 export async function storeFull(options: StoreFullOptions): Promise<{ key: string; manifest: FullManifest }> {
   const { store, built, packing, signal, onProgress } = options;
@@ -101,7 +101,7 @@ async function appendSnapshotHash(path: string, signal: AbortSignal): Promise<Pl
   return { path, bytes: (await stat(path)).size, sha256, runs: runs.finish(), isReadBack: true };
 }
 
-/** Returns a key that does not exist yet. Keys of two fulls of one revision differ in their milliseconds. */
+/** Returns an object key that does not exist yet. The keys of two full snapshots of the same revision differ in their milliseconds. */
 async function freeKey(
   store: ObjectStore,
   facts: { cluster: string; timeline: number; revision: number; codec: Codec; encryption?: 'age' },

@@ -2,17 +2,17 @@ import { describeError } from '@etcd-ops/core';
 import type { EtcdAlarm, EtcdCluster, MemberDisk, MemberStatus } from '@etcd-ops/etcd-client';
 import { assessCluster, MemberReader, type ReaderOptions } from '@etcd-ops/health/members';
 
-/** What maintenance needs of the assessment of one member. */
+/** The part of a member's assessment that a defragmentation needs. */
 export interface MemberView {
   id: bigint;
   name: string;
   isLearner: boolean;
-  /** Undefined when it did not answer. */
+  /** The endpoint at which the member responded, or undefined if it did not. */
   endpoint: string | undefined;
   status: MemberStatus | undefined;
-  /** Why it is not known to be healthy. */
+  /** Why the member is not known to be healthy. */
   failure: string | undefined;
-  /** Only a member on this host has one. */
+  /** The member's disk, which is known only for a member on this host. */
   disk?: MemberDisk | undefined;
 }
 
@@ -20,11 +20,14 @@ export interface MemberView {
 export interface ClusterView {
   members: MemberView[];
   alarms: EtcdAlarm[];
-  /** Set when the members are proven to hold different data. */
+  /** Describes the difference, if the members are known to hold different data. */
   difference?: string;
 }
 
-/** @throws EtcdOpsError when the member list cannot be read. */
+/**
+ * Reads the members and alarms of a cluster.
+ * @throws EtcdOpsError if the member list cannot be read.
+ */
 export async function readClusterView(
   cluster: EtcdCluster,
   { signal, ...options }: ReaderOptions & { signal?: AbortSignal } = {},
@@ -33,7 +36,7 @@ export async function readClusterView(
   return await observeCluster(reader, signal);
 }
 
-/** As `readClusterView`, with a reader whose connections the caller goes on to use. */
+/** Works like `readClusterView`, but with the caller's reader, whose connections stay open. */
 export async function observeCluster(reader: MemberReader, signal?: AbortSignal): Promise<ClusterView> {
   const facts = await reader.observe({ signal, hash: 'never' });
   if (facts.listFailure !== undefined) throw facts.listFailure;

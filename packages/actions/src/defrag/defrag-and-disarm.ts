@@ -6,7 +6,7 @@ import { defragCluster, type DefragOptions, type DefragReport } from './defrag.t
 
 /**
  * Defragments a cluster, and disarms its NOSPACE alarm if all members are below their quota again. The space may come from this run, from
- * an earlier one that was interrupted, or from a raised quota.
+ * an earlier one that was interrupted, or from an increased quota.
  * @throws EtcdOpsError as `defragCluster`.
  */
 export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptions): Promise<DefragReport> {
@@ -33,7 +33,7 @@ export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptio
 }
 
 interface QuotaCheckOptions extends Pick<DefragOptions, 'signal'> {
-  /** Size and quota of every member must be known. */
+  /** Whether the size and quota of every member must be known. */
   isProofNeeded?: boolean;
 }
 

@@ -98,7 +98,9 @@ describe('nextDefragStep', () => {
     const step = nextDefragStep(full, none, limits);
     expect(step).toMatchObject({
       kind: 'refuse',
-      reasons: [expect.stringMatching(/NOSPACE.*gain nothing.*compact or delete first, or raise the quota/)],
+      reasons: [
+        expect.stringMatching(/NOSPACE.*gain nothing.*compact the history or delete keys first, or increase the quota/),
+      ],
     });
   });
 
@@ -126,7 +128,7 @@ describe('nextDefragStep', () => {
       ),
       /none of the endpoints/,
     ],
-    ['no leader', view(member({ id: 1n, leader: 0n })), /knows no leader/],
+    ['no leader', view(member({ id: 1n, leader: 0n })), /has no leader/],
     ['two leaders', view(member({ id: 1n }), member({ id: 2n, leader: 2n })), /do not agree/],
     [
       'a member that lags',

@@ -2,17 +2,17 @@ import { hasNoSpace, type ClusterView, type MemberView } from './cluster-view.ts
 import { lackOfRoom, type LackOfRoom } from './disk-room.ts';
 
 export interface DefragLimits {
-  /** A member is defragmented only if at least this many bytes of its file are free pages ... */
+  /** The minimum number of bytes in free pages for a member to be defragmented. */
   reclaimBytesMin: number;
-  /** ... and at least this share of the file. */
+  /** The minimum share of the database file that must be free pages for a member to be defragmented. */
   reclaimRatioMin: number;
   /** Maximum lag in raft entries of a healthy member. */
   lagEntriesMax: number;
-  /** Set for a run that no user has asked for. etcd may crash when its disk fills, so a local disk of unknown size is not risked. */
+  /** Set for a scheduled run, which skips a local member whose free disk space is unknown, because etcd may crash if its disk fills up. */
   skipsUnmeasurableDisks?: boolean;
 }
 
-/** Once the quota is exceeded, any free space helps; but below this the alarm would return at once. */
+/** The minimum gain for defragmenting a member that has exceeded its quota. With a smaller gain, the NOSPACE alarm would return at once. */
 export const NOSPACE_RECLAIM_BYTES_MIN = 1024 * 1024;
 
 export type DefragStep =
@@ -61,7 +61,7 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
   return { kind: 'defragment', member: leader, reclaimBytes: reclaimableBytes(leader) };
 }
 
-/** Why no member of this cluster may be taken offline now; empty when all are healthy. */
+/** Returns the reasons why no member may be taken offline now. The list is empty if all members are healthy. */
 export function healthProblems(view: ClusterView, lagEntriesMax: number): string[] {
   const problems = view.difference === undefined ? [] : [`the members hold different data (${view.difference})`];
   for (const { memberId, kind } of view.alarms) {
@@ -71,8 +71,8 @@ export function healthProblems(view: ClusterView, lagEntriesMax: number): string
   }
   const leaders = new Set(view.members.flatMap(({ status }) => (status === undefined ? [] : [status.leaderId])));
   const leader = view.members.find(({ status }) => status?.isLeader === true);
-  if (leaders.size > 1) problems.push('the members do not agree on who leads');
-  if (leaders.has(0n)) problems.push('a member knows no leader');
+  if (leaders.size > 1) problems.push('the members do not agree on the leader');
+  if (leaders.has(0n)) problems.push('a member has no leader');
   for (const member of view.members) {
     const { status, failure } = member;
     if (status === undefined || failure !== undefined) {
@@ -87,7 +87,7 @@ export function healthProblems(view: ClusterView, lagEntriesMax: number): string
   return problems;
 }
 
-/** Free pages in the member's file. */
+/** Returns the number of bytes in free pages of the member's database file. */
 export function reclaimableBytes({ status }: Partial<Pick<MemberView, 'status'>>): number {
   return status === undefined ? 0 : Math.max(0, status.dbBytes - status.dbInUseBytes);
 }
@@ -99,7 +99,7 @@ export function shown({ id, name, endpoint }: MemberView): string {
   );
 }
 
-/** Why a member is skipped; undefined when defragmentation would free enough. */
+/** Returns why a member is skipped, or undefined if a defragmentation would free enough space. */
 function skipReason(member: MemberView, isFull: boolean, limits: DefragLimits): string | undefined {
   const bytes = reclaimableBytes(member);
   const bytesMin = isFull ? Math.min(NOSPACE_RECLAIM_BYTES_MIN, limits.reclaimBytesMin) : limits.reclaimBytesMin;
@@ -111,7 +111,7 @@ function skipReason(member: MemberView, isFull: boolean, limits: DefragLimits): 
   return undefined;
 }
 
-/** The best candidate for leadership: the voter that has applied the most entries. */
+/** Returns the best candidate for leadership, which is the voter that has applied the most entries. */
 function chooseNextLeader(view: ClusterView, leader: MemberView): MemberView | undefined {
   const applied = (member: MemberView): bigint => member.status?.raftAppliedIndex ?? 0n;
   return view.members
@@ -124,7 +124,7 @@ function noSpaceReason(view: ClusterView): string {
     (member) => `${shown(member)}: ${reclaimableBytes(member)} of ${member.status?.dbBytes ?? 0} bytes are free`,
   );
   return (
-    'the alarm NOSPACE is raised and defragmenting would gain nothing, since the files are full of live data and of history that is not compacted ' +
-    `(${files.join('; ')}): compact or delete first, or raise the quota`
+    'the NOSPACE alarm is active, but defragmenting would gain nothing, because the database files are full of live data and uncompacted history ' +
+    `(${files.join('; ')}): compact the history or delete keys first, or increase the quota`
   );
 }

@@ -17,24 +17,24 @@ export interface DefragOptions {
   requestTimeoutMs: number;
   /** How long to wait for the end of a full snapshot; default: 15 minutes. */
   snapshotTimeoutMs?: number;
-  /** Whether a full snapshot is running or about to. The members show only the time in which they send one. */
+  /** Returns whether a full snapshot is running or about to start. The members' metrics show a snapshot only while it is being sent. */
   isFullRunning?: () => Promise<boolean>;
-  /** Its disk is the last guess for a member on this host whose data directory is not found. */
+  /** The daemon's state directory. Its disk is assumed as a last resort for a local member whose data directory is not found. */
   stateDir?: string;
-  /** The user has said that each disk has room. */
+  /** Whether the user has confirmed that each disk has enough free space. */
   skipDiskCheck?: boolean;
   clock: Clock;
   logger: Logger;
-  /** No member is begun later than this; undefined: no limit. */
+  /** The deadline for starting the defragmentation of another member. Undefined means no deadline. */
   startBeforeMs?: number | undefined;
-  /** Checked between members: a running defragmentation is always awaited. */
+  /** Cancels the run between two members. A running defragmentation is always awaited. */
   signal: AbortSignal;
   onProgress?: (phase: LocalizedText) => void;
 }
 
 export interface MemberResult {
   name: string;
-  /** Lower-case hex. */
+  /** The member id in lower-case hex. */
   memberId: string;
   endpoint: string;
   outcome: 'defragmented' | 'left-alone';
@@ -48,7 +48,7 @@ export interface DefragReport {
   members: MemberResult[];
   leaderMoves: { from: string; to: string }[];
   reclaimedBytes: number;
-  /** The alarm stays until an operator disarms it. */
+  /** Whether the NOSPACE alarm is still active, and must be disarmed by an operator. */
   noSpaceAlarmStays: boolean;
 }
 
@@ -57,10 +57,10 @@ const SNAPSHOT_POLL_MS = 1_000;
 const SNAPSHOT_TIMEOUT_MS = 900_000;
 
 /**
- * Defragments members one at a time where it pays, and stops at the first sign of trouble.
- * @throws EtcdOpsError DEFRAG_REFUSED before or between members, naming what was done so far (with the fact `isFull` where NOSPACE
- * is raised and nothing can be freed); ETCD_* of the call that failed; CANCELLED. A skipped member, and any
- * failure from a member's defragmentation until it is well again, are not retriable.
+ * Defragments the members that would gain enough space, one at a time, and stops at the first problem.
+ * @throws EtcdOpsError DEFRAG_REFUSED before or between members, with what was done so far. It has the fact `isFull` if NOSPACE is active
+ * and nothing can be freed. Also ETCD_* of the call that failed, and CANCELLED. The error is not retriable if a member was skipped, or if
+ * it occurred between the start of a member's defragmentation and that member's recovery.
  */
 export async function defragCluster(cluster: EtcdCluster | EtcdAccess, options: DefragOptions): Promise<DefragReport> {
   using reader = new MemberReader(cluster, { timeoutMs: options.requestTimeoutMs, electionMs: 0, quotas: false });
@@ -96,7 +96,7 @@ class DefragRun {
         this.#results.push(...open.map((member) => leftAlone(member, 'the time window is over')));
         return this.#report(view);
       }
-      // A full also takes room on the disk, so the step is chosen again after it.
+      // A full snapshot also uses disk space, so the next step is chosen again after it has finished.
       if (hasWork && (await this.#isSnapshotOpen(view))) {
         await this.#waitForSnapshot();
         continue;
@@ -134,12 +134,15 @@ class DefragRun {
     return { ...view, members: await Promise.all(members) };
   }
 
-  /** Inside etcd, a defragmentation waits for each open snapshot, and the member serves nobody meanwhile. */
+  /**
+   * Returns whether a snapshot is in progress. etcd makes a defragmentation wait for open snapshots, and the member serves no requests
+   * meanwhile.
+   */
   async #isSnapshotOpen({ members }: ClusterView): Promise<boolean> {
     const counts = await Promise.all(
       members.map(({ id, endpoint }) => countOpenCalls('Snapshot', endpoint!, { tls: this.#tls, memberId: id })),
     );
-    // This is asked last, so that a full which is ordered later finds the defragmentation running, and waits for it.
+    // This is checked last, so that a full snapshot that is requested later finds the defragmentation running, and waits for it.
     return counts.some((count = 0) => count > 0) || (await this.#options.isFullRunning?.()) === true;
   }
 
@@ -151,7 +154,7 @@ class DefragRun {
     }
     const waitedMs = monotonicMs(clock) - this.#waitingSinceMs;
     if (waitedMs >= snapshotTimeoutMs) throw this.#refused(['a full snapshot is still running']);
-    // Each look costs every member its metrics, so a long wait looks less often.
+    // Each poll downloads the metrics of every member, so the interval grows during a long wait.
     await clock.sleep(Math.max(SNAPSHOT_POLL_MS, waitedMs / 10), signal);
   }
 
@@ -175,7 +178,7 @@ class DefragRun {
       zh: `正在对 ${member.name} 做碎片整理，需要 ${formatBytes(neededBytes)} 磁盘空间${isMeasured ? '' : '（未测量）'}`,
     });
     const startedMs = monotonicMs(clock);
-    // Without the signal: giving up the call would not stop etcd, and we must know when it has finished.
+    // The signal is not passed on, because cancelling the call would not stop etcd, and the run must know when etcd has finished.
     await defragmentMember(
       this.#reader.clientOf(member),
       { name: member.name, neededBytes },
@@ -197,7 +200,7 @@ class DefragRun {
   }
 
   async #moveLeader(from: MemberView, to: MemberView): Promise<void> {
-    // Moves leadership away from each leader at most once; if it returns, something else is wrong with this cluster.
+    // Leadership is moved from each member at most once. If it returns, the cluster has some other problem.
     if (this.#leaderMoves.some((move) => move.from === shown(from))) {
       throw this.#refused([`the leadership came back to ${shown(from)}`]);
     }
@@ -228,10 +231,10 @@ class DefragRun {
     const view = await pollUntil(probe, { everyMs: POLL_MS, timeoutMs: recoveryTimeoutMs, signal, clock });
     if (view !== undefined) return view;
     const shownProblems = problems.length === 0 ? ['the leadership did not move'] : problems;
-    throw this.#refused([`not well within ${recoveryTimeoutMs} ms ${when}`, ...shownProblems]);
+    throw this.#refused([`the cluster was not healthy within ${recoveryTimeoutMs} ms ${when}`, ...shownProblems]);
   }
 
-  /** Reads the cluster and lists its health problems. A retriable error becomes a problem, because the cluster may recover in a moment. */
+  /** Reads the cluster and lists its health problems. A retriable error becomes a problem, because the cluster may recover shortly. */
   async #checkHealth(lagEntriesMax: number): Promise<{ view?: ClusterView; problems: string[] }> {
     try {
       const view = await observeCluster(this.#reader, this.#options.signal);

@@ -11,8 +11,8 @@ async function failureAfter(answer: string): Promise<unknown> {
 test('a full disk is named with its member and the room that is needed', async () => {
   expect(await failureAfter('Defragment: write /data/member/snap/db.tmp.1: no space left on device')).toMatchObject({
     code: 'ETCD_FAILED',
-    message: expect.stringMatching(/^The disk of m2 has no room .* 6\.4 MB/),
-    remedy: expect.stringMatching(/^Make 6\.4 MB free .* restart etcd on m2/),
+    message: expect.stringMatching(/^The disk of m2 does not have enough free space .* \(6\.4 MB/),
+    remedy: expect.stringMatching(/^Free up 6\.4 MB .* restart etcd on m2/),
   });
 });
 

@@ -2,12 +2,12 @@ import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import type { EtcdMember } from '@etcd-ops/etcd-client';
 import { formatBytes } from '@etcd-ops/texts';
 
-/** etcd passes on the error of its file system as text, without a code. These are Go's words for ENOSPC and EDQUOT. */
+/** Matches Go's messages for ENOSPC and EDQUOT. etcd reports file system errors only as text, without a code. */
 const DISK_FULL = /no space left on device|dis[ck] quota exceeded/;
 
 /**
  * Defragments one member, which writes a second copy of the pages in use beside its database.
- * @throws EtcdOpsError ETCD_FAILED, with the room that is needed if the member's disk is full; other ETCD_* of the call.
+ * @throws EtcdOpsError ETCD_FAILED with the required disk space, if the member's disk is full; other ETCD_* of the call.
  */
 export async function defragmentMember(
   client: Pick<EtcdMember, 'defragment'>,
@@ -21,12 +21,12 @@ export async function defragmentMember(
     const room = formatBytes(neededBytes);
     throw new EtcdOpsError('ETCD_FAILED', {
       message: {
-        en: `The disk of ${name} has no room for the second copy of its database, ${room}, that a defragmentation writes`,
+        en: `The disk of ${name} does not have enough free space for the second copy of the database (${room}) that a defragmentation writes`,
         zh: `${name} 的磁盘放不下碎片整理要写入的第二份数据库（${room}）`,
       },
-      // etcd's changelogs of 3.4.35 and 3.5.17 name the fix of that crash.
+      // The changelogs of etcd 3.4.35 and 3.5.17 list the fix for the crash that this remedy mentions.
       remedy: {
-        en: `Make ${room} free on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because versions before 3.4.35 and 3.5.17 crash after this failure, and run this again. A higher --quota-backend-bytes needs no second copy.`,
+        en: `Free up ${room} on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because versions before 3.4.35 and 3.5.17 crash after this failure, and run this command again. Alternatively, increase --quota-backend-bytes, which needs no second copy.`,
         zh: `请在其数据目录所在的磁盘上腾出 ${room}，或扩容该卷。然后重启 ${name} 上的 etcd（3.4.35 与 3.5.17 之前的版本在此失败后会崩溃），再重新执行。调大 --quota-backend-bytes 则不需要第二份副本。`,
       },
       cause,
@@ -35,15 +35,18 @@ export async function defragmentMember(
   }
 }
 
-/** Makes a failure during a member's defragmentation final. The member may have died of it, and would die again. */
+/**
+ * Marks an error during a member's defragmentation as not retriable. The defragmentation may have crashed the member, and would do so
+ * again.
+ */
 export function memberHarmed(name: string, { code, message, facts }: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError(code, {
     message: {
-      en: `The defragmentation stopped at ${name}, which may have died of it, and is not retried: ${message}`,
+      en: `The defragmentation stopped at ${name} and is not retried, because it may have crashed that member: ${message}`,
       zh: `碎片整理在 ${name} 处停止，该成员可能因此退出，不会重试：${message}`,
     },
     remedy: (say) => ({
-      en: `See with ${say.command('members')} whether ${name} runs, and read its log. The usual cause is a disk without room for a second copy of the database. Mend that before the next defragmentation is due.`,
+      en: `Check with ${say.command('members')} whether ${name} is running, and read its log. The usual cause is too little disk space for a second copy of the database. Fix that before the next defragmentation is due.`,
       zh: `请用 ${say.command('members')} 查看 ${name} 是否在运行，并阅读其日志。常见原因是磁盘放不下第二份数据库。请在下次碎片整理之前解决。`,
     }),
     facts: { endpoint: facts['endpoint'] },

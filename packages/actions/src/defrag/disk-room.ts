@@ -10,13 +10,13 @@ export interface LackOfRoom {
   path: string;
   /** The member on whose host the disk was measured. */
   measured: string;
-  /** That member's data directory was not found, and may lie on another disk. */
+  /** Whether the measured disk is only a guess, because the member's data directory was not found. */
   isGuess: boolean;
 }
 
 /**
- * Tells whether the second copy of a member's database would fill its disk. The hosts of a cluster are mostly alike, so
- * a disk that is unknown is judged by the fullest one that is known.
+ * Checks whether the second copy of a member's database would fill its disk. The hosts of a cluster are usually alike, so a disk that
+ * cannot be measured is assumed to be like the fullest measured disk.
  */
 export function lackOfRoom(member: MemberView, view: ClusterView): LackOfRoom | undefined {
   const known =
@@ -34,7 +34,10 @@ function roomOf({ name: measured, disk }: MemberView) {
   return disk?.guess && { ...disk.guess, measured, isGuess: true, hasWal: true };
 }
 
-/** The end of a run that has skipped these members. Another attempt would find the same disks. */
+/**
+ * Returns the error for a run that skipped members because of too little disk space. It is not retried, because the disks would be the
+ * same.
+ */
 export function skippedForRoom(skipped: readonly LackOfRoom[], soFar: string): EtcdOpsError {
   const names = skipped.map(({ name }) => name);
   const { measured, neededBytes, freeBytes, path, isGuess } = skipped[0]!;
@@ -48,18 +51,18 @@ export function skippedForRoom(skipped: readonly LackOfRoom[], soFar: string): E
     : { en: '', zh: '' };
   return new EtcdOpsError('DEFRAG_REFUSED', {
     message: {
-      en: `The defragmentation skipped ${names.join(', ')}: it needs ${needed} of disk for each member, and the host of ${measured} has ${free} free at ${path}${doubt.en}; ${soFar}`,
+      en: `The defragmentation skipped ${names.join(', ')}: it needs ${needed} of disk space for each member, and the host of ${measured} has ${free} free at ${path}${doubt.en}; ${soFar}`,
       zh: `碎片整理跳过了 ${names.join('、')}：每个成员需要 ${needed} 磁盘空间，而 ${measured} 的主机在 ${path} 只剩 ${free}${doubt.zh}`,
     },
     remedy: (say) => ({
-      en: `Make room there, and check the other hosts, whose disks cannot be seen from here. Then run ${say.command('recover', 'space')}. If you know that the copy fits, run ${say.command('recover', 'space', '--skip-disk-check')}; a member whose disk runs out may crash.`,
+      en: `Free up disk space on that host, and check the other hosts, whose disks cannot be measured from here. Then run ${say.command('recover', 'space')}. If you know that a second copy of the database fits, run ${say.command('recover', 'space', '--skip-disk-check')}; a member whose disk fills up may crash.`,
       zh: `请在该主机上腾出空间，并检查其他主机（从这里看不到它们的磁盘）。然后运行 ${say.command('recover', 'space')}。若确知放得下副本，可运行 ${say.command('recover', 'space', '--skip-disk-check')}；磁盘写满的成员可能崩溃。`,
     }),
     isFinal: true,
   });
 }
 
-/** The end of a scheduled run that has skipped a member of this host, because the free space at `path` is unknown. */
+/** Returns the error for a scheduled run that skipped a member on this host, because the free space at `path` is unknown. */
 export function skippedAsUnmeasurable({ name, path }: { name: string; path: string }, soFar: string): EtcdOpsError {
   return new EtcdOpsError('DEFRAG_REFUSED', {
     message: {

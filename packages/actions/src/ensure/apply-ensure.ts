@@ -59,7 +59,7 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
     ];
     return { ...plan, movedTo: moved.map(({ to }) => to), report, ...(freshness && { freshness }), warnings };
   } catch (error) {
-    // Moves the previous data back, however broken: a failed restore changes nothing.
+    // The previous data is moved back even if it is damaged, so that a failed restore changes nothing.
     for (const one of moved.toReversed()) await one.undo();
     if (context.signal.aborted) throw new EtcdOpsError('CANCELLED', { message: 'Nothing was changed', cause: error });
     throw error;
@@ -139,7 +139,7 @@ function describeState(state: DataDirState): Record<string, unknown> {
 }
 
 /**
- * Moves a data directory aside, and its log if that is elsewhere: both or neither.
+ * Moves a data directory aside, together with its WAL directory if that is separate. Either both are moved or neither.
  * @throws EtcdOpsError DISK_FAILED
  */
 async function moveBoth(paths: { dataDir: string; walDir: string | undefined; stamp: string }): Promise<MovedAside[]> {

@@ -5,7 +5,7 @@ import { isForeign, type KnownClusters } from './known-cluster.ts';
 /** The newest restorable state of the repository; undefined when it holds no backup. */
 export interface NewestBackup {
   plan: RestorePlan;
-  /** Digest of the rows of the newest revision, possibly sealed; null when unknown. */
+  /** The digest of the rows of the newest revision, which may be encrypted. It is null if unknown. */
   digest: string | null;
 }
 
@@ -14,7 +14,7 @@ export type EnsureNote = Warning | LocalizedText;
 export type Decision =
   | { action: 'leave'; warnings: EnsureNote[] }
   | { action: 'restore'; reason: LocalizedText; moveAside: boolean }
-  /** No data and no backup: etcd begins a new cluster, if the caller allows that. */
+  /** There is no data and no backup, so etcd starts a new cluster if the caller allows that. */
   | { action: 'begin' }
   | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE'; reason: string; remedy?: LocalizedText };
 
@@ -24,7 +24,7 @@ const REMOVED: Decision = {
   code: 'DATA_DIR_FOREIGN',
   reason: 'its member has been removed from the cluster',
   remedy: {
-    en: 'Let it join again with `etcd-ops recover member NAME --peer-urls URL`, which starts it without this data. Nothing was touched.',
+    en: 'Rejoin the member with `etcd-ops recover member NAME --peer-urls URL`, which starts it without this data. Nothing was changed.',
     zh: '该成员已从集群中移除。请用 `etcd-ops recover member 名称 --peer-urls URL` 让它不带这些数据重新加入。未改动任何内容。',
   },
 };
@@ -58,14 +58,14 @@ function decideHealthy(
   if (facts.isRemoved === true) return REMOVED;
   if (backup === undefined) return { action: 'leave', warnings };
   const head = backup.plan.revision;
-  // Where the log was not applied, each entry that the database lacks may become a revision when etcd starts.
+  // If the WAL was not replayed, each entry that is missing from the database may become a revision when etcd starts.
   const reachable = facts.startRevision ?? facts.revision + facts.entriesAhead;
   if (reachable >= head) {
     const differs =
       typeof facts.digest === 'string' && backup.digest !== null && !digestFits(backup.digest, facts.digest);
     const fork = {
-      en: `its revision ${head} is not the one that was backed up: the histories have diverged, and the backup continues in a new timeline`,
-      zh: `其 revision ${head} 与备份中的不同：历史已分叉，备份将在新的 timeline 中继续`,
+      en: `its revision ${head} differs from the same revision in the backups: the histories have diverged, and the backups continue in a new timeline`,
+      zh: `其 revision ${head} 与备份中的不同：历史已分叉，备份将在新的时间线中继续`,
     };
     return { action: 'leave', warnings: differs ? [...warnings, fork] : warnings };
   }
@@ -79,9 +79,9 @@ function decideHealthy(
 }
 
 /**
- * Returns whether the directory is an old copy. A single member behind its own backup has lost writes: an old disk was attached again. One
- * of several members catches up from the others. A member that was restored on purpose begins a new log, so it has fewer entries than
- * revisions.
+ * Returns whether the data directory is an outdated copy. A single-member cluster that is behind its own backup has lost writes, for
+ * example because an old disk was attached again. A member of a larger cluster catches up from the other members instead. A member that was
+ * restored on purpose starts a new raft log, so it has fewer entries than revisions.
  */
 function isOldCopy(facts: DataDirFacts, known: KnownClusters): boolean {
   return facts.members <= 1 && facts.clusterId === known.newest && !wasRestored(facts);
@@ -102,6 +102,6 @@ function whyLeft(facts: DataDirFacts): LocalizedText {
 
 function foreign(clusterId: bigint, known: KnownClusters): Decision {
   const ids = [...known.recorded].map((id) => id.toString(16)).join(', ');
-  const reason = `it is the data of cluster ${clusterId.toString(16)}, and the backups are of ${ids}`;
+  const reason = `it holds the data of cluster ${clusterId.toString(16)}, but the backups belong to ${ids}`;
   return { action: 'refuse', code: 'DATA_DIR_FOREIGN', reason };
 }

@@ -9,7 +9,7 @@ const flag = (meaning: string) => z.boolean().default(false).describe(meaning);
  * to `initialClusterState` mirror etcd's flags of the same names.
  */
 export const ensureRequestSchema = z.object({
-  name: z.string().describe('of the member'),
+  name: z.string().describe('name of the member'),
   dataDir: z.string().optional(),
   walDir: z.string().optional(),
   initialCluster: z.string(),
@@ -18,18 +18,18 @@ export const ensureRequestSchema = z.object({
   initialClusterState: z
     .enum(['new', 'existing'])
     .default('new')
-    .describe('existing: an empty directory is left to the others'),
+    .describe('existing: an empty directory is not restored, because the other members send the data'),
   target: z.custom<EtcdTarget>().optional().describe('release line of the etcd that will start'),
   owner: z.string().optional().describe('user and group of the restored files'),
-  quick: flag('the pages of the database are not read'),
-  allowNew: flag('without data and backups, etcd may begin a new cluster'),
-  allowOlder: flag('less than was captured may be restored'),
-  allMembersLost: flag('one of several members may be restored, to `revision`'),
-  allowOtherCluster: flag('the backups may be those of another cluster'),
+  quick: flag('do not check the pages of the database'),
+  allowNew: flag('let etcd start a new cluster if there is no data and no backup'),
+  allowOlder: flag('accept an older state if the newest captured changes cannot be restored'),
+  allMembersLost: flag('allow restoring a member of a multi-member cluster, to `revision`'),
+  allowOtherCluster: flag('accept backups that belong to another cluster'),
   revision: z.int().optional(),
-  snapshot: z.string().optional().describe('a pin or a full, in place of `revision`'),
+  snapshot: z.string().optional().describe('a pin or a full snapshot, instead of `revision`'),
   timeline: z.int().optional(),
-  changes: z.custom<WantedChanges>().default({}).describe('as in a request for a restore, which checks them'),
+  changes: z.custom<WantedChanges>().default({}).describe('the same as in a restore request, where they are validated'),
 });
 export type EnsureRequest = z.input<typeof ensureRequestSchema>;
 /** A request with its defaults filled in. */

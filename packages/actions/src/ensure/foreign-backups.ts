@@ -14,7 +14,7 @@ import type { MemberPlan } from '../restore/member-directories.ts';
 export interface OwnCluster {
   /** Name of this host. */
   host: string;
-  /** The id that an etcd started with the given members and token has. */
+  /** The cluster id that etcd derives from the given members and token. */
   configured: string;
   /** See `machineId`. */
   machine?: string | undefined;
@@ -43,16 +43,19 @@ export function whyForeign(
   const begun = record.firstTimeline ?? timeline;
   const own = writers.find((one) => one.writer !== newest.writer && one.record.timeline < begun && fitsBetter(one));
   if (own !== undefined) {
-    return `timeline ${own.record.timeline} is that of this host's cluster, and another daemon has begun timeline ${timeline} since`;
+    return `this host's cluster is in timeline ${own.record.timeline}, and another daemon has since started timeline ${timeline}`;
   }
   const isAtWork = record.state === 'writes' && nowMs - newest.modifiedAtMs <= record.ttlMs;
   if (isAtWork && record.host !== host && record.endpoints.every(isLoopback)) {
-    return `that cluster still runs: the daemon on ${record.host} still backs it up there`;
+    return `that cluster is still running, and the daemon on ${record.host} is backing it up`;
   }
   return undefined;
 }
 
-/** Returns whether the daemon of a cluster at other addresses has taken the repository over. Then `whyForeign` says whose timeline it is. */
+/**
+ * Returns whether the daemon of a cluster with different addresses has started writing to the repository. If so, `whyForeign` decides which
+ * cluster owns the timeline.
+ */
 export function isTakeover({ before, now }: LostState, writers: readonly WriterEntry[]): boolean {
   const [earlier, later] = [before, now].map(({ timeline }) =>
     writerOf(writers, timeline)?.record.members?.flatMap(({ peerUrls }) => peerUrls),
@@ -79,7 +82,7 @@ export function refuseForeignBackups(
   if (reason === undefined) return;
   const path = members[0]?.dataDir;
   throw new EtcdOpsError('BACKUP_OF_OTHERS', {
-    message: `${path}: the newest backups are of ${describeOrigin(originOf(plan, writers))}; ${reason}`,
+    message: `${path}: the newest backups belong to ${describeOrigin(originOf(plan, writers))}; ${reason}`,
     facts: { path },
   });
 }

@@ -5,7 +5,7 @@ export interface KnownClusters {
   recorded: ReadonlySet<bigint>;
   /** The id that results from the given members and token, for a restore or a new etcd. */
   configured: bigint;
-  /** The id of the newest history in the repository. */
+  /** The cluster id of the newest timeline in the repository. */
   newest: bigint | undefined;
 }
 

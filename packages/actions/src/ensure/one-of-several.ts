@@ -20,19 +20,19 @@ export function wantedMoment({ revision, snapshot, timeline }: SeveralOptions): 
 }
 
 /**
- * Advice for a member without data. The first full may exist before the last member of a new cluster starts: its empty directory
- * then looks like a lost one.
+ * The advice for a member without data. The first full snapshot may exist before the last member of a new cluster starts, and that member's
+ * empty directory then looks like lost data.
  */
 const FIRST_START = {
   en: 'If this member starts for the first time, give --initial-cluster-state=existing to ensure: its directory stays empty, and the other members send it their data; remove the flag once it has started. ',
   zh: '若该成员是首次启动，请为 ensure 加上 --initial-cluster-state=existing：其目录保持为空，数据由其他成员发送；启动之后请去掉该参数。',
 };
 export const RECOVER_FROM_DIRECTORIES = {
-  en: 'If most members cannot start, `etcd-ops recover quorum` with --from-data-dir takes the newest state that their directories still hold. ',
+  en: 'If most members cannot start, run `etcd-ops recover quorum` with --from-data-dir to recover the newest state from their data directories. ',
   zh: '若多数成员都无法启动，可用 `etcd-ops recover quorum` 加 --from-data-dir，取得各数据目录中仍保留的最新状态。',
 };
 const REPLACE_OR_ALL = {
-  en: 'If the others have their data, start them and replace this member: etcdctl member remove, member add, an empty directory and --initial-cluster-state=existing, here and for etcd. If all members are lost, give --all-members-lost to each.',
+  en: 'If the other members still have their data, start them and replace this member: run etcdctl member remove and member add, empty the data directory, and give --initial-cluster-state=existing to both ensure and etcd. If all members are lost, give --all-members-lost on each host.',
   zh: '若其他成员的数据还在，请启动它们并替换该成员：etcdctl member remove、member add，使用空目录，并在此处和 etcd 上都加 --initial-cluster-state=existing。若全部成员都已丢失，请为每个成员加上 --all-members-lost。',
 };
 
@@ -41,7 +41,7 @@ const REPLACE_OR_ALL = {
  * would begin a new log: entries that the other members have committed are applied again to a database that already holds some of them, and
  * it silently diverges.
  *
- * Unreachable members prove nothing: after a power failure, all of them may be about to start.
+ * It is not enough that the other members are unreachable: after a power failure, all of them may be about to start.
  * @throws EtcdOpsError MEMBER_ALONE
  */
 export async function refuseAlone(
@@ -78,7 +78,7 @@ export async function refuseAlone(
       zh: `不能单独恢复 ${path}：备份仍在增长，各成员会得到不同的 revision`,
     },
     remedy: {
-      en: `Name one revision for all members${now}. Remove both flags when all members have started.`,
+      en: `Specify the same revision for all members${now}. Remove both flags when all members have started.`,
       zh: `请为所有成员指定同一个 revision${newest === undefined ? '' : `：目前最新的是 --revision ${newest.revision} --timeline ${newest.timeline}`}。所有成员启动后，请去掉这两个参数。`,
     },
     facts: { path },
@@ -86,14 +86,14 @@ export async function refuseAlone(
 }
 
 /**
- * Warns about an intact member among members that are restored: it would diverge from them. A member that was restored itself has the same
- * state as they have.
+ * Warns if this member is intact while the others are being restored, because it would diverge from them. There is no warning if this
+ * member was itself restored, because it then has the same state.
  */
 export function besideRestoredWarnings(state: DataDirState, { allMembersLost }: SeveralOptions): LocalizedText[] {
   if (!allMembersLost || state.kind !== 'healthy' || state.facts.members === 1 || wasRestored(state.facts)) return [];
   return [
     {
-      en: 'This member has its data, so not all are lost. Do not start it beside members that are restored from a backup: either replace those, or move this directory away and restore it, too.',
+      en: 'This member still has its data, so not all members are lost. Do not start it together with members that are restored from a backup. Either replace those members, or move this data directory aside and restore this member, too.',
       zh: '该成员的数据仍在，因此并非全部成员都已丢失。请勿让它与从备份恢复的成员一起启动：要么更换那些成员，要么移走此目录并同样恢复。',
     },
   ];
@@ -107,7 +107,7 @@ export function olderStateWarnings(
   if (newest === undefined || newest.revision <= revision) return [];
   return [
     {
-      en: `More was captured: revision ${newest.revision} of timeline ${newest.timeline} is the newest. --revision or --snapshot is meant for this restore only: remove it when all members have started.`,
+      en: `A newer backup exists: revision ${newest.revision} of timeline ${newest.timeline}. --revision or --snapshot is meant for this restore only, so remove the flag when all members have started.`,
       zh: `还捕获了更新的数据：最新的是时间线 ${newest.timeline} 的 revision ${newest.revision}。--revision 或 --snapshot 只用于本次恢复，请在全部成员启动后将其去掉。`,
     },
   ];

@@ -41,7 +41,7 @@ type Repository = Exclude<RestoreBackups, { kind: 'file' }>;
 
 export interface EnsureContext {
   clusterName: string;
-  /** Opens the backups. Their keys are asked for only when objects must be read: an intact etcd starts without them. */
+  /** Opens the backups. Decryption keys are requested only when objects must be read, so an intact etcd can start without the keys. */
   openBackups: () => Promise<Repository>;
   identities?: (() => Promise<Extract<Repository, { kind: 'repository' }>['identities']>) | undefined;
   /** Where the state of a damaged directory is rebuilt; by default beside the directory. */
@@ -60,7 +60,7 @@ interface Found {
 export interface EnsureRestore extends Found {
   action: 'restored';
   reason: LocalizedText;
-  /** The directory has data, which is moved aside first. */
+  /** Whether the directory has data that must be moved aside first. */
   moveAside: boolean;
   request: SettledEnsureRequest;
   members: MemberPlan;
@@ -78,15 +78,16 @@ export interface EnsureRestore extends Found {
  */
 export type EnsureStep = (Found & { action: 'left' | 'new' | 'joins' }) | EnsureRestore;
 
-/** Disposing of it removes the salvaged state. */
+/** A plan that deletes its temporary salvaged state when it is disposed. */
 export type EnsurePlan = EnsureStep & AsyncDisposable;
 
 /** Exit codes for an unreachable store and for damaged backups. */
 const BACKUP_EXIT_CODES: readonly number[] = [ERROR_CODES.STORE_FAILED.exit, ERROR_CODES.OBJECT_DAMAGED.exit];
 
 /**
- * Decides about a data directory before etcd starts: an intact one stays, a missing one is restored, and that of another cluster is refused. A
- * broken one is replaced by the newer of what it still holds and the backups. The directory is only read.
+ * Decides what to do with a data directory before etcd starts, without changing it. An intact directory is kept, a missing one is restored,
+ * and one that belongs to another cluster is refused. A damaged directory is replaced by its salvaged state or by the backups, whichever is
+ * newer.
  * @throws EtcdOpsError DATA_DIR_*, NO_BACKUP; MEMBER_ALONE, BACKUP_OF_OTHERS, LOSS_OPEN when a restore would be unsafe; those of the store.
  */
 export async function planEnsure(given: EnsureRequest, context: EnsureContext): Promise<EnsurePlan> {
@@ -132,7 +133,7 @@ async function nextStep(
       }
       throw new EtcdOpsError('NO_BACKUP', {
         message: {
-          en: `${dataDir} holds no data, and ${backups.store.description} no backup of ${context.clusterName}`,
+          en: `${dataDir} holds no data, and ${backups.store.description} has no backup of ${context.clusterName}`,
           zh: `${dataDir} 中没有数据，${backups.store.description} 中也没有 ${context.clusterName} 的备份`,
         },
         remedy: {
@@ -154,13 +155,13 @@ async function nextStep(
 /** Warns of each unresolved data loss, because an intact directory may belong to the etcd that restarted empty. */
 function lossWarnings(inventory: Inventory): LocalizedText[] {
   return openLosses(inventory).map(({ before: { timeline } }) => ({
-    en: `etcd once came back without its data. To return to the lost state, move this directory away and give --timeline ${timeline}.`,
+    en: `etcd once restarted without its data. To return to the state before that loss, move this directory aside and give --timeline ${timeline}.`,
     zh: `etcd 曾在丢失数据后重新启动。要回到丢失的状态，请移走此目录并给出 --timeline ${timeline}。`,
   }));
 }
 
 const BEGINS_EMPTY = {
-  en: 'There is no backup: etcd begins a new, empty cluster',
+  en: 'There is no backup, so etcd starts a new, empty cluster',
   zh: '没有备份：etcd 将创建一个新的空集群',
 };
 
@@ -174,7 +175,7 @@ export function inventoryOf(backups: Repository): Inventory {
  */
 async function newestBackup(backups: Repository, signal: AbortSignal): Promise<NewestBackup | undefined> {
   const inventory = inventoryOf(backups);
-  // The names show how far the backups of another tool reach; reading them all would delay the start of etcd.
+  // For another tool's backups, the revision is taken from the file names, because reading all files would delay the start of etcd.
   if (backups.kind === 'foreign') {
     return { plan: planRestore(inventory, { kind: 'latest' }, { allowOlder: true }), digest: null };
   }
@@ -236,7 +237,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
     const { store, inventory, identities } = backups;
     if (await hasDiverged({ dataDir, facts: state.facts }, { store, inventory, newest, identities }, signal)) {
       const warning = {
-        en: `${reason.en}; but its last revision is not the one that was backed up: it was restored or forced into a new cluster and has its own history since, so it is left unchanged`,
+        en: `${reason.en}; but its last revision differs from the same revision in the backups: it was restored or forced into a new cluster and has diverged since, so it is left unchanged`,
         zh: `${reason.zh}；但其最后一个 revision 与备份中的不同：它曾被恢复或被强制组成新集群，此后有了自己的历史，因此保持不变`,
       };
       return { action: 'left', dataDir, state, warnings: [warning] };
@@ -249,7 +250,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const [loss] = openLosses(inventory);
   const advised = loss?.before ?? newest;
   await refuseAlone({ reason: reason.en, found: state.kind }, { options: request, members, newest: advised });
-  // A named revision is restored as it is named, also because several members must get the same one.
+  // An explicitly requested revision is restored exactly, not least because all members must get the same revision.
   const wantsNewest = (request.revision ?? request.snapshot ?? request.timeline) === undefined;
   const isOwnLoss =
     wantsNewest && loss !== undefined && !isTakeover(loss, await readBackupWriters(backups.store, inventory, signal));
@@ -259,7 +260,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const notes = salvaged?.notes ?? [];
   if (salvaged?.state !== undefined) {
     const { revision } = salvaged.state;
-    // The backups may show captured revisions that neither they nor the directory can give.
+    // The backups may show that revisions were captured which can be restored neither from them nor from the directory.
     const beyond = newest?.warnings.filter((warning) => capturedTo(warning) > revision) ?? [];
     if (beyond.length > 0) planRestore(inventory, { kind: 'latest' }, { allowOlder: request.allowOlder });
     return { ...wanted, salvaged, warnings: [...notes, ...beyond] };
@@ -287,9 +288,9 @@ function capturedTo({ facts }: Warning): number {
 }
 
 /**
- * Returns whether a database that ends before the newest backup has other rows at its end than the backup of that revision. If so, it is
- * not an old copy: it was restored to an earlier point and written to, or forced into a new cluster, while capture was not running. What
- * cannot be compared (compacted, before the first full) counts as equal.
+ * Returns whether the last revision of a database that is behind the backups differs from the same revision in the backups. If so, the
+ * database is not an outdated copy: while no capture was running, it was restored to an earlier point and written to, or forced into a new
+ * cluster. A revision that cannot be compared, because it is compacted or predates the first full snapshot, counts as equal.
  */
 async function hasDiverged(
   { dataDir, facts }: { dataDir: string; facts: DataDirFacts },

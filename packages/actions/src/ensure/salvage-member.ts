@@ -19,8 +19,8 @@ export interface SalvagedMember {
 }
 
 /**
- * Recovers what it can from the database and WAL of a damaged data directory. That state is chosen over the newest backup only if it is
- * newer and no check casts doubt on it. `notes` explain the choice to the user.
+ * Recovers as much as possible from the database and WAL of a damaged data directory. That state is chosen over the newest backup only if
+ * it is newer and passes all checks. `notes` explain the choice to the user.
  */
 export async function salvageMember(
   paths: MemberPaths,
@@ -48,8 +48,8 @@ export async function salvageMember(
 }
 
 /**
- * Returns the directory above a data directory, if it can be written. That is on the volume of etcd, whereas the temporary directory of an
- * init container is often too small for a database.
+ * Returns the parent of a data directory, if it is writable. The parent is on etcd's volume, whereas the temporary directory of an init
+ * container is often too small for a database.
  */
 export function scratchBeside(dataDir: string): string | undefined {
   return isWritable(dirname(dataDir)) ? dirname(dataDir) : undefined;

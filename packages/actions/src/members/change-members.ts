@@ -26,7 +26,7 @@ export interface MemberChangePlan extends ChangeSteps {
   result: MemberChangeResult;
 }
 
-/** A member publishes its name once it has joined, some seconds after its start. */
+/** How long to wait for a new member's name. A member publishes its name once it has joined, some seconds after its start. */
 const NAME_MS_MAX = 30_000;
 
 /**
@@ -76,7 +76,7 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
 async function checkJoin(cluster: Assessment, { access, onProgress }: MemberContext): Promise<void> {
   const learner = cluster.members.find(({ isLearner }) => isLearner);
   if (learner !== undefined) await onProgress({ kind: 'note', text: diagnoseLearner(learner, cluster).message });
-  // Several members prove their addresses by having a quorum.
+  // With several members, the quorum already shows that their peer URLs work.
   const [only, ...others] = cluster.members.filter(({ isLearner }) => !isLearner);
   if (only === undefined || others.length > 0) return;
   const answers = [...(await askAddresses(urlsFromHere(only.peerUrls, access.endpoints))).values()];
@@ -116,8 +116,8 @@ function changesVotes(step: ChangeStep): boolean {
 }
 
 /**
- * Takes a full snapshot if the votes change, makes the change, and waits until the members show it.
- * @throws EtcdOpsError as the plan; PROOF_FAILED for a learner that differs; those of `takeFull`.
+ * Takes a full snapshot if the voting members change, makes the change, and waits until the members report it.
+ * @throws EtcdOpsError as the plan; PROOF_FAILED for a learner whose data differs; those of `takeFull`.
  */
 export async function applyMemberChange(plan: MemberChangePlan, context: MemberContext): Promise<MemberChangeResult> {
   const { request } = plan;
@@ -125,7 +125,7 @@ export async function applyMemberChange(plan: MemberChangePlan, context: MemberC
   if (plan.steps.length === 0) return result;
   using session = new ClusterSession(context, plan.cluster);
   const full = request.backup && plan.steps.some(changesVotes) ? await session.backUp(plan.cluster) : undefined;
-  // A question or a backup may take long: another member may be lost or lead by now.
+  // The cluster is assessed again, because a member may have failed or become the leader during the prompt or the backup.
   let cluster = await session.assess(
     plan.steps.some(({ kind }) => kind === 'move-leader') && plan.cluster.facts.isHashed ? 'always' : 'never',
   );

@@ -5,7 +5,7 @@ import { memberName, plainEndpoint } from '@etcd-ops/health/members';
 /**
  * Finds a member by name, id, peer URL or client URL; undefined when there is none. etcdctl prints ids in hexadecimal, and with `-w json` in
  * decimal.
- * @throws EtcdOpsError USAGE when several members have that name or client URL: etcd's default is `http://localhost:2379` for each.
+ * @throws EtcdOpsError USAGE if several members have that name or client URL, as with etcd's default `http://localhost:2379`.
  */
 export function findMember<Member extends MemberInfo>(members: readonly Member[], word: string): Member | undefined {
   const url = plainEndpoint(word);
@@ -13,7 +13,7 @@ export function findMember<Member extends MemberInfo>(members: readonly Member[]
   const hasUrl = (urls: readonly string[]): boolean => urls.some((one) => plainEndpoint(one) === url);
   const found = [
     members.filter(({ name }) => name === word),
-    // A replacement that has not started goes by the name of the member before it.
+    // A replacement member that has not started yet is known by the name of the member that it replaces.
     members.filter((member) => 'word' in member && member.word === word),
     members.filter(({ id }) => id.toString(16) === hex),
     members.filter(({ id }) => id.toString() === word),
@@ -31,11 +31,14 @@ function ambiguousName(name: string, members: readonly MemberInfo[]): EtcdOpsErr
       en: `${members.length} members are called ${name}: ${listed}`,
       zh: `有 ${members.length} 个成员名为 ${name}：${listed}`,
     },
-    remedy: { en: 'Name the member by its id or peer URL.', zh: '请用 ID 或 peer URL 指定成员。' },
+    remedy: { en: 'Specify the member by its id or peer URL.', zh: '请用 ID 或 peer URL 指定成员。' },
   });
 }
 
-/** @throws EtcdOpsError USAGE that lists the members. */
+/**
+ * Finds a member that must exist.
+ * @throws EtcdOpsError USAGE, with a list of the members.
+ */
 export function requireMember<Member extends MemberInfo>(
   members: readonly Member[],
   word: string,
@@ -57,13 +60,13 @@ export function unknownMember(members: readonly MemberInfo[], word: string, hint
   const first = (say: Surface): LocalizedText =>
     nearest === undefined
       ? {
-          en: `Name a member by its name, id or peer URL, as ${say.command('members')} shows them.`,
+          en: `Specify a member by its name, id or peer URL, as shown by ${say.command('members')}.`,
           zh: `请用 ${say.command('members')} 显示的名称、ID 或 peer URL 指定成员。`,
         }
       : { en: `Did you mean ${nearest}?`, zh: `是否想写 ${nearest}？` };
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `There is no member ${word}; there are ${names.join(', ')}`,
+      en: `There is no member ${word}; the members are ${names.join(', ')}`,
       zh: `没有成员 ${word}；现有成员：${names.join('、')}`,
     },
     remedy: (say) => ({ en: `${first(say).en} ${hint.en}`.trimEnd(), zh: `${first(say).zh}${hint.zh}` }),

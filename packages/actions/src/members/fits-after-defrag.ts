@@ -6,8 +6,9 @@ interface Sized {
 }
 
 /**
- * Whether a defragmentation would bring a member well below its quota. Its own bytes in use can be too many: pages that a compaction has
- * freed count as used until later writes release them. All members hold the same rows, so the smallest figure is the closest.
+ * Returns whether a defragmentation would bring a member well below its quota. The member's own in-use size can be too high, because pages
+ * that a compaction has freed count as used until later writes release them. All members hold the same rows, so the smallest in-use size is
+ * the best estimate.
  */
 export function fitsAfterDefrag({ status, quotaShare }: Sized, members: readonly Sized[]): boolean {
   if (status === undefined || quotaShare === undefined) return false;

@@ -21,12 +21,12 @@ import {
 import { fragmentationOf, healthResult, roleOf, type MembersResult, type Role } from '@etcd-ops/health';
 
 export interface ClusterToList {
-  /** The name in its fleet. It is absent for a cluster that was given by its endpoints. */
+  /** The cluster's name in its fleet. It is absent for a cluster that was specified by its endpoints. */
   cluster?: string | undefined;
-  /** It is absent when the configuration of the cluster cannot be read, and `problem` then says why. */
+  /** The connection settings. They are absent if the cluster's configuration cannot be read, and `problem` then says why. */
   access?: EtcdAccess | undefined;
   problem?: string | undefined;
-  /** The flags with which an advised command reaches this cluster. */
+  /** The flags that a suggested command needs to connect to this cluster. */
   flags: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export interface ListedCluster {
   failure?: EtcdOpsError;
 }
 
-/** The number of clusters that are asked in parallel. One that does not answer takes seconds, and holds up only one reader. */
+/** How many clusters are queried in parallel. An unreachable cluster takes seconds, but blocks only one of these slots. */
 const CLUSTERS_MAX = 16;
 
 /** Reads and assesses the members of each cluster. The failure of one cluster is part of the result. */
@@ -102,14 +102,14 @@ export function membersNotes(cluster: Assessment, flags: readonly string[] | und
   ];
 }
 
-/** Adds to the failure of a cluster that does not answer what the user can do. */
+/** Adds a remedy to the error for a cluster that does not respond. */
 export function adviseOnNoAnswer(failure: EtcdOpsError): EtcdOpsError {
   if (failure.code !== 'ETCD_UNREACHABLE') return failure;
   const message = { en: failure.message, zh: failureTexts(failure).message.zh };
   return new AdvisedError(failure.code, { message, wayOut: NO_ANSWER, facts: failure.facts, cause: failure.cause });
 }
 
-/** Returns the failure of the first cluster that does not answer, has no proven quorum, or whose members hold different data. */
+/** Returns the error for the first cluster that does not respond, has no confirmed quorum, or whose members hold different data. */
 export function membersFailure(clusters: readonly ListedCluster[], hash: HashMode): EtcdOpsError | undefined {
   return clusters.flatMap((one) => failureOfCluster(one, hash) ?? [])[0];
 }
@@ -144,7 +144,7 @@ function failureOfCluster(
     const message =
       quorum.value === 'no'
         ? { en: `${name} has no quorum: ${votes}`, zh: '集群没有 leader' }
-        : { en: `${name} has no proven quorum: ${votes}`, zh: '无法确定集群是否达到法定人数' };
+        : { en: `${name} has no confirmed quorum: ${votes}`, zh: '无法确定集群是否达到法定人数' };
     const wayOut = wayOutOf(assessment, 'no-quorum', 'quorum-unknown');
     return new AdvisedError('ETCD_NO_LEADER', { message, wayOut, facts }, flags);
   }

@@ -16,16 +16,16 @@ export type MemberEvent =
   | { kind: 'note' | 'waiting' | 'done'; text: LocalizedText }
   /** Steps that the user must take on the members' hosts. */
   | { kind: 'instructions'; text: LocalizedText }
-  /** A command for later; `words` follow `etcd-ops`. */
+  /** A command to run later. `words` are the arguments after `etcd-ops`. */
   | { kind: 'command'; text: LocalizedText; words: string[] }
   /** The member was added: etcd must now be started on its host with these settings and an empty data directory. */
   | { kind: 'start'; start: MemberStart };
 
 /** The options for the full snapshot that is taken before a membership change or a repair. */
 export interface WantedFull {
-  /** The only members that may serve it; undefined: any. */
+  /** The endpoints from which the snapshot may be taken. Undefined means any endpoint. */
   endpoints?: readonly string[] | undefined;
-  /** There is no quorum, and the last state of a member is wanted. */
+  /** Set to take the snapshot from a member's last state, even though there is no quorum. */
   allowStale?: boolean;
   /** Authenticates by client certificate alone, because etcd cannot check a password without a quorum. */
   isWithoutUser?: boolean;
@@ -34,7 +34,7 @@ export interface WantedFull {
 export interface TakenFull {
   key: string;
   revision: number;
-  /** Where it is stored, for people. */
+  /** The location of the snapshot, for display. */
   place: string;
   /** The last revision whose changes are in the store; undefined when only full snapshots are taken. */
   captured: number | undefined;
@@ -46,12 +46,12 @@ export interface MemberContext {
   signal: AbortSignal;
   /** Stores a full snapshot. */
   takeFull: (wanted: WantedFull) => Promise<TakenFull>;
-  /** The action goes on when it has returned. */
+  /** Reports progress. The action waits for this callback before it continues. */
   onProgress: (event: MemberEvent) => void | Promise<void>;
 }
 
 const PAUSE_MS = 500;
-/** Two rounds of an election with a timeout of five seconds, as clusters across regions have it. */
+/** How long to wait for an election: two rounds with an election timeout of five seconds, as used by multi-region clusters. */
 const ELECTION_MS_MAX = 20_000;
 
 /** Holds the connections to a cluster during one plan or repair, and reassesses the cluster on demand. */
@@ -59,7 +59,7 @@ export class ClusterSession implements Disposable {
   readonly context: MemberContext;
   readonly reader: MemberReader;
 
-  /** @param known An earlier assessment. The members found then are asked, too, because those of the given endpoints may be removed. */
+  /** @param known An earlier assessment. Its members are queried too, because the members at the configured endpoints may get removed. */
   constructor(context: MemberContext, known?: Assessment) {
     const { access } = context;
     const found = known?.members.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!])) ?? [];
@@ -83,7 +83,7 @@ export class ClusterSession implements Disposable {
     await this.context.onProgress({ kind, text });
   }
 
-  /** Takes a full snapshot, from a member of the majority if members differ or the endpoints do not lead to it. */
+  /** Takes a full snapshot. It uses a member of the majority if the members' data differs, or if no endpoint leads to the majority. */
   async backUp(cluster: Assessment): Promise<TakenFull> {
     const full = await this.context.takeFull({
       endpoints: soundEndpoints(cluster) ?? chooseFallback(cluster, this.context.access),

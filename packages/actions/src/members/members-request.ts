@@ -1,15 +1,18 @@
 import { z } from 'zod';
 import { HASH_MODES } from '@etcd-ops/health/members';
 
-/** Time for one member to defragment, where a request names none. */
+/** The default timeout for defragmenting one member. */
 export const DEFRAG_TIMEOUT_MS = 480_000;
 
-/** How a member that joins is started. */
+/** The request fields that describe how a joining member is started. */
 export const joinShape = {
-  startDataDir: z.string().optional().describe('its data directory; {name} is the member'),
+  startDataDir: z.string().optional().describe("the new member's data directory; {name} stands for the member name"),
   clientUrls: z.array(z.string()).optional().describe('URL, or name=URL'),
-  memberConfig: z.string().optional().describe('file with the settings that its etcd had; {name} is the member'),
-  owner: z.string().optional().describe('user and group of its etcd'),
+  memberConfig: z
+    .string()
+    .optional()
+    .describe("file with the member's previous etcd settings; {name} stands for the member name"),
+  owner: z.string().optional().describe("user and group that the member's etcd runs as"),
 };
 
 export const hashField = z
@@ -27,7 +30,7 @@ export const memberChangeRequestSchema = z.object({
     z.object({ kind: z.literal('update'), member, peerUrls }),
     z.object({ kind: z.literal('move-leader'), member: member.optional() }),
   ]),
-  backup: z.boolean().default(true).describe('take a full snapshot before the votes change'),
+  backup: z.boolean().default(true).describe('take a full snapshot before the voting members change'),
   timeoutMs: z.number().min(0).default(300_000).describe('time for a learner to copy the data'),
   hash: hashField,
   ...joinShape,

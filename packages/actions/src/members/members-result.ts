@@ -15,7 +15,10 @@ export const memberChangeResultSchema = z.object({
     }),
   ),
   backup: backupResultSchema.optional(),
-  environment: z.record(z.string(), z.string()).optional().describe('of the etcd that is to be started'),
+  environment: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('environment variables for the etcd that is to be started'),
   startFiles: z.array(z.object({ name: z.string(), directory: z.string(), files: z.array(z.string()) })).optional(),
 });
 export type MemberChangeResult = z.infer<typeof memberChangeResultSchema>;

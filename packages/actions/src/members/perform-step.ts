@@ -12,7 +12,7 @@ const PAUSE_MS = 500;
  */
 const NOT_IN_SYNC = /in sync with leader/;
 const UNHEALTHY = /unhealthy cluster|not enough started members/;
-/** A cluster that etcd calls unhealthy for longer has lost a member, and waiting does not help. */
+/** How long to retry while etcd reports an unhealthy cluster. After that, a member is probably lost, and waiting does not help. */
 const UNHEALTHY_MS_MAX = 20_000;
 /**
  * The id of a new member is a hash of its peer URLs and the current second (computeMemberId in server/etcdserver/api/membership/member.go).
@@ -21,13 +21,13 @@ const UNHEALTHY_MS_MAX = 20_000;
 const ID_REMOVED = /member not found/;
 const ID_REMOVED_MS_MAX = 3_000;
 const TOO_MANY_LEARNERS = /too many learner/;
-/** Time for a change that etcd has accepted to show in the answers of the members. */
+/** How long to wait for the members to report a change that etcd has accepted. */
 export const EFFECT_MS_MAX = 30_000;
 
 /**
- * Makes one change through a member that remains, waits until etcd accepts it, and until the cluster shows it.
+ * Sends one change to a member that stays in the cluster, retries until etcd accepts it, and waits until the members report it.
  * @param cluster The last assessment of this session.
- * @returns the assessment that shows it.
+ * @returns the first assessment that includes the change.
  */
 export async function performStep(
   step: ChangeStep,
@@ -72,11 +72,11 @@ export async function performStep(
   if (after === undefined) {
     throw new EtcdOpsError('ETCD_TIMEOUT', {
       message: {
-        en: `etcd has accepted the step ${step.kind} ${subjectOf(step)}, but its members do not show it`,
+        en: `etcd has accepted the step ${step.kind} ${subjectOf(step)}, but the members do not report the change yet`,
         zh: `etcd 已接受步骤 ${step.kind} ${subjectOf(step)}，但各成员尚未体现该变更`,
       },
       remedy: (say) => ({
-        en: `Look at ${say.command('members')}, and run the same command again.`,
+        en: `Check ${say.command('members')}, and run the same command again.`,
         zh: `请查看 ${say.command('members')}，然后重新执行同一命令。`,
       }),
     });
@@ -119,7 +119,7 @@ function actorOf(step: ChangeStep, { members }: Assessment): AssessedMember {
   if (step.kind === 'move-leader') return step.from;
   const subject = 'member' in step ? step.member.id : undefined;
   const able = members.filter((member) => member.id !== subject && !member.isLearner && isHealthy(member));
-  // Where no other member answers, the subject itself is asked.
+  // If no other member responds, the request goes to the member that is being changed.
   return (
     able.find(({ status }) => status?.isLeader === true) ??
     able[0] ??
@@ -141,15 +141,15 @@ function describeStep(step: ChangeStep): LocalizedText {
         ? { en: `${name} was added as a voter`, zh: `已将 ${name} 添加为投票成员` }
         : { en: `${name} was added as a learner`, zh: `已将 ${name} 添加为 learner` };
     case 'promote':
-      return { en: `${name} votes now`, zh: `${name} 已成为投票成员` };
+      return { en: `${name} is now a voting member`, zh: `${name} 已成为投票成员` };
     case 'remove':
       return { en: `${name} was removed`, zh: `已移除 ${name}` };
     case 'update':
       return {
-        en: `${name} is expected at ${step.peerUrls.join(', ')}`,
+        en: `${name} is now listed at ${step.peerUrls.join(', ')}`,
         zh: `${name} 的地址已改为 ${step.peerUrls.join('、')}`,
       };
     case 'move-leader':
-      return { en: `${name} leads now`, zh: `${name} 已成为 leader` };
+      return { en: `${name} is now the leader`, zh: `${name} 已成为 leader` };
   }
 }

@@ -26,7 +26,7 @@ function refusal(change: Change, ...samples: SampleMember[]): string {
 describe('remove', () => {
   test('refuses what costs the quorum, with the arithmetic', () => {
     expect(refusal({ kind: 'remove', member: 'm2' }, {}, {}, dead)).toBe(
-      '3 voting members, 2 healthy: removing m2 leaves 1 of 2, which is no quorum: refused',
+      '3 voting members, 2 healthy: removing m2 leaves 1 of 2, which is not a quorum: refused',
     );
     expect(refusal({ kind: 'remove', member: 'm2' }, {}, dead, dead)).toContain('without a quorum');
     expect(refusal({ kind: 'remove', member: 'm1' }, {})).toContain('last voting member');
@@ -79,9 +79,9 @@ describe('add', () => {
     expect(plan(add, hashed(2), hashed(1), hashed(1))).toMatch(/^move-leader m2, add-learner: /);
     expect(plan(add, { status: { revision: 2 } }, {}, {})).toMatch(/^move-leader m2, add-learner: /);
     expect(plan(add, hashed(1), hashed(2), hashed(1))).toMatch(/^add-learner: /);
-    expect(refusal(add, hashed(1), hashed(2), dead)).toContain('not known to be sound');
+    expect(refusal(add, hashed(1), hashed(2), dead)).toContain('not known to be intact');
     const hidden = { ...dead, isConnected: true };
-    expect(refusal(add, hashed(1), hidden, hidden)).toContain('not known to be sound');
+    expect(refusal(add, hashed(1), hidden, hidden)).toContain('not known to be intact');
   });
 
   test('a name or address that is taken is refused', () => {
@@ -120,7 +120,7 @@ test('a new address is refused where the cluster needs the member meanwhile', ()
   const update: Change = { kind: 'update', member: 'm2', peerUrls: ['http://10.0.0.9:2380'] };
   expect(plan(update, {}, {}, {})).toMatch(/^update: .* leaves 2 of 3/);
   expect(plan(update, {}, dead, {})).toMatch(/^update: /);
-  expect(refusal(update, {}, {}, dead)).toContain('no quorum');
+  expect(refusal(update, {}, {}, dead)).toContain('not a quorum');
   expect(refusal({ ...update, peerUrls: ['http://10.0.0.1:2380'] }, {}, {}, {})).toContain('m1 has one');
 });
 
@@ -138,8 +138,8 @@ test.each([
 
 test('only a healthy voting member takes over', () => {
   expect(plan({ kind: 'move-leader' }, {}, dead, {})).toMatch(/^move-leader m3: /);
-  expect(plan({ kind: 'move-leader', member: 'm1' }, {}, {})).toBe(': m1 leads');
-  expect(refusal({ kind: 'move-leader', member: 'm2' }, {}, dead, {})).toContain('m2 cannot lead');
+  expect(plan({ kind: 'move-leader', member: 'm1' }, {}, {})).toBe(': m1 is already the leader');
+  expect(refusal({ kind: 'move-leader', member: 'm2' }, {}, dead, {})).toContain('m2 cannot become the leader');
   expect(plan({ kind: 'move-leader' }, hashed(1), hashed(2), hashed(1))).toMatch(/^move-leader m3: /);
   expect(refusal({ kind: 'move-leader' }, {})).toContain('No other');
 });
@@ -162,6 +162,6 @@ test('a removal that is repeated after it was done names no other member to remo
     }
     return '';
   };
-  expect(remedyFor('etcd03')).toMatch(/^Name a member .* removed it already, nothing is left to do\.$/);
+  expect(remedyFor('etcd03')).toMatch(/^Specify a member .* already removed the member, nothing is left to do\.$/);
   expect(remedyFor('ectd02')).toContain('Did you mean etcd02?');
 });

@@ -30,7 +30,7 @@ export type ChangeStep =
   | { kind: 'move-leader'; from: AssessedMember; to: AssessedMember };
 
 export interface ChangeSteps {
-  /** Empty when nothing is left to do. After an interruption, only the remaining steps. */
+  /** The steps that remain to be done, also after an interruption. The list is empty if nothing is left to do. */
   steps: ChangeStep[];
   /** Effect of the change on the quorum. */
   why: LocalizedText;
@@ -38,9 +38,9 @@ export interface ChangeSteps {
 
 /** Maps a minor version of etcd 3 to its first patch release with a fix: `{ 5: 30 }` means 3.5.30. Later minor versions have it, too. */
 type Fix = Readonly<Record<number, number>>;
-/** Before it, a member is added only while all voters are connected (`mayAddMember` in server/etcdserver/server.go). */
+/** Without this fix, etcd adds a member only while all voters are connected (`mayAddMember` in server/etcdserver/server.go). */
 export const ADDS_WITH_QUORUM: Fix = { 5: 30, 6: 11 };
-/** Before it, etcd lists a learner as a voter after its peer URLs were changed (`UpdateRaftAttributes` in membership/cluster.go). */
+/** Without this fix, etcd lists a learner as a voter after its peer URLs were changed (`UpdateRaftAttributes` in membership/cluster.go). */
 const UPDATES_LEARNERS: Fix = { 5: 31, 6: 12 };
 
 /** Returns whether all members that answer run a version of etcd that has this bug fix. */
@@ -56,18 +56,21 @@ export function hasFix({ members }: Assessment, fix: Fix): boolean {
 const DEFAULT_PEER_URL = 'http://localhost:2380';
 
 const IF_REMOVED = {
-  en: 'If an interrupted call has removed it already, nothing is left to do.',
+  en: 'If an interrupted command has already removed the member, nothing is left to do.',
   zh: '若上次中断的执行已将其移除，则无需再做什么。',
 };
 
-/** @throws EtcdOpsError unless a quorum and the member list are proven. */
+/**
+ * Checks that the membership can be changed.
+ * @throws EtcdOpsError unless a quorum is confirmed and the member list is known.
+ */
 export function requireChangeable(cluster: Assessment): void {
   requireQuorum(cluster, 'MEMBER_CHANGE_REFUSED', { en: 'No member can be changed', zh: '无法变更成员' });
 }
 
 /**
- * Plans a change of members from the assessment of the cluster. Pure.
- * @throws EtcdOpsError MEMBER_CHANGE_REFUSED with the vote count when it would cost the quorum; USAGE for an unknown member.
+ * Plans a membership change from the assessment of the cluster, without side effects.
+ * @throws EtcdOpsError MEMBER_CHANGE_REFUSED, with the vote count, if the quorum would be lost; USAGE for an unknown member.
  */
 export function planChange(cluster: Assessment, change: Change): ChangeSteps {
   requireChangeable(cluster);
@@ -93,7 +96,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
     zh: `${name} 以 learner 身份加入：尚无投票权，投票成员仍为 ${votes.voters} 个，法定人数仍为 ${votes.needed}`,
   };
   const same = members.find((member) => hasUrls(member, peerUrls));
-  // Added by an earlier call; perhaps not started yet.
+  // An earlier call has already added this member, which may not have started yet.
   if (same !== undefined && (same.name === name || same.name === '')) return { steps: [], why };
   const taken =
     same ??
@@ -102,7 +105,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
   if (taken !== undefined) {
     const url = taken.peerUrls.join(', ');
     const message = {
-      en: `${memberName(taken)} is already a member, at ${url}: remove a lost member first, and set a new address with update`,
+      en: `${memberName(taken)} is already a member, at ${url}: to replace a lost member, remove it first; to change its address, use members update`,
       zh: `${memberName(taken)} 已是成员（${url}）：请先移除丢失的成员；更改地址请用 update`,
     };
     throw refused(message, wayOutOf(cluster, 'member-lost'));
@@ -113,7 +116,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
 
 /**
  * Refuses a join while a listed peer URL is wrong, because the new member connects to the others at those URLs.
- * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when one of those cannot lead there.
+ * @throws EtcdOpsError MEMBER_CHANGE_REFUSED if the new member could not reach a listed peer URL.
  */
 export function requireReachablePeers(cluster: Assessment, peerUrls: readonly string[]): void {
   const wrong = cluster.advice.find(({ problem }) => problem === 'member-address');
@@ -127,11 +130,11 @@ export function requireReachablePeers(cluster: Assessment, peerUrls: readonly st
   }
 }
 
-/** Returns the refusal for a member whose listed peer URL is wrong, while the right one is not known. */
+/** Returns the error for a member whose listed peer URL is wrong, if the correct URL is not known. */
 export function notListening({ word, peerUrls }: AssessedMember): EtcdOpsError {
   const [at, update] = [peerUrls.join(', '), `members update ${word} --peer-urls`];
   const step = manual('fix-network', {
-    en: `Look up where it listens for peers (listen-peer-urls), and record that address with \`${update} <url>\`.`,
+    en: `Look up the member's listen-peer-urls, and set that address with \`${update} <url>\`.`,
     zh: `请查明它监听 peer 的地址（listen-peer-urls），并用 \`${update} <url>\` 记录该地址。`,
   });
   return refused(
@@ -148,7 +151,7 @@ export function learnerLimitError(learner: AssessedMember, cluster: Assessment):
   const { word, peerUrls } = learner;
   return refused(
     {
-      en: `etcd accepts one learner at a time, and ${word} is one, at ${peerUrls.join(', ')}`,
+      en: `etcd accepts only one learner at a time, and ${word} at ${peerUrls.join(', ')} is already a learner`,
       zh: `etcd 一次只接受一个 learner，而 ${word}（${peerUrls.join('、')}）已是 learner`,
     },
     diagnoseLearner(learner, cluster),
@@ -159,7 +162,7 @@ function unstartedHint(members: readonly AssessedMember[]): LocalizedText | unde
   const at = members.find(({ state }) => state === 'unstarted')?.peerUrls.join(', ');
   if (at === undefined) return undefined;
   return {
-    en: `The member at ${at} gets its name when it has joined, so check that etcd runs there, and read its log.`,
+    en: `The member at ${at} has no name until it has joined, so check that its etcd is running, and read its log.`,
     zh: `${at} 上的成员加入后才有名称，请确认那里的 etcd 在运行，并查看其日志。`,
   };
 }
@@ -180,7 +183,7 @@ export function planMajorityLeader(cluster: Assessment): ChangeStep[] {
   const denied = members.map(({ hashFailure }) => hashFailure).find(isAccessFailure);
   if (denied !== undefined) throw denied;
   const message = {
-    en: `A new member copies the data of the leader, which is not known to be sound (${equal.reason.en})`,
+    en: `A new member copies the leader's data, which is not known to be intact (${equal.reason.en})`,
     zh: `新成员会复制 leader 的数据，而无法确定其数据完好（${equal.reason.zh}）`,
   };
   // The advice offers to skip the comparison only if no difference is known.
@@ -190,7 +193,7 @@ export function planMajorityLeader(cluster: Assessment): ChangeStep[] {
 
 export const UNCOMPARED: WayOut = {
   manual: manual('give-endpoints', {
-    en: `${renderOn(GIVE_ENDPOINTS.text).en} To go on without a comparison, add --hash never.`,
+    en: `${renderOn(GIVE_ENDPOINTS.text).en} To continue without comparing the data, add --hash never.`,
     zh: `${renderOn(GIVE_ENDPOINTS.text).zh}若要不做比较而继续，请加上 --hash never。`,
   }),
 };
@@ -240,14 +243,14 @@ export function weighRemoval(cluster: Assessment, members: readonly AssessedMemb
 /** Plans a change of peer URLs. A wrong URL disconnects the member, so the others must have a quorum without it. */
 function planUpdate(cluster: Assessment, member: AssessedMember, peerUrls: readonly string[]): ChangeSteps {
   const name = memberName(member);
-  if (hasUrls(member, peerUrls)) return done({ en: `${name} has this address`, zh: `${name} 已使用该地址` });
+  if (hasUrls(member, peerUrls)) return done({ en: `${name} already has this address`, zh: `${name} 已使用该地址` });
   const other = cluster.members.find((one) => one !== member && one.peerUrls.some((url) => peerUrls.includes(url)));
   if (other !== undefined) {
     const owner = memberName(other);
     throw refused({ en: `${owner} has one of these peer URLs`, zh: `其中的 peer URL 属于 ${owner}` });
   }
   if (member.isLearner && !hasFix(cluster, UPDATES_LEARNERS)) return planMoveLearner(cluster, member, peerUrls);
-  // A lone voter needs no peer for its quorum, and a member that runs at the new address already is not cut off by it.
+  // The change is safe for a single voter, which needs no peer for its quorum, and for a member that already runs at the new address.
   if (
     (cluster.votes.voters === 1 && !member.isLearner) ||
     peerUrls.some((url) => isAmong(url, member.actualPeerUrls ?? []))
@@ -255,7 +258,7 @@ function planUpdate(cluster: Assessment, member: AssessedMember, peerUrls: reado
     const why = { en: `${name} keeps its vote while its address changes`, zh: `更改地址期间 ${name} 保留投票权` };
     return { steps: [{ kind: 'update', member, peerUrls }], why };
   }
-  const what = { en: `${name} away until it listens at its new address`, zh: `${name} 在新地址监听之前离线` };
+  const what = { en: `disconnecting ${name} until it listens at its new address`, zh: `${name} 在新地址监听之前离线` };
   const why = weigh(cluster, { voters: 0, healthy: hasVote(member) ? -1 : 0 }, what);
   return { steps: [{ kind: 'update', member, peerUrls }], why };
 }
@@ -273,7 +276,7 @@ function planMoveLearner(cluster: Assessment, member: AssessedMember, peerUrls: 
   };
 }
 
-/** Returns the voters that are known to take no part in the cluster. */
+/** Returns the voters that are known to be disconnected from the cluster. */
 export function disconnectedVoters({ members }: Assessment): AssessedMember[] {
   return members.filter(({ isLearner, state }) => !isLearner && ['lost', 'cut-off', 'unstarted'].includes(state));
 }
@@ -282,12 +285,12 @@ export function notAddable(lost: readonly AssessedMember[], cause?: unknown): Et
   const words = lost.map(({ word }) => word);
   return new AdvisedError('MEMBER_CHANGE_REFUSED', {
     message: {
-      en: `etcd adds no member while it is not connected to ${words.join(', ')}`,
+      en: `etcd cannot add a member while it is not connected to ${words.join(', ')}`,
       zh: `与 ${words.join('、')} 的连接中断期间，etcd 不允许添加成员`,
     },
     wayOut: {
       command: runCommand(['recover', 'member', ...words], {
-        en: 'Start it there, or replace it',
+        en: 'Start the disconnected member, or replace it',
         zh: '请启动它，或更换它',
       }),
     },
@@ -299,31 +302,32 @@ function planMoveLeader(cluster: Assessment, word: string | undefined): ChangeSt
   const { members } = cluster;
   const from = leaderOf(cluster);
   if (from?.status === undefined) {
-    throw refused({ en: 'The leader does not answer here', zh: '无法访问 leader' }, { manual: GIVE_ENDPOINTS });
+    throw refused({ en: 'The leader cannot be reached from here', zh: '无法访问 leader' }, { manual: GIVE_ENDPOINTS });
   }
   const to = word === undefined ? chooseNextLeader(members, from) : requireMember(members, word);
-  if (to === from) return done({ en: `${memberName(from)} leads`, zh: `${memberName(from)} 已是 leader` });
+  if (to === from)
+    return done({ en: `${memberName(from)} is already the leader`, zh: `${memberName(from)} 已是 leader` });
   if (to === undefined) {
     throw refused({
-      en: 'No other voting member is healthy enough to lead',
+      en: 'No other voting member is healthy enough to become the leader',
       zh: '没有其他健康的投票成员可接任 leader',
     });
   }
   const [old, heir] = [memberName(from), memberName(to)];
   if (!hasVote(to) || to.sound.value === 'no') {
     throw refused({
-      en: `${heir} cannot lead: it takes a healthy voting member`,
+      en: `${heir} cannot become the leader, because it is not a healthy voting member`,
       zh: `${heir} 不能接任 leader：需要健康的投票成员`,
     });
   }
   const why = {
-    en: `${heir} takes over from ${old}; the votes stay as they are`,
+    en: `${heir} replaces ${old} as the leader; the voting members do not change`,
     zh: `${heir} 接替 ${old}；投票成员不变`,
   };
   return { steps: [{ kind: 'move-leader', from, to }], why };
 }
 
-/** Returns the healthy voting member that has applied the most entries, and is not known to differ. */
+/** Returns the healthy voting member that has applied the most entries, and whose data is not known to differ. */
 export function chooseNextLeader(
   members: readonly AssessedMember[],
   leader: AssessedMember | undefined,
@@ -350,7 +354,7 @@ function weigh(cluster: Assessment, change: { voters: number; healthy: number },
   const [voters, healthy] = [votes.voters + change.voters, before + change.healthy];
   const spare = healthy - votesNeeded(voters);
   const result = {
-    en: spare < 0 ? 'which is no quorum' : spare === 0 ? 'a quorum without a spare member' : `so ${spare} may fail`,
+    en: spare < 0 ? 'which is not a quorum' : spare === 0 ? 'a quorum without a spare member' : `so ${spare} may fail`,
     zh: spare < 0 ? '不足法定人数' : spare === 0 ? '达到法定人数，但没有余量' : `还可容忍 ${spare} 个成员故障`,
   };
   const isKnown = !members.some((member) => !member.isLearner && member.state === 'unreachable' && !hasVote(member));

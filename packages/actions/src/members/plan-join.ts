@@ -21,7 +21,7 @@ export function newMember(name: string, peerUrls: readonly string[]): MemberSpec
       },
       cause: error,
       remedy: {
-        en: 'Write it as: members add m4 --peer-urls https://10.0.0.4:2380.',
+        en: 'For example: members add m4 --peer-urls https://10.0.0.4:2380.',
         zh: '请写成：members add m4 --peer-urls https://10.0.0.4:2380。',
       },
     });
@@ -45,7 +45,7 @@ export function planJoin(
   learned?: LearnedSettings,
 ): MemberStart {
   const others = members.filter(({ peerUrls }) => !peerUrls.some((url) => spec.peerUrls.includes(url)));
-  // A member that joins compares only peer URLs with the cluster, but needs distinct names.
+  // A joining member compares only the peer URLs with the cluster's member list, but requires the names to be distinct.
   const wordOf = memberWords([...others, { id: 0n, name: spec.name }]);
   const named = others.map(({ id, peerUrls }): MemberSpec => ({ name: wordOf(id), peerUrls }));
   const own = urlsOf(spec.name, options.clientUrls) ?? spec.peerUrls.map((url) => url.replace(/:\d+\/?$/, ':2379'));
@@ -54,7 +54,7 @@ export function planJoin(
   const [start] = planStart(
     {
       initialCluster: [...named, spec],
-      // Ignored by etcd when a member joins: it takes the cluster id from the others.
+      // etcd ignores the token when a member joins, and takes the cluster id from the other members.
       token: 'etcd-cluster',
       members: [{ spec, dataDir: options.startDataDir?.replaceAll('{name}', fileName(spec.name)) ?? DATA_DIR }],
       etcdVersion: members.find(({ status }) => status !== undefined)?.status?.version ?? '3.5',

@@ -22,7 +22,7 @@ import { requireChangeable, refused, UNCOMPARED } from './plan-change.ts';
 export interface PromoteOptions {
   timeoutMs: number;
   hash: HashMode;
-  /** Only members with the majority's data have led since the learner was added. */
+  /** Whether every leader since the learner was added has had the majority's data. */
   isSourceSound?: boolean;
 }
 
@@ -34,7 +34,7 @@ const REST_FACTOR = 4;
 /**
  * Waits until a new learner has caught up, compares its HashKV with the voters', and promotes it. A member that already votes is only
  * checked. A member is `sound` if it has the same data as the majority.
- * @throws EtcdOpsError PROOF_FAILED when it differs; MEMBER_CHANGE_REFUSED when that cannot be told and other members differ.
+ * @throws EtcdOpsError PROOF_FAILED if its data differs; MEMBER_CHANGE_REFUSED if it cannot be compared and other members differ.
  */
 export async function promoteLearner(
   id: bigint,
@@ -63,7 +63,7 @@ export async function promoteLearner(
   }
   if (state === 'lost' || state === 'cut-off') {
     const message = {
-      en: `${word} votes, but has lost its connection to the others`,
+      en: `${word} is a voting member, but has lost its connection to the other members`,
       zh: `${word} 已成为投票成员，但与其他成员的连接已中断`,
     };
     throw new AdvisedError('ETCD_UNREACHABLE', { message, wayOut: wayOutOf(cluster, 'member-lost', 'member-cut-off') });
@@ -73,15 +73,15 @@ export async function promoteLearner(
   const health =
     state === 'healthy'
       ? { en: 'answers', zh: '响应正常' }
-      : { en: 'serves no consistent read here', zh: '无法从本机通过它完成一致性读' };
+      : { en: 'serves no consistent read to this host', zh: '无法从本机通过它完成一致性读' };
   const data = isSound
-    ? { en: 'has the data of the majority', zh: '数据与多数成员相同' }
+    ? { en: 'has the same data as the majority', zh: '数据与多数成员相同' }
     : { en: `was not compared (${sound.reason.en})`, zh: `未经比较（${sound.reason.zh}）` };
   await session.tell('done', { en: `${word} ${health.en}, and ${data.en}`, zh: `${word} ${health.zh}，${data.zh}` });
   return cluster;
 }
 
-/** Waits until the learner has the revision at which the others are hashed. Returns the assessment that decided. */
+/** Waits until the learner reaches the revision at which the other members are hashed. Returns the assessment with the comparison. */
 async function compareLearner(
   find: (cluster: Assessment) => AssessedMember,
   session: ClusterSession,
@@ -115,7 +115,7 @@ async function compareLearner(
     if ((lag === 0 && ++count >= 2 * COMPARISONS_MAX) || performance.now() > deadline) {
       throw uncompared(learner, cluster);
     }
-    if (!isTold) await session.tell('waiting', { en: `${word} copies the data`, zh: `${word} 正在同步数据` });
+    if (!isTold) await session.tell('waiting', { en: `${word} is copying the data`, zh: `${word} 正在同步数据` });
     await pause(Math.max(500, isCopying ? 0 : REST_FACTOR * (performance.now() - startedMs)), session.context.signal);
   }
 }
@@ -123,11 +123,14 @@ async function compareLearner(
 function differs({ word, sound, isLearner }: AssessedMember): EtcdOpsError {
   return new AdvisedError('PROOF_FAILED', {
     message: {
-      en: `${word} holds other data than the other members${isLearner ? ', and gets no vote' : ''}: ${sound.reason.en}`,
+      en: `${word} holds different data than the other members${isLearner ? ', and is not promoted' : ''}: ${sound.reason.en}`,
       zh: `${word} 的数据与其他成员不同${isLearner ? '，不予投票权' : ''}：${sound.reason.zh}`,
     },
     wayOut: {
-      command: runCommand(['recover', 'member', word], { en: 'Let it copy the data again', zh: '让其重新同步数据' }),
+      command: runCommand(['recover', 'member', word], {
+        en: 'Rejoin the member, so that it copies the data again',
+        zh: '让其重新加入并同步数据',
+      }),
     },
   });
 }
@@ -145,15 +148,16 @@ function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment)
     zh: `无法将 ${word} 与其他成员比较（${sound.reason.zh}）`,
   };
   const remove = runCommand(['members', 'remove', word], {
-    en: 'Remove it, and repair the others first',
+    en: 'Remove the learner, and repair the other members first',
     zh: '请移除它，并先修复其他成员',
   });
   return refused(message, cluster.equal.value === 'no' ? { command: remove } : UNCOMPARED);
 }
 
 /**
- * A member that joins may replay the leader's whole raft log, with all history that the others have compacted and defragmented since. One
- * file above the quota stops the writes of the whole cluster, so such a member is defragmented at once. etcd does not do that for a learner.
+ * Defragments a newly joined member whose database file has grown close to the quota. A joining member may replay the leader's whole raft
+ * log, including history that the other members have since compacted and defragmented. A single file above the quota stops all writes to
+ * the cluster. etcd does not defragment a learner.
  */
 async function shrinkJoined(member: AssessedMember, { members }: Assessment, session: ClusterSession): Promise<void> {
   const { id, word, status, quotaShare = 0 } = member;
@@ -170,7 +174,7 @@ async function shrinkJoined(member: AssessedMember, { members }: Assessment, ses
       { name: word, neededBytes: status!.dbInUseBytes },
       { signal, timeoutMs: DEFRAG_TIMEOUT_MS },
     );
-    // It may have raised the alarm while it was still copying.
+    // The member may have raised a NOSPACE alarm while it was still copying the data.
     const own = (await session.assess()).facts.alarms.filter(({ memberId }) => memberId === id);
     await disarm(client, 'NOSPACE', own, { signal });
   }

@@ -4,7 +4,9 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { LoadedMirror } from './mirror-context.ts';
 
 const POLL_MS = 200;
-/** If the checkpoint does not move for this long, the mirror process may be gone. A running one polls for orders every second. */
+/**
+ * If the checkpoint does not advance for this long, the mirror process may have stopped. A running mirror polls for requests every second.
+ */
 const UNATTENDED_MS = 5_000;
 
 /**
@@ -33,9 +35,9 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
     }
     if (isOverdue) {
       throw new EtcdOpsError('ETCD_TIMEOUT', {
-        message: `The mirror ${name} did not arrive within --wait; it is at revision ${target.checkpoint?.revision}`,
+        message: `The mirror ${name} did not reach the requested revision within --wait; it is at revision ${target.checkpoint?.revision}`,
         facts: { ofMirror: 'end-not-reached', position: target.checkpoint?.revision },
-        remedy: `A running \`etcd-ops mirror\` is promoted as soon as it arrives; without one, add --from-repository. If the source is lost, end it where it is: \`etcd-ops mirror promote ${target.checkpoint?.revision}\`. \`etcd-ops mirror resume\` withdraws the order.`,
+        remedy: `A running \`etcd-ops mirror\` is promoted as soon as it reaches that revision. If no mirror process is running, add --from-repository. If the source is lost, promote the mirror at its current revision: \`etcd-ops mirror promote ${target.checkpoint?.revision}\`. \`etcd-ops mirror resume\` cancels the promotion.`,
       });
     }
     await systemClock.sleep(POLL_MS, signal);
@@ -61,7 +63,7 @@ async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue:
   const promoted = { ...orders, promotedMs: systemClock.now() };
   if ((await target.order(promoted, { isAtCheckpoint: true })) !== 'done') return false;
   onProgress?.({
-    en: `no mirror answered, so the target is promoted as it is: keys whose lease ran out are missing${isWhole ? '' : ', and others may differ from the source'}`,
+    en: `no mirror process responded, so the target is promoted as it is: keys whose lease has expired are missing${isWhole ? '' : ', and other keys may differ from the source'}`,
     zh: `没有镜像进程响应，目标已按现状提升：租约已过期的 key 不在其中${isWhole ? '' : '，其他 key 也可能与源不一致'}`,
   });
   return true;
@@ -69,7 +71,7 @@ async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue:
 
 function waiting(revision: number): LocalizedText {
   return {
-    en: `the target stands at revision ${revision}; waiting for the mirror. If none runs, add --from-repository, or end it there with \`mirror promote ${revision}\``,
+    en: `the target is at revision ${revision}; waiting for the mirror. If no mirror process is running, add --from-repository, or promote at this revision with \`mirror promote ${revision}\``,
     zh: `目标停在 revision ${revision}，正在等待镜像。若没有镜像在运行，请加上 --from-repository，或用 \`mirror promote ${revision}\` 在该处结束`,
   };
 }

@@ -3,7 +3,7 @@ import { compareSides, KeyMapping, readLeaseRecords } from '@etcd-ops/etcd-clien
 import { loadBegunMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorComparison } from './mirror-result.ts';
 
-/** Retry interval while the backups lack the checkpoint's revision, which arrives with the next delta. */
+/** The retry interval while the checkpoint's revision is not yet in the backups. It arrives with the next delta. */
 const STORED_POLL_MS = 1_000;
 
 /**
@@ -16,9 +16,9 @@ export async function compareMirror(context: MirrorContext): Promise<MirrorCompa
   // The target matches no source revision during a full copy, or while only a `part` of a large revision has been written.
   if (checkpoint.copying === true || checkpoint.part !== undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: 'The mirror is between two states',
+      message: 'The mirror is in the middle of a copy, so the target matches no revision of the source',
       facts: { ofMirror: 'mixed' },
-      remedy: 'Compare again when `mirror status` says that it follows.',
+      remedy: 'Compare again when `mirror status` shows the state "following".',
     });
   }
   const { revision, prefix, toPrefix, leases: mode } = checkpoint;
@@ -30,9 +30,9 @@ export async function compareMirror(context: MirrorContext): Promise<MirrorCompa
   });
   if (moment === undefined) {
     throw new EtcdOpsError('ETCD_COMPACTED', {
-      message: `The source compacted revision ${revision}, at which the target is`,
+      message: `The target is at revision ${revision}, which the source has already compacted`,
       facts: { ofMirror: 'position-compacted', position: revision },
-      remedy: 'Start or resume the mirror, and compare when it follows again.',
+      remedy: 'Start or resume the mirror, and compare again when it has caught up.',
     });
   }
   // Lease ids differ between the clusters, so the mirror records which target lease stands for each source lease.

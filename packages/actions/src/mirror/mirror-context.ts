@@ -10,7 +10,9 @@ import {
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 
-/** Orders are written while the mirror only reads them, so a conflict can come only from another operator. */
+/**
+ * How often a conflicting write of a request is tried. The mirror only reads requests, so a conflict can come only from another operator.
+ */
 const ORDER_TRIES_MAX = 5;
 const TARGET_DEADLINE_MS = 10_000;
 
@@ -22,52 +24,52 @@ export interface SourceHead {
 
 export interface MirrorBackups {
   inventory(): Promise<Inventory>;
-  /** Calls `resolveMoment` with a new flush and a new listing. */
+  /** Calls `resolveMoment`, after flushing the backlog and listing the repository again. */
   resolve(target: RestoreTarget): Promise<ResolvedMoment>;
 }
 
-/** The source of a mirror, as far as the caller reaches it. */
+/** The ways in which the caller can access the source of a mirror. */
 export interface MirrorSource {
-  /** Undefined for a mirror that reads the running cluster. */
+  /** The source's backups. It is undefined for a mirror that reads directly from the running cluster. */
   backups: MirrorBackups | undefined;
-  /** Asks the running cluster, or its event stream. Returns undefined when that does not answer. */
+  /** Reads the newest revision from the running cluster or its event stream. Returns undefined if there is no response. */
   liveHead(known: Checkpoint): Promise<SourceHead | undefined>;
   /**
-   * Opens the state at a checkpoint. The caller closes it.
-   * @returns undefined when the running cluster has compacted it.
-   * @throws EtcdOpsError REVISION_NOT_RESTORABLE when the backups lack it.
+   * Opens the source's state at a checkpoint. The caller must close it.
+   * @returns undefined if the running cluster has compacted that revision.
+   * @throws EtcdOpsError REVISION_NOT_RESTORABLE if that revision is missing from the backups.
    */
   open(checkpoint: Checkpoint): Promise<(Pick<ReadableState, 'range'> & AsyncDisposable) | undefined>;
-  /** Carries out the orders in this process, in place of a running mirror. */
+  /** Carries out the pending requests in this process, instead of a running mirror. */
   catchUp?: ((checkpoint: Checkpoint) => Promise<void>) | undefined;
 }
 
 /**
  * The context of the `etcd-ops mirror` subcommands. A mirror continuously copies a source etcd into a target etcd. It keeps two records in
- * the target: its checkpoint, which is how far it has copied, and its orders, such as pause or promote. The subcommands control a mirror by
- * writing orders, so they never contact its process.
+ * the target: its checkpoint, which is how far it has copied, and the operator's requests (`orders`), such as pause or promote. The
+ * subcommands control a mirror by writing such requests, so they never contact its process.
  */
 export interface MirrorContext {
   name: string;
   /** The client of the target cluster. */
   keys: EtcdKeys;
-  /** These are the endpoints of the target cluster. */
+  /** The endpoints of the target cluster. */
   endpoints: readonly string[];
   source: MirrorSource;
-  /** How long to wait for the backups to have a revision, and for the mirror to arrive. */
+  /** How long to wait for a revision to appear in the backups, and for the mirror to reach it. */
   waitMs: number;
   signal: AbortSignal;
   onProgress?: ((note: LocalizedText) => void) | undefined;
 }
 
-/** A mirror whose checkpoint and orders were read. */
+/** A mirror whose checkpoint and requests have been read. */
 export interface LoadedMirror extends MirrorContext {
   target: MirrorTarget;
   /** The mirror's state was read at this revision of the target. */
   targetRevision: number;
 }
 
-/** Returns the names of the mirrors that have begun at a target. */
+/** Returns the names of the mirrors that have written to a target cluster. */
 export async function listMirrors(keys: EtcdKeys): Promise<string[]> {
   const names: string[] = [];
   for await (const page of keys.scan(Buffer.from(MIRRORS_PREFIX), { keysOnly: true })) {
@@ -79,7 +81,7 @@ export async function listMirrors(keys: EtcdKeys): Promise<string[]> {
   return names;
 }
 
-/** Reads a mirror's checkpoint and orders from the target cluster. */
+/** Reads a mirror's checkpoint and requests from the target cluster. */
 export async function loadMirror(context: MirrorContext): Promise<LoadedMirror> {
   const { keys, name, signal } = context;
   const target = new MirrorTarget(keys, { name, signal, deadlineMs: TARGET_DEADLINE_MS });
@@ -97,20 +99,22 @@ export async function loadBegunMirror(context: MirrorContext): Promise<LoadedMir
     message: `The target has no mirror named ${context.name}`,
     facts: { ofMirror: 'unknown', name: context.name },
     remedy:
-      'Check --to-endpoints, and --cluster-name or --mirror-name; `etcd-ops mirror` without an action begins one.',
+      'Check --to-endpoints, and --cluster-name or --mirror-name. To start a mirror, run `etcd-ops mirror` without an action.',
   });
 }
 
-/** Updates the orders that a mirror reads from its target, and retries after a conflict. */
+/** Updates the requests that a mirror reads from its target, and retries after a conflict. */
 export async function changeOrders(target: MirrorTarget, change: (orders: Orders) => Orders): Promise<void> {
   for (let attempt = 1; attempt <= ORDER_TRIES_MAX; attempt++) {
     if ((await target.order(change(target.orders))) === 'done') return;
     await target.load();
   }
-  throw new EtcdOpsError('ETCD_FAILED', { message: 'Other orders for this mirror are written all the time' });
+  throw new EtcdOpsError('ETCD_FAILED', {
+    message: 'The request was not saved, because another client keeps changing the requests for this mirror',
+  });
 }
 
-/** Finds the head of the source: the live one, or else that of the backups. */
+/** Returns the newest revision of the source, from the running cluster if possible, and otherwise from the backups. */
 export async function sourceHead(mirror: LoadedMirror): Promise<SourceHead | undefined> {
   const { checkpoint } = mirror.target;
   const live = checkpoint && (await mirror.source.liveHead(checkpoint));
@@ -121,7 +125,7 @@ export async function sourceHead(mirror: LoadedMirror): Promise<SourceHead | und
 
 export type StoredTimeline = Inventory['timelines'][number];
 
-/** Returns undefined when there are no backups to read: they can be lost with the source. */
+/** Returns the timelines in the source's backups, or undefined if the backups cannot be read, since they may be lost with the source. */
 export async function storedTimelines({
   source,
   signal,

@@ -1,18 +1,18 @@
-/** A revision of the source. Without a timeline, it is the newest one that has this revision. */
+/** A revision of the source. If no timeline is given, the newest timeline that has this revision is used. */
 export interface NamedRevision {
   revision: number;
   timeline?: number | undefined;
 }
 
-/** What an operator can order a mirror to do. */
+/** The requests that an operator can send to a mirror. */
 export type MirrorOrder =
   | { kind: 'pause' }
-  /** `replace` also takes back a promoted target: what its clients wrote since is lost. */
+  /** Resumes mirroring. With `replace`, a promoted target is mirrored again, and what its clients wrote since the promotion is lost. */
   | { kind: 'resume'; replace?: boolean | undefined }
-  /** Compare the whole range, and write what differs. */
+  /** Compares all mirrored keys, and rewrites those that differ. */
   | { kind: 'repair' }
   | { kind: 'skip'; revisions: NamedRevision[] }
-  /** `prefix` is one of the source, as `keyText` prints keys. */
+  /** Skips the deletions below `prefix`, which is a key prefix in the source, in the format of `keyText`. */
   | { kind: 'skip-deletions'; prefix: string }
-  /** Ends at a revision, at a time, at a pin, or at the newest revision. */
+  /** Stops the mirror at a revision, a time, a pin, or the newest revision, so that clients can use the target. */
   | { kind: 'promote'; at?: NamedRevision | undefined; timeMs?: number | undefined; pin?: string | undefined };

@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 const count = z.number().int();
 const difference = z.object({
-  key: z.string().describe('at the target'),
+  key: z.string().describe('the key in the target cluster'),
   difference: z.string().describe('missing, extra, value or lease'),
 });
 
@@ -11,33 +11,33 @@ const difference = z.object({
  * transactions.
  */
 const positionSchema = z.object({
-  cluster: z.string().describe('name of the source'),
-  clusterId: z.string().describe('of the source'),
-  timeline: count.describe('of the source'),
-  prefix: z.string().describe('of the mirrored keys at the source'),
-  toPrefix: z.string().describe('and at the target'),
-  revision: count.describe('the target is complete up to here'),
-  observedAt: z.string().optional().describe('when the source had reached it'),
-  part: count.optional().describe('rows of the next one that it has, too'),
+  cluster: z.string().describe('name of the source cluster'),
+  clusterId: z.string().describe('id of the source cluster'),
+  timeline: count.describe('timeline of the source'),
+  prefix: z.string().describe('prefix of the mirrored keys in the source'),
+  toPrefix: z.string().describe('prefix of the mirrored keys in the target'),
+  revision: count.describe('the last source revision that the target has completely'),
+  observedAt: z.string().optional().describe('when the source reached that revision'),
+  part: count.optional().describe('how many changes of the next revision the target also has'),
 });
 export type MirrorPosition = z.infer<typeof positionSchema>;
 
-const warnings = z.array(z.string()).optional().describe('doubts about the moment that was asked for');
+const warnings = z.array(z.string()).optional().describe('warnings about the requested point in time');
 
 export const mirroredSchema = z.object({
   warnings,
-  changed: z.boolean().describe('false: the target was there already'),
+  changed: z.boolean().describe('false: the target was already at that revision'),
   ...positionSchema.shape,
 });
 
 const clientChangesSchema = z.object({
-  endpoints: z.array(z.string()).readonly().describe('of the target'),
+  endpoints: z.array(z.string()).readonly().describe('endpoints of the target'),
   prefix: z.string().optional().describe('only if keys have another prefix at the target'),
   toPrefix: z.string().optional().describe('that prefix'),
-  sourceRevision: count.describe('the mirror ended there'),
-  watchFrom: count.describe('a watch of the target from here on misses nothing'),
-  leases: count.describe('that nothing renews any more'),
-  leaseSecondsMin: count.optional().describe('their shortest TTL'),
+  sourceRevision: count.describe('the source revision at which the mirror stopped'),
+  watchFrom: count.describe('the target revision from which a watch misses nothing'),
+  leases: count.describe('number of leases that are no longer renewed'),
+  leaseSecondsMin: count.optional().describe('the shortest TTL of those leases'),
   isKubernetes: z.boolean().describe('true: restore with --safe-bump instead'),
 });
 /** What clients have to change when they move from the source to a promoted target. */
@@ -48,7 +48,7 @@ export type ClientChanges = z.infer<typeof clientChangesSchema>;
  * ended so that clients can use the target. `foreign-write` means that another client changed a mirrored key at the target.
  */
 export const mirrorStatusSchema = z.object({
-  name: z.string().describe('of the mirror'),
+  name: z.string().describe('name of the mirror'),
   state: z
     .enum(['new', 'copying', 'following', 'stalled', 'paused', 'stopped', 'promoted', 'unknown'])
     .describe('new, copying, following, stalled (runs without progress), paused, stopped, promoted or unknown'),
@@ -56,48 +56,48 @@ export const mirrorStatusSchema = z.object({
     .enum(['foreign-write', 'not-running', 'target-full', 'no-progress', 'older-version'])
     .optional()
     .describe(
-      'of stopped: foreign-write, not-running or target-full; of stalled: no-progress; of unknown: older-version',
+      'if stopped: foreign-write, not-running or target-full; if stalled: no-progress; if unknown: older-version',
     ),
-  failure: z.string().optional().describe('the last one of a stalled mirror'),
-  isRunning: z.boolean().optional().describe('a process gave a sign of life in the last 10 s; absent: unknown'),
+  failure: z.string().optional().describe('the last error of a stalled mirror'),
+  isRunning: z.boolean().optional().describe('a mirror process sent a heartbeat in the last 10 s; absent: unknown'),
   ...positionSchema.partial().shape,
-  leases: count.describe('that the mirror has at the target'),
+  leases: count.describe('number of leases that the mirror holds in the target'),
   skips: z
     .array(
       z.object({
-        revision: count.optional().describe('that is left out'),
-        timeline: count.optional().describe('of that revision'),
-        deletionsBelow: z.string().optional().describe('prefix of the deletions that are left out'),
-        before: z.string().optional().describe('time of that order'),
+        revision: count.optional().describe('the revision that is skipped'),
+        timeline: count.optional().describe('timeline of the skipped revision'),
+        deletionsBelow: z.string().optional().describe('prefix of the deletions that are skipped'),
+        before: z.string().optional().describe('when the skip was requested'),
       }),
     )
-    .describe('changes that are left out'),
-  headRevision: count.optional().describe('of the source'),
-  headTimeline: count.optional().describe('of that revision'),
+    .describe('changes that are skipped'),
+  headRevision: count.optional().describe('newest revision of the source'),
+  headTimeline: count.optional().describe('timeline of the newest revision'),
   behindRevisions: count.optional().describe('absent while the source is on another timeline'),
   lagSeconds: z.number().optional().describe('0 when the source has nothing newer'),
-  changedKey: z.string().optional().describe('that another client wrote'),
+  changedKey: z.string().optional().describe('the key that another client wrote in the target'),
   compared: z
     .object({
       at: z.string().describe('time of the last scheduled comparison'),
-      revision: count.describe('of the source'),
-      keys: count.describe('at the target'),
+      revision: count.describe('the source revision that was compared'),
+      keys: count.describe('number of keys in the target'),
       differences: count.describe('keys that differed'),
-      named: z.array(difference).describe('the first 100'),
+      named: z.array(difference).describe('the first 100 differences'),
     })
     .optional(),
   promoteAt: z
     .union([count, z.literal('latest')])
     .optional()
-    .describe('of a promotion that has not arrived: a revision, or latest'),
+    .describe('the goal of a pending promotion: a revision, or latest'),
   warnings,
-  clients: clientChangesSchema.optional().describe('what clients have to change; only of `promote`'),
-  promotedAt: z.string().optional().describe('when the mirror ended'),
+  clients: clientChangesSchema.optional().describe('what clients have to change; only for `promote`'),
+  promotedAt: z.string().optional().describe('when the mirror was promoted'),
 });
 export type MirrorStatus = z.infer<typeof mirrorStatusSchema>;
 
 export const mirrorComparisonSchema = z.object({
-  revision: count.describe('of the source'),
+  revision: count.describe('the source revision that was compared'),
   compared: count.describe('number of keys'),
   differences: z.array(difference).describe('all keys that differ'),
 });

@@ -13,7 +13,7 @@ export async function readMirrorStatus(context: MirrorContext): Promise<MirrorSt
   const { checkpoint, orders } = mirror.target;
   const { skips = [], promoteAt, promotedMs } = orders;
   const head = await sourceHead(mirror);
-  // After a fork of the source, revisions of both timelines cannot be subtracted.
+  // If the source's history has diverged, revisions of the two timelines cannot be subtracted.
   const behindRevisions =
     checkpoint === undefined || head?.timeline !== checkpoint.source.timeline
       ? undefined
@@ -67,7 +67,7 @@ async function observeState(
   if (orders.paused === true) return { state: 'paused', isRunning };
   if (isRunning === undefined) return { state: 'unknown', reason: 'older-version' };
   if (!isRunning) {
-    // The alarms only refine the reason, so a user without the right to list them is not an error.
+    // The alarms only refine the reason, so it is not an error if the user has no permission to list them.
     const alarms = await keys.alarms().catch(() => []);
     const reason = alarms.some(({ kind }) => kind === 'NOSPACE') ? 'target-full' : 'not-running';
     return { state: 'stopped', reason, isRunning };

@@ -19,12 +19,12 @@ export type MirrorOrderPlan = { kind: 'pause' | 'resume' | 'take-back' | 'repair
 
 export interface MirrorOrderResult {
   status: MirrorStatus;
-  /** These notes warn where the order can be carried out only in part. */
+  /** Warnings for a request that can be carried out only in part. */
   notes: LocalizedText[];
 }
 
 /**
- * Checks that the mirror can carry out an order. Writes nothing.
+ * Checks that the mirror can carry out a request, without writing anything.
  * @throws EtcdOpsError USAGE when it cannot; MIRROR_PROMOTED.
  */
 export async function planMirrorOrder(order: MirrorOrder, context: MirrorContext): Promise<MirrorOrderPlan> {
@@ -37,7 +37,7 @@ export async function planMirrorOrder(order: MirrorOrder, context: MirrorContext
     : { kind: order.kind };
 }
 
-/** Writes an order to the target, where the mirror reads it, and waits for a promotion to arrive. */
+/** Writes a request to the target cluster, where the mirror reads it. For a promotion, it also waits until the mirror has finished. */
 export async function applyMirrorOrder(plan: MirrorOrderPlan, context: MirrorContext): Promise<MirrorOrderResult> {
   const mirror = await loadBegunMirror(context);
   const { target } = mirror;
@@ -64,7 +64,7 @@ const CHANGES = {
   repair: (orders) => ({ ...orders, repair: newRepair() }),
 } satisfies Record<string, (orders: Orders) => Orders>;
 
-/** Returns a random id, by which the mirror tells a new repair request from one that it has already carried out. */
+/** Returns a random id, by which the mirror distinguishes a new repair request from one that it has already carried out. */
 function newRepair(): string {
   return randomBytes(8).toString('hex');
 }

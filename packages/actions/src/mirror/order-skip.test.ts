@@ -48,7 +48,9 @@ test('skips a revision that a running mirror passes right after the order, and n
   await target.load();
   expect(target.orders.skips).toEqual([skip]);
   const late = await targetOf({ before: { revision: 7 }, after: { revision: 9 } });
-  await expect(orderSkips(late, [skip])).rejects.toThrow('Revision 7 cannot be skipped: the target is at 7');
+  await expect(orderSkips(late, [skip])).rejects.toThrow(
+    'Revision 7 cannot be skipped: the target is already at revision 7',
+  );
 });
 
 test('says when the target already has all or a part of what is skipped', async () => {

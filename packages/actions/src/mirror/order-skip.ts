@@ -4,9 +4,10 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { changeOrders } from './mirror-context.ts';
 
 /**
- * Tells a mirror not to copy certain source changes, such as an accidental deletion. A skip names one revision, or the deletions below a
- * prefix. It works only if the mirror's checkpoint has not passed the change yet. Returns warnings for skips that may come too late.
- * @throws EtcdOpsError USAGE when the target has one already; LIMIT_EXCEEDED.
+ * Requests that a mirror does not copy certain source changes, such as an accidental deletion. A skip names one revision, or the deletions
+ * below a prefix. It works only if the mirror's checkpoint has not passed the change yet. Returns warnings for skips that may come too
+ * late.
+ * @throws EtcdOpsError USAGE if the target already has a skipped revision; LIMIT_EXCEEDED.
  */
 export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): Promise<LocalizedText[]> {
   const checkpoint = target.checkpoint!;
@@ -24,7 +25,7 @@ export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): 
 function noteOfLateness(skip: Skip, checkpoint: Checkpoint): LocalizedText | undefined {
   if ('revision' in skip || skip.upTo === undefined || isAhead(skip.upTo, checkpoint)) return undefined;
   return {
-    en: 'nothing is left to skip: the target has every change until now; undo deletions at the source with `etcd-ops undelete`: the mirror then follows',
+    en: 'nothing is left to skip, because the target already has every change; undo deletions in the source with `etcd-ops undelete`, and the mirror will copy the result',
     zh: '没有可跳过的变更：目标已包含截至目前的所有变更；请在源上用 `etcd-ops undelete` 撤销删除：镜像随后会跟上',
   };
 }
@@ -36,7 +37,7 @@ function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): Localiz
     'revision' in skip && (skip.revision !== begun || (skip.timeline ?? source.timeline) !== source.timeline);
   if (part === undefined || isOther) return undefined;
   return {
-    en: `the target already had a part of revision ${begun}, and only the rest of it can be skipped; undo that part at the source, deletions with \`etcd-ops undelete\`: the mirror then follows`,
+    en: `the target already had a part of revision ${begun}, and only the rest can be skipped; undo that part in the source (for deletions, with \`etcd-ops undelete\`), and the mirror will copy the result`,
     zh: `目标此前已写入 revision ${begun} 的一部分，只能跳过其余部分；已写入的部分请在源上撤销（删除用 \`etcd-ops undelete\`）：镜像随后会跟上`,
   };
 }
@@ -51,7 +52,7 @@ function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: C
   const dropped = new Set(passed.slice(0, Math.max(0, all.length - SKIPS_MAX)));
   if (all.length - dropped.size <= SKIPS_MAX) return all.filter((one) => !dropped.has(one));
   throw new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `A mirror holds at most ${SKIPS_MAX} skips that it has not passed`,
+    message: `A mirror can have at most ${SKIPS_MAX} pending skips`,
     facts: { ofMirror: 'skips-too-many', count: SKIPS_MAX },
     remedy: 'Skip deletions by their prefix, with --deletions-below.',
   });
@@ -62,12 +63,16 @@ function isAhead(skip: Extract<Skip, { revision: number }>, { revision, source }
   return timeline === source.timeline ? skip.revision > revision : timeline > source.timeline;
 }
 
-/** @throws EtcdOpsError when the target has the revision already: it cannot be left out any more. */
+/**
+ * Checks that a revision can still be skipped.
+ * @throws EtcdOpsError if the target already has the revision.
+ */
 export function requireAhead(skip: Skip, checkpoint: Checkpoint): void {
   if (!('revision' in skip) || isAhead(skip, checkpoint)) return;
   throw new EtcdOpsError('USAGE', {
-    message: `Revision ${skip.revision} cannot be skipped: the target is at ${checkpoint.revision} already`,
+    message: `Revision ${skip.revision} cannot be skipped: the target is already at revision ${checkpoint.revision}`,
     facts: { ofMirror: 'skip-passed', revision: skip.revision, position: checkpoint.revision },
-    remedy: 'Undo it at the source, deletions with `etcd-ops undelete`: the mirror then follows.',
+    remedy:
+      'Undo the change in the source (for deletions, with `etcd-ops undelete`), and the mirror will copy the result.',
   });
 }

@@ -29,7 +29,7 @@ export interface SkipPlan {
 export interface ReplayRange {
   checkpoint: Checkpoint;
   live: SourceHead | undefined;
-  /** It is undefined if no backups can be read. */
+  /** The timelines in the source's backups. It is undefined if no backups can be read. */
   timelines: readonly StoredTimeline[] | undefined;
 }
 
@@ -37,7 +37,7 @@ export interface ReplayRange {
  * Plans `etcd-ops mirror skip`, which keeps source changes, such as an accidental deletion, from reaching the mirror's target. That works
  * only if the mirror replays those changes one by one. After a gap, or a restore of the source (a new timeline), it copies a whole later
  * state instead, which already includes them.
- * @throws EtcdOpsError USAGE when the order would have no effect.
+ * @throws EtcdOpsError USAGE if the request would have no effect.
  */
 export async function planSkips(
   order: Extract<MirrorOrder, { kind: 'skip' | 'skip-deletions' }>,
@@ -81,7 +81,7 @@ export function skipOfRevision({ revision, timeline: named }: NamedRevision, ran
     throw timelines === undefined ? forked(own, newest) : notStored(newest);
   }
   if (stored === undefined || revision > replayedEnd(stored, range)) return skip;
-  // The mirror gets to the revision before it by the changes since its position, or by a copy of that state.
+  // The mirror reaches the preceding revision either by replaying changes from its checkpoint, or by copying a full snapshot.
   const starts = [...stored.fulls.map((full) => full.revision), ...(newest === own ? [checkpoint.revision] : [])];
   const start = starts.reduce((latest, one) => (one < revision ? Math.max(latest, one) : latest), -1);
   if (start < 0 || chooseDeltas(stored.deltas, start, replayedEnd(stored, range)) === undefined) throw notReplayed();
@@ -108,14 +108,14 @@ function newestTimeline({ checkpoint, live, timelines }: ReplayRange): number {
 }
 
 /**
- * Returns the revision up to which changes must come from stored backups. On the live timeline only deltas count, because the event stream
- * has the changes between them and a newer full.
+ * Returns the revision up to which changes must come from stored backups. On the current timeline only deltas count, because the event
+ * stream has the changes between the last delta and a newer full snapshot.
  */
 function replayedEnd(stored: StoredTimeline, { live }: ReplayRange): number {
   return storedEnd(live?.timeline === stored.timeline ? { fulls: [], deltas: stored.deltas } : stored);
 }
 
-/** Whether a mirror of a running cluster continues with a watch, and not with a copy of its newest state. */
+/** Returns whether a mirror of a running cluster can resume with a watch, instead of copying the source's newest state. */
 async function canResumeWatch({ source, target }: LoadedMirror, { checkpoint, live }: ReplayRange): Promise<boolean> {
   if (checkpoint.mustCompare === true || isRepairOrdered(target)) return false;
   if (live === undefined) return true;
@@ -130,7 +130,7 @@ function notesOfFuture(revisions: readonly NamedRevision[], { live }: ReplayRang
   if (future.length === 0) return [];
   return [
     {
-      en: `the source is only at revision ${live!.revision}: whatever it writes as ${future.join(', ')} will be left out`,
+      en: `the source is only at revision ${live!.revision}: whatever it later writes as revision ${future.join(', ')} will be skipped`,
       zh: `源目前只到 revision ${live!.revision}：它之后写为 ${future.join('、')} 的任何内容都会被跳过`,
     },
   ];
@@ -148,7 +148,7 @@ async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Pr
   refusePattern(prefix, '--deletions-below');
   return [
     {
-      en: `the mirror has no key below ${prefix} at the target; the prefix is one of the source`,
+      en: `the target has no mirrored key below ${prefix}; give the prefix as it is in the source`,
       zh: `镜像在目标中没有 ${prefix} 下的 key；该前缀应为源中的前缀`,
     },
   ];
@@ -156,16 +156,17 @@ async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Pr
 
 function unchecked(timeline: number): LocalizedText {
   return {
-    en: `neither the source nor its backups could be read, so the order was not checked: it holds for timeline ${timeline}, and not after a restore of the source`,
-    zh: `无法读取源及其备份，因此未能核对该指令：它只对时间线 ${timeline} 有效，源被恢复后不再适用`,
+    en: `neither the source nor its backups could be read, so the request was not checked: it applies to timeline ${timeline}, and not after a restore of the source`,
+    zh: `无法读取源及其备份，因此未能核对该请求：它只对时间线 ${timeline} 有效，源被恢复后不再适用`,
   };
 }
 
-const END_BEFORE = 'To keep the change from the target, end the mirror before it: `etcd-ops mirror promote REVISION`.';
+const END_BEFORE =
+  'To keep the change out of the target, promote the mirror at an earlier revision: `etcd-ops mirror promote REVISION`.';
 
 function forked(timeline: number, newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: `This cannot be skipped: the source has begun timeline ${newest}, and the mirror gets there from timeline ${timeline} by copying a state`,
+    message: `This change cannot be skipped: the source has started timeline ${newest}, and the mirror switches from timeline ${timeline} by copying a whole state`,
     facts: { ofMirror: 'skip-forked', timeline, newest },
     remedy: `With backups, single revisions of the new timeline can be skipped; \`etcd-ops history\` shows them. ${END_BEFORE}`,
   });
@@ -175,24 +176,24 @@ function noTimeline(timeline: number, newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: `The source has no timeline ${timeline}: the newest known one is ${newest}`,
     facts: { ofMirror: 'skip-no-timeline', timeline, newest },
-    remedy: 'Name the revision alone, as `etcd-ops history` shows it.',
+    remedy: 'Give only the revision, as `etcd-ops history` shows it.',
   });
 }
 
 function notStored(newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: `The source has begun timeline ${newest}, which has no full snapshot yet, so it is unknown whether this can be skipped`,
+    message: `The source has started timeline ${newest}, which has no full snapshot yet, so it is unknown whether this change can be skipped`,
     facts: { ofMirror: 'skip-not-stored', newest },
     remedy: (say) =>
-      `Run \`etcd-ops mirror pause\`, and repeat the order when ${say.command('list')} shows that timeline.`,
+      `Run \`etcd-ops mirror pause\`, and repeat this command when ${say.command('list')} shows that timeline.`,
   });
 }
 
 function notReplayed(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message:
-      'This cannot be skipped: the single changes are not available to the mirror, so it copies a later state, which includes them',
+      'This change cannot be skipped: the individual changes are not available to the mirror, so it copies a later state, which includes them',
     facts: { ofMirror: 'skip-not-replayed' },
-    remedy: `Undo it at the source, deletions with \`etcd-ops undelete\`. ${END_BEFORE}`,
+    remedy: `Undo the change in the source (for deletions, with \`etcd-ops undelete\`). ${END_BEFORE}`,
   });
 }

@@ -11,7 +11,7 @@ import type { MirrorOrder } from './mirror-request.ts';
 import type { ClientChanges } from './mirror-result.ts';
 
 const STORED_POLL_MS = 1_000;
-/** Every Kubernetes has this key. */
+/** A key that exists in every Kubernetes cluster. */
 const KUBERNETES_KEY = `${REGISTRY_PREFIX}/namespaces/kube-system`;
 
 /** The source revision at which the mirror is to stop. It comes with its timeline, because revision numbers can repeat after a restore. */
@@ -20,7 +20,7 @@ type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
 export interface PromotionPlan {
   kind: 'promote';
   goal: Goal;
-  /** The doubts about a goal that was looked up in the backups. */
+  /** The warnings from looking up the goal in the backups. */
   warnings?: Warning[];
 }
 
@@ -44,7 +44,7 @@ export async function planPromotion(
   };
 }
 
-/** Asks the mirror to end, and waits until it has. */
+/** Requests the promotion, and waits until the mirror has stopped at the goal. */
 export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Promise<void> {
   const { target } = mirror;
   const { revision: position, source } = target.checkpoint!;
@@ -54,7 +54,7 @@ export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Pr
     (promoteTimeline === source.timeline ? promoteAt < position : promoteTimeline < source.timeline);
   if (isPast) {
     throw new EtcdOpsError('USAGE', {
-      message: `The mirror is at revision ${position} already, after ${promoteAt}`,
+      message: `The mirror is already at revision ${position}, which is after ${promoteAt}`,
       facts: { ofMirror: 'end-passed', revision: promoteAt, position },
       remedy: 'For an earlier state, run `etcd-ops mirror --from-repository --revision N --replace`.',
     });
@@ -66,7 +66,10 @@ export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Pr
   await awaitPromotion(mirror);
 }
 
-/** The newest timeline that has begun by a revision, which `etcd-ops history` shows, too. Without backups it is that of the mirror. */
+/**
+ * Returns the newest timeline that began at or before a revision, as `etcd-ops history` does. Without backups, returns the mirror's
+ * timeline.
+ */
 async function findTimeline(mirror: LoadedMirror, revision: number): Promise<number> {
   const position = mirror.target.checkpoint!;
   if (revision === position.revision) return position.source.timeline;
@@ -81,15 +84,15 @@ function promotionTo({ plan: { revision, timeline, warnings } }: ResolvedMoment)
 function requireBackups({ source: { backups } }: LoadedMirror): MirrorBackups {
   if (backups !== undefined) return backups;
   throw new EtcdOpsError('USAGE', {
-    message: 'Only backups tell which revision belongs to a time or a name, and this mirror reads none',
+    message: 'A time or a name can be resolved to a revision only with backups, and this mirror does not read backups',
     facts: { ofMirror: 'end-without-backups' },
-    remedy: 'Name a revision: `etcd-ops mirror promote 184467`.',
+    remedy: 'Give a revision instead, for example: `etcd-ops mirror promote 184467`.',
   });
 }
 
 /**
- * Resolves a time as soon as the backups reach that far.
- * @throws EtcdOpsError TIME_NOT_RESTORABLE if they do not in time, because a promotion cannot be repeated.
+ * Resolves a time to a revision, waiting until the backups reach that time.
+ * @throws EtcdOpsError TIME_NOT_RESTORABLE if the wait times out, because a promotion cannot be repeated.
  */
 async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<ResolvedMoment> {
   const { waitMs, signal, onProgress } = mirror;
@@ -97,7 +100,7 @@ async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<Resolved
     throw new EtcdOpsError('USAGE', {
       message: `${new Date(timeMs).toISOString()} lies in the future`,
       facts: { ofMirror: 'end-in-future' },
-      remedy: 'Name a time that has passed, or none for the newest state.',
+      remedy: 'Give a time in the past, or omit the time to use the newest state.',
     });
   }
   const backups = requireBackups(mirror);
@@ -117,11 +120,11 @@ async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<Resolved
   throw new EtcdOpsError('TIME_NOT_RESTORABLE', {
     message: `The mirror is not promoted: the backups end at revision ${end}, and changes from before ${time} may be missing`,
     facts: { ofMirror: 'time-not-stored', end, time },
-    remedy: `Repair what \`etcd-ops status\` reports, and repeat this. To do without those changes, run \`etcd-ops mirror promote ${end}\`.`,
+    remedy: `Fix the problems that \`etcd-ops status\` reports, and repeat this command. To promote without those changes, run \`etcd-ops mirror promote ${end}\`.`,
   });
 }
 
-/** Whether the backups end before the wanted time, although the source went on, or its daemon cannot tell. */
+/** Returns whether changes from before the requested time may be missing: the source is ahead of the backups, or its state is unknown. */
 async function mayLackChanges({ plan, backups }: ResolvedMoment, mirror: LoadedMirror): Promise<boolean> {
   const { store, inventory } = backups;
   const isAfterEnd = plan.warnings.some(({ id }) => id === 'timeAfterLastCapture' || id === 'newerTimelineTooYoung');
@@ -142,7 +145,7 @@ export async function clientChanges({ endpoints, target, keys, name }: LoadedMir
     endpoints,
     ...(prefix === toPrefix ? {} : { prefix, toPrefix }),
     sourceRevision: revision,
-    // Clients of the target may have written since; what they watch from here on is complete.
+    // Clients may have written to the target since the promotion. A watch from this revision includes all those writes.
     watchFrom: target.checkpointRevision + 1,
     leases: leases.length,
     ...(leases.length === 0

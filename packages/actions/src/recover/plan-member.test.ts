@@ -27,7 +27,7 @@ test('an interrupted recovery continues where the cluster shows it to be', () =>
   }
   expect(plan('m3', [{}, {}, { isLearner: true }]).steps).toEqual(['promote']);
   expect(() => plan('m3', [{}, {}, {}])).toThrow('Nothing to recover: m3 is healthy');
-  expect(() => plan('m3', [{}, {}])).toThrow('There is no member m3; there are m1, m2');
+  expect(() => plan('m3', [{}, {}])).toThrow('There is no member m3; the members are m1, m2');
 });
 
 test('a member keeps its name by whichever word it is chosen', () => {
@@ -56,7 +56,7 @@ test('a member with other data than the majority is replaced, and none while the
   expect(() => plan('m1', cluster)).toThrow(remedy('`etcd-ops recover member m2`'));
   expect(plan('m3', [{}, {}, { status: { revision: 2 } }]).steps).toEqual(ALL);
   expect(() => plan('m2', [hashed(1), hashed(2), dead])).toThrow('no majority of them is equal');
-  expect(() => plan('m3', [hashed(1), hashed(2), dead])).toThrow('not known to be sound');
+  expect(() => plan('m3', [hashed(1), hashed(2), dead])).toThrow('not known to be intact');
   expect(() => plan('m2', [{}, dead, dead])).toThrow('without a quorum');
   const hashFailure = new EtcdOpsError('ETCD_TIMEOUT', { message: 'slow' });
   expect(() => plan('m3', [hashed(1), hashed(1), { hashFailure }])).toThrow('not known whether its data is sound');

@@ -119,7 +119,7 @@ describe('without any command or service', skipped, () => {
       const result = await applyMemberRecovery(await planMemberRecovery({ members: ['m1'] }, context), context);
       expect(result.steps).toEqual(['backup', 'remove', 'add', 'start', 'promote']);
       expect(context.wantedFulls).toEqual([{ endpoints: etcd.endpoints.slice(1) }]);
-      expect(context.said.at(-1)).toBe('m1 answers, and has the data of the majority');
+      expect(context.said.at(-1)).toBe('m1 answers, and has the same data as the majority');
       expect(await assess()).toMatchObject({ equal: { value: 'yes' }, advice: [] });
     },
   );
@@ -148,7 +148,7 @@ describe('without any command or service', skipped, () => {
     const context = { ...contextOf(etcd), access: { endpoints: etcd.endpoints, requestTimeoutMs: 2_000 } };
     await eventually(async () => {
       const removal = planMemberChange({ change: { kind: 'remove', member: other! } }, context);
-      await expect(removal).rejects.toThrow('leaves 1 of 2, which is no quorum');
+      await expect(removal).rejects.toThrow('leaves 1 of 2, which is not a quorum');
     });
   });
 
@@ -244,6 +244,6 @@ describe('a learner that kubeadm has promoted first', skipped, () => {
     using session = new ClusterSession(context);
     const cluster = await session.assess();
     await performStep({ kind: 'promote', member: { ...cluster.members[0]!, isLearner: true } }, cluster, session, 0);
-    expect(context.said).toContain('m1 votes now');
+    expect(context.said).toContain('m1 is now a voting member');
   });
 });

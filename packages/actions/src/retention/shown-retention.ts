@@ -3,7 +3,7 @@ import { standingRetentions, storePlace, type ClusterRecord, type StoreSpec } fr
 import { parseRecordedSpec, retentionInForce, storesOf } from '@etcd-ops/service-kit';
 import type { ShownRetention } from '@etcd-ops/texts/retention';
 
-/** Returns the retention in force at a place, which counts as the first store unless it is a destination. */
+/** Returns the retention policy that applies to a store. A store that is not a copy destination counts as the primary store. */
 export function findRetention(
   record: ClusterRecord | undefined,
   { spec = parseRecordedSpec(record?.spec), place }: { spec?: ClusterSpec | undefined; place: StoreSpec | undefined },

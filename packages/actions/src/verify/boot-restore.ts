@@ -27,7 +27,7 @@ export interface BootedRestore extends AsyncDisposable {
 }
 
 /**
- * Restores a plan and starts an etcd on it, for people to look at. Its keys do not expire, so it keeps showing the planned revision.
+ * Restores a plan and starts a temporary etcd for users to inspect. Its leases do not expire, so it stays at the planned revision.
  * @throws EtcdOpsError BINARY_MISSING when that etcd does not serve, and what a restore throws.
  */
 export async function bootRestore(planned: PlannedRestore, options: BootOptions): Promise<BootedRestore> {
@@ -56,9 +56,9 @@ export async function bootRestore(planned: PlannedRestore, options: BootOptions)
       return { port, version, [Symbol.asyncDispose]: () => etcd.kill() };
     }
     throw new EtcdOpsError('BINARY_MISSING', {
-      message: { en: `etcd ${version} ${problem}`, zh: `etcd ${version} 无法提供该时刻的数据：${problem}` },
+      message: { en: `etcd ${version} ${problem}`, zh: `etcd ${version} 无法提供该时间点的数据：${problem}` },
       remedy: {
-        en: "Name an etcd of the cluster's version with --etcd-binary.",
+        en: "Use --etcd-binary to select an etcd of the cluster's version.",
         zh: '请用 --etcd-binary 指定与集群版本相同的 etcd。',
       },
       facts: { path },

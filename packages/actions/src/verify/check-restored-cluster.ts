@@ -3,12 +3,12 @@ import { assessCluster, isAmong, readMembers } from '@etcd-ops/health/members';
 import { writeKey } from './rehearse-recovery.ts';
 
 export interface RestoredCluster {
-  /** The revision with which it starts. */
+  /** The revision at which the restored cluster starts. */
   revision: number;
   members: number;
   /** The peer URLs of the restored members. If no member has one of them, the endpoints lead to another cluster, and nothing is written. */
   peerUrls?: readonly string[];
-  /** Members that cannot be reached from here no longer hold the check up. */
+  /** Whether the check may pass without the members that cannot be reached from this host. */
   acceptsUnreached: boolean;
   signal: AbortSignal;
 }
@@ -21,7 +21,7 @@ export interface RestoredOutcome {
 }
 
 /**
- * Checks a cluster that was started on a restore, as a rehearsal checks its scratch etcd: a linearizable read at the restored revision, and
+ * Checks a cluster that was started on restored data, in the same way as a boot test: a linearizable read at the restored revision, and
  * a write that is read back and deleted. It also compares the members.
  * @throws EtcdOpsError ETCD_* while no member serves.
  */
@@ -41,10 +41,10 @@ export async function checkRestoredCluster(access: EtcdAccess, expected: Restore
     members.length > 0 &&
     !members.some((member) => member.peerUrls.some((url) => isAmong(url, peerUrls)))
   ) {
-    const why = `The etcd at ${access.endpoints.join(', ')} has other members than the restored one, which was not checked.`;
+    const why = `The etcd at ${access.endpoints.join(', ')} has different members than the restored cluster, so the restored cluster was not checked.`;
     return { state: 'wrong', why };
   }
-  if (equal.value === 'no') return { state: 'wrong', why: `The members differ: ${equal.reason.en}.` };
+  if (equal.value === 'no') return { state: 'wrong', why: `The members hold different data: ${equal.reason.en}.` };
   const lagging = members.filter(
     ({ state }) => state !== 'healthy' && !(state === 'unreachable' && expected.acceptsUnreached),
   );
@@ -57,6 +57,7 @@ export async function checkRestoredCluster(access: EtcdAccess, expected: Restore
   const writer = access.maintenanceAuth ?? access.auth;
   const written = await writeKey({ ...access, ...(writer === undefined ? {} : { auth: writer }) }, () => 0, signal);
   if ('step' in written) return { state: 'waits', why: `${written.problem}.` };
-  const compared = equal.value === 'yes' ? 'its members agree' : `its members were not compared: ${equal.reason.en}`;
-  return { state: 'serves', why: `It takes writes, and ${compared}.` };
+  const compared =
+    equal.value === 'yes' ? 'its members hold the same data' : `its members were not compared: ${equal.reason.en}`;
+  return { state: 'serves', why: `The cluster accepts writes, and ${compared}.` };
 }

@@ -2,7 +2,7 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Variables by which etcdctl and etcd-ops reach a cluster. Inherited, they would lead a program to the live one. */
+/** The environment variables that point etcdctl and etcd-ops at a cluster. A program that inherited them would reach the live cluster. */
 const CLUSTER_VARIABLES =
   /^(?:ETCDCTL_|ETCD_OPS_(?:ENDPOINTS|(?:CACERT|CERT|KEY|USER|PASSWORD)$|(?:CA|CERT|KEY)_FILE$|INSECURE_|ETCD_|MAINTENANCE_))/;
 

@@ -15,15 +15,18 @@ export function findEtcds(named: string | undefined): Binary[] {
   if (named === undefined || found.length > 0) return found;
   throw new EtcdOpsError('BINARY_MISSING', {
     message: {
-      en: `${named} does not run as an etcd: it prints no version`,
+      en: `${named} is not a working etcd binary: it prints no version`,
       zh: `${named} 不能作为 etcd 运行：它没有输出版本`,
     },
-    remedy: { en: 'Name the program etcd itself, not its folder.', zh: '请指定 etcd 程序本身，而不是其目录。' },
+    remedy: {
+      en: 'Give the path of the etcd binary itself, not of its directory.',
+      zh: '请指定 etcd 程序本身，而不是其目录。',
+    },
     facts: { path: named },
   });
 }
 
-/** Chooses the etcd whose minor version is nearest to that of the backup; of two, the newer one. */
+/** Chooses the etcd whose minor version is nearest to the backup's. If two are equally near, the newer one is chosen. */
 export function nearestEtcd(etcds: readonly Binary[], backupVersion: string): Binary {
   const minorOf = (version: string): number => Number(version.split('.')[1] ?? Number.NaN);
   const distance = ({ version }: Binary): number => Math.abs(minorOf(version) - minorOf(backupVersion)) || 0;

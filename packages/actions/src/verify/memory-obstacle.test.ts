@@ -12,5 +12,5 @@ test.each([
   { hostBytes: 900e6, containerBytes: Infinity },
   { hostBytes: 8e9, containerBytes: 400e6 },
 ])('it is skipped with %o', (memory) => {
-  expect(memoryObstacle(FULL, memory)).toContain('needs about 594 MB of memory and 400 MB can be spared');
+  expect(memoryObstacle(FULL, memory)).toContain('needs about 594 MB of memory and only 400 MB is available');
 });

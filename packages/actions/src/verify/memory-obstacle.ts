@@ -16,7 +16,7 @@ function readMemory(): { hostBytes: number; containerBytes: number } {
   };
 }
 
-/** Returns why the memory is too short for a test etcd, which maps and reads its whole database when it starts. */
+/** Returns a reason if there is too little memory for a test etcd, which maps and reads its whole database when it starts. */
 export function memoryObstacle(
   { plainBytes, keys = 0 }: Pick<FullManifest, 'plainBytes' | 'keys'>,
   { hostBytes, containerBytes } = readMemory(),
@@ -25,5 +25,5 @@ export function memoryObstacle(
   // Linux counts the mapped database of the host's own member as available, but that member needs it.
   const spare = Math.max(0, Math.min(hostBytes - plainBytes, containerBytes));
   if (needed <= spare) return undefined;
-  return `no test etcd was started, because it needs about ${Math.ceil(needed / MB)} MB of memory and ${Math.floor(spare / MB)} MB can be spared`;
+  return `no test etcd was started, because it needs about ${Math.ceil(needed / MB)} MB of memory and only ${Math.floor(spare / MB)} MB is available`;
 }

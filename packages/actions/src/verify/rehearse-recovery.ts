@@ -22,11 +22,11 @@ import { memoryObstacle } from './memory-obstacle.ts';
 import { runCheck, type Check } from './run-check.ts';
 import { reserveAddress, spawnScratchEtcd } from './scratch-etcd.ts';
 
-/** etcd reads all rows before it serves: minutes for the largest databases on slow disks. */
+/** The timeout for etcd's start. etcd reads all rows before it serves, which takes minutes for the largest databases on slow disks. */
 const BOOT_MS_MAX = 30 * 60_000;
 /** Interval between attempts to read; also the precision of the measured time. */
 const POLL_MS = 25;
-/** A write waits for the disk, which the restore has just kept busy. */
+/** The request timeout is long, because a write waits for the disk, which the restore has just kept busy. */
 const REQUEST_TIMEOUT_MS = 60_000;
 const PROBLEM_LENGTH_MAX = 1_000;
 
@@ -36,15 +36,15 @@ export interface RehearsalOptions {
   /** True if the backed-up cluster needs neither TLS nor a password. The test etcd then runs without a certificate, too. */
   isOpen: boolean;
   check?: Check | undefined;
-  /** The user has asked for the test etcd. A check implies that. */
+  /** Whether the user has explicitly requested the boot test. A check command implies that. */
   isRequired?: boolean;
 }
 
 type Failure = NonNullable<ProofOutcome['failure']>;
 
 /**
- * Returns the rehearsal of a recovery: a restore with default options, the start of a real etcd with the cluster's quota, a read, a write,
- * and the operator's check. What goes wrong after the restore is its result, not an error.
+ * Returns a function that runs a boot test: a restore with default options, the start of a real etcd with the cluster's quota, a read, a
+ * write, and the operator's check command. A failure after the restore is returned as the result, and not thrown.
  */
 export function rehearseRecovery(options: RehearsalOptions): Rehearsal {
   return {
@@ -65,12 +65,12 @@ async function rehearse(
   const address = await reserveAddress(scratch.path, { isOpen });
   const access = { ...address.access, requestTimeoutMs: REQUEST_TIMEOUT_MS };
   const dataDir = join(scratch.path, 'restored');
-  // Without later fulls, so that the planned one is used.
+  // Later full snapshots are hidden, so that the restore uses the planned one.
   const timelines = inventory.timelines.map((one) => ({
     ...one,
     fulls: one.fulls.filter((full) => full.revision <= plan.full.revision || full.revision > revision),
   }));
-  // A real recovery fetches the full, and does not rest.
+  // The measured time should match a real recovery, which downloads the full snapshot and is not throttled.
   const workedMs = startWorkTimer();
   const elapsedMs = (): number => workedMs() + (restore.unpacked?.key === plan.full.key ? restore.unpacked.fetchMs : 0);
   const { database } = await restoreAround({
@@ -108,7 +108,10 @@ function quotaToStartWith({ quotaBytes, quotaSource, overQuota }: DatabaseOutcom
   return quotaBytes === undefined || (quotaSource === 'default' && overQuota !== undefined) ? -1 : quotaBytes;
 }
 
-/** Waits for the first linearizable read. Returns what etcd did instead of serving the restored revision; undefined when it serves it. */
+/**
+ * Waits for the first linearizable read. Returns undefined if etcd serves the restored revision, and otherwise a description of the
+ * failure.
+ */
 export async function awaitRead(
   etcd: GuardedProcess,
   access: EtcdAccess,
@@ -117,7 +120,7 @@ export async function awaitRead(
   const deadlineMs = performance.now() + BOOT_MS_MAX;
   for (;;) {
     try {
-      // A new connection each time: one that was refused waits a second before it tries again.
+      // Each attempt uses a new connection, because a refused connection waits a second before it retries.
       using member = new EtcdMember(access.endpoints[0]!, access);
       // The served revision may be higher, because leases may already have expired.
       const { revision: served } = await member.linearizableRead({ signal });
@@ -154,7 +157,10 @@ export async function writeKey(
   }
 }
 
-/** Quotes only the message of etcd's log, because its other fields may hold keys, and proofs are stored unencrypted. */
+/**
+ * Describes why etcd exited. Only the message of its log entry is quoted, because other fields may hold keys, and test results are stored
+ * unencrypted.
+ */
 async function describeEnd(etcd: GuardedProcess): Promise<string> {
   const { code, signal } = await etcd.exited;
   const message = /"level":"(?:fatal|panic)".*?"msg":"([^"]*)"/.exec(etcd.log())?.[1];

@@ -9,9 +9,9 @@ import { pointedAtEtcd } from './etcd-variables.ts';
 export interface Check {
   /** The command is run with `sh -c`. */
   command: string;
-  /** Receives its standard output and error. */
+  /** Receives the command's standard output and standard error. */
   onOutput?: ((chunk: Buffer) => void) | undefined;
-  /** Default: no limit. */
+  /** The timeout for the command. By default, there is none. */
   timeoutMs?: number | undefined;
 }
 
@@ -19,7 +19,7 @@ export interface Check {
 const OUTPUT_GRACE_MS = 2_000;
 
 /**
- * Runs a check against the etcd of a rehearsal. Returns why it failed; undefined when it passed. Ends whatever it left running.
+ * Runs a check command against a boot test's etcd, and stops any processes that it leaves. Returns why it failed, or undefined.
  * @throws EtcdOpsError CANCELLED
  */
 export async function runCheck(
@@ -27,7 +27,7 @@ export async function runCheck(
   { access, revision, signal }: { access: EtcdAccess; revision: number; signal: AbortSignal | undefined },
 ): Promise<string | undefined> {
   const env = { ...pointedAtEtcd(processEnvironment(), access), RESTORED_REVISION: String(revision) };
-  // In a process group of its own, so that its children can be ended with it.
+  // The command runs in its own process group, so that its children can be killed with it.
   const child = spawn('/bin/sh', ['-c', command], { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => onOutput?.(chunk));
   const closed = Promise.withResolvers<void>();
@@ -38,10 +38,10 @@ export async function runCheck(
     const limit = AbortSignal.any([signal, timeout].filter((one) => one !== undefined));
     const [code, killedBy] = (await once(child, 'exit', { signal: limit })) as [number | null, string | null];
     if (code === 0) return undefined;
-    return code === null ? `The check was ended by ${killedBy}` : `The check ended with exit code ${code}`;
+    return code === null ? `The check was killed by ${killedBy}` : `The check exited with code ${code}`;
   } catch (error) {
     if (signal?.aborted === true) throw cancelled(signal.reason);
-    if (timeout?.aborted === true) return `The check did not end within ${timeoutMs} ms`;
+    if (timeout?.aborted === true) return `The check did not finish within ${timeoutMs} ms`;
     throw error;
   } finally {
     killGroup(child.pid);

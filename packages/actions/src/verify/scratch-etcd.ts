@@ -7,15 +7,15 @@ import { SCRATCH_MEMBER, SpaceGuard } from '@etcd-ops/core';
 /** etcd allocates two WAL files of 64 MB when it starts. */
 const WAL_BYTES = 128_000_000;
 
-/** The address and credentials of a temporary local etcd that runs on restored data, for example to rehearse a recovery. */
+/** The address and credentials of a temporary local etcd that runs on restored data, for example in a boot test. */
 export interface ScratchAddress {
   access: EtcdAccess;
   peerUrl: string;
 }
 
 /**
- * Reserves two ports of 127.0.0.1. Every user of the host can connect to those, so unless `isOpen` both demand a certificate whose key is
- * only in `directory`. It is made here, unless `tls` names one.
+ * Reserves two ports on 127.0.0.1. Every user of the host can connect to them, so unless `isOpen` is set, both ports require a certificate
+ * whose key exists only in `directory`. The certificate is generated here, unless `tls` provides one.
  */
 export async function reserveAddress(
   directory: string,
@@ -30,7 +30,10 @@ export async function reserveAddress(
   };
 }
 
-/** Starts etcd on a restored directory of one member. `quotaBytes`: negative for none. It ends with this process at the latest. */
+/**
+ * Starts etcd on the restored data directory of one member. A negative `quotaBytes` disables the quota. etcd exits at the latest with this
+ * process.
+ */
 export async function spawnScratchEtcd(
   path: string,
   { access: { endpoints, tls }, peerUrl }: ScratchAddress,
@@ -61,8 +64,8 @@ export async function spawnScratchEtcd(
     ...secured(''),
     ...secured('peer-'),
   ];
-  // No other variables: ETCD_CONFIG_FILE or ETCD_WAL_DIR of the host's own member would lead to that member's files. etcd 3.4 starts on
-  // arm64 only with this one, and ignores it elsewhere.
+  // No environment variables are inherited, because ETCD_CONFIG_FILE or ETCD_WAL_DIR could point to the files of the host's own member. The
+  // variable below is required by etcd 3.4 on arm64, and is ignored elsewhere.
   return await spawnGuarded(path, flags, {
     env: { PATH: processEnvironment()['PATH'], ETCD_UNSUPPORTED_ARCH: process.arch },
   });

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 const DAY_MS = 86_400_000;
-/** Longer than any rehearsal. The key exists only while that runs. */
+/** The certificate's validity, which is longer than any boot test. Its key exists only while the test runs. */
 const VALID_MS = 30 * DAY_MS;
 
 const TAG = {
@@ -32,9 +32,9 @@ const OID = {
 };
 
 /**
- * Makes a self-signed certificate (RFC 5280) for 127.0.0.1 that serves as authority, server and client at once. Its common name is `root`,
- * which etcd takes for the user when it checks client certificates, so a restored cluster with users needs no password. Node can read
- * certificates but not write them, and openssl is not on every host.
+ * Creates a self-signed certificate (RFC 5280) for 127.0.0.1 that serves as CA, server and client certificate. Its common name is `root`,
+ * which etcd uses as the user name, so a restored cluster with authentication needs no password. The encoding is done here, because Node
+ * can read certificates but not write them, and openssl is not on every host.
  */
 export function makeThrowawayCertificate(nowMs = Date.now(), validMs = VALID_MS): { certificate: string; key: string } {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });

@@ -2,24 +2,27 @@ import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from 'n
 import type { LocalizedText } from '@etcd-ops/texts';
 
 /**
- * Says how a host without the program etcd gets one. kubeadm has it in a container, from which /proc lends it, and k3s
- * has none. A container's program is only suggested, because to run it outside is the user's decision.
+ * Returns advice on how to get an etcd binary on a host that has none. With kubeadm, the binary in the etcd container is accessible through
+ * /proc. k3s has no such binary. A container's binary is only suggested, because running it outside the container is the user's decision.
  */
 export function waysToEtcd(proc = '/proc'): LocalizedText {
   const otherwise = {
-    en: '`etcd-ops setup` fetches an etcd. Without a network, copy one here, and name it with --etcd-binary.',
+    en: '`etcd-ops setup` downloads an etcd binary. Without network access, copy a binary to this host, and give its path with --etcd-binary.',
     zh: '`etcd-ops setup` 可以获取 etcd。没有网络时，请复制一个到本机，并用 --etcd-binary 指定。',
   };
   const pid = (existsSync(proc) ? readdirSync(proc) : []).find((name) => isEtcdOfHost(proc, name));
   if (pid === undefined) return otherwise;
   const flag = `--etcd-binary ${proc}/${pid}/exe`;
   return {
-    en: `Add ${flag} to use the program of the etcd that runs on this host. Otherwise, ${otherwise.en}`,
+    en: `Add ${flag} to use the binary of the etcd that runs on this host. Otherwise, ${otherwise.en}`,
     zh: `加上 ${flag} 即可使用本机正在运行的 etcd 的程序。此外，${otherwise.zh}`,
   };
 }
 
-/** Any user and any pod can call a process etcd, so only those of this user in this network namespace count. */
+/**
+ * Returns whether a process is this host's etcd. Any user or pod can name a process etcd, so only processes of this user in this network
+ * namespace count.
+ */
 function isEtcdOfHost(proc: string, pid: string): boolean {
   try {
     return (

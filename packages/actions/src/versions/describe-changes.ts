@@ -4,10 +4,10 @@ import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/texts
 type PastState = NonNullable<ForeignChanges['whole']>;
 
 export interface DescribedChanges {
-  /** What others did, and when the repository was last whole; without a full stop. */
+  /** What was deleted or replaced, and when the repository was last intact. The text has no full stop at its end. */
   what: LocalizedText;
   remedy: LocalizedText;
-  /** The value of `--store-as-of` that restores most. */
+  /** The value of `--store-as-of` that makes the most revisions restorable. */
   asOf: string;
 }
 
@@ -37,26 +37,26 @@ export function describeChanges({ changes, whole, newest }: ForeignChanges): Des
       zh: `etcd-ops 之外的程序${done.zh}，最早的是 ${first.key}。${when.zh}${later.zh}`,
     },
     remedy: {
-      en: `Read the old versions with --store-as-of ${asOf}; \`etcd-ops copy\` rescues them with it. If this was no accident, withdraw the key first: docs/operations/locked-buckets.md.`,
-      zh: `请用 --store-as-of ${asOf} 读取旧版本；\`etcd-ops copy\` 加上该参数即可将其救出。若并非误操作，请先吊销密钥，见 docs/zh/operations/locked-buckets.md。`,
+      en: `Read the old versions with --store-as-of ${asOf}, or copy them to another store by adding that flag to \`etcd-ops copy\`. If this was not an accident, revoke the store's credentials first: docs/operations/locked-buckets.md.`,
+      zh: `请用 --store-as-of ${asOf} 读取旧版本；\`etcd-ops copy\` 加上该参数即可将其复制到其他存储。若并非误操作，请先吊销存储的凭证，见 docs/zh/operations/locked-buckets.md。`,
     },
     asOf,
   };
 }
 
-const UNDATED = { en: 'The store does not record when', zh: '存储未记录删除的时间' };
+const UNDATED = { en: 'The store does not record when this happened', zh: '存储未记录删除的时间' };
 
 function lastWhole(state: PastState): LocalizedText {
   const time = timeOf(state);
   if (state.head === undefined) {
     return {
-      en: `The first change came after ${time}, but no full of that time is left`,
+      en: `The first change came after ${time}, but no full snapshot from that time is left`,
       zh: `最早的改动发生在 ${time} 之后，但当时的全量备份已不存在`,
     };
   }
   const revision = formatCount(state.head.revision);
   return {
-    en: `The repository was last whole at ${time}, up to revision ${revision}`,
+    en: `The repository was last intact at ${time}, up to revision ${revision}`,
     zh: `仓库最后一次完整是在 ${time}，可恢复到 revision ${revision}`,
   };
 }
@@ -64,7 +64,7 @@ function lastWhole(state: PastState): LocalizedText {
 function laterState(state: PastState): LocalizedText {
   const [time, revision] = [timeOf(state), formatCount(state.head!.revision)];
   return {
-    en: `. Backups went on, and at ${time} they reached revision ${revision}`,
+    en: `. Backups continued, and at ${time} they reached revision ${revision}`,
     zh: `。此后备份仍在继续，在 ${time} 可恢复到 revision ${revision}`,
   };
 }

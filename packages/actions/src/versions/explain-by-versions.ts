@@ -20,7 +20,7 @@ const MISSING_OR_DAMAGED: ReadonlySet<ErrorCode> = new Set([
   'SNAPSHOT_HASH_MISMATCH',
 ]);
 
-/** Returns whether the versions of a bucket may explain this failure, and have not done so yet. */
+/** Returns whether a bucket's old object versions may explain this error, and the error has no such explanation yet. */
 export function mayBeExplainedByVersions(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error) && MISSING_OR_DAMAGED.has(error.code) && error.facts['versions'] === undefined;
 }
@@ -40,7 +40,7 @@ export async function explainByVersions(error: unknown, { store, cluster, signal
   const view = await readVersionsView(store, { cluster, nowMs: Date.now(), signal });
   if (view.kind === 'unreadable' && view.versioning !== undefined) {
     const what = {
-      en: `The bucket has versions, which may hold what is missing, but they cannot be listed: ${view.error.message}`,
+      en: `The bucket keeps old object versions, which may include the missing backups, but they cannot be listed: ${view.error.message}`,
       zh: '该 bucket 保留有版本，其中可能有缺失的备份，但无法列出这些版本',
     };
     return withMore(error, { what, remedy: ALLOW_VERSIONS, facts: { versions: 'unreadable' } });
@@ -48,18 +48,18 @@ export async function explainByVersions(error: unknown, { store, cluster, signal
   const described = view.kind === 'read' ? describeChanges(view) : undefined;
   if (described === undefined) return error;
   const { what, remedy, asOf } = described;
-  // A user who has followed the advice, or reads backups from before it, has another problem.
+  // If --store-as-of already selects a time before the changes, they are not the cause of the error.
   const isBeforeChanges = (store.asOfMs ?? Infinity) <= Date.parse(asOf);
   if (store.asOfMs === Date.parse(asOf) || (isBeforeChanges && error.code !== 'NO_BACKUP')) return error;
   return withMore(error, {
-    what: { en: `The bucket has versions: ${what.en}`, zh: `该 bucket 保留有版本：${what.zh}` },
+    what: { en: `The bucket keeps old object versions: ${what.en}`, zh: `该 bucket 保留有版本：${what.zh}` },
     remedy,
     facts: { versions: 'changed', storeAsOf: asOf },
   });
 }
 
 export const ALLOW_VERSIONS: LocalizedText = {
-  en: 'Use credentials that may list and read versions (s3:ListBucketVersions and s3:GetObjectVersion, or their like).',
+  en: 'Use credentials with permission to list and read object versions (s3:ListBucketVersions and s3:GetObjectVersion, or the equivalent).',
   zh: '请使用有权列出和读取版本的凭证（s3:ListBucketVersions 与 s3:GetObjectVersion，或同类权限）。',
 };
 

@@ -6,7 +6,7 @@ export const protectionSchema = z.object({
   state: z
     .string()
     .describe('unlocked: the store has no locks; unknown: its locks could not be read; read: `ranges` has them'),
-  reason: z.string().describe('why they could not be read').optional(),
+  reason: z.string().describe('why the locks could not be read').optional(),
   ranges: z
     .array(
       z.object({
@@ -15,7 +15,7 @@ export const protectionSchema = z.object({
         to: z.int(),
         until: z
           .string()
-          .describe('when the first lock ends of the objects that this range needs; absent: not protected')
+          .describe('when the earliest lock expires among the objects that this range needs; absent: not protected')
           .optional(),
         couldBe: z.string().describe('until when `protect` would protect this range').optional(),
       }),
@@ -50,10 +50,10 @@ export const protectResultSchema = z.object({
     .optional(),
   locks: z
     .array(z.object({ key: z.string(), before: z.string().optional(), until: z.string(), mode: z.string() }))
-    .describe('extended, as read back from the store; with --plan: to be extended'),
+    .describe('locks that were extended, as read back from the store; with --plan: locks that would be extended'),
   sufficient: z.int().describe('how many of the needed objects were already locked long enough'),
   failed: z.array(z.object({ key: z.string(), problem: z.string() })),
-  untried: z.int().describe('not tried, because the store had refused several'),
+  untried: z.int().describe('objects that were skipped, because the store had already refused several others'),
   protection: protectionSchema.describe('afterwards'),
 });
 export type ProtectResult = z.infer<typeof protectResultSchema>;

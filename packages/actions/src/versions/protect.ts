@@ -26,9 +26,9 @@ const protectRequestSchema = z.object({
     .custom<RestoreTarget>()
     .optional()
     .describe(
-      'absent: every point gets the protection that it is meant to have; with `untilMs`, the newest point is meant',
+      'the point in time to protect; absent: every point gets its intended protection, or only the newest point if `untilMs` is given',
     ),
-  untilMs: z.number().optional().describe("default: the bucket's time for locks, from now"),
+  untilMs: z.number().optional().describe("default: now plus the bucket's default lock period"),
   mode: z.enum(['governance', 'compliance']).optional(),
 });
 export type ProtectRequest = z.infer<typeof protectRequestSchema>;
@@ -36,7 +36,7 @@ export type ProtectRequest = z.infer<typeof protectRequestSchema>;
 export interface ProtectContext {
   flush?: GrowingBackups['flush'];
   store: ObjectStore;
-  /** The keys are needed only to find the revision of a time inside an encrypted delta. */
+  /** The decryption keys, which are needed only to find the revision for a time inside an encrypted delta. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((done: number, total: number) => void) | undefined;
@@ -66,7 +66,7 @@ export async function planProtect(request: ProtectRequest, context: ProtectConte
   const nowMs = Date.now();
   if (untilMs !== undefined && untilMs <= nowMs) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: `--until ${isoOf(untilMs)} has passed`, zh: `--until ${isoOf(untilMs)} 已经过去` },
+      message: { en: `--until ${isoOf(untilMs)} is in the past`, zh: `--until ${isoOf(untilMs)} 已经过去` },
     });
   }
   const target = request.point ?? (untilMs === undefined ? undefined : { kind: 'latest' });

@@ -50,7 +50,7 @@ function refusal({ timeline, revision }: RestorePlan, hidden: Extract<HiddenNewe
   };
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
     message: {
-      en: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but deleted backups reach ${reach.en}. The bucket has versions: ${what.en}`,
+      en: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but deleted backups reach ${reach.en}. The bucket keeps old object versions: ${what.en}`,
       zh: `最新只能恢复到时间线 ${timeline} 的 revision ${revision}，但已被删除的备份到达${reach.zh}。该 bucket 保留有版本：${what.zh}`,
     },
     remedy: (say) => ({

@@ -4,15 +4,15 @@ import { describeChanges } from './describe-changes.ts';
 import { ALLOW_VERSIONS, type VersionsContext } from './explain-by-versions.ts';
 
 const NEW_NAME = {
-  en: 'To begin anew on purpose, use another --cluster-name.',
+  en: 'If you do want to start a new, empty cluster, use a different --cluster-name.',
   zh: '若确实要重新开始，请换一个 --cluster-name。',
 };
 
 /**
  * Checks, before a new and empty etcd is started, that a repository without backups never had any. In a versioned bucket, deleted backups
- * are only hidden behind delete markers. An empty etcd in place of a lost one would tell its clients that everything was deleted.
- * @returns a warning where that could not be settled for certain.
- * @throws EtcdOpsError NO_BACKUP when the bucket's versions hold backups; the store's error when they may, and cannot be listed.
+ * are only hidden behind delete markers. If an empty etcd replaced a lost one, its clients would see all keys as deleted.
+ * @returns a warning if the check is inconclusive.
+ * @throws EtcdOpsError NO_BACKUP if old object versions contain backups; the store's error if they might, but cannot be listed.
  */
 export async function refuseHiddenRepository(context: VersionsContext): Promise<LocalizedText[]> {
   const { store, cluster, signal } = context;
@@ -24,7 +24,7 @@ export async function refuseHiddenRepository(context: VersionsContext): Promise<
   const { what, remedy } = described ?? OTHER_TIME;
   throw new EtcdOpsError('NO_BACKUP', {
     message: {
-      en: `No new cluster is begun: ${store.description} shows no backup of ${cluster}, but its versions hold some: ${what.en}`,
+      en: `No new cluster is started: ${store.description} shows no backup of ${cluster}, but its old object versions contain backups: ${what.en}`,
       zh: `不会创建新集群：存储中看不到 ${cluster} 的备份，但其历史版本中有：${what.zh}`,
     },
     remedy: { en: `${remedy.en} ${NEW_NAME.en}`, zh: `${remedy.zh}${NEW_NAME.zh}` },
@@ -33,12 +33,13 @@ export async function refuseHiddenRepository(context: VersionsContext): Promise<
 }
 
 const OTHER_TIME = {
-  what: { en: 'they are of another time', zh: '它们属于其他时间' },
-  remedy: { en: 'Give another --store-as-of, or none.', zh: '请换一个 --store-as-of，或不指定。' },
+  what: { en: 'they are from a different time', zh: '它们属于其他时间' },
+  remedy: { en: 'Give a different --store-as-of, or omit that flag.', zh: '请换一个 --store-as-of，或不指定。' },
 };
 
 /**
- * Decides by the cluster's record whether a repository ever existed, because bucket policies for earlier releases forbid listing versions.
+ * Decides from `cluster.json` whether a repository ever existed. This fallback is needed because the bucket policies for earlier releases
+ * do not allow listing versions.
  */
 async function withoutListing(
   { store, cluster }: VersionsContext,
@@ -51,14 +52,14 @@ async function withoutListing(
   if (isNew) {
     return [
       {
-        en: `The versions of the bucket cannot be listed; the repository counts as new because ${record} is not there, and no deletion of it is known`,
+        en: `The bucket's object versions cannot be listed; the repository is treated as new, because ${record} does not exist and is not known to have been deleted`,
         zh: `无法列出 bucket 的版本；${record} 不存在，也没有它被删除的迹象，因此视为新仓库`,
       },
     ];
   }
   throw new EtcdOpsError(error.code, {
     message: {
-      en: `No new cluster is begun: backups of ${cluster} may be hidden in the versions of the bucket. ${error.message}`,
+      en: `No new cluster is started: backups of ${cluster} may be hidden in the bucket's old object versions. ${error.message}`,
       zh: `不会创建新集群：${cluster} 的备份可能隐藏在 bucket 的历史版本中，但无法列出这些版本`,
     },
     remedy: { en: `${ALLOW_VERSIONS.en} ${NEW_NAME.en}`, zh: `${ALLOW_VERSIONS.zh}${NEW_NAME.zh}` },
