@@ -170,7 +170,7 @@ describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : u
     const large = options({ limits: { reclaimBytesMin: 64 * 1024 * KIB, reclaimRatioMin: 0.9, lagEntriesMax: 1_000 } });
     await expect(defragCluster(cluster, large)).rejects.toMatchObject({
       code: 'DEFRAG_REFUSED',
-      message: expect.stringMatching(/NOSPACE.*compact or delete first/),
+      message: expect.stringMatching(/NOSPACE.*compact the history or delete keys first/),
     });
     // The alarm of a full database is back at once.
     await expect(defragAndDisarm(cluster, large)).rejects.toMatchObject({

@@ -76,8 +76,8 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   // The daemon pins the old timeline after the full.
   await eventually(async () => (await readRetentionRecords(backups.store, 'prod')).pins.length > 0);
   const { stdout } = await backups.run(['check', '--no-etcd', '--no-probe']);
-  expect(stdout).toMatch(/sudden loss.*etcd-ops unpin/s);
-  expect(stdout).toContain('Most keys are gone: 1 are left of 8');
+  expect(stdout).toMatch(/sudden data loss.*etcd-ops unpin/s);
+  expect(stdout).toContain('Most keys are gone: 1 of 8 remain');
   const planned = (...flags: string[]): Promise<CliResult> =>
     runCli(['restore', '--plan', ...repository, '--data-dir', scratch.file('planned'), ...flags]);
   const unchosen = await planned();

@@ -253,7 +253,7 @@ describe.for(etcdReleases('3.4', '3.5'))('ensure before etcd %s', (release) => {
     expect(result.exitCode, result.stderr).toBe(0);
     expect(JSON.parse(result.stdout)).toMatchObject({
       action: 'left',
-      warnings: [expect.stringContaining('has its own history')],
+      warnings: [expect.stringContaining('has diverged since')],
     });
   });
 
@@ -309,7 +309,7 @@ describe.for(etcdReleases('3.4', '3.5'))('ensure before etcd %s', (release) => {
     expect(JSON.parse(restored.stdout)).toMatchObject({
       action: 'restored',
       restored: { revision: Number(same) - 1 },
-      warnings: expect.arrayContaining([expect.stringContaining('More was captured')]),
+      warnings: expect.arrayContaining([expect.stringContaining('A newer backup exists')]),
     });
     const sound = JSON.parse((await ensure(freshCopy(), ...earlier)).stdout) as { action: string };
     expect(sound).toMatchObject({ action: 'left', warnings: [] });

@@ -319,7 +319,7 @@ describe('restore', skipFor(reason), () => {
     const check = await runCli(['check', ...repository, '--no-etcd']);
     expect({ exitCode: check.exitCode, stdout: check.stdout }).toMatchObject({
       exitCode: 5,
-      stdout: expect.stringMatching(/FAIL +chains .* revisions? [\d to]+ (is|are) missing/),
+      stdout: expect.stringMatching(/FAIL +backup chains .* revisions? [\d to]+ (is|are) missing/),
     });
     expect(left()).toEqual([]);
     for (const { exitCode, stdout, stderr } of [
@@ -499,7 +499,7 @@ describe('without any server', () => {
     registerDaemon({ stateDir, clusters: [], isStandby: true }, {});
     const result = await runCli(['status', '--bucket', bucket, '--cluster-name', 'prod', '--state-dir', stateDir]);
     expectFailure(result, { code: 'BUS_UNREACHABLE', exitCode: 10, says: /has not taken over/, remedy: /check/ });
-    expect(result.stdout).toContain('The daemon of this host stands by');
+    expect(result.stdout).toContain('The daemon on this host is a standby');
   });
 });
 

@@ -65,7 +65,7 @@ describe('the status of a fleet', skipFor(missingServers()), () => {
     await eventually(async () =>
       JSON.stringify(await askFleetPage(bus, { ...PAGE, confirm: 'prod' })).includes('settings-weakened'),
     );
-    expect(await status()).toContain('its retention deletes older ones');
+    expect(await status()).toContain('so older backups will be deleted');
     expect((await askFleetPage(bus, PAGE)).lastApply).not.toHaveProperty('failure');
     await eventually(async () => {
       const [entry] = await readWriters(store, 'retired', await listWriters(store, 'retired'));

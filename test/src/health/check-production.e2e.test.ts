@@ -75,7 +75,7 @@ describe('`check` and the console, where the daemons have no private key', skipF
   test('nothing is proven until another host records a proof, which further attempts do not cover', async () => {
     await production.order('verify');
     const { stdout } = await production.shell('workstation').run(['check']);
-    expect(stdout).toMatch(/WARNING .*: Nothing is proven/);
+    expect(stdout).toMatch(/WARNING .*: Test restores cannot run/);
     const proof = await production.shell('workstation').paste(printedCommands(stdout).at(-1)!).result;
     expect(proof.exitCode, proof.stderr).toBe(0);
     await production.order('verify');
@@ -91,10 +91,10 @@ describe('`check` and the console, where the daemons have no private key', skipF
     expect((await check('workstation', '--fail-on-critical')).exitCode).toBe(8);
     const stateDir = production.scratch.file('standby-state');
     const readMessage = async () => (await check('workstation', '--state-dir', stateDir)).problems[0]!.message;
-    expect(await readMessage()).toContain('No daemon answers');
+    expect(await readMessage()).toContain('No daemon responds');
     // The process of this test stands in for a standby that cannot take over.
     registerDaemon({ stateDir, clusters: [], isStandby: true }, {});
-    expect(await readMessage()).toContain('stands by');
+    expect(await readMessage()).toContain('is a standby');
 
     await production.hosts[0].restartDaemon(['--identity-file', production.identityFile]);
     await production.shell('active').run(['status']);

@@ -38,15 +38,15 @@ describe('etcd-ops check without a running cluster', () => {
     const where = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '--no-etcd', '--no-probe'];
     const fine = await check(...where, '--max-age', '100000d');
     expect(fine.exitCode, fine.stderr).toBe(0);
-    expect(fine.stdout).toMatch(/SKIP +etcd +not asked/);
-    expect(fine.stdout).toMatch(/WARN +proof +no chain was ever proven/);
+    expect(fine.stdout).toMatch(/SKIP +etcd +not checked/);
+    expect(fine.stdout).toMatch(/WARN +test restore +no backup has passed a test restore yet/);
     const old = await check(...where, '--max-age', '1ms');
     expectFailure(old, { code: 'BACKUP_STALE', exitCode: 6, says: /newest full/ });
     expectChineseFailure(await runCli(['check', ...where, '--max-age', '1ms'], { env: CHINESE }), {
       code: 'BACKUP_STALE',
       exitCode: 6,
     });
-    expectFailure(await check(...where, '--strict'), { code: 'BACKUP_STALE', exitCode: 6, says: /proof/ });
+    expectFailure(await check(...where, '--strict'), { code: 'BACKUP_STALE', exitCode: 6, says: /test restore/ });
   });
 
   test('an unavailable etcd, and no backup', async () => {
@@ -54,7 +54,7 @@ describe('etcd-ops check without a running cluster', () => {
     const args = ['--endpoints', `127.0.0.1:${port}`, '--bucket', scratch.file('none'), '--cluster-name', 'prod'];
     const result = await check(...args, '--etcd-connection-timeout', '2s');
     expectFailure(result, { code: 'ETCD_UNREACHABLE', exitCode: 8 });
-    expect(result.stdout).toMatch(/FAIL +newest full +The store holds no full snapshot/);
+    expect(result.stdout).toMatch(/FAIL +newest full snapshot +The store holds no full snapshot/);
   });
 
   test('S3: a lifecycle rule that deletes chains, a missing permission, and no credentials in the output', async () => {

@@ -159,7 +159,7 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
       .run(['status'])
       .finally(() => daemon.child.kill('SIGCONT'));
     expect(exitCode).toBe(10);
-    expect(stdout).toMatch(/^prod: 1 problem\n\nCRITICAL .*No daemon answers/);
+    expect(stdout).toMatch(/^prod: 1 problem\n\nCRITICAL .*No daemon responds/);
     expect(stdout).toMatch(restorable());
   });
 

@@ -56,7 +56,7 @@ test('the off-site store and the recovery key alone bring a pin back', skipFor(m
   expect(await checkCopy()).toEqual(['warn']);
   await succeed(host, 'check');
   const strict = await host.run(['check', '--strict']);
-  expect(strict.stderr).toContain('it has no backups');
+  expect(strict.stderr).toContain('contains no backups');
   expect(strict.stderr).not.toContain('also copied');
   expect(strict.exitCode).toBe(6);
   writeFileSync(configOf(host), saved);

@@ -98,7 +98,7 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     const rebuild = await first.shell.run(['recover', 'quorum']);
     expect(rebuild.exitCode, rebuild.stderr).toBe(3);
     commandIn(rebuild, 'recover member m1');
-    const says = /removing m2 leaves 1 of 2, which is no quorum/;
+    const says = /removing m2 leaves 1 of 2, which is not a quorum/;
     expectFailure(await first.shell.run(['members', 'remove', 'm2', '--yes']), {
       code: 'MEMBER_CHANGE_REFUSED',
       exitCode: 8,

@@ -38,7 +38,7 @@ test('a daemon that restarts during a split stays with its side, and status name
   expect((await repository.inventory()).timelines).toMatchObject([{ timeline: 1 }]);
 
   const status = await repository.run(['status']);
-  expect(status.stdout).toMatch(/split into 2 clusters.*\(forced, later\).*\(stray\)/s);
+  expect(status.stdout).toMatch(/split brain, with 2 separate clusters.*\(forced, later\).*\(stray\)/s);
   const members = await runCli(['members', ...endpoints], { env: CHINESE });
   expect(members).toMatchObject({ exitCode: 8, stdout: expect.stringMatching(/m1 可以写入.*（forced, later）/) });
 });

@@ -108,6 +108,6 @@ describe('orders for a mirror', skipFor(reason), () => {
     const { stdout, stderr } = await succeed(['mirror', 'promote', revision, '--wait', '30s', ...where]);
     expect((await runCli(['mirror', 'status', ...where], CHINESE)).stdout).toMatch(/状态 +已提升/);
     expect(stdout).toMatch(/state +promoted/);
-    expect(stderr).toContain('no mirror answered');
+    expect(stderr).toContain('no mirror process responded');
   });
 });

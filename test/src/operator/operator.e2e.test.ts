@@ -328,7 +328,9 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     });
     drill.password = PASSWORDS[2];
     await drill.passRestore();
-    expect((await chart.untilPhase('drill/etcdtasks/rehearsal', 'Succeeded')).message).toContain('members agree');
+    expect((await chart.untilPhase('drill/etcdtasks/rehearsal', 'Succeeded')).message).toContain(
+      'members hold the same data',
+    );
     expect(await drill.get('/shop/who')).toBe('production');
     const requests = chart.s3.seen.filter(({ headers }) => headers['authorization']?.includes(READER.accessKeyId));
     expect(new Set(requests.map(({ method }) => method))).toEqual(new Set(['GET', 'HEAD']));
@@ -519,7 +521,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await chart.killOperator(() => chart.rewind(restore, { step: 'Start' }));
     await node.startMembers();
     const { message, raisedRevision } = await chart.untilPhase(restore, 'Succeeded');
-    expect(message).toContain('It takes writes, and its members agree.');
+    expect(message).toContain('The cluster accepts writes, and its members hold the same data.');
     expect(await node.get('/shop/price')).toBe('43');
     expect(raisedRevision).toBeGreaterThan(last);
     expect(await node.etcdctl('get', '/shop/price', '-w', 'fields')).toMatch(/"RaftTerm" : \d{13}/);

@@ -86,7 +86,7 @@ describe('the safeguards of an EtcdBackup', skipFor(missingForChart()), () => {
     await declare({ retention: { keepWithin: '1m' } });
     const message = await untilHealthSays('confirm-retention');
     expect(message).toMatch(
-      /Recorded: the newest 7 full snapshots.* New: full snapshots no older than 1m.* holds until \d{4}-/,
+      /Previous: the newest 7 full snapshots.* New: full snapshots no older than 1m.* applies until \d{4}-/,
     );
     await annotateAs(message);
     await untilHealthSays('can be restored');

@@ -132,7 +132,7 @@ test(
       await expectPast(repository, deleted, `after ${name}`);
       const check = await repository.run(['check', ...endpoints]);
       expect.soft(check.exitCode, `after ${name}: ${check.stdout}`).toBe(0);
-      expect.soft(check.stdout).toMatch(/without a gap/);
+      expect.soft(check.stdout).toMatch(/no gaps/);
       expect.soft(await cluster.order('verify')).toMatchObject({ verdict: 'sound' });
       await expectHealthy(views);
     }

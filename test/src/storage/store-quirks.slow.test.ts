@@ -37,14 +37,18 @@ test.for<[string, Quirk, string]>([
   [
     'gives wrong bytes for the end of an object',
     (body, { headers }) => (headers.range?.startsWith('bytes=-') === true ? 'x'.repeat(body.length) : body),
-    'not what was written',
+    'differs from the data written',
   ],
-  ['hides further pages', (body) => body.replace('<IsTruncated>true', '<IsTruncated>false'), 'not listed'],
-  ['lists wrong sizes', (body) => body.replaceAll('<Size>', '<Size>1'), 'not listed'],
+  [
+    'hides further pages',
+    (body) => body.replace('<IsTruncated>true', '<IsTruncated>false'),
+    'missing from the listing',
+  ],
+  ['lists wrong sizes', (body) => body.replaceAll('<Size>', '<Size>1'), 'missing from the listing'],
   [
     'lists nothing after a key',
     (body, { url }) => (url!.includes('start-after') ? body.replaceAll(ENTRY, '') : body),
-    'not listed',
+    'missing from the listing',
   ],
 ])('the probe refuses a store that %s', async ([, quirk, reason]) => {
   await using owned = new AsyncDisposableStack();

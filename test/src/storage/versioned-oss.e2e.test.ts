@@ -85,13 +85,13 @@ describe('a versioned bucket in the imitation of OSS', skipFor(missingServers())
     const bucket = server.bucket(BUCKET);
     for (const key of bucket.keys()) bucket.remove(key, Date.now());
     const lost = await run('ensure', '--allow-new', '--data-dir', 'data');
-    expectFailure(lost, { code: 'NO_BACKUP', exitCode: 6, says: /last whole at/ });
+    expectFailure(lost, { code: 'NO_BACKUP', exitCode: 6, says: /last intact at/ });
     const asOf = ['--store-as-of', /--store-as-of (\S+Z)/.exec(lost.stderr)![1]!];
     expect(await succeeds('get', 'precious', '--cache-dir', 'cache', ...asOf)).toBe('precious\nvalue\n');
 
     const itself = ['--to-storage-provider', 'OSS', '--to-bucket', BUCKET, '--to-store-credentials-dir', 'key'];
     await succeeds('copy', ...asOf, ...itself);
-    expect(await succeeds('check', '--no-etcd')).toMatch(/OK +changes by others/);
+    expect(await succeeds('check', '--no-etcd')).toMatch(/OK +outside changes/);
 
     expect(refused).toEqual([]);
     expect(isAllowed({ operation: 'DeleteObject', query: new Map([['versionId', '1']]) })).toBe(false);
@@ -110,7 +110,7 @@ describe('a versioned bucket in the imitation of OSS', skipFor(missingServers())
     expect(warnings).toContainEqual(expect.stringContaining('could not be listed (STORE_DENIED)'));
     const bucket = server.bucket(BUCKET);
     for (const key of bucket.keys()) bucket.remove(key, Date.now());
-    const expected = { code: 'STORE_DENIED', exitCode: 9, says: /may be hidden in the versions/ };
+    const expected = { code: 'STORE_DENIED', exitCode: 9, says: /may be hidden in the bucket's old object versions/ };
     expectFailure(await run('ensure', '--allow-new', '--data-dir', 'data'), expected);
   });
 });

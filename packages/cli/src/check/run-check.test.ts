@@ -6,8 +6,8 @@ import { runProgram } from '../program.ts';
 import { renderCheck } from './run-check.ts';
 
 test.each([
-  [[], 'not asked without --endpoints'],
-  [['--no-etcd'], 'not asked (--no-etcd)'],
+  [[], 'not checked without --endpoints'],
+  [['--no-etcd'], 'not checked (--no-etcd)'],
 ])('check --recovery with %j says why it leaves etcd out', async (flags, reason) => {
   await using scratch = tempDir();
   using written = vi.spyOn(process.stdout, 'write').mockReturnValue(true);

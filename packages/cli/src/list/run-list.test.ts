@@ -154,5 +154,5 @@ test('a comparison without a key is no doubt, and a proof that cannot be read is
   await store.put(await write(8, { proof: 'chain', verdict: 'ok' }), Buffer.from('{'));
   expect(await list('-o', 'table')).toContain('proof unknown');
   const { printed } = await tryCommand(checkCommand, '--no-etcd', ...backups.flags, '-o', 'table');
-  expect(printed).toMatch(/^WARN +proof +unknown/m);
+  expect(printed).toMatch(/^WARN +test restore +unknown/m);
 });

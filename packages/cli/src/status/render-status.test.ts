@@ -113,7 +113,10 @@ test('nobody is told to start a service that a daemon starts itself', () => {
 });
 
 test.each([
-  { isFleet: true, advice: /^If the disk of a fleet's NATS was full, make room and restart nats-server/ },
+  {
+    isFleet: true,
+    advice: /^In a fleet, if the disk of the NATS server was full, free up disk space and restart nats-server/,
+  },
   { isFleet: false, advice: /^Start `etcd-ops snapshot`/ },
 ])('without an answer, the advice fits what was asked (a fleet: $isFleet)', ({ isFleet, advice }) => {
   const [problem] = describeProblems(judgeServices(undefined, { isFleet }), undefined, 'en');
@@ -126,13 +129,13 @@ test('problems come first, each with its age, its command and its page', () => {
   expect(text.split('\n').slice(0, 13)).toEqual([
     'prod: 3 problems',
     '',
-    'CRITICAL (seen just now): No uploader runs, so no full snapshot and no delta is stored.',
-    '  Start one:',
+    'CRITICAL (seen just now): No uploader is running, so no full snapshots or deltas are uploaded.',
+    '  Start the service:',
     '    etcd-ops service uploader',
     '  Manual: docs/operations/monitoring.md#backups-stand-still',
     '',
     'CRITICAL (for 5 min): etcd refuses writes, because its database has reached the quota (NOSPACE).',
-    '  Make room, and disarm the alarm:',
+    '  Free up space in the database, and disarm the alarm:',
     '    etcd-ops recover space --cluster-name prod',
     '  Manual: docs/operations/database-full.md',
     '',
@@ -143,12 +146,12 @@ test('problems come first, each with its age, its command and its page', () => {
 test('services that could not be looked up are named as unknown', () => {
   const services = { scheduler: true, watcher: true, uploader: true, restorer: true };
   expect(render([], { services })).toContain(
-    'It is unknown whether these services run: garbage-collector, maintainer.',
+    'It is unknown whether these services are running: garbage-collector, maintainer.',
   );
   expect(render([], { services, language: 'zh' })).toContain(
     '无法确定以下服务是否在运行：garbage-collector、maintainer。',
   );
-  expect(render([], { services: {} })).toContain(`these services run: ${SERVICES.join(', ')}.`);
+  expect(render([], { services: {} })).toContain(`these services are running: ${SERVICES.join(', ')}.`);
 });
 
 test('in a fleet, the clusters with problems come first, and each other one takes a line', () => {

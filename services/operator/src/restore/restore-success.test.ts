@@ -24,7 +24,10 @@ const podOf = ({ cluster }: Scene) => cluster.pods.get('etcd-1')!;
 const [SUCCEEDS, WAITS, FAILS] = ['Succeeded Succeeded', 'Running Running', 'Failed Failed'];
 
 const ROWS: Record<string, Row> = {
-  'all members agree': { phases: SUCCEEDS, message: /revision 50 at revision 1\d{3}\..*its members agree/ },
+  'all members agree': {
+    phases: SUCCEEDS,
+    message: /revision 50 at revision 1\d{3}\..*its members hold the same data/,
+  },
   'the plan has found a retired key and keys of the v2 API': {
     event: (scene) =>
       Object.assign(planOf(scene), { findings: [{ id: 'encryptionKeysMissing', message: 'KEY.' }], v2Keys: ['/a'] }),
@@ -41,9 +44,9 @@ const ROWS: Record<string, Row> = {
     phases: SUCCEEDS,
     message: /in each data directory\.$/,
   },
-  'clients have written': { event: ({ etcd }) => etcd.revision++, phases: SUCCEEDS, message: /agree/ },
+  'clients have written': { event: ({ etcd }) => etcd.revision++, phases: SUCCEEDS, message: /hold the same data/ },
   'the revision is one too low': { event: ({ etcd }) => etcd.revision--, phases: FAILS, message: /did not start from/ },
-  'a member has other data': { members: [{}, {}, { data: 2 }], phases: FAILS, message: /members differ/ },
+  'a member has other data': { members: [{}, {}, { data: 2 }], phases: FAILS, message: /members hold different data/ },
   'a member gives no hash': {
     members: [{}, {}, { hashFailure: 'ETCD_TIMEOUT' }],
     phases: SUCCEEDS,
@@ -90,7 +93,7 @@ const ROWS: Record<string, Row> = {
   'an unknown endpoint leads to other members': {
     event: (scene) => (planOf(scene).target = 'Unknown'),
     phases: FAILS,
-    message: /has other members/,
+    message: /has different members/,
   },
   'an unknown endpoint leads to a restored member': {
     event: (scene) => {
@@ -98,7 +101,7 @@ const ROWS: Record<string, Row> = {
       planOf(scene).members![1]!.peerUrls = [peerUrlOf(2)];
     },
     phases: SUCCEEDS,
-    message: /agree/,
+    message: /hold the same data/,
   },
   'another etcd is restored, and only that of the backup answers': {
     event: (scene) => (planOf(scene).target = 'OtherCluster'),
@@ -113,7 +116,7 @@ const ROWS: Record<string, Row> = {
       scene.cluster.routes.set(`http://${POD_ADDRESS}:2379`, clientUrlOf(2));
     },
     phases: SUCCEEDS,
-    message: /agree/,
+    message: /hold the same data/,
   },
 };
 

@@ -164,7 +164,7 @@ describe.each(oldestAndNewestNats())('notifications on nats-server %s', (version
       /etcd had compacted up to revision 80\. .*between 40 and 90/,
     );
     expect(told().map(({ text }) => text)).toContainEqual(
-      expect.stringMatching(/^prod, .*Most keys are gone: 1 are left of 8/),
+      expect.stringMatching(/^prod, .*Most keys are gone: 1 of 8 remain/),
     );
     await eventually(async () =>
       expect(await notifier.metrics.text()).toContain('etcdops_notifications_total{result="told"} 6'),

@@ -44,7 +44,7 @@ export async function judgeMistake(site: Site, operator: Operator, findings: str
     ['recover', 'quorum', '--plan'],
   ]) {
     const { exitCode, stdout, stderr } = await operator.run(command);
-    if (exitCode !== WRONG_CLUSTER || !/split into two clusters/.test(stdout + stderr)) {
+    if (exitCode !== WRONG_CLUSTER || !/split brain, with two separate clusters/.test(stdout + stderr)) {
       findings.push(`${command.join(' ')} does not refuse the split`);
     }
   }

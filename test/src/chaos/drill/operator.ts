@@ -57,7 +57,7 @@ export class Operator {
   async follow({ manual, members, command }: Advice): Promise<boolean> {
     const mayDoByHand = command === undefined || this.#site.round.repairsHosts;
     if (manual !== undefined && mayDoByHand && (await this.#doByHand(manual.id, members))) return true;
-    if (manual?.text.includes('etcd hangs') === true && mayDoByHand) {
+    if (manual?.text.includes('it is hung, so restart it') === true && mayDoByHand) {
       return await this.#doByHand('check-hosts', members);
     }
     if (command === undefined) return false;

@@ -45,7 +45,7 @@ export async function runBucketOutage(isVerbose: boolean): Promise<void> {
   console.log(`  etcd took ${bytes / 1e6} MB`);
   for (const host of hosts) {
     // Each daemon still runs, so none may be called stopped.
-    assert.doesNotMatch(await onHost(host, 'du -sm /disk/*; etcd-ops status || :'), /No daemon (?:answers|runs)/);
+    assert.doesNotMatch(await onHost(host, 'du -sm /disk/*; etcd-ops status || :'), /No daemon (?:responds|runs)/);
   }
 
   s3.server.faults.clear();

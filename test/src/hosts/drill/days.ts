@@ -46,7 +46,7 @@ export const DAYS: Record<string, (round: Round) => Promise<void>> = {
     await absent.boot();
     // `status` shows the daemon's last reading.
     await daemon.tasks.untilStatus(({ owner }) => 'member-returned' in (owner?.capture?.etcd?.problemsSince ?? {}));
-    const advice = new RegExp(`runs again on ${absent.name},.*\\n.*\\n.* recover member ${absent.name} `);
+    const advice = new RegExp(`is running again on ${absent.name},.*\\n.*\\n.* recover member ${absent.name} `);
     assert.match((await operator.ask(['status'])).stdout, advice);
     assert.match((await operator.ask(['members'])).stdout, new RegExp(`^${absent.name} .*not started`, 'm'));
     await operator.recover(['member', absent.name]);

@@ -173,7 +173,7 @@ async function interruptRecoveries({ survivor, type, etcdctl, awaitAlert }: Day)
   const recover = 'etcd-ops recover cluster --yes';
   const cancelAt = (step: string) => ({ answers: { [`] ${step}`]: CTRL_C }, exitCodes: [ERROR_CODES.CANCELLED.exit] });
   const reports = [
-    await type(recover, cancelAt('Put the new data')),
+    await type(recover, cancelAt('Move the new data')),
     await type('etcd-ops status', STATUS),
     await survivor.run('etcd-ops status || :'),
     await awaitAlert(/recover cluster has not finished/),
