@@ -14,7 +14,10 @@ import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { readEvictionPercent } from './kubelet-eviction.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
-/** A proof and an interim full take up to twice the database, and the test etcd of a proof allocates two WAL files. */
+/**
+ * The temporary disk space for backups. A test restore and an interim full snapshot need up to twice the database size, and the test etcd
+ * allocates two WAL files.
+ */
 const WORK = { databases: 2, bytes: 128_000_000 };
 const NEARLY_FULL_SHARE = 0.9;
 

@@ -42,7 +42,7 @@ const FINE: ClusterReport = {
   schedules: { timezone: 'UTC', full: '0 * * * *', deltaPeriodMs: 10_000, gcPeriodMs: 60_000 },
   failures: [],
 };
-/** A cluster without deltas, which no watcher captures; its fulls are hourly. */
+/** A cluster with hourly full snapshots and no deltas, so no watcher captures its changes. */
 const onlyFulls = (seconds: number) => ({
   watcher: undefined,
   capture: undefined,

@@ -62,7 +62,7 @@ async function read() {
   return await readBackupFacts(store, { inventory, proofs, nowMs: NOW_MS });
 }
 
-/** Findings for the newest full and the newest change, with age limits of an hour. */
+/** Returns the findings for the newest full snapshot and the newest change, with age limits of an hour. */
 async function judged(): Promise<{ full: string; end: string; key: string | undefined }> {
   const facts = await read();
   const findings = judgeBackups(facts, CONTEXT);

@@ -15,7 +15,7 @@ test('each compaction adds a full of the newest revision with the wanted history
   expect(await next({})).toMatchObject({ revision: 5, compactRevision: 5, deltas: 2 });
   await expect(next({})).rejects.toMatchObject({ code: 'NOTHING_TO_DO' });
   await expect(next({ revision: 6 })).rejects.toMatchObject({ code: 'REVISION_NOT_RESTORABLE' });
-  // The newest full lacks that history, so the one before it is the base.
+  // The newest full snapshot does not have that history, so the previous snapshot is the base.
   expect(await next({ keepHistory: '1' })).toMatchObject({ revision: 5, compactRevision: 4, deltas: 2 });
   expect(filesOf(scratch.file('backups'))).toMatchObject(before);
   const { fulls } = (await readInventory(backups.store, 'test')).timelines[0]!;

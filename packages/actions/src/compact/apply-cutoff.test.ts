@@ -7,7 +7,7 @@ import { applyCutoff } from './apply-cutoff.ts';
 const ROWS = rowsOfHistory(Array.from({ length: 11 }, (_, at) => [{ key: 'a', value: Buffer.from(String(at)) }]));
 const START_MS = Date.UTC(2026, 0, 1);
 
-/** Stores a full of revision 4, and the deltas 3-6 and 7-12. `cut` removes what precedes revision 8. */
+/** Stores a full snapshot of revision 4, and the deltas 3-6 and 7-12. `cut` removes everything before revision 8. */
 async function createSite() {
   const scratch = tempDir();
   onTestFinished(() => scratch.remove());

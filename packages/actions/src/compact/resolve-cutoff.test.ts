@@ -6,7 +6,7 @@ import { resolveCutoff } from './resolve-cutoff.ts';
 
 const ROWS = rowsOfHistory(Array.from({ length: 9 }, () => [{ key: 'a' }]));
 
-/** The second at which each revision was seen: fulls have 2 and 10, and two deltas have 3-4 and 5-7. */
+/** The second at which each revision was seen. Full snapshots have revisions 2 and 10, and two deltas have 3-4 and 5-7. */
 const SEEN_S = { 2: 100, 3: 200, 4: 300, 5: 400, 6: 430, 7: 431, 10: 900 };
 
 async function storeBackups({ isPaused = false, cause = 'schedule' }) {

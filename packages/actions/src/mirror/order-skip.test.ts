@@ -14,7 +14,7 @@ const CHECKPOINT: Checkpoint = {
 };
 const CHECKPOINT_KEY = '/etcd-ops/mirror/prod/checkpoint';
 
-/** A target at revision 5 of the source, whose mirror moves just before and just after an order is written. */
+/** Returns a target at revision 5 of the source, whose mirror advances just before and just after a request is written. */
 async function targetOf({ before, after }: Record<'before' | 'after', Partial<Checkpoint>>): Promise<MirrorTarget> {
   const written: { key: Buffer; value: Buffer; modRevision: number }[] = [];
   const put = (key: Uint8Array | string, value: Uint8Array | string): number =>

@@ -17,7 +17,7 @@ interface Scene {
   recorded?: SourceHead;
   /** Revision 5 is stored while the promotion waits. */
   isLate?: true;
-  /** A second timeline has a full of this time. */
+  /** If set, a second timeline has a full snapshot from this time. */
   forkedMs?: number;
   timeMs?: number;
   wanted?: 'the full' | 'the newest';

@@ -6,7 +6,10 @@ const EMPTY_ETCD_BYTES = 64 * MB;
 /** An estimate of what etcd's index takes for one key with its revisions. */
 const INDEX_BYTES_PER_KEY = 300;
 
-/** `process.availableMemory` is of no use here: in a container it counts the page cache, which a proof has just filled, as used. */
+/**
+ * Reads the available memory. `process.availableMemory` is unsuitable, because in a container it counts the page cache as used, and a test
+ * restore has just filled that cache.
+ */
 function readMemory(): { hostBytes: number; containerBytes: number } {
   const limit = containerMemoryLimit() ?? Infinity;
   // Other systems report only unused memory, which their caches keep near zero.

@@ -19,7 +19,7 @@ export interface Check {
 const OUTPUT_GRACE_MS = 2_000;
 
 /**
- * Runs a check command against a boot test's etcd, and stops any processes that it leaves. Returns why it failed, or undefined.
+ * Runs a check command against the etcd of a boot test, and stops any processes that it leaves. Returns why it failed, or undefined.
  * @throws EtcdOpsError CANCELLED
  */
 export async function runCheck(

@@ -44,7 +44,7 @@ describe('one endpoint of three members', skipFor(missingServers()), () => {
     const changes = { clusterId: alone.clusterId, ...nextMembership(recorded, alone.members) };
     await expectProblem(changes, { id: 'split', facts: { sides: [['m1'], ['m2', 'm3']] } });
 
-    // A rebuild would have raised its revision above theirs.
+    // A rebuild would have bumped this cluster's revision above that of the old members.
     await fetch(`${first.endpoint}/v3/kv/put`, { method: 'POST', body: JSON.stringify({ key: btoa('later') }) });
     await expectProblem(changes, { id: 'member-removed', facts: { members: ['m2', 'm3'] } });
 

@@ -43,7 +43,7 @@ const QUEUED = {
   zh: `这些变更正在 NATS 中排队。可能是存储缓慢或 uploader 不足，详见 uploader 与 scheduler 的日志。${DETAILS.zh}`,
 };
 
-/** The advice for a problem without a known cause. It mentions a full NATS disk, which the services cannot report while NATS refuses writes. */
+/** The advice for a problem without a known cause. The services cannot report a full NATS disk, because NATS then refuses writes. */
 const NATS_DISK_ADVICE = {
   en: 'In a fleet, if the disk of the NATS server was full, free up disk space and restart nats-server.',
   zh: '若多集群部署的 NATS 磁盘曾写满，请释放空间并重启 nats-server。',
