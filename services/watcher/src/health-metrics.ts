@@ -5,7 +5,10 @@ import type { Metrics } from '@etcd-ops/service-kit';
 const ALARMS = ['NOSPACE', 'CORRUPT'] as const;
 const DAY_MS = 86_400_000;
 
-/** What the gauges show of an assessment; undefined is unknown. A whole assessment for each of a thousand clusters would take much memory. */
+/**
+ * The values that the gauges need from a health assessment, with undefined for unknown. Keeping the whole assessment for a thousand
+ * clusters would use too much memory.
+ */
 interface Health {
   hasLeader: boolean | undefined;
   membersDiffer: boolean | undefined;
@@ -13,7 +16,10 @@ interface Health {
   alarms: string[] | undefined;
 }
 
-/** The state of the clusters that this process captures. What is unknown has no series: neither 0 nor an old value would be true. */
+/**
+ * Exports the health of the clusters that this process captures. An unknown value has no series, because both 0 and the last known value
+ * would be misleading.
+ */
 export class HealthMetrics {
   readonly #health = new Map<string, Health | undefined>();
   readonly #certificates = new Map<string, readonly CertificateEnd[]>();
@@ -23,7 +29,7 @@ export class HealthMetrics {
     metrics.onScrape(() => this.#collect(gauges));
   }
 
-  /** `assessment` is undefined when the cluster could not be asked. */
+  /** Updates the gauges of a cluster. `assessment` is undefined if the cluster could not be queried. */
   assessed(cluster: string, assessment: Assessment | undefined): void {
     this.#health.set(cluster, assessment && healthOf(assessment));
   }
@@ -57,7 +63,7 @@ export class HealthMetrics {
 
 function healthOf({ leader, equal, members, majority, alarms }: Assessment): Health {
   const shares = members.flatMap(({ quotaShare }) => quotaShare ?? []);
-  // The poll takes no hashes, so `equal` can stay unknown. The gauge is 0 if all voters are in the majority by their revisions.
+  // The poll does not compute hashes, so `equal` can stay unknown. The gauge is 0 if the revisions of all voting members agree.
   const agree = majority.length > 0 && members.every((member) => member.isLearner || majority.includes(member));
   return {
     hasLeader: leader.value === 'unknown' ? undefined : leader.value === 'yes',
@@ -74,7 +80,7 @@ function declare(metrics: Metrics) {
   return {
     assessed: metrics.gauge({
       name: 'cluster_assessed',
-      help: '1 if the last status of the members showed whether they have a leader. A fact that is unknown has no series.',
+      help: '1 if the last status check of the members showed whether the cluster has a leader. Values that are unknown have no series.',
       labels,
       zeros,
     }),
@@ -86,25 +92,25 @@ function declare(metrics: Metrics) {
     }),
     membersDiffer: metrics.gauge({
       name: 'cluster_members_differ',
-      help: '1 if members have different revisions at the same raft index. Hashes are compared by proofs.',
+      help: '1 if members report different revisions at the same raft index. Hashes are compared only during verification.',
       labels,
       zeros,
     }),
     quotaUsed: metrics.gauge({
       name: 'cluster_quota_used_ratio',
-      help: 'Database file of the fullest member as a share of its quota.',
+      help: 'Database size as a fraction of the quota, for the member that is closest to its quota.',
       labels,
       zeros,
     }),
     alarm: metrics.gauge({
       name: 'cluster_alarm',
-      help: '1 while this alarm of etcd is raised.',
+      help: '1 while this etcd alarm is active.',
       labels: { ...labels, alarm: ALARMS },
       zeros,
     }),
     expiry: metrics.gauge({
       name: 'cluster_certificate_expiry_days',
-      help: 'Days until a certificate expires, negative afterwards: that of etcd-ops, that of each endpoint and peer URL, and their CAs.',
+      help: "Days until a certificate expires, or a negative number if it has expired. Covers etcd-ops' client certificate, the certificate of each endpoint and peer URL, and their CAs.",
       labels: { ...labels, certificate: ['client', 'server', 'peer', 'ca'], endpoint: 'endpoint' },
       zeros,
     }),

@@ -1,13 +1,13 @@
 /**
- * The watcher copies every change of a cluster from an etcd watch into the cluster's event stream in NATS.
+ * The watcher captures every change to an etcd cluster with a watch, and publishes it to the cluster's event stream in NATS.
  *
- * - `fleet/` spreads the clusters over the watchers.
- * - `session/` runs the capture of one cluster. A *session* watches one member, and is followed by a new one after any failure.
- * - `resume/` decides where a session continues, and detects forks and gaps.
- * - `capture/` turns watch events into *frames*, which are messages of whole revisions.
- * - `leases/` requests the TTLs of leases, because watch events do not contain them.
+ * - `fleet/` balances the clusters across the watcher replicas.
+ * - `session/` runs the capture of one cluster. A *session* watches one member. After any failure, a new session starts.
+ * - `resume/` decides at which revision a session resumes, and detects diverged histories (forks) and gaps.
+ * - `capture/` batches watch events into *frames*, which are NATS messages that contain complete revisions.
+ * - `leases/` fetches the TTLs of leases, because watch events do not contain them.
  *
- * In comments, L is the last captured revision, and C is the compact revision of a member. A watch starts at L, its *anchor*.
+ * Each watch starts at the last captured revision, which the code calls the *anchor*. The *head* is etcd's current revision.
  */
 export { LeaseTracker } from './leases/lease-tracker.ts';
 export type { LeaseSource } from './leases/lease-source.ts';

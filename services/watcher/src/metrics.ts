@@ -4,7 +4,7 @@ import { HealthMetrics } from './health-metrics.ts';
 export type CaptureMetrics = ReturnType<typeof createCaptureMetrics>;
 
 const labels = { cluster: 'cluster' } as const;
-/** One process captures a cluster; the others must not expose empty series for it. */
+/** Only the process that captures a cluster exports its series. Other processes must not export zeros for that cluster. */
 const zeros = 'expected';
 
 /** The watcher's metrics. */
@@ -14,7 +14,7 @@ export function createCaptureMetrics(metrics: Metrics) {
     health: new HealthMetrics(metrics),
     capturedRevision: metrics.gauge({
       name: 'watcher_captured_revision',
-      help: 'Last revision acknowledged by NATS.',
+      help: 'Last captured revision, which NATS has acknowledged.',
       labels,
       zeros,
     }),
@@ -26,31 +26,36 @@ export function createCaptureMetrics(metrics: Metrics) {
     }),
     lagRevisions: metrics.gauge({
       name: 'watcher_lag_revisions',
-      help: 'Revisions not yet captured.',
+      help: 'Number of revisions that etcd has written and that are not yet captured.',
       labels,
       zeros,
     }),
     lagSeconds: metrics.gauge({
       name: 'watcher_lag_seconds',
-      help: 'Age of the oldest row without acknowledgement.',
+      help: 'Age of the oldest change that NATS has not yet acknowledged.',
       labels,
       zeros,
     }),
     owned: metrics.gauge({
       name: 'watcher_owned',
-      help: '1 if this process captures the cluster; the sum over all watchers must be 1.',
+      help: '1 if this process is responsible for capturing the cluster. The sum over all watchers must be 1.',
       labels,
     }),
-    watching: metrics.gauge({ name: 'watcher_watching', help: '1 while rows are captured.', labels }),
+    watching: metrics.gauge({ name: 'watcher_watching', help: '1 while changes are being captured.', labels }),
   };
 }
 
 function captureCounters(metrics: Metrics) {
   return {
-    rows: metrics.counter({ name: 'watcher_rows_total', help: 'Rows acknowledged by NATS.', labels, zeros }),
+    rows: metrics.counter({
+      name: 'watcher_rows_total',
+      help: 'Key changes captured and acknowledged by NATS.',
+      labels,
+      zeros,
+    }),
     bytes: metrics.counter({
       name: 'watcher_bytes_total',
-      help: 'Bytes of these rows.',
+      help: 'Bytes of key changes captured and acknowledged by NATS.',
       labels,
       zeros,
     }),
@@ -62,37 +67,37 @@ function captureCounters(metrics: Metrics) {
     }),
     sessions: metrics.counter({
       name: 'watcher_sessions_total',
-      help: 'Starts of capture.',
+      help: 'Number of times that capture was started or restarted.',
       labels,
       zeros,
     }),
     dropped: metrics.counter({
       name: 'watcher_dropped_events_total',
-      help: 'Repeated events from etcd that were skipped.',
+      help: 'Duplicate watch events from etcd that were skipped.',
       labels,
       zeros,
     }),
     starts: metrics.counter({
       name: 'watcher_starts_total',
-      help: 'New histories, by cause.',
+      help: 'Number of times that capture recorded a new starting revision, by cause.',
       labels: { cluster: 'cluster', cause: ['first', 'fork', 'gap', 'resume', 'caught-up'] },
       zeros,
     }),
     blockedSeconds: metrics.counter({
       name: 'watcher_blocked_seconds_total',
-      help: 'Time the watch was paused because NATS was too slow.',
+      help: 'Total time for which the watch was paused because NATS was too slow.',
       labels,
       zeros,
     }),
     acknowledgedSeconds: metrics.histogram({
       name: 'watcher_acknowledged_seconds',
-      help: 'Time from receiving the oldest row of a message to its acknowledgement.',
+      help: 'Time from receiving the oldest change in a message until NATS acknowledged the message.',
       labels,
       buckets: [0.001, 0.002, 0.005, 0.01, 0.02, 0.03, 0.04, 0.05, 0.075, 0.1, 0.2, 0.5, 1, 5, 30],
     }),
     catchUps: metrics.counter({
       name: 'watcher_catch_ups_total',
-      help: 'Starts of capture, by method of catching up.',
+      help: 'Number of times that capture was started, by the method used to catch up with etcd.',
       labels: { cluster: 'cluster', way: ['plain', 'segments', 'snapshot'] },
       zeros,
     }),

@@ -31,25 +31,29 @@ import { OpeningSlots } from './session/opening-slots.ts';
 import { contendForOwnership, type OwnerKey } from './fleet/ownership.ts';
 import { spreadOf } from './fleet/spread.ts';
 
-/** Pause between giving back two clusters, so that watchers below their share are counted in between. */
+/** Delay between releasing two clusters, so that other watchers can acquire the first cluster before shares are recalculated. */
 const YIELD_PAUSE_MS = 2_000;
-/** After this time, a watcher takes a free cluster even beyond its share. It exceeds the time to detect a dead watcher. */
+/**
+ * After this time, a watcher acquires an unowned cluster even if that exceeds its share. It is longer than detecting a dead watcher takes.
+ */
 const UNOWNED_MS_MAX = 8_000;
-/** Maximum number of captures being opened at once, and how long one may delay the next. */
+/** Maximum number of captures that may start at the same time, and the longest time for which a slow start may delay the next capture. */
 const OPENING_MAX = 24;
 const OPENING_MS_MAX = 1_000;
-/** Interval between two writer records that one watcher renews: at 333 clusters, each is renewed every 5.6 minutes. */
+/** Minimum interval between two renewals of writer records by one watcher. With 333 clusters, each record is renewed every 5.6 minutes. */
 const RENEWAL_PACE_MS = 1_000;
-/** Interval for work that can wait until all captures are open. */
+/** Minimum interval between low-priority jobs, which can wait until all captures have started. */
 const LATER_PERIOD_MS = 250;
-/** Interval between two checks of users by one watcher: at 333 clusters, each is checked every 7 seconds. */
+/** Minimum interval between two checks for changed etcd users by one watcher. With 333 clusters, each is checked every 7 seconds. */
 const AUTH_PACE_MS = 20;
-/** Interval between two routine queries of a head or of all members. A thousand clusters need one in 11 ms. */
+/** Minimum interval between two routine queries of a cluster's revision or members. A thousand clusters need one query every 11 ms. */
 const POLL_PACE_MS = 8;
 
 /**
- * Captures every change of the clusters that this process owns into their event streams. Any number of replicas can run.
- * @param fence The fence that is used if etcd has diverged from the backups. Only a daemon's standby election maintains a `file`.
+ * Creates the watcher service, which captures every change of the clusters that this process owns into their event streams. Any number of
+ * replicas can run.
+ * @param fence How this process is fenced if etcd has diverged from the backups. The kind `file` is maintained only by a daemon's standby
+ * election.
  */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings, fence: FenceKind): Service {
   return withPeers(context, { service: 'watcher', etcd: 'auth', stores: 'first' }, (own) =>
@@ -66,7 +70,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
       const metrics = createCaptureMetrics(context.metrics);
       const { bus, clock, clusters, logger } = context;
       const fleet = new Fleet({ bus, watcher, renewMs: settings.ownerRenewMs, clock, logger });
-      // Kept up to date because each renewal of each cluster reads it.
+      // This set is updated incrementally, because it is read at every renewal of every cluster.
       const captured = new Set<string>();
       const stopCounting = clusters.subscribe(({ kind, spec }) => {
         captured[kind !== 'removed' && isCaptured(spec) ? 'add' : 'delete'](spec.name);
@@ -126,7 +130,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
         },
       });
       stopCounting();
-      // All clusters were given back: tell the other watchers, so that they need not wait for the timeout.
+      // All clusters have been released. Notify the other watchers, so that they do not have to wait for the heartbeat timeout.
       await fleet.depart();
       await running;
     },
@@ -136,7 +140,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
 
 interface Claims {
   claimOf: (spec: ClusterSpec) => RecordedClaim;
-  /** Whether the whole service stops and no other watcher takes over. */
+  /** Returns whether the whole service is stopping, so that no other watcher will take over. */
   isLast: () => boolean;
 }
 
@@ -158,8 +162,8 @@ function claimsOf(options: {
 }
 
 /**
- * Without deltas, the uploader claims the repository with the first full. Afterwards, only the renewed record shows that this writer is
- * alive.
+ * Manages a cluster whose deltas are turned off. The uploader claims the repository with the first full snapshot. After that, the writer
+ * record must still be renewed, because nothing else shows that this daemon or fleet is running.
  */
 async function manageWithoutDeltas(
   job: {
@@ -174,13 +178,13 @@ async function manageWithoutDeltas(
 ): Promise<void> {
   const { spec, claim, fence, context, fleet, isLast } = job;
   await requestFirstFull(spec, context, signal);
-  // The first watcher may be one that cannot reach the store.
+  // The highest-ranked watcher may be unable to reach the store.
   const isOurs = (): boolean => fleet.isFirst(spec.name) || context.peers?.isRestricted(spec.name) === true;
   await Promise.all([claim.keep(signal, isOurs), followFence({ spec, context, claim, fence, isOurs, signal })]);
   await claim.leave({ isLast: isLast() });
 }
 
-/** Stops exposing a cluster's metrics: another watcher measures it now, or it was removed. */
+/** Stops exporting a cluster's metrics, because the cluster was removed or another watcher owns it. */
 function disown(metrics: CaptureMetrics, cluster: string, isKnown: boolean): void {
   if (!isKnown) return;
   for (const gauge of [metrics.owned, metrics.watching, metrics.lagRevisions, metrics.lagSeconds]) {
@@ -188,25 +192,26 @@ function disown(metrics: CaptureMetrics, cluster: string, isKnown: boolean): voi
   }
 }
 
-/** Without deltas, no uploader would drain the stream. */
+/** Returns whether the cluster's changes are captured. They are not if deltas are off, because no uploader would drain the stream. */
 function isCaptured({ snapshots }: ClusterSpec): boolean {
   return snapshots.deltaPeriodMs > 0;
 }
 
-/** Ready when every owned cluster is being watched. A watcher without clusters is on standby, and ready, too. */
+/** Reports the service as ready when every owned cluster is being watched. A watcher that owns no clusters is also ready. */
 function healthOf(captures: ReadonlyMap<string, ClusterCapture>): ServiceHealth {
   const waiting = [...captures].filter(([, capture]) => !capture.watching);
   const reasons = waiting.slice(0, 3).map(([cluster, { detail }]) => `${cluster}: ${detail}`);
   const detail =
     waiting.length === 0
       ? `watching ${captures.size} clusters`
-      : `${waiting.length} of ${captures.size} clusters wait: ${reasons.join('; ')}`;
+      : `${waiting.length} of ${captures.size} clusters are not being watched: ${reasons.join('; ')}`;
   return { live: true, ready: waiting.length === 0, detail };
 }
 
 /**
- * Requests the very first full of a cluster whose deltas are off. Such a cluster has no capture, only fulls by schedule; without this
- * request a new cluster would have no backup until the next scheduled one. Any number of watchers may call this; only one full is taken.
+ * Requests the first full snapshot of a cluster whose deltas are off. Such a cluster has only scheduled snapshots, so without this request
+ * a new cluster would have no backup until the schedule is next due. Any number of watchers may call this function, and only one snapshot
+ * is taken.
  */
 async function requestFirstFull(spec: ClusterSpec, context: ServiceContext, signal: AbortSignal): Promise<void> {
   const { bus, clock, logger } = context;
@@ -230,15 +235,15 @@ async function requestFirstFull(spec: ClusterSpec, context: ServiceContext, sign
   );
 }
 
-/** The key of one cluster in the bucket of owners, as this watcher uses it. */
+/** Creates the object through which this watcher acquires and renews a cluster's key in the KV bucket of owners. */
 function createOwnerKey(options: {
   bus: Bus;
   cluster: string;
   watcher: string;
   now: () => number;
-  /** Facts about the capture that each renewal carries. */
+  /** Returns the status of the capture, which is stored in the key at each renewal. */
   facts?: () => CaptureFacts | undefined;
-  /** The key of a dead owner, which is replaced while its revision is unchanged. */
+  /** Returns the key that a dead owner left behind. That key is replaced only if its revision has not changed. */
   abandoned?: () => { revision: number } | undefined;
 }): OwnerKey {
   const { bus, watcher, now, facts = () => undefined, abandoned = () => undefined } = options;
@@ -256,7 +261,7 @@ function createOwnerKey(options: {
       if (taken !== undefined) return taken;
       const created = await bucket.create(key, value);
       if (created !== undefined) return created;
-      // The answer to a renewal was lost: the key is ours at a revision that we do not know.
+      // If the response to a renewal was lost, this watcher still owns the key, but does not know its current revision.
       const held = await bucket.get(key);
       return held?.value.watcher === watcher ? held.revision : undefined;
     },

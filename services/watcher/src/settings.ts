@@ -6,85 +6,86 @@ const MIB = 1024 * KIB;
 export const LINGER_MS_DEFAULT = 5;
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
-const PLAIN = 'Up to this many revisions and bytes behind, one plain watch catches up.';
-const SEGMENTS = 'Up to this many, segments on one stream catch up; beyond it, the uploader takes a full snapshot.';
-const LEASE_ASKS = 'Requests for TTLs of leases: open ones, and those in a second.';
+const PLAIN = 'Maximum lag, in revisions and in bytes, at which capture catches up with a single watch.';
+const SEGMENTS =
+  'Maximum lag, in revisions and in bytes, at which capture catches up with several short watches (segments). With a larger lag, it catches up from a full snapshot.';
+const LEASE_ASKS = 'Maximum number of requests to etcd for lease TTLs: at the same time, and per second.';
 const ANCHOR =
-  'How long the first rows of a watch may take before the compact revision is read, and before the watch is given up.';
+  'How long to wait for the first changes from a new watch: before checking for a compaction, and before the watch fails.';
 const RECONNECT =
-  'Pause before a failed capture is opened again: the first one, and the longest after repeated failures.';
+  'Delay before a failed capture is restarted: the initial delay, and the maximum delay after repeated failures.';
 
 /** The watcher's own settings: each limits memory, time or load. */
 export const watcherSettings = z.object({
   frameBytesTarget: integerSetting({ min: 1, max: 64 * MIB, default: 384 * KIB }).describe(
-    'A frame is closed at the first revision border at or above this size.',
+    'Target size of a NATS message with captured changes. A message ends with the first revision that brings it to this size.',
   ),
   lingerMs: integerSetting({ min: 0, max: 1_000, default: LINGER_MS_DEFAULT }).describe(
-    'In a steady flow, one frame is sent in this time, with everything that arrives meanwhile. After some seconds the interval is at least 50, or four times a value below 5.',
+    'How long changes are batched into one NATS message under steady load. After a few seconds of load, the interval grows to at least 50 ms, or to four times this value if it is below 5.',
   ),
   gatheredBytesMax: integerSetting({ min: KIB, max: 1024 * MIB, default: 8 * MIB }).describe(
-    'Rows of one cluster that are gathered in memory before its watch is paused. All clusters together stay within a quarter of the memory limit.',
+    'Maximum size of the changes that are buffered in memory for one cluster before its watch is paused. All clusters together use at most a quarter of the memory limit.',
   ),
   fragmentRowBytesMin: integerSetting({ min: 0, max: 1024 * MIB, default: 4 * KIB }).describe(
-    'Accepted, and without effect: etcd is asked for fragments only after it has refused to send a response whole.',
+    'Accepted, but has no effect. Fragmented watch responses are requested only after etcd has failed to send an oversized response.',
   ),
   plainRevisionsMax: integerSetting({ min: 1, max: 1_000_000, default: 10_000 }).describe(PLAIN),
   plainBytesMax: integerSetting({ min: 1, max: 1024 * MIB, default: 16 * MIB }).describe(PLAIN),
   segmentsRevisionsMax: integerSetting({ min: 1, max: 10_000_000, default: 100_000 }).describe(SEGMENTS),
   segmentsBytesMax: integerSetting({ min: 1, max: 1024 * MIB, default: 64 * MIB }).describe(SEGMENTS),
   segmentRevisions: integerSetting({ min: 1, max: 1_000, default: 1_000 }).describe(
-    'etcd sends up to 1,000 revisions in one batch: with smaller segments, part of each batch would be discarded.',
+    'Number of revisions in one segment of a catch-up. etcd sends up to 1,000 revisions in one batch, so with smaller segments, part of each batch is discarded.',
   ),
   segmentsMax: integerSetting({ min: 1, max: 512, default: 16 }).describe(
-    "Segments requested at a time: more end the catch-up sooner, with a longer pause for etcd's writers.",
+    "Maximum number of segments that are requested at the same time. More segments catch up sooner, but block etcd's writes for longer.",
   ),
   segmentsWaitingBytesMax: integerSetting({ min: MIB, max: 1024 * MIB, default: 16 * MIB }).describe(
     'Maximum bytes of buffered segments.',
   ),
   revisionBytesGuess: integerSetting({ min: 1, max: 64 * MIB, default: 4 * KIB }).describe(
-    'Assumed mean size of a revision until one was seen.',
+    'Assumed mean size of a revision, until real revisions have been measured.',
   ),
   stalledMsMax: integerSetting({ min: 100, max: 600_000, default: 10_000 }).describe(
     'A watch that is blocked for this long is cancelled.',
   ),
   catchUpPollMs: integerSetting({ min: 10, max: 60_000, default: 500 }).describe(
-    'Interval for checking whether the full for a catch-up exists.',
+    'Interval for checking whether the full snapshot for a catch-up has been uploaded.',
   ),
   catchUpGraceMs: integerSetting({ min: 1_000, max: 3_600_000, default: 120_000 }).describe(
-    'How long a full for a catch-up may take beyond its own timeout.',
+    "How long to wait for the full snapshot of a catch-up, in addition to the snapshot's own timeout.",
   ),
   leaseAsksMax: integerSetting({ min: 1, max: 1_000, default: 32 }).describe(LEASE_ASKS),
   leaseAsksPerSecondMax: integerSetting({ min: 1, max: 100_000, default: 500 }).describe(LEASE_ASKS),
   leasesKnownMax: integerSetting({ min: 1, max: 10_000_000, default: 200_000 }).describe(
-    'Leases that are remembered, and that may wait to be asked about.',
+    'Maximum number of leases that are cached, and of leases that are queued for a TTL request.',
   ),
   leaseRecordsPerFrameMax: integerSetting({ min: 1, max: 16_384, default: 4_096 }).describe(
-    'Lease records in one frame.',
+    'Maximum number of lease records in one NATS message.',
   ),
   anchorWaitMs: integerSetting({ min: 10, max: 60_000, default: 1_000 }).describe(ANCHOR),
   anchorWaitMsMax: integerSetting({ min: 100, max: 600_000, default: 30_000 }).describe(ANCHOR),
   reconnectDelayMs: integerSetting({ min: 1, max: 60_000, default: 250 }).describe(RECONNECT),
   reconnectDelayMsMax: integerSetting({ min: 1, max: 600_000, default: 5_000 }).describe(RECONNECT),
   authPollMs: integerSetting({ min: 100, max: 86_400_000, default: 3_000 }).describe(
-    'Interval of checks for changed users and roles, at most 50 a second in one watcher. After a write, a check is a raft proposal.',
+    'Interval between checks for changed etcd users and roles. One watcher runs at most 50 checks per second. A check after a write causes a raft proposal.',
   ),
   fullRequestDelayMs: integerSetting({ min: 10, max: 600_000, default: 2_000 }).describe(
-    'Delay before a busy queue is asked again for the full snapshot that a new history needs.',
+    'Delay before the request for the first full snapshot of a new history is retried, if the task queue is busy.',
   ),
   durabilityCheckMs: integerSetting({ min: 100, max: 3_600_000, default: 30_000 }).describe(
-    'Interval of checks that captured rows become durable.',
+    'Interval between checks that captured changes are being uploaded.',
   ),
   flushTimeoutMs: integerSetting({ min: 0, max: 600_000, default: 5_000 }).describe(
-    'At the end, gathered rows get this long to reach the bus.',
+    'How long buffered changes may take to be published to NATS when capture stops.',
   ),
   writerRenewMs: integerSetting({ min: 500, max: 3_600_000, default: 60_000 }).describe(
-    'Renewal interval of the writer record; longer where a watcher owns more than 60 clusters. After a crash, another host takes over within three intervals.',
+    'Interval at which the active daemon renews its record in the repository. It is longer if one watcher owns more than 60 clusters. After a crash, a standby takes over within three intervals.',
   ),
   ownerRenewMs: integerSetting({ min: 100, max: 60_000, default: 1_500 }).describe(
-    'Heartbeat interval of a watcher, and renewal interval of its clusters.',
+    'Interval at which a watcher sends its heartbeat and renews the ownership of its clusters.',
   ),
   ownerContendMs: integerSetting({ min: 50, max: 60_000, default: 500 }).describe(
-    'Interval between attempts to take a free cluster.',
+    'Interval between attempts to acquire a cluster that no watcher owns.',
   ),
 });
 

@@ -1,24 +1,25 @@
-/** Maximum number of heads remembered; when there are more, the newest entry also represents those after it. */
+/** Maximum number of etcd revisions whose times are remembered. At the limit, the newest entry also represents all later revisions. */
 const HEADS_MAX = 128;
 
 export interface ObservedLag {
   timeline: number;
   revision: number;
   headRevision: number;
-  /** How long the oldest revision not yet captured has been known, in milliseconds; 0 when all are captured. */
+  /** Milliseconds since the oldest uncaptured revision was first seen, or 0 if all revisions are captured. */
   lagMs: number;
 }
 
 /**
- * Measures how far a capture is behind, and for how long: it records etcd's heads with the time each was first seen. A busy cluster is
- * always some revisions ahead of its capture; only the age of the oldest missing revision shows whether the capture keeps up.
+ * Measures how far capture lags behind etcd, in revisions and in time. It records each current revision that etcd reports, and when that
+ * revision was first seen. A busy cluster is always a few revisions ahead, so only the age of the oldest uncaptured revision shows whether
+ * capture keeps up.
  */
 export class CaptureLag {
   #heads: { revision: number; seenMs: number }[] = [];
   #captured: { timeline: number; revision: number } | undefined;
   #head = 0;
 
-  /** A new timeline is another history, so the heads of the old one are dropped. */
+  /** Records the last captured revision. A new timeline discards the remembered revisions, which belong to the old timeline. */
   noteCaptured(timeline: number, revision: number): void {
     if (this.#captured !== undefined && this.#captured.timeline !== timeline) {
       this.#heads = [];

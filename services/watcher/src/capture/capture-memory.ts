@@ -3,18 +3,18 @@ import { CaptureLag } from './capture-lag.ts';
 import type { RevisionHole } from './revision-assembler.ts';
 import { TtlBacklog } from '../leases/ttl-backlog.ts';
 
-/** Minimum number of revisions before their mean size is used. */
+/** Minimum number of revisions that must be seen before their mean size is used as an estimate. */
 const REVISIONS_SEEN_MIN = 1_000;
 
-/** Totals of what a watch has delivered. */
+/** The total count and size of the data that a watch has delivered. */
 export interface SeenRows {
   revisionCount: number;
   rowBytes: number;
 }
 
 /**
- * What one process remembers of a cluster between sessions. These are only hints: none has to be exact, and a new process starts without
- * them. A session is one attempt to watch the cluster, and ends when its watch does.
+ * The information about a cluster that this process keeps from one capture session to the next. A session is one attempt to watch the
+ * cluster, and ends when its watch ends. All values are only hints: they may be inexact, and a new process starts without them.
  */
 export class CaptureMemory {
   readonly #raftIndexes = new Map<bigint, bigint>();
@@ -28,16 +28,19 @@ export class CaptureMemory {
   readonly ttls = new TtlBacklog();
   /** The last captured revision when the previous session ended, or 0 before the first session. */
   capturedRevision = 0;
-  /** The stream as the last session found it. */
+  /** The state of the NATS event stream when the previous session opened it. */
   stream: StreamConnection | undefined;
-  /** The newest store revision that etcd reported, to any caller. */
+  /** The highest revision that etcd has reported in any response. */
   headRevision = 0;
-  /** etcd ended the last watch because it could not send a response whole, so the next one asks for fragments. */
+  /** True if etcd ended the last watch because a response was too large to send. The next watch then requests fragmented responses. */
   needsFragments = false;
-  /** True while the repository has writer records and this process has no claim on it. Beside a rival, capture must then not resume without the store. */
+  /**
+   * True while the repository has writer records, but this process is not yet allowed to write to it. If another daemon uses the
+   * repository, capture must not resume in this state while the store is unreachable.
+   */
   awaitsAdmission = false;
 
-  /** Leases that a session saw but did not query in time: the next session does. */
+  /** Remembers leases whose TTLs a session did not fetch before it ended, so that the next session fetches them. */
   keepLeases(ids: readonly bigint[]): void {
     this.#leases = ids;
   }
@@ -48,7 +51,7 @@ export class CaptureMemory {
     return ids;
   }
 
-  /** Compares this member's raft index with its previous one. It never decreases within one history. */
+  /** Compares a member's raft index with the index that it last reported. The index never decreases within one history. */
   compareRaftIndex(memberId: bigint, raftIndex: bigint): 'not-lower' | 'lower' {
     return raftIndex < (this.#raftIndexes.get(memberId) ?? 0n) ? 'lower' : 'not-lower';
   }
@@ -57,7 +60,7 @@ export class CaptureMemory {
     this.#raftIndexes.set(memberId, raftIndex);
   }
 
-  /** A new history begins: the indexes of the old one are no longer comparable. */
+  /** Forgets the raft indexes when a new history begins, because indexes of different histories cannot be compared. */
   forgetRaftIndexes(): void {
     this.#raftIndexes.clear();
     this.headRevision = 0;
@@ -73,13 +76,15 @@ export class CaptureMemory {
     this.#revisionBytesHint = mean ?? this.#revisionBytesHint;
   }
 
-  /** Mean row bytes per revision; undefined when unknown. */
+  /** The mean size of a revision's rows in bytes, or undefined if it is unknown. */
   get revisionBytes(): number | undefined {
     if (this.#revisionCount < REVISIONS_SEEN_MIN) return this.#revisionBytesHint;
     return this.#rowBytes / this.#revisionCount;
   }
 
-  /** Records a skipped revision. Returns true if the previous watch skipped it too, because then it will never arrive. */
+  /**
+   * Records a revision that the watch skipped. Returns true if the previous watch also skipped it, which means that it will never arrive.
+   */
   isHolePermanent(hole: RevisionHole): boolean {
     const again = this.#hole?.expected === hole.expected;
     this.#hole = hole;

@@ -23,7 +23,7 @@ function digestOf(main: number): string {
   return digest.hex();
 }
 
-/** Imitates a member that delivers as etcd does: one row per revision, from the requested start to its head. */
+/** Returns a fake member that delivers events as etcd does: one row per revision, from the requested start to its current revision. */
 function memberOf({ busy = Promise.resolve(), compactedAt = 0 }: { busy?: Promise<void>; compactedAt?: number } = {}) {
   const started: number[] = [];
   const watch = ({ startRevision, sink }: WatchOptions) => {

@@ -19,9 +19,9 @@ import { WatchMemory } from './watch-memory.ts';
 
 export interface CaptureWatchOptions {
   member: EtcdMember;
-  /** The last captured revision. The watch starts at it, not after it, so that its rows show whether etcd still has the same history. */
+  /** The last captured revision. The watch requests this revision again, so that its rows show whether etcd still has the same history. */
   anchor: Revision;
-  /** The digest recorded for the anchor. */
+  /** The digest that was recorded for the rows of the revision `anchor`. */
   recorded: string | null;
   limits: FrameLimits;
   budget: MemoryBudget;
@@ -37,24 +37,25 @@ export interface CaptureWatchOptions {
 }
 
 /**
- * Why the watcher itself cancelled a watch:
- * - `stalled`, `behind`: it was paused for too long or lags too far, so the next session chooses how to catch up.
- * - `memory`: its event stream is full, and other clusters need the memory that its rows held.
- * - `hole`: the event stream has lost messages, so the next session resumes before them.
- * - `fragments`: the large response has arrived, so the next watch needs no fragments.
+ * The reason why the watcher cancelled a watch:
+ * - `stalled`, `behind`: the watch was paused for too long or lags too far behind. The next session chooses how to catch up.
+ * - `memory`: the cluster's event stream is full, and other clusters need the memory that the watch uses for its rows.
+ * - `hole`: the event stream has lost messages. The next session resumes before the lost messages.
+ * - `fragments`: the oversized response has arrived, so the next watch does not need fragmented responses.
  */
 export type CancelReason = 'stalled' | 'behind' | 'memory' | 'hole' | 'fragments';
 
 /**
- * One etcd watch over the whole key space. Each event (row) passes the `overlap` check of the anchor. The `assembler` groups rows into
- * whole revisions, and the `gatherer` batches those into frames, which are published to NATS.
+ * One etcd watch on all keys. Each event becomes a row, and passes through three stages. `overlap` compares the first rows with the last
+ * captured revision. `assembler` groups the rows into complete revisions. `gatherer` batches the revisions into frames, which are the
+ * messages that are published to NATS.
  */
 export class CaptureWatch implements WatchSink, Disposable {
   readonly member: EtcdMember;
   readonly overlap: OverlapCheck;
   readonly assembler: RevisionAssembler;
   readonly gatherer: FrameGatherer;
-  /** Resolves with the reason why the watch ended; never rejects. What it delivered before can still be taken. */
+  /** Resolves with the reason why the watch ended, and never rejects. Rows that the watch has already delivered remain available. */
   readonly closed: Promise<WatchEnd>;
   readonly #leases: LeaseTracker;
   readonly #watch: Watch | SegmentedWatch;
@@ -64,7 +65,7 @@ export class CaptureWatch implements WatchSink, Disposable {
   readonly #stalledMsMax: number;
   #stallTimer: NodeJS.Timeout | undefined;
   #givenUp: CancelReason | undefined;
-  /** The first revision of each batch from etcd's backlog. It may lack tombstones (see `isBacklogWhole`). */
+  /** The first revision of each batch of past revisions. Such a revision may be missing its delete events (see `isBacklogWhole`). */
   readonly #backlogs: Revision[] = [];
   #batchFirst = 0;
   #batchBegins = true;
@@ -121,19 +122,19 @@ export class CaptureWatch implements WatchSink, Disposable {
     return this.#end;
   }
 
-  /** Returns why the watcher itself cancelled the watch, if it did. */
+  /** Returns the reason why the watcher cancelled this watch, or undefined if it did not cancel it. */
   get givenUp(): CancelReason | undefined {
     return this.#givenUp;
   }
 
-  /** True while other clusters hold the memory that the next response needs. */
+  /** True while the next response cannot be read, because other clusters use the memory that it needs. */
   get awaitsMemory(): boolean {
     return this.#buffers.isQueued;
   }
 
   /**
-   * True if other clusters wait for the memory of this watch, and the next watch can fetch its rows again. If etcd has ended the watch, it
-   * may no longer have them.
+   * True if this watch should release its memory: other clusters are waiting for memory, and a new watch could fetch the same rows again.
+   * That is not certain once etcd has ended the watch, because etcd may no longer have the rows.
    */
   get shouldYieldMemory(): boolean {
     return this.#buffers.delaysOthers && (this.#end === undefined || this.#givenUp !== undefined);
@@ -144,26 +145,26 @@ export class CaptureWatch implements WatchSink, Disposable {
     this.#watch.cancel();
   }
 
-  /** Cancels the watch, discards its rows and gives back its memory. */
+  /** Cancels the watch, discards its rows and releases its memory. */
   [Symbol.dispose](): void {
     this.cancel();
     this.gatherer.discard();
     this.#buffers[Symbol.dispose]();
   }
 
-  /** Notes that NATS has acknowledged the frame that was taken last. */
+  /** Records that NATS has acknowledged the most recently taken frame. */
   acknowledged(): void {
     this.gatherer.acknowledged();
     this.#buffers.release();
   }
 
-  /** Ends the watch. Delivered revisions are still published, and the next watch catches up in the way that suits best then. */
+  /** Cancels the watch. Revisions that it has already delivered are still published, and the next session chooses how to catch up. */
   giveUp(reason: CancelReason): void {
     this.#givenUp ??= reason;
     this.cancel();
   }
 
-  /** Returns the first main revision of the oldest backlog batch that has not been checked yet. */
+  /** Returns the first revision of the oldest batch of past revisions that has not yet been checked for lost delete events. */
   takeBacklog(): Revision | undefined {
     return this.#backlogs.shift();
   }
@@ -186,8 +187,8 @@ export class CaptureWatch implements WatchSink, Disposable {
 
   batch(complete: boolean, headerRevision: number): void {
     this.headRevision = Math.max(this.headRevision, headerRevision);
-    // A live revision arrives alone, with its own revision in the header; a backlog batch has the store's, which is later. The rows of the
-    // anchor itself are handled by the overlap check.
+    // A new revision arrives in its own response, whose header has that same revision. In a batch of past revisions, the header has etcd's
+    // current revision, which is higher. The rows of the last captured revision are handled by the overlap check.
     if (this.#batchFirst > 0 && headerRevision > this.#batchFirst) {
       this.#backlogs.push(Math.max(this.#batchFirst, this.overlap.anchor + 1));
     }
@@ -199,8 +200,8 @@ export class CaptureWatch implements WatchSink, Disposable {
     if (complete) this.#buffers.responseEnded();
     if (this.assembler.hole !== undefined) this.#watch.cancel();
     const hasMoved = complete && this.assembler.lastCompleted > this.overlap.anchor;
-    // Fragments were on only for a response that was too large, which has now arrived. With them, a large deletion keeps etcd busy for
-    // minutes.
+    // Fragmented responses were enabled only for one oversized response, which has now arrived. They must be turned off again, because with
+    // fragments a large deletion keeps etcd busy for minutes.
     if (this.#isFragmented && hasMoved) this.giveUp('fragments');
   }
 
@@ -212,7 +213,7 @@ export class CaptureWatch implements WatchSink, Disposable {
     return this.#end === undefined && 'isAtTail' in this.#watch && !this.#watch.isAtTail;
   }
 
-  /** While a watch is paused, etcd keeps its events in memory. */
+  /** Limits how long the watch stays paused, because etcd buffers the events of a paused watch in memory. */
   #limitPause(paused: boolean): void {
     clearTimeout(this.#stallTimer);
     if (paused && this.#end === undefined) {

@@ -7,11 +7,11 @@ export interface DeltaTriggerOptions {
   bus: Bus;
   telemetry: CaptureTelemetry;
   clock: Clock;
-  /** Size of the waiting events at which a delta is requested. */
+  /** A delta is requested when the events that are not yet uploaded reach this size. */
   deltaBytesMax: number;
 }
 
-/** Requests a delta before its period ends when much was captured since the last cut. */
+/** Requests a delta ahead of schedule when a large amount of data has been captured since the last delta. */
 export class DeltaTrigger {
   readonly #options: DeltaTriggerOptions;
   #bytes = 0;
@@ -21,7 +21,7 @@ export class DeltaTrigger {
     this.#options = options;
   }
 
-  /** Counts acknowledged bytes. Never waits and never fails, because the next periodic delta would include all of them anyway. */
+  /** Counts bytes that NATS has acknowledged. It never blocks or throws, because the next scheduled delta includes these bytes anyway. */
   published(bytes: number, sequence: number): void {
     this.#bytes += bytes;
     if (this.#isRequesting || this.#bytes < this.#options.deltaBytesMax) return;
@@ -39,7 +39,7 @@ export class DeltaTrigger {
   async #requestDelta(sequence: number): Promise<void> {
     const { bus, telemetry, clock, deltaBytesMax } = this.#options;
     const { cluster } = telemetry;
-    // Each stored delta trims the stream, so the stream's size is the backlog, whichever uploader stored the last delta.
+    // Every uploader trims the stream after it uploads a delta, so the size of the stream equals the size of the backlog.
     const { bytes } = await streamFacts(bus, cluster);
     if (bytes < deltaBytesMax) {
       this.#bytes += bytes;

@@ -12,20 +12,28 @@ import {
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 
 const MIB = 1024 * 1024;
-/** After this many captured bytes, a sample is taken early, so that a restored file exceeds the member's by less than 4 MB. */
+/** A sample is taken early after this many captured bytes, so that a restored database is less than 4 MB larger than the member's. */
 const SAMPLE_BYTES = MIB;
 /** Minimum interval between samples, however fast rows arrive. */
 const SAMPLE_MS_MIN = 50;
-/** Limits of the interval between samples while rows arrive, and between records. */
+/** Bounds for the interval between samples while rows arrive, and for the interval between uploaded records. */
 const PERIOD_MS_MIN = 1_000;
 const PERIOD_MS_MAX = 10_000;
-/** Without rows the interval doubles up to this one: a compaction or defragmentation needs no write. */
+/**
+ * Maximum sampling interval for an idle cluster. Sampling continues, because a compaction or defragmentation can happen without a write.
+ */
 const IDLE_MS_MAX = 300_000;
-/** Without rows, the first sample waits once to twice this long, because captures that begin have more urgent requests. */
+/** In an idle cluster, the first sample is delayed by one to two times this value, because a starting capture has more urgent requests. */
 const FIRST_SAMPLE_MS = 5_000;
-/** A sample is stored when the file has grown by this share plus 1 MiB. That keeps a restored file within a quarter of the member's. */
+/**
+ * A sample is uploaded when the database file has grown by this fraction plus 1 MiB. That keeps the size of a restored database within 25 %
+ * of the member's.
+ */
 const GROWTH_SHARE = 0.1;
-/** Timeout for each of the last sample and the last record: etcd or the store may be the reason for the end. */
+/**
+ * Timeout for the final sample, and for the final upload. It is short, because the session may be ending due to an outage of etcd or the
+ * store.
+ */
 const END_TIMEOUT_MS = 1_500;
 
 export interface FactsRecorderOptions {
@@ -34,32 +42,32 @@ export interface FactsRecorderOptions {
   /** The last captured revision when the session began. */
   revision: number;
   deltaPeriodMs: number;
-  /** Samples the watched member. `compactRevision`: that of the previous sample. */
+  /** Takes a sample from the watched member. `compactRevision` is the compact revision of the previous sample. */
   sample: (compactRevision: number, signal: AbortSignal) => Promise<Omit<FactSample, 'at'>>;
-  /** Called once, for the first record: a member's quota changes only with a restart, which ends the capture. */
+  /** Reads the member's id and quota. It is called only once, because the quota changes only with a restart, which ends the session. */
   describeMember: () => Promise<Pick<FactsRecord, 'memberId' | 'quotaBytes'>>;
-  /** Returns undefined while this installation may not write to the repository. */
+  /** Opens the store, or returns undefined while this daemon or fleet is not allowed to write to the repository. */
   openStore: () => Promise<ObjectStore | undefined>;
   clock: Clock;
   logger: Logger;
 }
 
 /**
- * Records the compact revision and file size of the watched member beside the deltas, so that a restore can leave out the history that the
- * cluster no longer had. Stores only changes, each with the last sample before it: an idle cluster causes no writes. Never fails and never
- * delays the capture.
+ * Samples the compact revision and database size of the watched member, and uploads the samples to the repository. A restore uses them to
+ * omit the history that the cluster had already compacted. Only changed values are uploaded, each with the sample before it, so an idle
+ * cluster causes no uploads. The recorder never throws, and never delays capture.
  */
 export class FactsRecorder {
   readonly #options: FactsRecorderOptions;
   readonly #periodMs: number;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
-  /** Ends the wait for the next sample. */
+  /** Interrupts the wait for the next sample. */
   #wake = new AbortController();
   #isIdle = true;
   #bytes = 0;
   #latest: FactSample | undefined;
-  /** The newest sample that is stored or pending. */
+  /** The newest sample that has been uploaded or is waiting for upload. */
   #kept: FactSample | undefined;
   #pending: FactSample[] = [];
   #storedAtMs = -Infinity;
@@ -77,7 +85,10 @@ export class FactsRecorder {
     if (this.#bytes >= SAMPLE_BYTES || (this.#isIdle && bytes > 0)) this.#wake.abort();
   }
 
-  /** Stores the last facts. `isWatched`: the watch was alive until now, so the member still has this history and can be sampled again. */
+  /**
+   * Uploads the remaining samples. If `isWatched` is true, the watch was open until now, so the member still has the same history and one
+   * final sample can be taken.
+   */
   async end({ isWatched }: { isWatched: boolean }): Promise<void> {
     this.#stop.abort();
     this.#wake.abort();
@@ -102,7 +113,7 @@ export class FactsRecorder {
       await this.#sample(signal);
       if (monotonicMs(clock) - this.#storedAtMs >= this.#periodMs) await this.#store(signal);
       pauseMs = hadRows || this.#pending.length > 0 ? this.#periodMs : nextBackoffMs(pauseMs, IDLE_MS_MAX);
-      // A cluster that is idle from the start goes to the longest interval at once. The random part spreads those of a fleet.
+      // A cluster that is idle from the start uses the longest interval immediately. The jitter spreads the samples of many clusters.
       const isIdleFromStart = isFirst && !hadRows && this.#latest !== undefined && this.#pending.length === 0;
       if (isIdleFromStart) pauseMs = this.#periodMs + (IDLE_MS_MAX - this.#periodMs) * Math.random();
       if (hadRows) await clock.sleep(SAMPLE_MS_MIN, signal).catch(() => undefined);
@@ -114,7 +125,7 @@ export class FactsRecorder {
     const before = this.#latest;
     try {
       const found = await ask(before?.compactRevision ?? -1, signal);
-      // The cluster was set back: the sample belongs to another timeline.
+      // The cluster's revision has decreased, so this sample belongs to another timeline.
       if (found.revision < (before?.revision ?? revision)) return;
       const sample = { at: new Date(clock.now()).toISOString(), ...found };
       this.#latest = sample;
@@ -124,7 +135,7 @@ export class FactsRecorder {
       if (before !== undefined && before !== this.#kept) this.#keep(before);
       this.#keep(sample);
     } catch (error) {
-      // Outages are reported by the capture.
+      // The capture session already reports outages of etcd.
       logger.debug({ reason: describeError(error) }, 'Could not read the compact revision and size of the member');
     }
   }
@@ -147,7 +158,7 @@ export class FactsRecorder {
       await store.put(key, body, { ifAbsent: true, signal });
       this.#pending = [];
     } catch (error) {
-      // Outages of the store are reported by the uploader.
+      // The uploader already reports outages of the store.
       logger.debug({ reason: describeError(error) }, 'Could not store the compact revision and size of the member');
     }
   }

@@ -1,31 +1,31 @@
 import { freeBuffer, RevisionDigest, RowBlock, RowBlockBuilder, type ByteSlice, type Revision } from '@etcd-ops/core';
 import type { RevisionTarget } from './revision-assembler.ts';
 
-/** Whole revisions that are sent as one message. */
+/** A batch of complete revisions that is published as one NATS message. */
 export interface Frame {
   first: Revision;
   last: Revision;
   rowCount: number;
   rowBlock: Buffer;
-  /** When the watch delivered `last`, in milliseconds since the epoch. */
+  /** The time at which the watch delivered the revision `last`, in milliseconds since the epoch. */
   observedMs: number;
-  /** When the first of its revisions was complete, on the clock of `performance`. */
+  /** The time at which the frame's first revision was complete, as given by `performance.now()`. */
   gatheredAtMs: number;
-  /** RevisionDigest of the rows of `last`. */
+  /** The RevisionDigest of the rows of the revision `last`. */
   digest: string | null;
   digestRows: number;
 }
 
 export interface FrameLimits {
-  /** A frame is closed at the first revision border at or above this size. */
+  /** A frame is closed at the end of the first revision that brings it to this size. */
   frameBytesTarget: number;
-  /** Above this size the watch is paused; below half of it, it resumes. A single revision may be larger. */
+  /** The watch is paused when the buffered rows exceed this size, and resumes below half of it. A single revision may be larger. */
   gatheredBytesMax: number;
 }
 
 /**
- * Collects whole revisions while the previous message awaits its acknowledgement: a row is sent alone when nothing is in flight, and in
- * batches of hundreds of kilobytes under load.
+ * Buffers complete revisions while the previous NATS message is waiting for its acknowledgement. When no message is in flight, a single row
+ * is sent immediately. Under load, rows are sent in batches of hundreds of kilobytes.
  */
 export class FrameGatherer implements RevisionTarget {
   readonly #limits: FrameLimits;
@@ -33,7 +33,7 @@ export class FrameGatherer implements RevisionTarget {
   readonly #onPressure: (pause: boolean) => void;
   readonly #closed: Frame[] = [];
   readonly #builder = new RowBlockBuilder();
-  /** The first and last complete revision in the open frame, or 0 while it has none. */
+  /** The first and last complete revision in the open frame, or 0 if the frame has no complete revision. */
   #first = 0;
   #last = 0;
   #lastRevisionRow = 0;
@@ -43,7 +43,7 @@ export class FrameGatherer implements RevisionTarget {
   #discardedObservedMs: number | undefined;
   #gatheredAtMs = 0;
   #closedBytes = 0;
-  /** The size of the frame that was taken and is not acknowledged yet. */
+  /** The size of the frame that has been taken for publishing, but is not yet acknowledged. */
   #takenBytes = 0;
   #paused = false;
   #wake: (() => void) | undefined;
@@ -54,7 +54,7 @@ export class FrameGatherer implements RevisionTarget {
     this.#onPressure = options.onPressure;
   }
 
-  /** Bytes held in memory. */
+  /** The size of the rows that are buffered in memory. */
   get gatheredBytes(): number {
     return this.#closedBytes + this.#builder.byteLength;
   }
@@ -77,7 +77,7 @@ export class FrameGatherer implements RevisionTarget {
     return this.#closed.length > 0;
   }
 
-  /** When the oldest waiting or discarded revision was observed; undefined when there is none. */
+  /** The time at which the oldest buffered or discarded revision was observed, or undefined if there is no such revision. */
   get oldestObservedMs(): number | undefined {
     return this.#closed[0]?.observedMs ?? (this.#last === 0 ? this.#discardedObservedMs : this.#observedMs);
   }
@@ -101,7 +101,7 @@ export class FrameGatherer implements RevisionTarget {
     }
   }
 
-  /** Discards the rows of the incomplete revision; complete ones stay. */
+  /** Discards the rows of the incomplete revision, and keeps all complete revisions. */
   abandon(): void {
     if (this.#partRow < 0) return;
     const whole = this.#partRow;
@@ -113,12 +113,12 @@ export class FrameGatherer implements RevisionTarget {
   /** Marks the end of a watch response, after which complete revisions may be sent. */
   endBatch(): void {
     if (this.#last !== 0) this.#observedMs = this.#now();
-    // Never pauses while only part of a revision has arrived: its rest must come before anything can be sent.
+    // Never pause while the buffer has only part of one revision, because nothing can be sent until the rest of it arrives.
     if (!this.#paused && this.readable && this.gatheredBytes > this.#limits.gatheredBytesMax) this.#setPaused(true);
     if (this.readable) this.wake();
   }
 
-  /** Returns the next frame, or undefined when no complete revision waits. */
+  /** Returns the next frame, or undefined if no complete revision is buffered. */
   take(): Frame | undefined {
     if (this.#closed.length === 0 && this.readable) this.#close();
     const frame = this.#closed.shift();
@@ -131,12 +131,12 @@ export class FrameGatherer implements RevisionTarget {
     return frame;
   }
 
-  /** Notes that NATS has acknowledged the frame that was taken last. */
+  /** Records that NATS has acknowledged the most recently taken frame. */
   acknowledged(): void {
     this.#takenBytes = 0;
   }
 
-  /** Discards all rows that wait. The watch must have ended, because later rows would follow a hole. */
+  /** Discards all buffered rows. Call this only after the watch has ended, because later rows would leave a gap. */
   discard(): void {
     this.#discardedObservedMs = this.oldestObservedMs ?? this.#observedMs;
     for (const frame of this.#closed.splice(0)) freeBuffer(frame.rowBlock);
@@ -153,14 +153,14 @@ export class FrameGatherer implements RevisionTarget {
     this.#builder.freeIfEmpty();
   }
 
-  /** Resolves at the next `wake`; check for work before calling it. Only one waiter at a time. */
+  /** Resolves at the next call of `wake`. Check for available frames before calling it. Only one caller may wait at a time. */
   wait(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;
     });
   }
 
-  /** Wakes the waiter: a frame is complete, or another event happened. */
+  /** Resolves the pending `wait`, because a frame is complete or something else needs the publisher's attention. */
   wake(): void {
     const wake = this.#wake;
     this.#wake = undefined;
@@ -169,7 +169,7 @@ export class FrameGatherer implements RevisionTarget {
 
   #close(): void {
     const rowBlock = this.#builder.take();
-    // Parsing the result costs little, and checks order and shape before any data leaves the process.
+    // Parsing the block is cheap, and validates the order and format of its rows before they leave the process.
     const block = RowBlock.parse(rowBlock);
     const digest = new RevisionDigest();
     for (let row = this.#lastRevisionRow; row < block.rowCount; row++) digest.update(block.key(row), block.value(row));

@@ -11,13 +11,19 @@ import type { CaptureTelemetry } from '../metrics.ts';
 import type { RevisionHole } from './revision-assembler.ts';
 import { LINGER_MS_DEFAULT } from '../settings.ts';
 
-/** This many frames of a burst are sent at the short interval. That keeps their times exact, because a frame has only one time. */
+/**
+ * The number of frames at the start of a burst that are sent at the short interval. All revisions in a frame share one timestamp, so
+ * smaller frames keep the timestamps accurate.
+ */
 const BURST_FRAMES = 200;
 const BUSY_LINGER_MS = 50;
-/** A stream that stays full for this long is not merely between a delta and its trim. */
+/** The watch may release its memory after the stream has been full for this long. A shorter wait is normal before an uploader trims it. */
 const YIELD_AFTER_BLOCKED_MS = 1_000;
 
-/** Returns how long to batch rows under load, because fewer frames cost less CPU. A linger time below the default stays short. */
+/**
+ * Returns how long to batch rows under sustained load, where fewer frames save CPU. If `lingerMs` is below its default, the result stays
+ * short too.
+ */
 export function busyLingerOf(lingerMs: number): number {
   return lingerMs < LINGER_MS_DEFAULT ? 4 * lingerMs : BUSY_LINGER_MS;
 }
@@ -27,7 +33,7 @@ export type PublishEnd =
   | { kind: 'watch'; end: WatchEnd }
   | { kind: 'hole'; hole: RevisionHole }
   | { kind: 'given-up'; reason: CancelReason }
-  /** A compaction may have removed rows of a backlog batch. The next watch finds out whether it did. */
+  /** A compaction may have removed rows from a batch of past revisions. The next watch checks whether rows were lost. */
   | { kind: 'overtaken'; first: Revision };
 
 export interface PublisherOptions {
@@ -35,28 +41,30 @@ export interface PublisherOptions {
   telemetry: CaptureTelemetry;
   leases: LeaseTracker;
   trigger: DeltaTrigger;
-  /** Called with the bytes of each frame of rows that the bus acknowledged. */
+  /** Called with the size of each frame of rows that NATS has acknowledged. */
   onRows?: (bytes: number) => void;
   leaseRecordsPerFrameMax: number;
-  /** At most one frame per interval, unless more than one frame is waiting. */
+  /** Minimum interval between two frames. It does not apply while more than one frame is waiting. */
   lingerMs: number;
   /** The longer interval for sustained load, which applies after `BURST_FRAMES` frames. */
   busyLingerMs: number;
   /** True for etcd versions that can lose delete events when a watch reads past revisions. Each such batch is then checked. */
   guardBacklogs: boolean;
   clock: Clock;
-  /** Aborted when no later session in this process continues: pending lease queries are then awaited after the watch has ended. */
+  /**
+   * Aborted when this process will not start another session. The publisher then waits for pending lease queries after the watch has ended.
+   */
   stopping?: AbortSignal;
   /**
-   * Called once, before the first message.
-   * @throws when this writer must not publish.
+   * Checks that this daemon or fleet may write to the repository. It is called once, before the first message.
+   * @throws if publishing is not allowed.
    */
   admit?: () => Promise<void>;
-  /** Called before each frame. It throws when the disk has no room for it, which ends the watch. */
+  /** Called before each frame. It throws if there is not enough disk space for the frame, which ends the watch. */
   requireRoom?: (bytes: number) => Promise<void> | undefined;
   /** Called with the number of published lease records and their stream sequence. */
   onLeases?: (records: number, sequence: number) => void;
-  /** Ends the wait for a full stream, and for answers. */
+  /** Interrupts the wait for space in a full stream, and the wait for responses. */
   signal: AbortSignal;
 }
 
@@ -70,19 +78,23 @@ export interface PublishedPoint {
 }
 
 /**
- * Publishes a watch's events (rows) to NATS in frames, which are batches of whole revisions with the lease TTLs learned meanwhile. Sends
- * frames, one in flight at a time; revisions that arrive meanwhile are collected for the next. A row after a pause is sent at once. In a
- * steady flow each frame waits briefly for more rows, because a message costs both ends as much as a hundred rows.
+ * Publishes the rows of a watch to NATS in frames. A frame is a batch of complete revisions, together with the lease TTLs that were fetched
+ * since the previous frame. Only one frame is in flight at a time, and revisions that arrive meanwhile go into the next frame. The first
+ * row after an idle period is sent immediately. Under steady load, each frame waits briefly for more rows, because one message costs the
+ * sender and the receiver as much as a hundred rows.
  */
 export class FramePublisher {
   readonly #options: PublisherOptions;
-  /** Ends the wait for a full stream when other clusters need the memory. */
+  /** Interrupts the wait for space in a full stream when other clusters need this watch's memory. */
   readonly #yielding = new AbortController();
   readonly #publishSignal: AbortSignal;
   #frameBytes = 0;
   #point: PublishedPoint;
   #takenAtMs = -Infinity;
-  /** A leaky bucket: each frame adds `busyLingerMs`. Frames slow down once this is `BURST_FRAMES` intervals ahead of the clock. */
+  /**
+   * A leaky bucket to which each frame adds `busyLingerMs`. The longer interval applies once this value is `BURST_FRAMES` intervals ahead
+   * of the clock.
+   */
   #pacedMs = -Infinity;
   #isAdmitted = false;
 
@@ -97,8 +109,8 @@ export class FramePublisher {
   }
 
   /**
-   * Resolves when the watch has ended and every complete revision it delivered is acknowledged.
-   * @throws the writer's errors.
+   * Publishes frames until the watch has ended and NATS has acknowledged every complete revision that it delivered.
+   * @throws the errors of the event stream's writer.
    */
   async run(watch: CaptureWatch): Promise<PublishEnd> {
     const { signal } = this.#options;
@@ -140,7 +152,10 @@ export class FramePublisher {
     }
   }
 
-  /** Waits without any rows in memory until the stream has room. An earlier restart would make etcd send the same rows in vain. */
+  /**
+   * Releases all buffered rows, and waits until the stream has free space. Restarting the watch earlier would make etcd resend rows that
+   * cannot be published.
+   */
   async #yieldMemory(watch: CaptureWatch): Promise<PublishEnd> {
     const { writer, stopping: signal = this.#options.signal } = this.#options;
     watch[Symbol.dispose]();
@@ -157,7 +172,7 @@ export class FramePublisher {
     const { busyLingerMs } = this.#options;
     const nowMs = performance.now();
     this.#takenAtMs = nowMs;
-    // Full frames do not wait, and must not make later ones wait longer.
+    // A frame that has reached its target size is sent immediately, and must not increase the delay of later frames.
     this.#pacedMs = Math.min(Math.max(this.#pacedMs, nowMs), nowMs + BURST_FRAMES * busyLingerMs) + busyLingerMs;
   }
 
@@ -168,7 +183,7 @@ export class FramePublisher {
     if (leftMs > 0 && !watch.gatherer.full && watch.end === undefined) await this.#options.clock.sleep(leftMs);
   }
 
-  /** Repeats until every batch is proven, because another may arrive during a check. */
+  /** Checks each batch of past revisions for lost delete events. It loops, because another batch may arrive during a check. */
   async #checkBacklogs(watch: CaptureWatch): Promise<Revision | undefined> {
     for (let first = watch.takeBacklog(); first !== undefined; first = watch.takeBacklog()) {
       if (this.#options.guardBacklogs && !(await isBacklogWhole(watch.member, first))) return first;
@@ -191,7 +206,7 @@ export class FramePublisher {
       { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...learned },
       { signal: this.#publishSignal, onBlocked: (blocked) => this.#onBlocked(blocked, watch) },
     );
-    // The message has been built, and its acknowledgement may take long.
+    // Free the rows now, because the message contains a copy and its acknowledgement may take a long time.
     freeBuffer(rowBlock);
     const { sequence } = await stored;
     this.#point = { timeline, clusterId, revision: last, digest, digestRows };
@@ -221,7 +236,7 @@ export class FramePublisher {
     );
   }
 
-  /** Returns a frame with an empty range of revisions, to carry lease records alone. */
+  /** Returns a frame with an empty range of revisions, which carries only lease records. */
   #frameWithoutRows(): Frame {
     const { revision, digest, digestRows } = this.#point;
     const rowBlock = new RowBlockBuilder().take();

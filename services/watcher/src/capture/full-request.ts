@@ -8,20 +8,20 @@ export interface FullRequestOptions {
   bus: Bus;
   cause: FullTask['cause'];
   telemetry: CaptureTelemetry;
-  /** The last captured revision, if the full is for a catch-up. */
+  /** The last captured revision. It is set if the full snapshot is needed to catch up with etcd. */
   after?: Revision;
   clock: Clock;
   /** Retry interval while the queue is busy. */
   delayMs: number;
-  /** Checked before each retry: returns true when the full exists already. */
+  /** Called before each retry. It returns true if a suitable full snapshot already exists. */
   isStored?: () => Promise<boolean>;
   signal: AbortSignal;
 }
 
 /**
- * Queues a task for a full snapshot, and retries until it is accepted. `busy` means that another full is queued or running. That one may
- * have begun too early to contain what the caller needs, so it does not count unless `isStored` says so. Returns the task's id, or
- * undefined if `isStored` ended the retries.
+ * Queues a task for a full snapshot, and retries until the queue accepts it. The outcome `busy` means that another full snapshot is queued
+ * or running. That snapshot may have started too early to contain what the caller needs, so it counts only if `isStored` returns true.
+ * @returns The id of the task, or undefined if `isStored` ended the retries.
  * @throws EtcdOpsError CANCELLED
  */
 export async function requestFull(options: FullRequestOptions): Promise<string | undefined> {
@@ -44,7 +44,7 @@ export async function requestFull(options: FullRequestOptions): Promise<string |
       if (wasBusy && (await options.isStored?.()) === true) return false;
       const outcome = await dispatchTask(bus, task, { messageId: `full/${cluster}/${id}` });
       wasBusy = outcome === 'busy';
-      if (wasBusy) throw new Error('a full is waiting or running already');
+      if (wasBusy) throw new Error('another full snapshot is already queued or running');
       return true;
     },
     {

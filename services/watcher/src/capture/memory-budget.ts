@@ -1,23 +1,28 @@
 /**
- * The memory that all watches of one watcher share, so that no number of backlogs gets the process killed. It has two parts:
- * - The HTTP/2 windows hold what etcd has sent and a watch has not read yet. They are divided evenly among the clusters.
- * - The buffers hold what a watch has read and NATS has not acknowledged yet. A watch reserves them as it needs them (`WatchMemory`).
+ * Limits the total memory that all watches of one watcher process use, so that the process does not run out of memory when many clusters
+ * catch up at once. The budget has two parts:
+ * - The HTTP/2 flow-control windows contain data that etcd has sent, but a watch has not yet read. This part is divided evenly among the
+ *   clusters.
+ * - The buffers contain data that a watch has read, but NATS has not yet acknowledged. Each watch reserves buffer space when it needs it
+ *   (see `WatchMemory`).
  */
 import { FLOW_CONTROL_WINDOW_BYTES } from '@etcd-ops/etcd-client';
 
-/** The rest of the limit is for Node.js, the state of each cluster, and garbage that is not collected yet. */
+/** The fractions of the memory limit for each part. The rest is for Node.js, per-cluster state, and garbage that is not yet collected. */
 const SHARE = { windows: 0.05, buffers: 0.2 };
-/** A process without a limit plans as if it had this one. */
+/** The memory limit that is assumed for a process that has no limit. */
 const LIMIT_BYTES_DEFAULT = 2 ** 30;
-/** The default of HTTP/2. */
+/** The default window size of HTTP/2. */
 const WINDOW_BYTES_MIN = 64 * 1024;
 
-/** Memory of the budget that one watch holds, until it is disposed of. */
+/** The part of the memory budget that one watch has reserved. Disposing of the reservation releases the memory. */
 export interface Reservation extends Disposable {
   readonly bytes: number;
-  /** Changes the size at once, or returns false if the budget has no room for the growth. */
+  /** Changes the reserved size immediately, or returns false if the budget does not have enough free memory. */
   tryResize(bytes: number): boolean;
-  /** Gives back all memory, and waits for the new size. A reservation that is disposed of meanwhile resolves, too. */
+  /**
+   * Releases all reserved memory, and waits until the new size is available. The promise also resolves if the reservation is disposed of.
+   */
   request(bytes: number): Promise<void>;
 }
 
@@ -30,7 +35,7 @@ export class MemoryBudget {
   readonly #windowsBytes: number;
   readonly #buffersBytes: number;
   readonly #clusterCount: () => number;
-  /** The smallest request is first, so that one large write does not wait for the backlogs of other clusters. */
+  /** The waiting requests, smallest first, so that a single large write does not wait for other clusters to catch up. */
   readonly #queue: Request[] = [];
   #reservedBytes = 0;
 
@@ -46,13 +51,17 @@ export class MemoryBudget {
     return this.#queue.length > 0;
   }
 
-  /** Returns the window of each watch. It is a power of two, so that it seldom changes while clusters come and go. */
+  /**
+   * Returns the flow-control window for each watch. The size is a power of two, so it seldom changes when clusters are added or removed.
+   */
   readonly windowBytes = (): number => {
     const evenBytes = 2 ** Math.floor(Math.log2(this.#windowsBytes / this.#clusterCount()));
     return Math.max(WINDOW_BYTES_MIN, Math.min(evenBytes, FLOW_CONTROL_WINDOW_BYTES));
   };
 
-  /** Returns an empty reservation. A size above the whole budget counts as the whole budget, so that every request can be granted. */
+  /**
+   * Returns an empty reservation. A request that exceeds the whole budget is capped at the budget, so that every request can be granted.
+   */
   reserve(): Reservation {
     let heldBytes = 0;
     let queued: Request | undefined;

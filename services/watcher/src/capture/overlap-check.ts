@@ -7,25 +7,27 @@ import {
   type Revision,
 } from '@etcd-ops/core';
 
-/** The rows of one revision as a watch delivered them. */
+/** A summary of the rows that a watch delivered for one revision. */
 export interface RevisionMark {
-  /** RevisionDigest of the rows, lower-case hex. */
+  /** The RevisionDigest of the rows, in lower-case hex. */
   digest: string;
   rowCount: number;
 }
 
 /**
- * Result of comparing the first rows of a watch from the anchor.
- * - `same`, `other`: the rows of the anchor arrived completely, and are (not) the recorded ones
- * - `missing`: a later revision came first, although rows are recorded for the anchor
- * - `uncompared`: there was no record to compare with
+ * The result of comparing the first rows of a watch with the last captured revision (the anchor):
+ * - `same`: the anchor's rows match the recorded digest.
+ * - `other`: the anchor's rows differ from the recorded digest.
+ * - `missing`: a later revision arrived first, although rows were recorded for the anchor.
+ * - `uncompared`: no digest was recorded, so nothing could be compared.
  */
 export type OverlapOutcome = 'same' | 'other' | 'missing' | 'uncompared';
 
 /**
- * Detects that a cluster was restored without our knowledge. A restore with the same token keeps the cluster and member ids, so a
- * watch from the next revision would append the fork to the old history without an error. Each watch therefore starts at the last
- * captured revision, the anchor. Its rows are compared with the recorded digest, and are not published again.
+ * Detects that a cluster was restored since the last capture. A restore with the same cluster token keeps the cluster and member ids. A
+ * watch from the next revision would therefore append the diverged history to the old history without any error. To prevent this, each
+ * watch starts at the last captured revision, called the anchor. The anchor's rows are compared with the recorded digest, and are not
+ * published again.
  */
 export class OverlapCheck {
   readonly anchor: Revision;
@@ -42,7 +44,7 @@ export class OverlapCheck {
     this.#recorded = recorded;
   }
 
-  /** Resolves when the rows of the anchor are complete, or a later revision came first. It may never resolve. */
+  /** Resolves when all rows of the anchor have arrived, or when a later revision arrives first. It may never resolve. */
   get settled(): Promise<OverlapOutcome> {
     return this.#settled.promise;
   }
@@ -51,12 +53,12 @@ export class OverlapCheck {
     return this.#outcome;
   }
 
-  /** The rows of the anchor as this watch delivered them; null when it delivered none. */
+  /** The anchor's rows as this watch delivered them, or null if it delivered no row of that revision. */
   get seen(): RevisionMark | null {
     return this.#seen;
   }
 
-  /** Consumes a row at or before the anchor; returns false when the row is new. */
+  /** Consumes a row at or before the anchor revision. Returns false if the row belongs to a later revision. */
   takes(main: Revision, tombstone: boolean, value: ByteSlice): boolean {
     if (this.#outcome !== undefined) return false;
     if (main > this.anchor) {
@@ -70,7 +72,7 @@ export class OverlapCheck {
     return true;
   }
 
-  /** Marks the end of a watch response. `complete` tells whether its last revision is complete. */
+  /** Marks the end of a watch response. `complete` is true if the response's last revision is complete. */
   endBatch(complete: boolean): void {
     if (this.#outcome === undefined && complete && this.#digest.rowCount > 0) this.#settle();
   }

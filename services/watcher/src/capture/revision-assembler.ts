@@ -1,22 +1,22 @@
 import type { ByteSlice, Revision } from '@etcd-ops/core';
 
-/** Receives whole revisions. Rows of an incomplete revision may still be withdrawn by `abandon`. */
+/** Receives the rows of each revision. `abandon` discards the rows of a revision that was never completed. */
 export interface RevisionTarget {
   row(main: Revision, sub: number, tombstone: boolean, value: ByteSlice): void;
   completed(main: Revision): void;
   abandon(): void;
 }
 
-/** A revision arrived that is not the next one. */
+/** Describes revisions that the watch skipped: the revision that arrived was not the expected next revision. */
 export interface RevisionHole {
   expected: Revision;
   found: Revision;
 }
 
 /**
- * Assembles revisions from watch events. It numbers the rows of each (the sub is the ordinal of the event in its revision, counted over
- * puts and deletes, across fragments), passes on only whole revisions, and requires contiguous main revisions. A revision is complete when
- * a later one begins, or when a response ends that will not be continued (`fragment` unset).
+ * Groups watch events into complete revisions, and checks that no revision is skipped. Each row gets a sub-revision, which is the position
+ * of its event within the revision, counting puts and deletes across all fragments. A revision is complete when a later revision begins, or
+ * when a response ends without the `fragment` flag.
  */
 export class RevisionAssembler {
   readonly #target: RevisionTarget;
@@ -24,7 +24,7 @@ export class RevisionAssembler {
   #open = 0;
   #sub = 0;
   #hole: RevisionHole | undefined;
-  /** Number of events at or below the last complete revision, which some versions repeat: they are skipped. */
+  /** The number of skipped duplicates. Some etcd versions repeat events at or below the last complete revision. */
   droppedCount = 0;
 
   /** `after` is the last revision that was already captured. */
@@ -37,7 +37,7 @@ export class RevisionAssembler {
     return this.#last;
   }
 
-  /** Returns the revisions that the watch has skipped, if any. No event is accepted after that. */
+  /** Returns the revisions that the watch has skipped, if any. After a skipped revision, no further event is accepted. */
   get hole(): RevisionHole | undefined {
     return this.#hole;
   }
@@ -52,7 +52,7 @@ export class RevisionAssembler {
     if (complete) this.#complete();
   }
 
-  /** Withdraws the rows of an incomplete revision when the watch ends. */
+  /** Discards the rows of an incomplete revision when the watch ends. */
   cut(): void {
     if (this.#open !== 0) this.#target.abandon();
     this.#open = 0;
@@ -60,7 +60,7 @@ export class RevisionAssembler {
 
   #begin(main: Revision): boolean {
     if (this.#hole !== undefined) return false;
-    // A repeated older event does not complete the open revision: only a later one does.
+    // A duplicate of an older event does not complete the open revision. Only an event of a later revision completes it.
     if (main <= this.#last || main < this.#open) {
       this.droppedCount++;
       return false;

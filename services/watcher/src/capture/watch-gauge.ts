@@ -8,12 +8,13 @@ import type { CaptureTelemetry } from '../metrics.ts';
 
 const PERIOD_MS = 1_000;
 
-/** Number of consecutive seconds above the limit after which a watch counts as not keeping up. */
+/** A watch is cancelled when its lag has exceeded the limit for this many consecutive seconds. */
 const BEHIND_TICKS = 5;
 
 /**
- * Once a second, updates the lag metrics of a watch and runs the lease tracker's periodic work. It also cancels a watch that stays far
- * behind. etcd serves such a watch only in periodic batches, so it would not recover. The next session chooses a faster way to catch up.
+ * Updates the lag metrics of a watch once a second, and runs the lease tracker's periodic work. It also cancels a watch that stays far
+ * behind, because etcd serves a lagging watch only in periodic batches, so the watch would never catch up. The next session chooses a
+ * faster way to catch up.
  */
 export class WatchGauge {
   readonly #timer: NodeJS.Timeout;
@@ -41,7 +42,7 @@ export class WatchGauge {
       const oldestMs = watch.gatherer.oldestObservedMs;
       memory.ttls.asking = leases.pendingCount + leases.recordCount;
       const isIdle = head === captured && oldestMs === undefined && watch.assembler.droppedCount === droppedReported;
-      // A fleet has a thousand ticks a second, and nearly all would set the same values again.
+      // Skip idle clusters. A large fleet runs a thousand ticks a second, and nearly all of them would set unchanged values.
       if (isIdle && idleAt === captured) return;
       idleAt = isIdle ? captured : undefined;
       memory.lag.noteHead(head, monotonicMs(clock));

@@ -1,32 +1,35 @@
 import type { FrameGatherer } from './frame-gatherer.ts';
 import type { MemoryBudget, Reservation } from './memory-budget.ts';
 
-/** A watch holds this much without a reservation, so the ordinary writes of a cluster never wait for other clusters. */
+/** A watch may use this much memory without a reservation, so that capturing ordinary writes never waits for other clusters. */
 const UNRESERVED_BYTES = 128 * 1024;
-/** Rows are copied while a response is assembled, and again by the client of NATS. By default, etcd accepts values of up to 1.5 MiB. */
+/**
+ * Extra memory for copies of rows, which are made when a response is assembled and again by the NATS client. By default, etcd accepts
+ * values of up to 1.5 MiB.
+ */
 export const COPIES_BYTES_MAX = 4 * 2 ** 20;
 
 export interface WatchMemoryOptions {
   budget: MemoryBudget;
   gatherer: FrameGatherer;
   gatheredBytesMax: number;
-  /** Returns the limit for responses that wait for their turn while a backlog is fetched in segments, and otherwise 0. */
+  /** Returns the memory limit for buffered responses while past revisions are fetched in parallel segments. Otherwise it returns 0. */
   segmentsBytes: () => number;
-  /** Reports that the watch waits until NATS has acknowledged its own rows, and that this wait has ended. */
+  /** Called with true when the watch pauses until NATS has acknowledged its rows, and with false when it resumes. */
   onPressure: (paused: boolean) => void;
 }
 
 /**
- * Keeps one watch within the watcher's `MemoryBudget`. Before a response is read, the watch reserves all that the response can need. If the
- * budget has no room, the watch first waits until its own rows are published, and then queues for memory. No watch queues while it holds
- * memory, so watches cannot deadlock.
+ * Keeps one watch within the watcher's `MemoryBudget`. Before the watch reads a response, it reserves all memory that the response can
+ * need. If the budget is exhausted, the watch first waits until its own rows are published, and then joins the queue for memory. A watch
+ * never joins the queue while it has memory reserved, so watches cannot deadlock.
  */
 export class WatchMemory implements Disposable {
   readonly #options: WatchMemoryOptions;
   readonly #reservation: Reservation;
   /** The size of the response that is arriving, or that waits to be read. */
   #responseBytes = 0;
-  /** It is set while a response waits for the watch's own rows. */
+  /** The callback that resumes reading. It is set while a response waits until this watch's buffered rows are published. */
   #afterOwnRows: (() => void) | undefined;
   #isQueued = false;
 
@@ -35,17 +38,17 @@ export class WatchMemory implements Disposable {
     this.#reservation = options.budget.reserve();
   }
 
-  /** True while the watch waits for memory that other clusters hold. */
+  /** True while this watch waits for memory that other clusters are using. */
   get isQueued(): boolean {
     return this.#isQueued;
   }
 
-  /** True if this watch holds memory while another waits for some. */
+  /** True if this watch has memory reserved while another watch is waiting for memory. */
   get delaysOthers(): boolean {
     return this.#options.budget.isExhausted && this.#reservation.bytes > 0;
   }
 
-  /** Returns nothing if a response of this size may be read now, and otherwise a promise that resolves when it may. */
+  /** Returns undefined if a response of this size may be read now. Otherwise it returns a promise that resolves when reading is allowed. */
   admit(responseBytes: number): Promise<void> | undefined {
     this.#responseBytes = responseBytes;
     return this.#tryAdmit() ? undefined : this.#awaitRoom();
@@ -56,14 +59,14 @@ export class WatchMemory implements Disposable {
     this.release();
   }
 
-  /** Ends a wait. The rows that were delivered keep their memory until they are published. */
+  /** Stops waiting for memory, because the watch has ended. The memory of delivered rows stays reserved until they are published. */
   watchEnded(): void {
     if (this.#isQueued) this.#reservation[Symbol.dispose]();
     this.#isQueued = false;
     this.responseEnded();
   }
 
-  /** Gives back what the watch no longer needs. */
+  /** Releases the memory that the watch no longer needs. */
   release(): void {
     if (this.#isQueued) return;
     const { bytes } = this.#reservation;

@@ -8,7 +8,7 @@ interface Hour {
   to: number;
 }
 
-/** Counts the revisions written in each hour, for a chart in the console. It begins with the capture: earlier hours are not known. */
+/** Counts the revisions that were written in each hour, for a chart in the console. Hours before the start of capture are unknown. */
 export class WrittenHours {
   #hours: Hour[] = [];
 
@@ -19,12 +19,12 @@ export class WrittenHours {
       last.to = Math.max(last.to, revision);
       return;
     }
-    // Revisions between two checks belong to the later hour. A new timeline is another history.
+    // Revisions between two checks are counted in the later hour. Revisions of different timelines cannot be compared.
     const from = last?.timeline === timeline && last.hour === hour - 1 ? last.to : revision;
     this.#hours = [...this.#hours.filter((one) => one.hour > hour - HOURS), { hour, timeline, from, to: revision }];
   }
 
-  /** Revisions of the last 24 hours, the present one last; null for unknown ones. Undefined while nothing is known. */
+  /** Returns the revision counts of the last 24 hours, oldest first, with null for unknown hours. Returns undefined if no hour is known. */
   at(nowMs: number): (number | null)[] | undefined {
     if (this.#hours.length === 0) return undefined;
     const first = Math.floor(nowMs / HOUR_MS) - HOURS + 1;

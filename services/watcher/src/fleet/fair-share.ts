@@ -1,20 +1,23 @@
 export interface FairShareOptions {
   clusters: () => number;
   watchers: () => number;
-  /** Pause between giving up two clusters, so that the new owner of the first is counted by then. Shorter when many are to be given up. */
+  /**
+   * Delay between releasing two clusters, so that the first has a new owner by then. It is shortened when many clusters must be released.
+   */
   yieldPauseMs: number;
-  /** After this time any watcher may take a free cluster, whatever its share. */
+  /** After a cluster has had no owner for this long, any watcher may acquire it, even if that exceeds the watcher's share. */
   unownedMsMax: number;
   /** Monotonic clock in milliseconds. */
   monotonicMs?: () => number;
 }
 
-/** Upper bound for giving up all surplus clusters, however many there are. */
+/** Maximum total time for releasing all surplus clusters, however many there are. */
 const YIELD_ALL_MS = 60_000;
 
 /**
- * How many clusters one watcher should own: an equal share, rounded up. Watchers below their share take clusters, those above it give them
- * back one by one. Like all of ownership this is a hint: it neither allows two owners nor leaves a cluster without one.
+ * Balances clusters across watchers. Each watcher should own an equal share of the clusters, rounded up. A watcher below its share acquires
+ * clusters, and a watcher above its share releases them one at a time. The share is only a guideline: it never gives a cluster two owners,
+ * and never leaves a cluster without an owner.
  */
 export class FairShare {
   readonly #options: FairShareOptions;
@@ -35,7 +38,7 @@ export class FairShare {
     return this.#owned.size;
   }
 
-  /** Returns whether to try to acquire a free cluster. After true, the caller reports the outcome with `acquired` or `missed`. */
+  /** Returns whether to try to acquire an unowned cluster. If it returns true, the caller must then call `acquired` or `missed`. */
   mayAcquire(cluster: string): boolean {
     if (this.#owned.size + this.#acquiring.size < this.#limit()) {
       this.#skippedSinceMs.delete(cluster);
@@ -68,7 +71,10 @@ export class FairShare {
     this.#owned.delete(cluster);
   }
 
-  /** Returns whether this watcher should release a cluster now. Owners call it regularly, and MUST release theirs if it returns true. */
+  /**
+   * Returns whether this watcher should release a cluster now. It is called regularly for each owned cluster, which MUST be released if the
+   * result is true.
+   */
   mustYield(): boolean {
     const now = this.#monotonicMs();
     const surplus = this.#owned.size - this.#limit();

@@ -1,33 +1,34 @@
 import { WATCHERS_PREFIX } from '@etcd-ops/bus';
 import { rankOf } from './rendezvous-hash.ts';
 
-/** The owner of a cluster, as last reported. */
+/** The watcher that owns a cluster, according to the last update of the cluster's KV key. */
 export interface ObservedOwner {
-  /** Key of the watcher. */
+  /** The KV key of the watcher. */
   watcher: string;
-  /** Revision of the cluster's key. */
+  /** The KV revision of the cluster's key. */
   revision: number;
   /** Time of the last report, by the monotonic clock. */
   lastSeenMs: number;
 }
 
 /**
- * This watcher's view of which watcher replicas are alive, and which one owns each etcd cluster. It is fed from a watch on a NATS KV
- * bucket. Others count as dead only while our own heartbeat comes back on that watch, because on a broken connection all seem silent.
+ * This watcher's view of which watcher replicas are alive, and which replica owns each etcd cluster. The view is updated from a watch on a
+ * NATS KV bucket. Other watchers are considered dead only while this watcher's own heartbeats arrive on that watch, because a broken
+ * connection would make all watchers appear dead.
  */
 export class FleetView {
   readonly #own: string;
   readonly #silenceMs: number;
-  /** Last heartbeat of each other watcher. KV expiry sends no event. */
+  /** The time of each other watcher's last heartbeat. It is tracked here, because NATS sends no event when a KV key expires. */
   readonly #lastSeenMs = new Map<string, number>();
   readonly #owners = new Map<string, ObservedOwner>();
-  /** Since when clusters have been free, and watchers gone. */
+  /** The times at which clusters lost their owners, and at which watchers disappeared. */
   readonly #freeSinceMs = new Map<string, number>();
   readonly #goneSinceMs = new Map<string, number>();
   #snapshotMs = 0;
   #checkedMs = 0;
   readonly #listeners = new Map<string, Set<() => void>>();
-  /** The period in which our own heartbeat has come back without a break. */
+  /** The period during which this watcher's own heartbeats have arrived on the KV watch without interruption. */
   #echo: { sinceMs: number; lastMs: number } | undefined;
 
   constructor(options: { own: string; silenceMs: number }) {
@@ -47,7 +48,7 @@ export class FleetView {
     this.#echo = undefined;
   }
 
-  /** Marks the end of the bucket's initial snapshot. The timeout of every known watcher starts anew. */
+  /** Marks the end of the bucket's initial snapshot, and restarts the heartbeat timeout of every known watcher. */
   settle(nowMs: number): void {
     for (const key of this.#lastSeenMs.keys()) this.#lastSeenMs.set(key, nowMs);
     this.#snapshotMs = nowMs;
@@ -70,7 +71,7 @@ export class FleetView {
     if (owner.watcher !== this.#own) this.#seen(owner.watcher, owner.lastSeenMs);
   }
 
-  /** A key was deleted: a cluster was given back, or a watcher is stopping. */
+  /** Handles a deleted KV key, which means that a cluster was released or that a watcher is stopping. */
   deleted(key: string, nowMs: number): void {
     if (!key.startsWith(WATCHERS_PREFIX)) {
       this.#owners.delete(key);
@@ -98,7 +99,7 @@ export class FleetView {
     }
   }
 
-  /** Since when the cluster may be free; undefined while it is owned. */
+  /** Returns the time since which the cluster appears to have no owner, or undefined while it has an owner. */
   freeSince(key: string, { nowMs, silentMs }: { nowMs: number; silentMs: number }): number | undefined {
     const owner = this.#owners.get(key);
     if (owner === undefined) return this.#freeSinceMs.get(key) ?? this.#snapshotMs;
@@ -107,7 +108,7 @@ export class FleetView {
     return nowMs > expiresMs ? expiresMs : undefined;
   }
 
-  /** Returns how many watchers precede this one as candidates for a cluster. Watchers with the same view agree on the order. */
+  /** Returns how many watchers rank before this watcher as candidates for a cluster. Watchers with the same view agree on the ranking. */
   rank(key: string): number {
     return rankOf(key, this.#own, this.#lastSeenMs.keys());
   }
@@ -136,7 +137,7 @@ export class FleetView {
     return this.#lastSeenMs.delete(watcher);
   }
 
-  /** A key left by an earlier process of this watcher has no live owner either. */
+  /** Returns whether a watcher is gone. That includes an earlier process of this watcher, which may have left keys behind. */
   #isGone(watcher: string): boolean {
     return !this.#lastSeenMs.has(watcher);
   }

@@ -24,25 +24,25 @@ export interface FleetOptions {
   monotonicMs?: () => number;
 }
 
-/** Owners with at most this many clusters renew each key at the configured interval. */
+/** A watcher that owns at most this many clusters renews each owner key at the configured interval. */
 const OWNERS_AT_FULL_RATE = 100;
-/** Interval between checks for silent watchers. */
+/** Interval between checks for watchers whose heartbeats have stopped. */
 const CHECK_MS = 250;
-/** Stagger between candidates for a free cluster, so that they do not contend. */
+/** Delay between the attempts of successive candidates to acquire an unowned cluster, so that they do not compete. */
 const STAGGER_MS = 500;
-/** If our own heartbeat is stored but does not come back on the KV watch within this time, the watch is dead: reopen it. */
+/** The KV watch is considered broken, and is reopened, if this watcher's own stored heartbeat does not arrive on it within this time. */
 const ECHO_TIMEOUT_MS = 2_000;
-/** Delay before a heartbeat that failed is sent again. An election takes some seconds, and all watchers wait for its end. */
+/** Delay before a failed heartbeat is retried. A NATS leader election takes a few seconds, and all watchers wait for it to finish. */
 const HEARTBEAT_RETRY_MS = 250;
 const REOPEN_MS = 100;
 const REOPEN_MS_MAX = 1_000;
-/** KV expiry sends no event. Treat an owner key as expired this long after its TTL. */
+/** An owner key is treated as expired this long after its TTL, because NATS sends no event when a KV key expires. */
 const EXPIRY_SLACK_MS = 2_000;
 
 /**
- * The state that watchers share in the bucket of owners: which of them are alive, and which cluster each one owns. Candidates ask only for
- * free clusters, and take over at once when an owner stops or falls silent. Like ownership itself this only spreads the work, and may be
- * out of date.
+ * Tracks which watchers are alive and which watcher owns each cluster, through a shared NATS KV bucket. A watcher tries to acquire only
+ * unowned clusters, and acquires a cluster immediately when its owner shuts down or stops sending heartbeats. This state is used only for
+ * load balancing, and may be out of date.
  */
 export class Fleet {
   readonly #options: FleetOptions;
@@ -50,7 +50,7 @@ export class Fleet {
   readonly #monotonicMs: () => number;
   /** TTL of a key that is not renewed. */
   #ttlMs = 0;
-  /** Revisions of our own heartbeats: the newest one received back, and the oldest one stored since. */
+  /** KV revisions of this watcher's own heartbeats: the newest that arrived on the watch, and the oldest that was stored after it. */
   #echoedRevision = 0;
   #awaitedEcho: { revision: number; sinceMs: number } | undefined;
   #reopen = new AbortController();
@@ -67,14 +67,14 @@ export class Fleet {
     return this.#view.others + 1;
   }
 
-  /** False until the first snapshot of the bucket; until then, candidates poll. */
+  /** False until the first snapshot of the bucket has been read. Until then, watchers poll for unowned clusters. */
   get isFollowed(): boolean {
     return this.#ttlMs > 0;
   }
 
   /**
-   * Renewal interval for an owner of `owned` clusters: as configured in a small fleet, longer in a large one, so that the total rate stays
-   * bounded.
+   * Returns the renewal interval for a watcher that owns `owned` clusters. A small fleet uses the configured interval. A large fleet uses a
+   * longer interval, so that the total rate of renewals stays bounded.
    */
   renewMs(owned: number): number {
     const { renewMs } = this.#options;
@@ -82,7 +82,7 @@ export class Fleet {
     return Math.max(renewMs, Math.min(scaledMs, this.#ttlMs / 4));
   }
 
-  /** Time until the cluster is worth asking for: 0 for now, undefined while it is owned. */
+  /** Returns how long to wait before trying to acquire the cluster: 0 to try now, or undefined while the cluster has an owner. */
   waitMs(cluster: string): number | undefined {
     if (!this.isFollowed) return 0;
     const key = clusterKey(cluster);
@@ -92,22 +92,22 @@ export class Fleet {
     return Math.max(0, sinceMs + this.#view.rank(key) * STAGGER_MS - nowMs);
   }
 
-  /** Returns whether this watcher ranks first for the cluster. That selects one watcher for work that needs no ownership. */
+  /** Returns whether this watcher ranks first for the cluster. This selects a single watcher for work that does not require ownership. */
   isFirst(cluster: string): boolean {
     return this.#view.rank(clusterKey(cluster)) === 0;
   }
 
-  /** The key that a dead watcher left, which the first candidate may replace. */
+  /** Returns the owner key that a dead watcher left behind, which the highest-ranked candidate may replace. */
   abandoned(cluster: string): ObservedOwner | undefined {
     return this.isFollowed ? this.#view.abandoned(clusterKey(cluster)) : undefined;
   }
 
-  /** Calls `listener` when one cluster, or many, may have become free. Returns a function that removes it. */
+  /** Calls `listener` whenever the cluster may have lost its owner. Returns a function that removes the listener. */
   onFree(cluster: string, listener: () => void): () => void {
     return this.#view.onFree(clusterKey(cluster), listener);
   }
 
-  /** Runs until the signal is aborted; then `depart` follows, once all clusters are given back. */
+  /** Runs until the signal is aborted. Call `depart` afterwards, once all clusters have been released. */
   async run(signal: AbortSignal): Promise<void> {
     const checking = setInterval(() => this.#checkExpiry(this.#monotonicMs()), CHECK_MS);
     try {
@@ -150,7 +150,7 @@ export class Fleet {
 
   #checkExpiry(nowMs: number): void {
     this.#view.checkExpiry(nowMs, this.#silentMs);
-    // If this process itself was busy, it may have unread heartbeats: judge no other watcher.
+    // If this process was busy, heartbeats may be waiting unread, so no other watcher is declared dead in this round.
     const wasBusy = nowMs - this.#checkedMs > ECHO_TIMEOUT_MS / 2;
     this.#checkedMs = nowMs;
     if (wasBusy || !this.isFollowed || this.#awaitedEcho === undefined) return;
@@ -179,7 +179,7 @@ export class Fleet {
 
   async #follow(signal: AbortSignal): Promise<void> {
     const { bus } = this.#options;
-    // A watch that survives the restart of its server notices only after some 15 s that it must be reopened.
+    // After a restart of the NATS server, an existing KV watch takes about 15 s to detect that it must be reopened.
     const reopen = new AbortController();
     this.#reopen = reopen;
     this.#awaitedEcho = undefined;
@@ -192,7 +192,7 @@ export class Fleet {
       stopListening();
       this.#ttlMs = 0;
     }
-    if (!signal.aborted) throw new Error('The watch of the bucket ended');
+    if (!signal.aborted) throw new Error('The watch on the NATS KV bucket ended');
   }
 
   async #read(signal: AbortSignal): Promise<void> {

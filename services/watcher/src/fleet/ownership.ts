@@ -1,11 +1,11 @@
 import { describeError, isEtcdOpsError } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 
-/** The key that names the watcher of a cluster. It expires unless it is renewed. */
+/** The NATS KV key that records which watcher owns a cluster. The key expires unless it is renewed. */
 export interface OwnerKey {
-  /** Returns the key's new revision; undefined when it is taken. */
+  /** Creates the key and returns its revision, or returns undefined if the key already exists. */
   create(): Promise<number | undefined>;
-  /** Returns undefined when the key has expired or belongs to another watcher. */
+  /** Renews the key and returns its new revision, or returns undefined if the key has expired or belongs to another watcher. */
   renew(revision: number): Promise<number | undefined>;
   release(revision: number): Promise<void>;
 }
@@ -13,52 +13,52 @@ export interface OwnerKey {
 export interface OwnershipOptions {
   key: OwnerKey;
   /**
-   * Runs while the key is ours. Aborted and awaited when another watcher has taken it. `renewNow`: for facts in the key that should be seen
-   * at once.
+   * The work to run while this watcher owns the key. It is aborted and awaited when another watcher acquires the key. It can call
+   * `renewNow` to publish changed status information in the key immediately.
    */
   whileOwned: (signal: AbortSignal, renewNow: () => void) => Promise<void>;
   renewMs: () => number;
-  /** Interval between attempts, where no event announces a free cluster. */
+  /** Interval between attempts to acquire the cluster, if no event reports that it has lost its owner. */
   contendMs: number;
   clock: Clock;
   logger: Logger;
   signal: AbortSignal;
   random?: () => number;
-  /** Spreads the clusters over watchers. Without it, the first owner keeps a cluster. */
+  /** Balances the clusters across watchers. If it is not set, the first owner keeps a cluster. */
   spread?: Spread;
 }
 
 export interface Spread {
-  /** Whether this watcher should try to take the cluster now. After each true, call `acquired` or `missed`. */
+  /** Returns whether this watcher should try to acquire the cluster now. If it returns true, call `acquired` or `missed` afterwards. */
   mayAcquire: () => boolean;
   acquired: () => void;
   missed: () => void;
   released: () => void;
-  /** Whether the owner should give the cluster back because others have fewer. */
+  /** Returns whether the owner should release the cluster, because other watchers own fewer clusters. */
   mustYield: () => boolean;
-  /** Whether the owner lacks a file for the cluster, which another watcher has. */
+  /** Returns whether the owner is missing a file that the cluster needs, while another watcher has that file. */
   mustGiveUp?: () => boolean;
-  /** Time until the next check; undefined where `onFree` announces it. */
+  /** Returns the time until the next attempt, or undefined if `onFree` will report when to try. */
   delayMs: () => number | undefined;
-  /** Calls `listener` when the cluster may have become free. Returns a function that removes it. */
+  /** Calls `listener` when the cluster may have lost its owner. Returns a function that removes the listener. */
   onFree: (listener: () => void) => () => void;
 }
 
-/** Interval of checks for watchers that are notified of free clusters. */
+/** Fallback polling interval for a watcher that is normally notified of unowned clusters. */
 const FALLBACK_POLL_MS = 30_000;
-/** Pause after a cluster was given back or lost, so that another watcher can take it. */
+/** Delay after a cluster was released or lost, so that another watcher can acquire it. */
 const RELEASE_PAUSE_MS = 1_000;
 /** The reason for aborting a sleep. Without a reason, each abort would create an exception with a costly stack trace. */
 const WOKEN = 'woken';
 
 /**
- * Competes for a cluster, and runs `whileOwned` whenever this watcher owns it, until the signal is aborted. Ownership only spreads the
- * load. Two owners are safe, because each publish names the stream's expected last sequence, so only one succeeds. An owner that cannot
- * renew therefore keeps capturing until it sees another owner.
+ * Competes for ownership of a cluster until the signal is aborted, and runs `whileOwned` whenever this watcher is the owner. Ownership is
+ * used only for load balancing. Two simultaneous owners are safe, because each published message specifies the stream's expected last
+ * sequence, so only one owner succeeds. An owner that cannot renew its key therefore keeps capturing until it sees another owner.
  */
 export async function contendForOwnership(options: OwnershipOptions): Promise<void> {
   const { key, clock, contendMs, signal, spread, random = Math.random } = options;
-  // KV expiry sends no event, so candidates poll; the random part keeps them from trying together.
+  // NATS sends no event when a KV key expires, so watchers poll. The jitter prevents them from all trying at the same time.
   const waitForNextAttempt = async (): Promise<void> => {
     const woken = new AbortController();
     const forget = spread?.onFree(() => woken.abort(WOKEN));
@@ -112,7 +112,7 @@ async function own(firstRevision: number, options: OwnershipOptions): Promise<vo
   while (!ending.aborted) {
     await clock.sleep(renewMs(), pause.signal).catch(() => undefined);
     if (ending.aborted) break;
-    // The controller is replaced before the renewal, so that a `renewNow` during the renewal causes another one.
+    // The controller is replaced before the renewal, so that calling `renewNow` during a renewal triggers a further renewal.
     if (pause.signal.aborted) pause = new AbortController();
     if (options.spread?.mustGiveUp?.() === true) {
       options.logger.info({}, 'Released the cluster to a watcher that has its files');

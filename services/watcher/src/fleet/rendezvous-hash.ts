@@ -2,8 +2,8 @@ const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
 /**
- * How many of `others` precede `own` for a key. Rendezvous hashing: all watchers that know the same names agree, each comes first for an
- * equal share of keys, and when one leaves, only its keys move.
+ * Returns how many of the `others` rank before `own` for a key, using rendezvous hashing. All watchers that know the same names compute the
+ * same ranking. Each watcher ranks first for an equal share of the keys, and when a watcher leaves, only its keys move.
  */
 export function rankOf(key: string, own: string, others: Iterable<string>): number {
   const score = scoreOf(key, own);
@@ -15,7 +15,7 @@ export function rankOf(key: string, own: string, others: Iterable<string>): numb
   return before;
 }
 
-/** FNV-1a with a final mix, which separates names that differ only in their last letters. */
+/** Computes an FNV-1a hash with a final mixing step, so that names that differ only in their last letters get unrelated scores. */
 function scoreOf(key: string, name: string): number {
   let hash = fnv1a(fnv1a(FNV_OFFSET, name), key);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);

@@ -10,7 +10,10 @@ interface SpreadOptions {
   contendMs: number;
 }
 
-/** Watchers below their share take free clusters, those above it give clusters back. Shares do not bind a cluster that some cannot serve. */
+/**
+ * Returns the load-balancing rules for one cluster. Watchers below their share acquire unowned clusters, and watchers above it release
+ * clusters. Shares are ignored for a cluster that only some watchers can serve.
+ */
 export function spreadOf(cluster: string, { fleet, share, peers, contendMs }: SpreadOptions): Spread {
   const isRestricted = (): boolean => peers?.isRestricted(cluster) === true;
   return {

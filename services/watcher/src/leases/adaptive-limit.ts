@@ -1,23 +1,25 @@
-/** After this many answers, or this time, the normal latency is measured anew, because the network and etcd's load change. */
+/** The baseline latency is measured again after this many responses or this much time, because the network and etcd's load change. */
 const GENERATION_ANSWERS = 2_000;
 const GENERATION_MS = 10_000;
-/** Number of answers in a compared mean. On a busy machine, single latencies vary by a factor of a hundred. */
+/** Minimum number of responses whose latencies are averaged in one round. On a busy machine, single latencies vary by a factor of 100. */
 const ROUND_ANSWERS_MIN = 8;
-/** A round whose mean latency exceeds this multiple of the lowest mean (plus the slack) counts as busy. */
+/** etcd is considered busy if the mean latency of a round exceeds this multiple of the lowest mean, plus a fixed tolerance. */
 const BUSY_FACTOR = 2;
 const BUSY_SLACK_MS = 1;
 const BACK_OFF = 0.7;
-/** Below one request at a time, the tracker pauses between requests; it spends at least this share of the time asking. */
+/** The lowest limit. A limit below 1 is the fraction of time spent on requests, and is enforced with pauses between single requests. */
 const SHARE_MIN = 0.01;
 const RECOVERY = 1.5;
 /**
- * Longest pause: ten small requests a second burden no etcd, and a lease whose TTL is not learned in time is restored with an assumed one.
+ * Maximum pause between requests. Ten small requests a second do not burden etcd, and a lease whose TTL is not fetched in time is restored
+ * with a default TTL.
  */
 const PAUSE_MS_MAX = 100;
 
 /**
- * Limits the number of open requests by their latency: one more after each good round, a third less after one that was clearly slower than
- * the best. Below one, it pauses between single requests. What makes etcd slow for us makes it slow for its clients.
+ * Limits the number of concurrent requests based on their latency, because load that slows these requests also slows etcd's other clients.
+ * The limit grows by one after each fast round, and shrinks by a third after a round that was clearly slower than the fastest. When the
+ * limit is below 1, requests are sent one at a time with pauses between them.
  */
 export class AdaptiveLimit {
   readonly #max: number;
@@ -27,7 +29,7 @@ export class AdaptiveLimit {
   #roundMs = 0;
   #generationAnswers = 0;
   #generationBeganMs: number;
-  /** Lowest mean latency of a round in this generation. */
+  /** The baseline latency, which is the lowest mean latency of a round since the baseline was last reset. */
   #normalMs = Infinity;
 
   /** `now` must be a monotonic clock. */
@@ -51,7 +53,7 @@ export class AdaptiveLimit {
     if (++this.#generationAnswers >= GENERATION_ANSWERS || isOld) this.#beginGeneration();
     this.#roundMs += latencyMs;
     const isResting = this.#limit < 1;
-    // Until a normal latency is known, the limit grows with each answer or round.
+    // Until the baseline latency is known, the limit grows with each response or round.
     const isKnown = this.#normalMs < Infinity || this.#generationAnswers >= ROUND_ANSWERS_MIN;
     const wanted = isResting || !isKnown ? this.current : Math.max(ROUND_ANSWERS_MIN, this.current);
     if (++this.#roundAnswers < wanted) return;

@@ -1,20 +1,22 @@
 export interface KnownLease {
   /** The recorded TTL, or -1 until etcd has answered. */
   grantedTtlSeconds: number;
-  /** How many listings of all leases the tracker had made when it last requested this TTL. After a further one, a recheck is due. */
+  /**
+   * The number of times that the tracker had listed all leases when it last requested this TTL. A recheck is due after the next listing.
+   */
   epoch: number;
   /**
-   * How many key deletions the watch had delivered when this TTL was last requested. Any later deletion may have been the lease's end,
-   * after which a client can grant the same id with another TTL.
+   * The number of key deletions that the watch had delivered when this TTL was last requested. Any later deletion may mean that the lease
+   * has ended, after which a client can grant the same id with a different TTL.
    */
   deletions: number;
-  /** Answers in a row that repeated the recorded TTL. */
+  /** The number of consecutive responses that confirmed the recorded TTL. */
   confirmations: number;
 }
 
 /**
- * A bounded cache of the leases whose TTLs were requested from etcd. It has two generations: the older one is dropped as a whole, and
- * leases that are seen again move to the younger one.
+ * A bounded cache of the leases whose TTLs were requested from etcd. The cache has two generations. Leases that are seen again move to the
+ * younger generation, and the older generation is evicted as a whole.
  */
 export class KnownLeases {
   readonly #generationMax: number;

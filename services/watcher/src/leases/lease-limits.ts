@@ -1,10 +1,10 @@
 /** Limits of the lease tracker, which are settings of the watcher. */
 export interface LeaseLimits {
-  /** Maximum number of open requests; lower while etcd answers slowly. */
+  /** Maximum number of concurrent TTL requests. The effective limit is lower while etcd responds slowly. */
   leaseAsksMax: number;
   /** Maximum number of requests in a second. */
   leaseAsksPerSecondMax: number;
-  /** Maximum number of remembered ids, and of ids waiting to be asked about. Ids beyond it are asked about when they are seen again. */
+  /** Maximum number of cached lease ids, and of ids queued for a TTL request. An id beyond the limit is requested when it is seen again. */
   leasesKnownMax: number;
   /** Minimum time between two listings of all leases. */
   leaseListPeriodMs: number;

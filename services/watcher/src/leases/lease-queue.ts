@@ -1,4 +1,4 @@
-/** Free slots at the front are removed in batches, because a shift of a large array moves all of it. */
+/** Used slots at the front of the array are removed in batches of this size, because each removal moves the whole array. */
 const SPARE_MAX = 1_024;
 
 /** A bounded first-in, first-out queue. */

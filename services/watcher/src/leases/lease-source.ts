@@ -2,6 +2,6 @@
 export interface LeaseSource {
   /** `ttlSeconds` is -1 when the lease no longer exists. */
   leaseTimeToLive(id: bigint): Promise<{ grantedTtlSeconds: number; ttlSeconds: number; revision: number }>;
-  /** Ids of all live leases. */
+  /** Returns the ids of all existing leases. */
   leases(): Promise<bigint[]>;
 }

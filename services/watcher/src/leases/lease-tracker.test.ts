@@ -150,7 +150,7 @@ describe('LeaseTracker', () => {
     advance(4_000);
     await tracker.listIfDue();
     expect(tracker.pendingCount).toBe(0);
-    // Asked again, and for nothing: that is no news, and the next time is farther away.
+    // The recheck returned the same TTL, so nothing is recorded, and the next recheck comes later.
     advance(2_000);
     await tracker.listIfDue();
     await settle();

@@ -8,24 +8,27 @@ import { UnknownLeases } from './unknown-leases.ts';
 import { UnsettledLeases } from './unsettled-leases.ts';
 import type { LeaseSource } from './lease-source.ts';
 
-/** Maximum share of the time for listings: each holds the lessor's lock. */
+/** Maximum fraction of time spent listing all leases, because etcd locks its lease table (the lessor) during each listing. */
 const LISTING_SHARE_MAX = 0.01;
 const ASK_TRIES_MAX = 3;
-/** Maximum number of records waiting to be published; at the limit, no more requests are made. */
+/** Maximum number of lease records that wait to be published. At this limit, no further TTLs are requested. */
 const RECORDS_MAX = 65_536;
-/** Maximum number of known ids waiting for another request. */
+/** Maximum number of known leases that are queued for a recheck of their TTL. */
 const RECHECKS_MAX = 1_000;
-/** The rate limit for rechecks that do not wait for the next listing. In a busy cluster, every put would otherwise cause one. */
+/** The rate limit for rechecks that do not wait for the next listing. Without it, every put in a busy cluster would cause a recheck. */
 const EARLY_RECHECKS_PER_SECOND = 20;
-/** After so many equal answers, a lease is asked about only once a second: Kubernetes gives one lease to the events of a whole minute. */
+/**
+ * After this many identical responses, a lease is rechecked at most once a second. Kubernetes attaches all Events of a minute to one lease.
+ */
 const CONFIRMATIONS_MAX = 20;
 
 /**
- * Fetches the granted TTL of each lease that a captured put uses, so that a restore can recreate the lease. Grants cause no watch event, so
- * it calls LeaseTimeToLive in the background when it first sees an id.
+ * Fetches the granted TTL of each lease that a captured put uses, so that a restore can recreate the lease. Granting a lease causes no
+ * watch event, so the tracker calls LeaseTimeToLive in the background when it first sees a lease id.
  *
- * Any key deletion may mean that a lease has ended, and a client can grant its id again with another TTL. So after deletions the tracker
- * occasionally lists the live leases, and rechecks ids that are used again: at once within a rate limit, and otherwise later.
+ * Any key deletion may mean that a lease has ended, and a client can then grant the same id with a different TTL. After deletions, the
+ * tracker therefore lists the existing leases from time to time, and rechecks ids that are used again. A recheck runs immediately if the
+ * rate limit allows it, and otherwise later.
  */
 export class LeaseTracker {
   readonly #source: LeaseSource;
@@ -34,17 +37,17 @@ export class LeaseTracker {
   readonly #onRecord: () => void;
   readonly #onError: (error: unknown) => void;
   readonly #known: KnownLeases;
-  /** In the order in which they were first seen. */
+  /** The leases whose TTLs have not been requested yet, in the order in which they were first seen. */
   readonly #waiting: LeaseQueue;
   readonly #rechecks = new LeaseQueue(RECHECKS_MAX);
-  /** Seen again after a deletion, and not yet asked about again. */
+  /** Known leases that were used again after a key deletion, and have not been rechecked yet. */
   readonly #deferred = new Set<bigint>();
   readonly #unknown: UnknownLeases;
   readonly #unsettled = new UnsettledLeases();
   readonly #records: LeaseRecord[] = [];
   readonly #concurrency: AdaptiveLimit;
   readonly #rateLimit: RequestRateLimit;
-  /** Requests in flight. */
+  /** The leases for which a TTL request is in flight. */
   readonly #inFlight = new Set<bigint>();
   /** Counts the periodic listings of live leases. */
   #epoch = 0;
@@ -52,7 +55,7 @@ export class LeaseTracker {
   #keyDeletionCount = 0;
   #earlyRechecks = { sinceMs: -Infinity, count: 0 };
   #nextListingMs: number;
-  /** Ask about all live leases that are not yet known. */
+  /** True if the TTLs of all existing leases that are not yet known must be requested. */
   #wantsAll = false;
   #nextAllMs = 0;
   #listing = false;
@@ -93,32 +96,35 @@ export class LeaseTracker {
     return this.#records.length;
   }
 
-  /** Number of leases that found the queue full. They stay unknown until they are seen again, or a full snapshot names them. */
+  /**
+   * The number of leases that were skipped because the queue was full. Their TTLs stay unknown until they are seen again, or until a full
+   * snapshot contains them.
+   */
   get skippedCount(): number {
     return this.#skippedCount;
   }
 
-  /** Returns the highest revision, at most `last`, up to which the TTLs of all leases were handed over by `take`. */
+  /** Returns the highest revision, at most `last`, up to which `take` has returned the TTLs of all leases. */
   askedTo(last: Revision): Revision {
     return this.#unsettled.upTo(last);
   }
 
-  /** Notes that rows above `floor` may name leases with unknown TTLs. The caller then supplies them with `missed` or `askAll`. */
+  /** Records that rows after the revision `floor` may use leases with unknown TTLs. The caller must then call `missed` or `askAll`. */
   markIncomplete(floor: Revision): void {
     this.#unsettled.markIncomplete(floor);
   }
 
-  /** Asks about leases that an earlier watcher saw but did not ask about. */
+  /** Requests the TTLs of leases that an earlier watcher saw, but did not fetch. */
   missed(ids: Iterable<bigint>): void {
     const added = [...ids].filter((id) => this.#add(id));
     this.#unsettled.found(added);
     this.#askNext();
   }
 
-  /** Asks about every live lease as soon as the queue is empty. */
+  /** Requests the TTL of every existing lease as soon as the queue is empty. */
   askAll(): void {
     this.#wantsAll = true;
-    // A single backup may end before the next call of `listIfDue`.
+    // Start now, because a one-off backup may end before the next call of `listIfDue`.
     void this.#listAll();
   }
 
@@ -137,7 +143,7 @@ export class LeaseTracker {
     } else if (this.#add(id)) {
       this.#unsettled.noteSeen(id, revision);
     } else {
-      // It is found among the live leases when the queue is empty again.
+      // The queue is full. This lease will be found by listing all leases, once the queue is empty again.
       this.#unsettled.markIncomplete(revision - 1);
       this.#wantsAll = true;
     }
@@ -150,7 +156,10 @@ export class LeaseTracker {
     this.#keyDeletionCount++;
   }
 
-  /** Queues another request for a known id; returns false when that has to wait. An answer under way may be that of the old lease. */
+  /**
+   * Queues a recheck of a known lease, or returns false if the recheck has to wait. A response that is already in flight may describe the
+   * previous lease with this id.
+   */
   #recheck(id: bigint, known: KnownLease, isDue: boolean): boolean {
     if (known.grantedTtlSeconds < 0 || this.#inFlight.has(id)) return false;
     if (!(isDue || this.#mayAskEarly()) || !this.#rechecks.push(id)) return false;
@@ -166,24 +175,24 @@ export class LeaseTracker {
     return this.#earlyRechecks.count++ < EARLY_RECHECKS_PER_SECOND;
   }
 
-  /** Returns up to `countMax` learned records that were not taken yet. */
+  /** Removes and returns up to `countMax` lease records that are ready to be published. */
   take(countMax: number): LeaseRecord[] {
     const taken = this.#records.splice(0, countMax);
-    // A lease whose request failed stays unsettled, so that the next watcher asks again.
+    // A lease whose request failed stays unsettled, so that the next watcher requests its TTL again.
     for (const { id, source } of taken) if (source !== 'unknown') this.#unsettled.settled(id);
     this.#askNext();
     return taken;
   }
 
   /**
-   * Lists the live leases when that is due. Known leases that are missing in the list are asked about, and only the answer marks them as
-   * ended.
+   * Lists the existing leases, if a listing is due. A known lease that is missing from the list is queried individually, and is marked as
+   * ended only if etcd's response confirms that.
    */
   async listIfDue(): Promise<void> {
     const startedMs = this.#now();
     if (this.#unknown.isDue(startedMs)) this.#retryUnknown();
     this.#recheckDeferred(false);
-    // `#listAll` tests this, too. Here it saves a promise a second for each cluster.
+    // `#listAll` checks this too. Checking it here avoids creating one promise per second for each cluster.
     if (this.#wantsAll) await this.#listAll();
     if (this.#listing || !this.#tombstonesSeen || this.#known.size === 0 || startedMs < this.#nextListingMs) return;
     this.#tombstonesSeen = false;
@@ -236,7 +245,7 @@ export class LeaseTracker {
     }
   }
 
-  /** Queues a lease. Returns false if it is known already, or if the queue is full. */
+  /** Queues a TTL request for a lease. Returns false if the lease is already known, or if the queue is full. */
   #add(id: bigint): boolean {
     if (this.#known.get(id) !== undefined) return false;
     if (!this.#waiting.push(id)) {
@@ -252,7 +261,7 @@ export class LeaseTracker {
     return true;
   }
 
-  /** Stops asking; answers in flight are dropped. Returns the ids whose records were not taken. */
+  /** Stops sending requests, and ignores responses that are still in flight. Returns the ids of the leases that `take` has not returned. */
   stop(): bigint[] {
     this.#stopped = true;
     this.#rateLimit.stop();
@@ -271,7 +280,7 @@ export class LeaseTracker {
       void this.#requestTtl(id).finally(() => {
         this.#inFlight.delete(id);
         this.#askNext();
-        // A caller that waits for the last answer is notified also when it changed nothing.
+        // A caller may be waiting for the last response, so notify it even if the response changed nothing.
         if (this.pendingCount === 0) this.#onRecord();
       });
     }
@@ -301,7 +310,7 @@ export class LeaseTracker {
     const gone = answer.ttlSeconds < 0;
     const grantedTtlSeconds = gone ? 0 : answer.grantedTtlSeconds;
     const known = this.#known.get(id);
-    // An id can be granted again with another TTL: ask again when it is next seen.
+    // The id can be granted again with a different TTL, so its TTL must be requested again when it is next seen.
     if (gone) this.#known.delete(id);
     else if (known === undefined) {
       this.#known.set(id, {
@@ -324,9 +333,9 @@ export class LeaseTracker {
   #unanswered(id: bigint, error: unknown): void {
     const hex = BigInt.asUintN(64, id).toString(16);
     if (!this.#unknown.wasReported(id)) {
-      this.#onError(new Error(`The TTL of lease ${hex} is not known: ${describeError(error)}`, { cause: error }));
+      this.#onError(new Error(`Could not read the TTL of lease ${hex}: ${describeError(error)}`, { cause: error }));
     }
-    // A recorded TTL stays valid until another answer comes; only what was never answered is unknown.
+    // A recorded TTL stays valid until a newer response replaces it. A TTL is unknown only if etcd has never returned it.
     const recorded = this.#known.get(id)?.grantedTtlSeconds ?? -1;
     this.#known.delete(id);
     if (recorded < 0 && !this.#unknown.wasReported(id)) {

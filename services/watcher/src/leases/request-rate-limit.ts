@@ -9,7 +9,7 @@ export class RequestRateLimit {
   /** Number of requests allowed now. */
   #tokens: number;
   #allowedAtMs: number;
-  /** End of the pause, by the monotonic clock that measures latencies. */
+  /** The time at which the pause ends, on the same monotonic clock that measures latencies. */
   #pausedUntilMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -24,7 +24,7 @@ export class RequestRateLimit {
     this.#allowedAtMs = now();
   }
 
-  /** Enforces the rate: calls `onAgain` later when it returns false. */
+  /** Returns whether a request is allowed now. If it returns false, `onAgain` is called when requests are allowed again. */
   isAllowed(): boolean {
     const nowMs = this.#now();
     const earned = (Math.max(0, nowMs - this.#allowedAtMs) / 1_000) * this.#perSecondMax;
@@ -47,7 +47,7 @@ export class RequestRateLimit {
     this.#tokens--;
   }
 
-  /** Allows no request until then, by `performance.now()`. */
+  /** Blocks all requests until the given time, which is on the clock of `performance.now()`. */
   pauseUntil(timeMs: number): void {
     this.#pausedUntilMs = timeMs;
   }

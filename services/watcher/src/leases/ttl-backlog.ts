@@ -1,4 +1,4 @@
-/** Messages remembered one by one; beyond this, neighbours are merged. */
+/** Maximum number of messages that are tracked individually. Beyond this limit, adjacent entries are merged. */
 const MESSAGES_MAX = 256;
 
 /**
@@ -18,12 +18,12 @@ export class TtlBacklog {
     } else this.#published.push({ records, sequence });
   }
 
-  /** Everything up to this sequence of the stream is stored. */
+  /** Records that all messages up to this stream sequence have been uploaded. */
   durable(throughSequence: number): void {
     this.#published = this.#published.filter(({ sequence }) => sequence > throughSequence);
   }
 
-  /** Returns the number of TTLs that are published but not known to be stored. */
+  /** Returns the number of TTLs that have been published to NATS, but are not known to be uploaded. */
   get waiting(): number {
     return this.#published.reduce((sum, { records }) => sum + records, 0);
   }

@@ -1,11 +1,11 @@
 import { nextBackoffMs } from '@etcd-ops/core';
 import { LeaseQueue } from './lease-queue.ts';
 
-/** Time until the next attempt; longer while etcd does not answer at all. */
+/** Delay before a failed TTL request is retried. The longer delay applies while etcd does not respond at all. */
 const RETRY_MS = 5_000;
 const RETRY_MS_MAX = 60_000;
 
-/** Holds the leases whose TTL request has failed, until it is retried. */
+/** Tracks the leases whose TTL requests have failed, until the requests are retried. */
 export class UnknownLeases {
   readonly #queue: LeaseQueue;
   readonly #reported = new Set<bigint>();
@@ -16,7 +16,7 @@ export class UnknownLeases {
     this.#queue = new LeaseQueue(max);
   }
 
-  /** True when an earlier attempt failed, too: this one needs no further record. */
+  /** Returns true if an earlier request for this lease also failed, so that the new failure does not need to be recorded. */
   wasReported(id: bigint): boolean {
     return this.#reported.has(id);
   }

@@ -1,13 +1,13 @@
 import type { Revision } from '@etcd-ops/core';
 
 /**
- * Tracks the revision up to which all leases are settled, which means that their TTLs were fetched and published. The next
- * watcher reads it from the event stream and fetches the TTLs of later leases again, so that none is lost with a crashed watcher.
+ * Tracks the revision up to which all leases are settled, which means that their TTLs have been fetched and published. The next watcher
+ * reads this revision from the event stream, and fetches the TTLs of later leases again. No TTL is therefore lost when a watcher crashes.
  */
 export class UnsettledLeases {
   /** The revision at which each lease was first seen, in ascending order. */
   readonly #firstSeen = new Map<bigint, Revision>();
-  /** The leases of earlier rows, which a previous watcher left or for which the queue had no room. */
+  /** Leases of earlier rows whose TTLs a previous watcher did not publish, or that did not fit into the queue. */
   readonly #older = new Set<bigint>();
   /** Caps the result of `upTo` while the leases of earlier rows are being searched for or fetched. */
   #floor: Revision | undefined;
@@ -23,7 +23,7 @@ export class UnsettledLeases {
     this.#clearFloorIfSettled();
   }
 
-  /** Rows above `floor` may name leases that were not asked about: they have to be found. */
+  /** Records that rows after the revision `floor` may use leases whose TTLs were not requested. The caller must search for those leases. */
   markIncomplete(floor: Revision): void {
     this.#floor = Math.min(this.#floor ?? Infinity, floor);
     this.#isSearching = true;

@@ -12,7 +12,10 @@ import {
 import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import type { Tools } from './session-tools.ts';
 
-/** Time for a listing before the store is probed, and for the answer to a probe. A store's own retries take half a minute. */
+/**
+ * How long to wait for a listing before the store is probed, and for the response to a probe. The store client's own retries would take
+ * half a minute.
+ */
 const PROBE_WAIT_MS = 4_000;
 
 type StoreTools = Tools<'spec' | 'signal'> & {
@@ -20,12 +23,13 @@ type StoreTools = Tools<'spec' | 'signal'> & {
 };
 
 /**
- * Lists the repository, or returns why the store does not answer. A long listing is awaited as long as the store answers anything else.
+ * Lists the repository, or returns the error if the store is unreachable. A slow listing is awaited as long as the store responds to other
+ * requests.
  * @throws EtcdOpsError CANCELLED
  */
 export async function tryListRepository(tools: StoreTools): Promise<RepositoryNames | EtcdOpsError> {
   const { context, spec } = tools;
-  // The writer record cannot be stored during a hold, so the capture goes on as in an outage.
+  // The writer record cannot be uploaded while uploads are paused, so capture continues as it does during an outage of the store.
   const hold = context.uploadHold?.();
   if (hold !== undefined) return hold;
   const ended = new AbortController();
@@ -46,8 +50,8 @@ export async function tryListRepository(tools: StoreTools): Promise<RepositoryNa
 }
 
 /**
- * Returns true once the repository can be listed again, and false when the signal is aborted. The clusters of a watcher take turns, because
- * a thousand of them that all ask every few seconds keep their store too busy to answer any.
+ * Waits until the repository can be listed again and returns true, or returns false when the signal is aborted. The clusters of a watcher
+ * take turns, because a thousand clusters that all retry every few seconds would overload the store.
  */
 export async function awaitStore(tools: StoreTools & { later: Pick<Pace, 'turn'> }): Promise<boolean> {
   try {
@@ -62,15 +66,15 @@ export async function awaitStore(tools: StoreTools & { later: Pick<Pace, 'turn'>
 }
 
 /**
- * Resolves when no operation of this process on the store has succeeded for twice `PROBE_WAIT_MS`, not even a small probe. The
- * requests of all clusters share one queue, so the duration of a single one says nothing about the store.
+ * Resolves when no request from this process to the store has succeeded for twice `PROBE_WAIT_MS`, not even a small probe. The requests of
+ * all clusters share one queue, so a single slow request does not indicate an outage.
  */
 async function detectOutage(
   opening: Promise<ObjectStore>,
   { context, spec, signal }: StoreTools,
 ): Promise<EtcdOpsError> {
   let store: ObjectStore | undefined;
-  // The opening is not awaited, because it may be what hangs.
+  // Opening the store is not awaited, because that may be the step that hangs.
   opening.then((opened) => (store = opened)).catch(() => undefined);
   const successes = (): number => (store === undefined ? 0 : context.successesOf(store));
   const staysSilent = async (): Promise<boolean> => {
@@ -80,10 +84,10 @@ async function detectOutage(
   };
   for (;;) {
     if (!(await staysSilent())) continue;
-    // The count shows whether the probe was answered.
+    // The result is not needed, because the count of successful requests shows whether the store responded.
     opening.then((opened) => listWriters(opened, spec.name, { signal })).catch(() => undefined);
     if (await staysSilent()) {
-      return new EtcdOpsError('STORE_UNREACHABLE', { message: `The store of ${spec.name} does not answer` });
+      return new EtcdOpsError('STORE_UNREACHABLE', { message: `The backup store of ${spec.name} does not respond` });
     }
   }
 }

@@ -2,13 +2,13 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { NewHistory, OpenWatch, Tools } from './session-tools.ts';
 import { learnAnchor } from './settle-anchor.ts';
 
-/** Maximum number of attempts. One fails if etcd compacts the chosen revision before the watch has delivered it. */
+/** Maximum number of attempts. An attempt fails if etcd compacts the chosen revision before the watch has delivered it. */
 const BEGIN_TRIES_MAX = 10;
 
 /**
- * Starts capturing at etcd's current revision, when there is nothing to continue from: at the `first` backup, after a `gap` of missed
- * revisions, or after a `fork` (etcd was restored or replaced). It publishes a `start` event with the digest of that revision's rows, and
- * requests the full snapshot on which the following deltas build. Earlier backups stay.
+ * Starts capturing at etcd's current revision, when no earlier capture can be continued. That happens at the `first` backup, after a `gap`
+ * of missed revisions, or after a `fork` (etcd was restored or replaced). The function publishes a `start` event with the digest of that
+ * revision's rows, and requests the full snapshot on which the following deltas build. Earlier backups are kept.
  */
 export async function beginHistory(
   history: NewHistory,
@@ -44,6 +44,6 @@ export async function beginHistory(
     return { watch, point: { timeline, clusterId, revision, digest, digestRows: watch.overlap.seen?.rowCount ?? 0 } };
   }
   throw new EtcdOpsError('ETCD_COMPACTED', {
-    message: `Each of ${BEGIN_TRIES_MAX} heads of ${telemetry.cluster} was compacted before it could be watched`,
+    message: `Capture of ${telemetry.cluster} could not start: in each of ${BEGIN_TRIES_MAX} attempts, etcd compacted its current revision before the watch delivered it`,
   });
 }

@@ -11,7 +11,7 @@ export function pointOfEvent(event: LastEvent): CapturedPoint {
   return { timeline, revision: last, digest, clusterId };
 }
 
-/** Reads from NATS the last revision that the uploader has stored. */
+/** Reads from NATS the last revision that the uploader has uploaded. */
 export async function readDurablePoint(
   bus: Bus,
   cluster: string,
@@ -41,7 +41,7 @@ export async function readRepositoryPoint(
   return revisionBytes === undefined ? facts : { ...facts, revisionBytes };
 }
 
-/** Mean size of a revision in the newest deltas; undefined when there are none. */
+/** Returns the mean size of a revision in the newest deltas, or undefined if there are no deltas. */
 export function meanRevisionBytes(
   deltas: readonly { first: number; last: number; bytes: number }[],
 ): number | undefined {

@@ -13,12 +13,15 @@ import { requestFull } from '../capture/full-request.ts';
 import type { CapturedPoint } from './resume-point.ts';
 import type { Tools } from './session-tools.ts';
 
-/** A stored full that is newer than the last captured revision. `kind` says whether the revisions in between are complete. */
+/**
+ * Describes an uploaded full snapshot that is newer than the last captured revision. `kind` says whether all revisions in between were
+ * recovered.
+ */
 export interface CaughtUp {
   kind: FullBeyond['kind'];
-  /** The revision of the full. */
+  /** The revision of the full snapshot. */
   revision: Revision;
-  /** Its compact revision, or -1 if the cluster was never compacted. */
+  /** The snapshot's compact revision, or -1 if the cluster was never compacted. */
   compactRevision: Revision;
   digest: string | null;
 }
@@ -31,10 +34,10 @@ function findCaughtUp(inventory: Inventory, point: CapturedPoint): CaughtUp | un
 }
 
 /**
- * Has the uploader take a full and extract the missing deltas from it, and waits for that. The watch stays closed meanwhile, so
- * etcd only serves one sequential read of its file.
- * @returns `forked` when the file lacks the rows of the last captured revision.
- * @throws EtcdOpsError when the full cannot be taken; CANCELLED.
+ * Asks the uploader to take a full snapshot and to extract the missing revisions from it as deltas, and waits for the result. The watch
+ * stays closed meanwhile, so the only load on etcd is one sequential read of its database file.
+ * @returns `forked` if the snapshot does not contain the rows of the last captured revision.
+ * @throws EtcdOpsError if the snapshot cannot be taken; CANCELLED.
  */
 export async function catchUpByFull(
   point: CapturedPoint,
@@ -55,7 +58,7 @@ export async function catchUpByFull(
     return await poll();
   };
   let found: CaughtUp | undefined;
-  // The queue may be busy with a full that an earlier session requested.
+  // The queue may be busy with a full snapshot that an earlier session requested.
   const isStored = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
   const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
@@ -65,7 +68,7 @@ export async function catchUpByFull(
   const limited = { telemetry, clock: context.clock, delayMs, signal: AbortSignal.any([signal, limit]) };
   const taskId = await requestFull({ ...request, ...limited }).catch((cause: unknown) => {
     if (!limit.aborted || signal.aborted) throw cause;
-    const message = `No full snapshot to catch up with could be requested within ${limitMs} ms`;
+    const message = `Capture needs a full snapshot to catch up with etcd, but the snapshot could not be requested within ${limitMs} ms`;
     throw new EtcdOpsError('ETCD_TIMEOUT', { message, cause });
   });
   let hasEnded = false;
@@ -73,7 +76,7 @@ export async function catchUpByFull(
     found ??= await pollWhenDone();
     if (found !== undefined) return found;
     hasEnded ||= done !== undefined && done.taskId === taskId;
-    // The scheduler repeats a full that had no room. Each new request would fail at once, and send a notification.
+    // The scheduler retries a snapshot that ran out of disk space. A new request would fail immediately, and send another notification.
     if (hasEnded && !isOutOfSpaceFailure(failureIn(done!))) return notCaughtUp(done!);
     await onWaiting();
     return undefined;
@@ -82,7 +85,7 @@ export async function catchUpByFull(
   const outcome = await pollUntil<CaughtUp | 'forked'>(probe, polling);
   if (outcome !== undefined) return outcome;
   throw new EtcdOpsError('ETCD_TIMEOUT', {
-    message: `No full snapshot to catch up ${telemetry.cluster} with came within ${spec.timeouts.snapshotMs} ms`,
+    message: `Capture of ${telemetry.cluster} needs a full snapshot to catch up with etcd, but none was uploaded within ${spec.timeouts.snapshotMs} ms`,
   });
 }
 
@@ -95,7 +98,7 @@ function notCaughtUp(done: LastDone): 'forked' {
   if (code === 'CLUSTER_FORKED') return 'forked';
   throw new EtcdOpsError('ETCD_FAILED', {
     message: done.ok
-      ? 'The full snapshot to catch up with does not continue from the captured revisions'
-      : `The full snapshot to catch up with failed: ${typeof message === 'string' ? message : 'unknown'}`,
+      ? 'The full snapshot that was taken to catch up with etcd does not continue from the captured revisions'
+      : `The full snapshot that capture needs to catch up with etcd failed: ${typeof message === 'string' ? message : 'unknown'}`,
   });
 }

@@ -7,19 +7,19 @@ export interface CatchUpLimits {
   segmentsBytesMax: number;
   segmentsMax: number;
   segmentsWaitingBytesMax: number;
-  /** Assumed mean size of a revision until one was seen. */
+  /** The assumed mean size of a revision, which is used until real revisions have been measured. */
   revisionBytesGuess: number;
 }
 
 export interface BacklogFacts {
   revisionsBehind: number;
-  /** Mean row bytes of a revision, as seen; undefined when nothing was seen. */
+  /** The measured mean size of a revision's rows, or undefined if no revision has been measured. */
   revisionBytes: number | undefined;
-  /** Size in use of etcd's database; undefined when etcd does not report it. */
+  /** The used size of etcd's database, or undefined if etcd does not report it. */
   dbBytes: number | undefined;
   /** The missing revisions are already compacted, so the watch ends at once and reads nothing. */
   isCompacted: boolean;
-  /** The backlog before the last snapshot, if this is a further step of one catch-up. */
+  /** How many revisions capture was behind before the previous snapshot. It is set if the same catch-up has already used a snapshot. */
   revisionsBehindBefore: number | undefined;
 }
 
@@ -32,29 +32,30 @@ export type CatchUpStrategy =
 const PLAIN: CatchUpStrategy = { way: 'plain' };
 
 /**
- * Chooses how to fetch the revisions that the watcher has missed (the backlog) without slowing etcd down.
- * - `plain` is one watch, for a small backlog. etcd rereads the whole remaining backlog ten times a second, under its store lock.
- * - `segments` is several short watches at once, each for one range of revisions, which needs far fewer such reads.
- * - `snapshot` has the uploader extract the revisions from a full snapshot, which costs etcd one sequential read.
+ * Chooses how to fetch the revisions that the watcher has missed, without slowing etcd down:
+ * - `plain` uses one watch, and suits a small number of revisions. etcd rereads all remaining revisions ten times a second, while it holds
+ *   its store lock.
+ * - `segments` uses several short watches in parallel, each for one range of revisions, so etcd needs far fewer of those reads.
+ * - `snapshot` makes the uploader extract the revisions from a full snapshot, which costs etcd one sequential read.
  */
 export function chooseCatchUpStrategy(facts: BacklogFacts, limits: CatchUpLimits): CatchUpStrategy {
   const { revisionsBehind, revisionsBehindBefore } = facts;
   const bytesBehind = bytesOfBacklog(facts, limits);
   if (facts.isCompacted) return PLAIN;
   if (revisionsBehind <= limits.plainRevisionsMax && bytesBehind <= limits.plainBytesMax) return PLAIN;
-  // etcd sends a backlog of this size in one batch, so segments would save no read.
+  // etcd sends this many revisions in a single batch, so segments would not save any reads.
   if (revisionsBehind <= limits.segmentRevisions && bytesBehind <= limits.segmentsBytesMax) return PLAIN;
   if (bytesBehind <= limits.segmentsBytesMax && revisionsBehind <= limits.segmentsRevisionsMax) {
     return segments(bytesBehind / revisionsBehind, limits);
   }
-  // The last snapshot did not even halve the backlog, so the cluster is written too fast for another one to help.
+  // The last snapshot did not even halve the lag, so the cluster's write rate is too high for another snapshot to help.
   if (revisionsBehindBefore !== undefined && revisionsBehind > revisionsBehindBefore / 2) {
     return segments(bytesBehind / revisionsBehind, limits);
   }
   return { way: 'snapshot', reason: bytesBehind > limits.segmentsBytesMax ? 'bytes' : 'revisions' };
 }
 
-/** Estimates the bytes of the backlog, which cannot exceed the size of the database. */
+/** Estimates the size of the missed revisions in bytes, which cannot exceed the size of the database. */
 function bytesOfBacklog(
   { revisionsBehind, revisionBytes, dbBytes }: BacklogFacts,
   { revisionBytesGuess }: CatchUpLimits,

@@ -90,7 +90,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
     await eventually(async () => (await fixture.fullCauses()).length === 0);
   };
 
-  /** The same with its first full, and 500 revisions that were not captured. */
+  /** Sets up a cluster that has its first full snapshot, and 500 revisions that were not captured. */
   const leftBehind = async (fixture: WatcherFixture, etcd: TestEtcd): Promise<number> => {
     const last = await captured(fixture, etcd);
     {
@@ -144,7 +144,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
     expect(expected.size).toBeGreaterThan(600);
     expect(await storedRows(fixture, range)).toEqual(expected);
     await expectSameRows(fixture, etcd.endpoint, { after: caughtUp.revision, timeline: 1, dir: dir.path });
-    // One history, from the first full and across the catch-up: the result looks as if capture had never stopped.
+    // The history is unbroken from the first full snapshot through the catch-up, as if capture had never stopped.
     await eventually(async () => {
       const ranges = restorableRanges(await readInventory(fixture.store, CLUSTER));
       return ranges.length === 1 && ranges[0]!.to >= caughtUp.revision;
@@ -183,7 +183,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
       await eventually(async () => (await fixture.fullCauses()).at(-1) === 'catch-up');
     }
     await using watcher = await fixture.startWatcher(SNAPSHOT_SOON);
-    await eventually(() => watcher.service.health().detail.includes('a full snapshot is being taken'));
+    await eventually(() => watcher.service.health().detail.includes('taking a full snapshot to catch up'));
     await using _uploader = await fixture.spawnUploader();
     await watcher.watching();
     expect((await fixture.starts()).at(-1)).toMatchObject({ cause: 'caught-up', after: last });
@@ -289,7 +289,7 @@ describe('a history without its base', () => {
   });
 });
 
-/** Stores a full whose manifest says that it ends at `revision`; its content is never read here. */
+/** Uploads a full snapshot whose manifest says that it ends at `revision`. Its content is never read here. */
 async function storeFull(
   fixture: WatcherFixture,
   full: { path: string; revision: number; clusterId: bigint },

@@ -57,7 +57,7 @@ async function untilFenced({ store: repository, bus }: WatcherFixture, other: Te
   );
 }
 
-/** Stores what was captured; resolves when the head of the cluster is durable, and the first full is stored. */
+/** Uploads what was captured. It resolves when the cluster's current revision and the first full snapshot are uploaded. */
 async function store(fixture: WatcherFixture, etcd: TestEtcd): Promise<void> {
   const head = await headOf(etcd);
   await eventually(async () => {
@@ -109,7 +109,7 @@ it('two default clusters on one repository: the second waits, takes over on an o
   await b.watching();
   expect(causes(await two.starts()).at(-1)).toEqual(['fork', 2]);
   await store(two, second);
-  // The new timeline begins with a full, which may come after its record.
+  // The new timeline begins with a full snapshot, which may be uploaded after the timeline's record.
   await eventually(async () => {
     const head = await repositoryHead(one.store, CLUSTER);
     return head?.timeline === 2 && head.revision === 4;
@@ -118,7 +118,7 @@ it('two default clusters on one repository: the second waits, takes over on an o
   await using again = await one.startWatcher(FAST);
   await eventually(() => isRefused(again));
   expect(await untilFenced(one, second)).toMatchObject({ wasDisplaced: true });
-  // A move needs no order. The short interval ends the last record soon.
+  // A move needs no confirmation. The short interval makes the last writer record expire soon.
   b.settings.writerRenewMs = 500;
   await clusterSpecs(two.bus).delete(clusterKey(CLUSTER));
   await again.watching();

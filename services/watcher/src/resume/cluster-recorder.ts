@@ -25,10 +25,10 @@ import { SeenHead } from './seen-head.ts';
 type Options = Pick<ClusterClaimOptions, 'spec' | 'context'>;
 type Claim = Pick<ClusterClaim, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
 
-/** A stalled capture stores etcd's revision at most this many times in one renewal interval. */
+/** While capture is stalled, etcd's revision is uploaded at most this many times per renewal interval of the writer record. */
 const STALLED_WRITES_PER_RENEWAL = 20;
 
-/** The lease on a cluster's repository, and the recorder whose content each renewal of that lease stores. */
+/** The lease that allows writing to a cluster's repository, and the recorder that supplies the data for each renewal of that lease. */
 export interface RecordedClaim {
   claim: ClusterClaim;
   recorder: ClusterRecorder;
@@ -41,8 +41,8 @@ export function createRecordedClaim(options: Omit<ClusterClaimOptions, 'content'
 }
 
 /**
- * Keeps etcd's member list, auth revision and newest revision up to date in the writer record. A restore reads them there after the
- * cluster is lost, to rebuild the same members and to warn about changes that the backups are missing.
+ * Keeps etcd's member list, auth revision and newest revision up to date in the writer record. If the cluster is lost, a restore reads
+ * these values to rebuild the same members, and to warn about changes that are missing from the backups.
  */
 export class ClusterRecorder implements RecordContent {
   readonly #options: Options;
@@ -50,7 +50,7 @@ export class ClusterRecorder implements RecordContent {
   readonly #head: SeenHead;
   #cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'> | undefined;
   #recorded: RecordedCluster | undefined;
-  /** The member list of the last session, until `settle` compares it with the recorded list, which needs the store. */
+  /** The member list from the last session. It is kept until `settle` can read the recorded list from the store and compare the two. */
   #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
   /** True once a session has compared etcd with the backups. */
   #hasCompared = false;
@@ -74,12 +74,12 @@ export class ClusterRecorder implements RecordContent {
     return this.#head.last;
   }
 
-  /** The members that are known without a request to the store. */
+  /** The last recorded members, which are available without a request to the store. */
   get lastRecorded(): RecordedCluster | undefined {
     return this.#recorded;
   }
 
-  /** Returns the members as this process saw them last, or else as the repository has them. Never fails. */
+  /** Returns the members that this process last saw, or otherwise the members recorded in the repository. It never throws. */
   async recorded(): Promise<RecordedCluster | undefined> {
     if (this.#recorded !== undefined) return this.#recorded;
     const { context, spec } = this.#options;
@@ -88,18 +88,18 @@ export class ClusterRecorder implements RecordContent {
     return (this.#recorded ??= stored);
   }
 
-  /** Notes the revision that etcd has just reported. */
+  /** Records the revision that etcd has just reported. */
   noteSeen(headRevision: number): void {
     this.#head.note(headRevision);
   }
 
-  /** Notes the revision that the watch has reached, which is often newer than etcd's last answer to a query. */
+  /** Records the revision that the watch has reached, which is often newer than the revision in etcd's last response to a query. */
   noteCaptured({ timeline, revision }: { timeline: number; revision: number }): void {
     const isOfRecord = timeline === (this.#cluster?.timeline ?? timeline);
     if (isOfRecord && revision > (this.seen?.revision ?? 0)) this.#head.note(revision);
   }
 
-  /** Stores a new revision of etcd at once while capture is stalled, because this host may fail next. Never fails. */
+  /** Uploads etcd's new revision immediately while capture is stalled, because this host may be about to fail. It never throws. */
   async noteStalled(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.context;
     const claim = this.#claim();
@@ -112,8 +112,8 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Notes the state of users and roles, so that a restore can warn about a change that no full snapshot contains. With `isUrgent`, a new
-   * state is stored at once instead of with the next renewal. Never fails.
+   * Records the state of etcd's users and roles, so that a restore can warn about a change that no full snapshot contains. If `isUrgent` is
+   * true, a new state is uploaded immediately instead of with the next renewal. It never throws.
    */
   async noteAuth(state: AuthState, { isUrgent, signal }: { isUrgent: boolean; signal: AbortSignal }): Promise<void> {
     const { authRevision, authEnabled } = state;
@@ -127,7 +127,7 @@ export class ClusterRecorder implements RecordContent {
     if (isUrgent) await this.#claim().renewNow(signal);
   }
 
-  /** Notes the member list, which must come from a member that has a quorum. A change is stored at once. */
+  /** Records the member list, which must come from a member that has a quorum. A changed list is uploaded immediately. */
   async noteMembers(clusterId: bigint, list: readonly RecordedMember[], signal: AbortSignal): Promise<void> {
     if (this.#cluster?.clusterId !== clusterId.toString(16) || !this.#hasCompared) return;
     const before = this.#recorded?.members;
@@ -160,8 +160,8 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Updates the recorded member list from the last session. A member that was started with `--force-new-cluster` continues the history,
-   * but its list must not replace that of a majority which is still running.
+   * Updates the recorded member list from the last session. A member that was started with `--force-new-cluster` continues the same
+   * history, but its member list must not replace the list of a majority that is still running.
    */
   async settle(): Promise<void> {
     const listed = this.#listed;
@@ -182,14 +182,16 @@ export class ClusterRecorder implements RecordContent {
     return { cluster: { ...cluster, ...head }, seenAtMs };
   }
 
-  /** Without deltas there is no watch session, and the uploader records the members with each full snapshot. */
+  /**
+   * Adopts the members that the uploader recorded. If deltas are off, no watch runs, and the uploader records them with each full snapshot.
+   */
   #adoptFromUploader(record: WriterRecord | undefined): void {
     if (record?.state !== 'writes') return;
     this.#cluster = { clusterId: record.clusterId, timeline: record.timeline };
     this.#recorded = recordedCluster([{ record }]);
   }
 
-  /** Continues the record of the previous process. A record in the state `ended` stays as it is until etcd answers. */
+  /** Takes over the values from the previous process's writer record. A record in the state `ended` stays unchanged until etcd responds. */
   #continuePrevious(record: WriterRecord | undefined): void {
     if (record === undefined || record.state === 'claims') return;
     const isOwn = record.renewal === undefined || record.host === hostname();
@@ -213,7 +215,7 @@ export class ClusterRecorder implements RecordContent {
     };
   }
 
-  /** Until a session has compared etcd with the backups, the record repeats the cluster id and timeline that the repository had. */
+  /** Returns the record's cluster id and timeline. Until a session has compared etcd with the backups, the repository's values are kept. */
   #clusterFields(): ReturnType<RecordContent['fields']>['cluster'] {
     const own = this.#cluster ?? { clusterId: '0', timeline: 1 };
     const recorded = this.#recorded;

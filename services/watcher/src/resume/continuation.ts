@@ -1,19 +1,21 @@
 import type { OverlapOutcome } from '../capture/overlap-check.ts';
 
 /**
- * Two decision tables say whether the cluster's history continues from L, the last captured revision. Each (re)connect uses them in this
- * order. A false fork or gap costs one full snapshot, but a missed fork corrupts the history for good. So every doubtful case is decided
- * against a continuation.
+ * Two decision tables determine whether the cluster's history continues from the last captured revision. They are applied in order each
+ * time the watcher connects. Wrongly assuming a diverged history (fork) or a gap costs only one full snapshot, but overlooking a fork
+ * corrupts the backups permanently. In every uncertain case, the tables therefore decide that the history does not continue.
  */
 
-/** The cluster id in the header of the linearizable read, against the recorded one. */
+/** How the cluster id in the response to a linearizable read compares with the recorded cluster id. */
 export type ClusterIdentity = 'same' | 'other';
-/** The revision of the linearizable read, against L. */
+/** How the revision of a linearizable read compares with the last captured revision. */
 export type HeadPosition = 'reached' | 'below';
-/** The raft index of the member, against the one that this member last had. */
+/** How the member's raft index compares with the index that the same member last reported. */
 export type RaftProgress = 'not-lower' | 'lower' | 'unknown';
 
-/** `timeline-begun`: a newer timeline has begun, and the revisions that it continues from were lost. */
+/**
+ * The evidence for a fork. `timeline-begun` means that a newer timeline exists, and that the revisions from which it continues were lost.
+ */
 export type ForkEvidence =
   | 'timeline-begun'
   | 'cluster-id'
@@ -28,7 +30,10 @@ const OTHER_CLUSTER: BeforeWatch = { decision: 'fork', evidence: 'cluster-id' };
 const HEAD_BELOW: BeforeWatch = { decision: 'fork', evidence: 'head-below' };
 const RAFT_BACK: BeforeWatch = { decision: 'fork', evidence: 'raft-index' };
 
-/** The first table. A fork means that etcd has another history than the one captured, as after a restore. */
+/**
+ * The first table, used before the watch opens. A fork means that etcd's history has diverged from the captured history, as after a
+ * restore.
+ */
 export const BEFORE_WATCH: Record<ClusterIdentity, Record<HeadPosition, Record<RaftProgress, BeforeWatch>>> = {
   same: {
     reached: { 'not-lower': WATCH, lower: RAFT_BACK, unknown: WATCH },
@@ -41,12 +46,14 @@ export const BEFORE_WATCH: Record<ClusterIdentity, Record<HeadPosition, Record<R
 };
 
 /**
- * First result of the watch from L: the outcome of the overlap check, `nothing` within the timeout, or `compacted` when etcd cancelled it.
+ * The first result of a watch from the last captured revision. It is the outcome of the overlap check, `nothing` if no rows arrived in
+ * time, or `compacted` if etcd cancelled the watch.
  */
 export type FirstAnswer = OverlapOutcome | 'nothing' | 'compacted';
 /**
- * Is the compact revision C of that member, read after the first answer, below L? At C = L, etcd before 3.4.36 and
- * 3.5.18 may leave the tombstones of L out, and a revision of nothing else vanishes: then differing rows prove no fork.
+ * How the member's compact revision, read after the first result, compares with the last captured revision. If the two are equal, etcd
+ * before 3.4.36 and 3.5.18 may omit the delete events of that revision, so a revision that has only deletes disappears. In that case,
+ * differing rows are not evidence of a fork.
  */
 export type CompactionPosition = 'below' | 'reached';
 
@@ -61,15 +68,15 @@ const CONTINUE_UNPROVEN: AtFirstAnswer = { decision: 'continue', proven: false }
 const GAP: AtFirstAnswer = { decision: 'gap' };
 
 /**
- * The second table. The watch delivers L again, and its rows are the `same` as recorded, `other` ones, `missing`, or `uncompared` for lack
- * of a record. A gap means that etcd has compacted what capture needs to continue.
+ * The second table, used when the watch delivers the last captured revision again. Its rows are the `same` as recorded, different
+ * (`other`), `missing`, or `uncompared` because no digest was recorded. A gap means that etcd has compacted revisions that capture needs.
  */
 export const AT_FIRST_ANSWER: Record<FirstAnswer, Record<CompactionPosition, AtFirstAnswer>> = {
   same: { below: CONTINUE, reached: CONTINUE },
   other: { below: { decision: 'fork', evidence: 'rows-differ' }, reached: GAP },
   missing: { below: { decision: 'fork', evidence: 'rows-missing' }, reached: GAP },
   uncompared: { below: CONTINUE_UNPROVEN, reached: CONTINUE_UNPROVEN },
-  // The member has L (linearizable read) and has not compacted it: its rows are on their way.
+  // The linearizable read showed that the member has the revision, and it is not compacted, so its rows will still arrive.
   nothing: { below: { decision: 'wait' }, reached: GAP },
   compacted: { below: GAP, reached: GAP },
 };

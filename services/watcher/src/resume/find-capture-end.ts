@@ -18,38 +18,41 @@ export interface StreamTail {
   all?: StreamHeaders;
 }
 
-/** Where capture continues, and the facts behind it. */
+/** The point at which capture resumes, and the information from which it was chosen. */
 export interface CaptureEnd {
-  /** It is undefined if nothing was captured yet. */
+  /** The point at which capture resumes, or undefined if nothing has been captured yet. */
   resume: ResumePoint | undefined;
   /** The position that the uploader recorded. */
   state: CapturedPoint | undefined;
-  /** The end of the repository. `as-named`: its listing alone showed that it has a full and is not ahead of the stream. */
+  /**
+   * The end of the backups. It is `as-named` if the object names alone showed that the repository has a full snapshot and is not ahead of
+   * the stream.
+   */
   repository: RepositoryPoint | 'as-named' | undefined;
-  /** Mean stored bytes of a revision; undefined when unknown. */
+  /** The mean size of a revision in the store, or undefined if it is unknown. */
   revisionBytes: number | undefined;
-  /** Records of those who write to the repository. */
+  /** The writer records of the daemons and fleets that write to the repository. */
   writers: readonly ListedWriter[];
-  /** Why the store could not be read. Then only NATS vouches for `resume`, and nothing is known of the repository. */
+  /** The error if the store could not be read. `resume` is then based only on NATS, and the state of the repository is unknown. */
   storeFailure?: EtcdOpsError;
 }
 
 type Tools = Pick<SessionTools, 'context' | 'spec' | 'telemetry' | 'memory' | 'writer' | 'signal'>;
 
-/** The uploader stores and trims meanwhile, so the state may change between two reads. */
+/** Maximum number of attempts. The uploader uploads events and trims the stream concurrently, so the state may change between two reads. */
 const POLLS_MAX = 5;
 
 /**
- * Finds the last captured revision. That is the end of the event stream, unless messages are missing before it. Then it is the
- * last revision before the hole, so that the rest is captured again while etcd has it.
+ * Finds the last captured revision, which is normally at the end of the event stream. If the stream has lost messages, the result is the
+ * last revision before the loss, so that the later revisions are captured again while etcd still has them.
  */
 export async function findCaptureEnd(tail: StreamTail, tools: Tools): Promise<CaptureEnd> {
   return (await findByNames(tail, tools)) ?? (await findByContent(tail.last, tools));
 }
 
 /**
- * Finds the end of the capture from object names alone, which takes few requests. Returns undefined unless the stream continues the
- * recorded position, and the repository has nothing newer or cannot be read.
+ * Finds the last captured revision from object names alone, which takes few requests. This works only if the stream continues from the
+ * uploader's recorded position, and the repository has nothing newer or cannot be read. Otherwise it returns undefined.
  */
 async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): Promise<CaptureEnd | undefined> {
   const { context, telemetry, memory, signal } = tools;
@@ -95,7 +98,7 @@ async function findByContent(last: LastEvent | undefined, tools: Tools): Promise
     const connection = await connectStream(context.bus, cluster, durable, { signal, earlier: memory.stream });
     memory.stream = connection;
     if (isReached(connection, stream)) return { ...found, resume: findResumePoint({ stream, state, repository }) };
-    // A part that was trimmed meanwhile is no hole.
+    // Messages that an uploader has trimmed in the meantime are not lost.
     const after = await readDurablePoint(context.bus, cluster);
     if (after?.revision !== state?.revision && poll < POLLS_MAX) continue;
     const reached = connection.last === undefined ? state : pointOfEvent(connection.last);

@@ -2,7 +2,7 @@ import { isAlarming, readEvents, streamFacts, type Bus, type LastEvent } from '@
 import { describeError, scanKeyValue, type Revision } from '@etcd-ops/core';
 import type { SessionTools } from './session-tools.ts';
 
-/** A longer stream is not read again; all live leases are listed instead. */
+/** Maximum size of the event stream to search for lease ids. For a larger stream, all existing leases are listed from etcd instead. */
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
@@ -35,7 +35,7 @@ export async function askMissedLeases(
   else leases.missed([...kept, ...named]);
 }
 
-/** Passes unasked leases on to the next session. If no session follows here, logs that TTLs are not durable. */
+/** Passes leases with unfetched TTLs to the next session. If this process starts no further session, it logs that the TTLs are missing. */
 export function leaveLeases({
   leases,
   memory,
@@ -51,15 +51,16 @@ export function leaveLeases({
   telemetry.logger.warn(facts, 'Capture ended before the TTLs of all leases were known');
 }
 
-/** The revision up to which the leases in rows had been asked about when the last event was written; undefined when unknown. */
+/** Returns the revision up to which all lease TTLs had been requested when the last event was published, or undefined if it is unknown. */
 function leasesAskedTo({ kind, cause, last, leasesAskedTo: recorded }: LastEvent): Revision | undefined {
-  // These causes bring a full, which holds all leases that live by then.
+  // These causes trigger a full snapshot, which contains all leases that exist at that time.
   const bringsFull = kind === 'start' && (cause === 'first' || cause === 'fork' || cause === 'gap');
   return recorded ?? (bringsFull ? last : undefined);
 }
 
 /**
- * The leases that rows above `after` name, read from the stream; undefined when it no longer holds all of these rows, or too many bytes.
+ * Reads from the event stream the ids of the leases that are used by rows after the revision `after`. Returns undefined if the stream no
+ * longer has all of those rows, or is too large.
  * @throws EtcdOpsError BUS_UNREACHABLE or BUS_FAILED
  */
 async function readLeasesAbove(

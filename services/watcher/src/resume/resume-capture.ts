@@ -7,7 +7,10 @@ import { sampleBacklog } from './sample-backlog.ts';
 import type { NewHistory, OpenWatch, SessionTools, Tools } from './session-tools.ts';
 import { settleAnchor } from './settle-anchor.ts';
 
-/** Each session finds the fork again while another writer keeps the repository; one warning is enough. */
+/**
+ * The forks that were already logged. While another daemon uses the repository, each session detects the same fork, but one warning is
+ * enough.
+ */
 const REPORTED_FORKS = new WeakMap<SessionTools['telemetry'], string>();
 
 type AnnounceTools = Tools<'writer' | 'context' | 'telemetry' | 'leases'>;
@@ -15,9 +18,9 @@ type CatchUpTools = AnnounceTools & Tools<'member' | 'spec' | 'settings' | 'sign
 type ResumeTools = CatchUpTools & Tools<'memory' | 'budget' | 'takeHead' | 'openWatch' | 'claim'>;
 
 /**
- * Opens the watch at the last captured revision L. If the cluster does not continue from there, returns the new history to begin. That is a
- * fork if etcd was restored or replaced, and a gap if it has compacted revisions that were not captured. A capture that is very far behind
- * first catches up from a full snapshot.
+ * Opens the watch at the last captured revision. If the cluster does not continue from that revision, returns a description of the new
+ * history to begin. Its cause is a fork if etcd was restored or replaced, and a gap if etcd has compacted revisions that were not captured.
+ * If capture is very far behind, it first catches up from a full snapshot.
  */
 export async function resumeCapture(resume: ResumePoint, tools: ResumeTools): Promise<OpenWatch | NewHistory> {
   if (resume.timeline < resume.newestTimeline) return fork(resume, 'timeline-begun', tools);
@@ -76,7 +79,7 @@ async function watchFrom(
     way: way.way,
     behind: Math.max(0, headRevision - revision),
   };
-  // Tells readers of an empty stream which revision its rows follow.
+  // Publish a start event, so that readers of an empty stream know which revision precedes its first rows.
   const known = plainDigest(digest) ?? watch.overlap.seen?.digest ?? null;
   if (source !== 'stream') {
     await publishStart({ ...point, digest: known }, { cause: 'resume', after: revision, clusterId }, tools);
@@ -106,7 +109,7 @@ async function chooseWayFrom(
     revisionsBehindBefore: behindBefore,
   };
   let way = chooseCatchUpStrategy(facts, settings);
-  // No backlog is larger than the database.
+  // The missed revisions cannot be larger than the whole database.
   if (way.way !== 'snapshot' && (dbBytes ?? Infinity) > settings.plainBytesMax) {
     for await (const sampled of sampleBacklog(member, { after: revision, headRevision, budget, signal })) {
       facts.revisionBytes = Math.max(sampled, facts.revisionBytes ?? settings.revisionBytesGuess);
@@ -119,8 +122,8 @@ async function chooseWayFrom(
 }
 
 /**
- * Catches up with a full, and returns where capture continues. Returns undefined if only a watch from the last captured revision can detect
- * a fork.
+ * Catches up by means of a full snapshot, and returns the point at which capture resumes. Returns undefined if a fork could be detected
+ * only by a watch from the last captured revision.
  */
 async function catchUpBySnapshot(
   point: ResumePoint,
@@ -140,7 +143,7 @@ async function catchUpBySnapshot(
     telemetry.metrics.lagRevisions.set({ cluster: telemetry.cluster }, Math.max(0, head - revision));
   };
   lag(headRevision);
-  tools.onWaiting(`${behind} revisions behind: a full snapshot is being taken to catch up with`);
+  tools.onWaiting(`${behind} revisions behind etcd: taking a full snapshot to catch up`);
   const caughtUp = await catchUpByFull(point, tools, async () => lag((await member.linearizableRead()).revision));
   if (caughtUp === 'forked') return undefined;
   const { kind, digest, compactRevision } = caughtUp;
@@ -161,14 +164,15 @@ async function checkBeforeWatch(
   { member, memory, takeHead }: Tools<'member' | 'memory' | 'takeHead'>,
 ): Promise<ObservedHead & { evidence?: ForkEvidence }> {
   const known = takeHead();
-  // The earlier read is reused only if it has reached L. A lower revision proves no fork, because L may have advanced since.
+  // Reuse the earlier read only if it reached the last captured revision. Capture may have advanced since, so a lower revision is not
+  // evidence of a fork.
   const isProof = known !== undefined && known.revision >= resume.revision;
   const { clusterId, memberId, revision } = isProof ? known : await member.linearizableRead();
   const identity = resume.clusterId === undefined || resume.clusterId === clusterId ? 'same' : 'other';
   const head = revision >= resume.revision ? 'reached' : 'below';
-  // The status is read after the linearizable read, so that the member has applied what it is compared with.
+  // The status is read after the linearizable read, so that the member has applied all entries that the comparison depends on.
   const status = await member.status().catch((error: unknown) => {
-    // etcd 3.5.30 gives its status only to the role root.
+    // etcd 3.5.30 returns its status only to users with the role root.
     if (isEtcdOpsError(error, 'ETCD_AUTH')) return undefined;
     throw error;
   });
@@ -183,7 +187,7 @@ async function checkBeforeWatch(
 function fork(resume: ResumePoint, evidence: ForkEvidence, { telemetry }: Tools<'telemetry'>): NewHistory {
   const { timeline, revision, newestTimeline } = resume;
   const error = new EtcdOpsError('CLUSTER_FORKED', {
-    message: `${telemetry.cluster} does not continue from revision ${revision} of timeline ${timeline}: ${evidence}`,
+    message: `The history of ${telemetry.cluster} has diverged from its backups, and does not continue from revision ${revision} of timeline ${timeline}: ${evidence}`,
   });
   const found = `${timeline}/${revision}/${evidence}`;
   const logForked = (): void => {

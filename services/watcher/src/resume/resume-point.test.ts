@@ -32,7 +32,7 @@ describe('findResumePoint', () => {
       revision: 5,
       source: 'repository',
     });
-    // A full holds no history of the rows between.
+    // A full snapshot does not contain the history of the revisions in between.
     expect(findResumePoint({ stream: point(3), state: undefined, repository })).toMatchObject({ revision: 3 });
   });
 

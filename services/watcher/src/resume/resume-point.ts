@@ -1,13 +1,15 @@
 import type { Revision } from '@etcd-ops/core';
 
-/** The last captured revision (L) and its recorded facts. */
+/** The last captured revision, and the information that was recorded with it. */
 export interface CapturedPoint {
-  /** The number of the cluster's history. It increases at each fork, when etcd is restored or replaced. */
+  /** The number of the cluster's timeline. It increases whenever the history diverges, because etcd was restored or replaced. */
   timeline: number;
   revision: Revision;
-  /** RevisionDigest of the rows of `revision`, sealed when it was learned of an encrypted object; null when unknown. */
+  /**
+   * The RevisionDigest of the rows of `revision`, or null if it is unknown. It is in sealed form if it was read from an encrypted object.
+   */
   digest: string | null;
-  /** undefined when the source does not record it. */
+  /** The id of the etcd cluster, or undefined if the source does not record it. */
   clusterId: bigint | undefined;
 }
 
@@ -15,11 +17,13 @@ export interface CapturedPoint {
 export interface RepositoryPoint extends CapturedPoint {
   /** The highest timeline in the repository. */
   newestTimeline: number;
-  /** Whether its timeline has a full; without one, its deltas have no base. */
+  /** True if the timeline has a full snapshot. Without a full snapshot, its deltas cannot be restored. */
   hasFull: boolean;
-  /** Whether a delta ends at `revision`: then its rows came out of the stream, or were written for it. */
+  /**
+   * True if a delta ends at `revision`, which means that the rows of that revision came from the event stream or were written in its place.
+   */
   endsInDelta: boolean;
-  /** Mean stored bytes of a revision in its newest deltas; undefined when there are none. */
+  /** The mean size of a revision in the newest deltas, or undefined if there are no deltas. */
   revisionBytes?: number;
 }
 
@@ -27,25 +31,26 @@ export type ResumeSource = 'stream' | 'state' | 'repository';
 
 export interface ResumePoint extends CapturedPoint {
   source: ResumeSource;
-  /** The highest known timeline: a fork begins the next one. */
+  /** The highest known timeline. After a fork, capture begins the timeline with the next number. */
   newestTimeline: number;
 }
 
 export interface ResumeSources {
   /** The end of the last event in the cluster's stream. */
   stream: CapturedPoint | undefined;
-  /** The end of what the uploader recorded as durable. */
+  /** The last revision that the uploader has recorded as uploaded. */
   state: CapturedPoint | undefined;
   /** The end of the repository itself. */
   repository: RepositoryPoint | undefined;
 }
 
 /**
- * Chooses where capture continues: the newest of the stream's end, the recorded position and the end of the repository's deltas. The first
- * of these wins a tie. Returns undefined if nothing was ever captured.
+ * Chooses the point at which capture resumes. It is the newest of these three, and the first of them in a tie: the end of the event stream,
+ * the uploader's recorded position, and the end of the repository's deltas. Returns undefined if nothing was ever captured.
  *
- * The stored data is ahead of the stream only if NATS has lost messages. Resuming from the stream would then verify too old a revision, and
- * could miss that etcd was restored since. A full snapshot beyond the stream does not count, because it lacks the history in between.
+ * The uploaded data is ahead of the stream only if NATS has lost messages. Resuming from the stream would then verify a revision that is
+ * too old, and could overlook that etcd was restored since. A full snapshot that is ahead of the stream is ignored, because it may not
+ * contain the history in between.
  */
 export function findResumePoint(sources: ResumeSources): ResumePoint | undefined {
   const { stream, state, repository } = sources;
@@ -65,15 +70,15 @@ export function findResumePoint(sources: ResumeSources): ResumePoint | undefined
   return { timeline, revision, digest, clusterId, source, newestTimeline };
 }
 
-/** Whether one point is later than the other. */
+/** Returns whether the first point is later than the second. */
 export function isNewer(one: CapturedPoint, other: CapturedPoint): boolean {
   return one.timeline === other.timeline ? one.revision > other.revision : one.timeline > other.timeline;
 }
 
 /**
- * Returns whether the history at `point` lacks a full as its base. That is so right after it began, or if a watcher died before
- * it requested the full. The repository's newest chain (`head`) then ends before the stored deltas, or before the history's
- * beginning.
+ * Returns whether the history at `point` has no full snapshot as its base. That happens right after a new history begins, or if a watcher
+ * crashed before it requested the snapshot. The repository's newest chain (`head`) then ends before the uploaded deltas, or before the
+ * start of the history.
  */
 export function isBaseMissing(
   point: Pick<CapturedPoint, 'timeline' | 'revision'>,

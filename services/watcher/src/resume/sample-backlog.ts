@@ -7,8 +7,9 @@ import { COPIES_BYTES_MAX } from '../capture/watch-memory.ts';
 /** The number of revisions in one sample. */
 const SAMPLE_REVISIONS = 16;
 /**
- * How far before the head the samples begin. For a watch, etcd reads all rows up to the head while writes wait
- * (`syncWatchers` in mvcc/watchable_store.go), so the distance grows only while the revisions are small.
+ * The distances from etcd's current revision at which the samples begin. To serve a watch, etcd reads all rows up to its current revision,
+ * and blocks writes meanwhile (`syncWatchers` in mvcc/watchable_store.go). A larger distance is therefore used only if the revisions
+ * sampled so far were small.
  */
 const DISTANCES = [SAMPLE_REVISIONS, 128, 1_000];
 const TIMEOUT_MS = 5_000;
@@ -19,8 +20,8 @@ interface SampleOptions {
 }
 
 /**
- * Yields the mean size of revisions at some places of a backlog, the newest first. The burst that has left a capture
- * behind is often unlike all that it has seen before. A sample that fails ends the series.
+ * Samples the missed revisions at several positions, newest first, and yields the mean revision size of each sample. Sampling is needed
+ * because the burst of writes that caused the lag often differs from earlier traffic. The iteration ends when a sample fails.
  */
 export async function* sampleBacklog(
   member: Pick<EtcdMember, 'watch'>,
@@ -30,7 +31,7 @@ export async function* sampleBacklog(
     if (headRevision - distance <= after) return;
     const sizes = await readSizes(member, headRevision - distance, options);
     if (sizes === undefined) return;
-    // One large object among small ones says little about the rest.
+    // Exclude the largest revision, because one large object among small objects is not representative.
     yield (sizes.reduce((sum, size) => sum + size) - Math.max(...sizes)) / (sizes.length - 1);
   }
 }

@@ -3,15 +3,15 @@ import { monotonicMs, storingMs, type Clock, type SeenRevision, type WriterRecor
 type Sample = { seen: SeenRevision; monotonicMs: number };
 type HeadFields = Pick<WriterRecord, 'headRevision' | 'silentMs' | 'due'>;
 
-/** Remembers how far etcd has got, for the writer record. A restore compares that with the end of the backups. */
+/** Tracks etcd's newest revision for the writer record. A restore compares this revision with the end of the backups. */
 export class SeenHead {
   readonly #clock: Clock;
   readonly #storingMs: number;
   #last: Sample | undefined;
-  /** The answer that becomes due next. */
+  /** The observed revision that will next be recorded as `due`, which means that it should have been uploaded by then. */
   #aging: Sample | undefined;
   #due: SeenRevision | undefined;
-  /** What an earlier process has recorded. It counts until a session has compared etcd with the backups. */
+  /** The values that an earlier process recorded. They are used until a session has compared etcd with the backups. */
   #inherited: { timeline: number; seen: SeenRevision; isOwn: boolean } | undefined;
   #hasCompared = false;
 
@@ -20,7 +20,7 @@ export class SeenHead {
     this.#storingMs = storingMs(deltaPeriodMs);
   }
 
-  /** etcd's last answer to this process. */
+  /** The last revision that etcd reported to this process. */
   get last(): SeenRevision | undefined {
     return this.#last?.seen;
   }
@@ -33,7 +33,9 @@ export class SeenHead {
     this.#aging = this.#last;
   }
 
-  /** Makes the last answer due at once, because nothing is on its way while the capture stands still. Returns what is due. */
+  /**
+   * Marks the last observed revision as due immediately, because a stalled capture will not upload it. Returns the revision that is due.
+   */
   noteStalled(): SeenRevision | undefined {
     return (this.#due = higher(this.#due, this.last));
   }
@@ -47,7 +49,11 @@ export class SeenHead {
     this.#hasCompared = true;
   }
 
-  /** @param isOwn False if a clone may have got the record. The fence takes a `headRevision` for proof that this host has written. */
+  /**
+   * Adopts the values of an earlier writer record.
+   * @param isOwn False if this host may be a clone of the host that wrote the record. Fencing treats a `headRevision` as evidence that this
+   * host has written to the repository.
+   */
   inherit({ timeline, headRevision: revision, seenAt: at, due }: WriterRecord, isOwn: boolean): void {
     const seen = higher(revision === undefined ? undefined : { revision, at }, due);
     if (seen !== undefined && !this.#hasCompared) this.#inherited = { timeline, seen, isOwn };

@@ -12,7 +12,10 @@ import type { ClusterRecorder } from './cluster-recorder.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 
-/** What the steps of one capture session share. A session watches one member and publishes its events to NATS, until the watch ends. */
+/**
+ * The dependencies that the steps of a capture session share. A session watches one member and publishes its events to NATS until the watch
+ * ends.
+ */
 export interface SessionTools {
   spec: ClusterSpec;
   context: ServiceContext;
@@ -20,14 +23,14 @@ export interface SessionTools {
   telemetry: CaptureTelemetry;
   memory: CaptureMemory;
   budget: MemoryBudget;
-  /** This installation's right to write to the repository. */
+  /** The permission of this daemon or fleet to write to the repository. */
   claim: ClusterClaim;
   recorder: ClusterRecorder;
-  /** Paces work that can wait until other captures have started. */
+  /** Rate-limits low-priority work, which can wait until the captures of other clusters have started. */
   later: Pace;
-  /** All requests of a session go to one member: a proof about one member says nothing about another. */
+  /** The member that receives all requests of this session, because a check of one member is not valid for any other member. */
   member: EtcdMember;
-  /** The linearizable read that the member was chosen by; the first caller gets it. */
+  /** Returns the header of the linearizable read that selected the member. Only the first call returns it. */
   takeHead: () => ResponseHeader | undefined;
   leases: LeaseTracker;
   writer: EventWriter;
@@ -36,9 +39,9 @@ export interface SessionTools {
    * `segments`, past revisions are fetched by several short watches at once.
    */
   openWatch: (anchor: Revision, recorded: string | null, segments?: WatchInSegments) => CaptureWatch;
-  /** Requests a full snapshot beside the capture, until it is accepted or the session ends. */
+  /** Requests a full snapshot in the background, and retries until the request is accepted or the session ends. */
   scheduleFull: (cause: FullTask['cause']) => void;
-  /** Reports what the session waits for, in one line for people. */
+  /** Reports what the session is waiting for, as one line of text for display. */
   onWaiting: (what: string) => void;
   signal: AbortSignal;
 }
@@ -58,11 +61,16 @@ export interface OpenWatch {
   inSegments?: boolean;
   /** Whether the cluster has the rows that were recorded for that revision. */
   isCompared?: boolean;
-  /** Opened while the store was away: the repository and its other writers are checked when it is back. */
+  /**
+   * True if the watch was opened while the store was unreachable. The repository and its writer records are checked when the store is back.
+   */
   isWithoutStore?: boolean;
   /** The member's version, if already known. */
   version?: string | undefined;
-  /** Logs that capture resumed. Only for a session that may write: one that waits for another writer tries again every few seconds. */
+  /**
+   * Logs that capture has resumed. It is called only if the session may write, because a session that waits for another daemon retries
+   * every few seconds.
+   */
   logResumed?: () => void;
 }
 
@@ -71,11 +79,11 @@ export interface OpenWatch {
  */
 export interface NewHistory {
   cause: 'first' | 'fork' | 'gap';
-  /** The timeline that it belongs to. */
+  /** The timeline to which the new history belongs. */
   timeline: number;
-  /** The last revision that was captured before. */
+  /** The last revision that was captured before the new history. */
   after?: Revision;
   compacted?: Revision;
-  /** Logs the fork, once it is certain that no other member continues the history. */
+  /** Logs the fork. It is called once it is certain that no other member continues the captured history. */
   logForked?: () => void;
 }

@@ -6,7 +6,7 @@ import { AT_FIRST_ANSWER, type AtFirstAnswer, type FirstAnswer } from './continu
 import type { OverlapOutcome } from '../capture/overlap-check.ts';
 
 export interface AnchorLimits {
-  /** How long the first rows may take before the compact revision is read. */
+  /** How long to wait for the first rows of the watch before checking whether the revision was compacted. */
   anchorWaitMs: number;
   /** Timeout for the first rows. */
   anchorWaitMsMax: number;
@@ -30,22 +30,22 @@ export type SettledAnchor = Exclude<AtFirstAnswer, { decision: 'wait' }> & {
 };
 
 /**
- * Decides whether etcd still has the history that was captured. The watch starts at the last captured revision, called the anchor or L, so
- * its first rows must match the `recorded` digest. The decision is `continue`, `fork` (etcd was restored or replaced) or `gap` (it has
- * compacted that revision).
- * @throws EtcdOpsError ETCD_TIMEOUT when a required answer does not come, or what ended the watch.
+ * Decides whether etcd still has the history that was captured. The watch starts at the last captured revision (the anchor), so its first
+ * rows must match the `recorded` digest. The decision is `continue`, `fork` (etcd was restored or replaced) or `gap` (etcd has compacted
+ * that revision).
+ * @throws EtcdOpsError ETCD_TIMEOUT if a required response does not arrive, or the error that ended the watch.
  */
 export async function settleAnchor(
   watch: CaptureWatch,
   recorded: string | null,
   { headRevision, ...options }: SettleOptions,
 ): Promise<SettledAnchor> {
-  // Without a recorded digest there is nothing to compare; a compaction that overtook L still shows as the end of the watch.
+  // Without a recorded digest, there is nothing to compare. If the anchor was compacted, etcd will still cancel the watch.
   if (recorded === null) return { decision: 'continue', proven: false, answer: 'uncompared' };
   for (let waits = 1; ; waits++) {
     const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
     const { answer, compactRevision } = await awaitFirstAnswer(watch, options);
-    // If later revisions exist, they will arrive, so silence only means that etcd is slow. A compaction is considered after the last wait.
+    // If later revisions exist, they will arrive, so a delay only means that etcd is slow. Compaction is checked after the final wait.
     const isAwaited = answer === 'nothing' && headRevision > watch.overlap.anchor && !isLast;
     if (isAwaited) continue;
     const compaction = answer === 'same' || answer === 'compacted' ? 'below' : await checkCompaction(watch);
@@ -58,14 +58,14 @@ export async function settleAnchor(
 }
 
 /**
- * Returns the digest of the rows at which a new history begins, or null if a compaction at that revision may have removed some.
- * Returns `compacted` if the revision is gone, and the caller must take a later one.
+ * Returns the digest of the revision at which a new history begins, or null if a compaction at that revision may have removed some of its
+ * rows. Returns `compacted` if the revision no longer exists, in which case the caller must choose a later revision.
  */
 export async function learnAnchor(
   watch: CaptureWatch,
   options: AnchorOptions,
 ): Promise<{ digest: string | null } | 'compacted'> {
-  // An empty store: the first row has revision 2.
+  // A new cluster is at revision 1, which has no rows. The first write creates revision 2.
   if (watch.overlap.anchor <= 1) return { digest: null };
   for (let waits = 1; ; waits++) {
     const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
@@ -85,9 +85,9 @@ async function awaitFirstAnswer(
   const ended = AbortSignal.any([signal, waiting.signal]);
   const sleep = async (): Promise<void> => {
     await sleepForResponse(clock, anchorWaitMs, ended);
-    // etcd has answered, so the wait for memory does not count as its silence.
+    // etcd has already responded, so time spent waiting for memory does not count towards the timeout.
     while (watch.awaitsMemory) {
-      onWaiting?.('catching up after other clusters, which use the memory of this watcher');
+      onWaiting?.('waiting for memory, which this watcher is using to catch up other clusters');
       await sleepForResponse(clock, anchorWaitMs, ended);
     }
   };
@@ -103,7 +103,7 @@ async function awaitFirstAnswer(
     ]);
     if (signal.aborted) throw cancelled(signal.reason);
     if (typeof first === 'string') return { answer: first };
-    // The rows may have arrived in the same turn in which the watch ended.
+    // The rows may have arrived in the same turn of the event loop in which the watch ended.
     if (watch.overlap.outcome !== undefined) return { answer: watch.overlap.outcome };
     return { answer: 'compacted', compactRevision: compactRevisionOf(first) };
   } finally {
@@ -111,7 +111,10 @@ async function awaitFirstAnswer(
   }
 }
 
-/** @throws what ended a watch for another reason than a compaction. */
+/**
+ * Returns the compact revision with which etcd cancelled the watch.
+ * @throws the error that ended the watch, if the cause was not a compaction.
+ */
 function compactRevisionOf(end: WatchEnd): Revision {
   if (end.kind === 'canceled' && end.compactRevision !== undefined && end.compactRevision > 0) {
     return end.compactRevision;
@@ -119,17 +122,17 @@ function compactRevisionOf(end: WatchEnd): Revision {
   if (end.kind === 'error') throw end.error;
   const reason = end.kind === 'canceled' ? end.reason : 'it was aborted';
   throw new EtcdOpsError(end.kind === 'aborted' ? 'CANCELLED' : 'ETCD_FAILED', {
-    message: `The watch ended before its first rows: ${reason}`,
+    message: `The watch on etcd ended before it delivered any changes: ${reason}`,
   });
 }
 
-/** Checks whether the compact revision is below the anchor. It only grows, so `below` was also true when the watch answered. */
+/** Checks whether the compact revision is below the anchor. It never decreases, so `below` was also true when the watch responded. */
 async function checkCompaction(watch: CaptureWatch): Promise<'below' | 'reached'> {
   return (await watch.member.readAt(watch.overlap.anchor - 1)) === 'ok' ? 'below' : 'reached';
 }
 
 function timeoutError(anchor: Revision, waitedMs: number): EtcdOpsError {
   return new EtcdOpsError('ETCD_TIMEOUT', {
-    message: `The watch from revision ${anchor} delivered nothing in ${waitedMs} ms`,
+    message: `The watch on etcd from revision ${anchor} delivered no changes within ${waitedMs} ms`,
   });
 }

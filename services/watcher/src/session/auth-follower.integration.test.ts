@@ -50,7 +50,7 @@ test.for(etcdReleases('3.4', '3.5'))(
         return last.taskId === taskId ? false : last;
       });
     const first = await eventually(lastFull);
-    // File and cluster have the same auth revision: no full is requested.
+    // The snapshot and the cluster have the same auth revision, so no new full snapshot is requested.
     await delay(AUTH_POLL_MS * 4);
     expect((await lastFull()).taskId).toBe(first.taskId);
 
@@ -70,7 +70,7 @@ test.for(etcdReleases('3.4', '3.5'))(
     const { store } = fixture;
     const inventory = await readInventory(store, CLUSTER);
     const writers = (await readWriters(store, CLUSTER, inventory.writers ?? [])).map(({ record }) => record);
-    // The record of the writer warns even where the last full was never stored.
+    // The writer record causes a warning even if the last full snapshot was never uploaded.
     const [before] = inventory.timelines[0]!.fulls;
     expect(laterAuthChange(before!, { ...inventory, timelines: [] }, writers)).toMatchObject([
       { id: 'authEnabledLater' },

@@ -22,24 +22,26 @@ export interface AuthFollowerOptions {
   context: ServiceContext;
   telemetry: CaptureTelemetry;
   settings: { authPollMs: number; fullRequestDelayMs: number };
-  /** Returns the next answer of the cluster's poll. */
+  /** Returns the result of the next periodic status request to the cluster. */
   nextStatus: () => Promise<LogPosition>;
   recorder: Pick<ClusterRecorder, 'noteAuth'>;
   signal: AbortSignal;
 }
 
-/** On etcd 3.4 a query reads all metrics, so it takes this many intervals. */
+/** On etcd 3.4, a check has to read all of etcd's metrics, so it runs only once in this many poll intervals. */
 const POLLS_PER_METRICS = 3;
-/** A refused query is a raft proposal and a line in etcd's log, too. */
+/** After a denied check, this many poll intervals are skipped, because even a denied check is a raft proposal and a line in etcd's log. */
 const POLLS_PER_REFUSAL = 20;
-/** Users that keep changing get a full at most this often, and a full that failed is requested again after this time. */
+/** Maximum delay between full snapshots while users keep changing. A failed snapshot is also requested again after this time. */
 const FULL_PAUSE_MS_MAX = 300_000;
 
 const authStateSchema = z.object({ authRevision: z.number(), authEnabled: z.boolean().optional() });
 
-/** Returns whether etcd's auth state differs from that of the last full snapshot. Deltas contain no users or roles, so a new one is due. */
+/**
+ * Returns whether etcd's auth state differs from the last full snapshot's. Deltas contain no users or roles, so a new snapshot is then due.
+ */
 export function authFullIsDue(current: AuthState, recorded: AuthState): boolean {
-  // Versions before 0.4 did not record `authEnabled`, so their full may be from before `auth enable`.
+  // etcd-ops before 0.4 did not record `authEnabled`, so its snapshot may have been taken before `auth enable`.
   return authDiffers(current, recorded) || (current.authEnabled === true && recorded.authEnabled === undefined);
 }
 
@@ -49,15 +51,15 @@ export interface LogPosition {
 }
 
 /**
- * Returns whether the last auth state is still valid, because raft has no entry since, except that of the query itself. The query may be a
- * raft proposal, so repeating it would keep an idle cluster writing.
+ * Returns whether the last auth state is still valid, which is true if the raft log has no new entry except for the query itself. The query
+ * may be a raft proposal, so repeating it would cause constant writes in an idle cluster.
  */
 export function isCurrent(answered: LogPosition & { isProposal: boolean }, now: LogPosition): boolean {
   const entryCount = now.raftIndex - answered.raftIndex;
   return now.memberId === answered.memberId && entryCount >= 0n && entryCount <= (answered.isProposal ? 1n : 0n);
 }
 
-/** Rate-limits the fulls for changed users: the first comes at once, and the pauses grow while users keep changing. */
+/** Rate-limits the full snapshots that changes to users trigger. The first is immediate, and the delay grows while users keep changing. */
 export class AuthFullPauses {
   readonly #firstMs: number;
   #last: { state: AuthState; atMs: number; pauseMs: number } | undefined;
@@ -66,7 +68,7 @@ export class AuthFullPauses {
     this.#firstMs = firstMs;
   }
 
-  /** Counts a request if it returns true. */
+  /** Returns whether a snapshot may be requested now. If so, it counts the request. */
   admits(state: AuthState, nowMs: number): boolean {
     const last = this.#last;
     const waitedMs = nowMs - (last?.atMs ?? -Infinity);
@@ -81,16 +83,16 @@ export class AuthFullPauses {
 }
 
 /**
- * Requests a full snapshot when users, roles or the switch of authentication differ from those of the newest full. Runs beside the capture.
- * An idle cluster costs no call of its own. Without the role `root` it warns once, and changes of users reach the backup only with
- * the scheduled fulls.
+ * Requests a full snapshot when etcd's users, roles or authentication setting differ from those in the newest full snapshot. It runs
+ * alongside capture, and sends no extra requests to an idle cluster. If the backup user does not have the role `root`, it logs one warning,
+ * and changes to users are backed up only by the scheduled full snapshots.
  */
 export async function followAuth(options: AuthFollowerOptions): Promise<void> {
   const { spec, context, telemetry, settings, nextStatus, recorder, signal } = options;
   const { clock, bus, etcd } = context;
   const pauses = new AuthFullPauses(settings.authPollMs);
   let answer: (AuthState & Parameters<typeof isCurrent>[0]) | undefined;
-  /** The state of the newest full, as last read. */
+  /** The auth state of the newest full snapshot, as last read. */
   let recorded: AuthState | undefined;
   let polls = 1;
   let hasWarned = false;
@@ -114,26 +116,29 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
         'Users or roles changed; requesting a full snapshot',
       );
       const [wanted, delayMs] = [answer, settings.fullRequestDelayMs];
-      // A full that is running may have begun after the change.
+      // A snapshot that is already running may have started after the change, and so may contain it.
       const isStored = async (): Promise<boolean> => !authFullIsDue(wanted, (await readRecorded(recorded, options))!);
       await requestFull({ bus, cause: 'auth-change', telemetry, clock, delayMs, isStored, signal });
     } catch (thrown) {
       const error = firstFailure(thrown);
       if (signal.aborted) return;
-      // Outages are reported by the capture. A missing right does not appear by itself, but an operator may grant it.
+      // The capture session already reports outages. A missing permission persists until an operator grants it.
       const missesRight = isEtcdOpsError(error, 'ETCD_AUTH');
       const level = missesRight && !hasWarned ? 'warn' : 'debug';
       hasWarned ||= missesRight;
       telemetry.logger[level]({ reason: describeError(error) }, 'Could not check for changes to users and roles');
       if (!missesRight) continue;
       polls = POLLS_PER_REFUSAL;
-      // Only a cluster with authentication refuses.
+      // Only a cluster that has authentication enabled denies this request.
       await recorder.noteAuth({ authEnabled: true }, { isUrgent: true, signal });
     }
   }
 }
 
-/** Returns undefined before the first full, which will have the users. The record of a failed task tells nothing of the newest full. */
+/**
+ * Reads the auth state of the newest full snapshot, and ignores the record of a failed task. Returns undefined before the first snapshot,
+ * which will contain the users anyway.
+ */
 async function readRecorded(
   known: AuthState | undefined,
   { spec, context, signal }: AuthFollowerOptions,

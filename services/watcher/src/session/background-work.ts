@@ -9,7 +9,7 @@ export interface BackgroundWorkOptions {
   context: ServiceContext;
   settings: WatcherSettings;
   telemetry: CaptureTelemetry;
-  /** Spreads work that can wait until other captures are open. */
+  /** Rate-limits low-priority work, which can wait until the captures of other clusters have started. */
   later: Pace;
 }
 
@@ -44,7 +44,7 @@ export class BackgroundWork {
     );
   }
 
-  /** `work` must not fail. */
+  /** Runs `work` in the background. `work` must not reject. */
   run(work: (signal: AbortSignal) => Promise<void>): void {
     this.#running.push(work(this.#stop.signal));
   }

@@ -44,27 +44,28 @@ export interface SessionOptions {
   claim: ClusterClaim;
   recorder: ClusterRecorder;
   member: EtcdMember;
-  /** Header of the linearizable read that chose the member. */
+  /** The header of the linearizable read that selected the member. */
   head: ResponseHeader;
-  /** Paces work that can wait until other captures have started. */
+  /** Rate-limits low-priority work, which can wait until the captures of other clusters have started. */
   later: Pace;
-  /** Called when the member does not continue what was captured. Throws to end the session before a new history begins. */
+  /** Called if the member's history does not continue the captured history. It can throw to end the session before a new history begins. */
   beforeNewHistory: () => Promise<void>;
   /** Called when rows are being captured. */
   onWatching: () => void;
-  /** Called when rows are not being captured: the reason, in one line for display. */
+  /** Called when rows are not being captured, with the reason as one line of text for display. */
   onWaiting: (what: string) => void;
   signal: AbortSignal;
 }
 
 /**
- * Runs one session of a cluster's capture. It finds the last captured revision L, checks that the cluster continues from there or
- * begins a new history, and publishes events until the watch ends. Each session finds L anew, and inherits only hints.
- * @throws EtcdOpsError of etcd, the bus or the store; CANCELLED when the signal was aborted before rows were captured.
+ * Runs one capture session for a cluster. The session finds the last captured revision, and checks that the cluster continues from it. If
+ * the cluster does not, the session begins a new history. It then publishes events until the watch ends. Each session determines the last
+ * captured revision again, and takes only hints from earlier sessions.
+ * @throws EtcdOpsError for failures of etcd, NATS or the store; CANCELLED if the signal was aborted before rows were captured.
  */
 export async function runCaptureSession(options: SessionOptions): Promise<PublishEnd> {
   const { context, settings, telemetry, signal } = options;
-  // When the service stops, waiting events get a little more time than the service itself.
+  // When the service stops, buffered events get a short grace period in which they can still be published.
   const flush = new AbortController();
   const stopFlushTimer = abortLater(flush, signal, settings.flushTimeoutMs);
   const side = new BackgroundWork(options);
@@ -115,16 +116,16 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
   }
 }
 
-/** Returns a gap when the watch ended in a way that means that revisions after L will never arrive. */
+/** Returns a gap if the way in which the watch ended shows that the revisions after the last captured revision will never arrive. */
 function gapAfter(end: PublishEnd, revision: number, memory: CaptureMemory): { compacted?: number } | undefined {
   if (end.kind === 'hole') return memory.isHolePermanent(end.hole) ? {} : undefined;
-  // A compaction beyond L is visible only here when there was no recorded digest for L.
+  // A compaction past the last captured revision is detected here only if that revision had no recorded digest.
   if (end.kind !== 'watch' || end.end.kind !== 'canceled') return undefined;
   const { compactRevision = 0 } = end.end;
   return compactRevision > revision ? { compacted: compactRevision } : undefined;
 }
 
-/** Finds L and decides how to continue from it. */
+/** Finds the last captured revision, and decides how to continue from it. */
 async function planResume(
   tools: SessionTools,
   side: BackgroundWork,
@@ -142,21 +143,21 @@ async function planResume(
   side.run((signal) => askMissedLeases(last, resume.revision, tools, signal));
   const next = await resumeCapture(resume, tools);
   if (storeFailure !== undefined) return withoutStore(next, storeFailure, tools, side);
-  // A catch-up by snapshot, and a new history, create their own full.
+  // A new history and a catch-up by snapshot each request their own full snapshot.
   if (!('watch' in next) || next.point.revision !== resume.revision) return next;
   const scheduleMissingBase = (found: RepositoryPoint | undefined): void => {
     if (isBaseMissing(resume, found, state, beginning)) tools.scheduleFull(beginning?.cause ?? 'first');
   };
-  // `as-named` means that only object names were listed. Checking that the deltas have a full as their base can then wait.
+  // `as-named` means that only object names were listed. The check that the deltas have a full snapshot as their base can then run later.
   if (repository !== 'as-named') scheduleMissingBase(repository);
   else side.later(async () => scheduleMissingBase(await readRepositoryPoint(context, spec)));
   return next;
 }
 
 /**
- * Keeps capturing into NATS while the object store is unreachable, because etcd might otherwise compact the revisions. The watch is
- * cancelled when the store is back, so that the next session checks the repository.
- * @throws the failure of the store for a new history, whose number and first full need the repository.
+ * Keeps capturing into NATS while the store is unreachable, because etcd might otherwise compact the revisions. The watch is cancelled when
+ * the store is reachable again, so that the next session checks the repository.
+ * @throws the store's error if a new history must begin, because its timeline number and first full snapshot require the repository.
  */
 function withoutStore(
   next: OpenWatch | NewHistory,
@@ -220,7 +221,7 @@ async function capture(
     telemetry,
     clock,
     memory,
-    // Segments start far behind by design.
+    // A catch-up in segments is expected to start far behind, so it has a higher limit.
     revisionsBehindMax: 2 * (open.inSegments === true ? settings.segmentsRevisionsMax : settings.plainRevisionsMax),
   });
   const periodMs = settings.durabilityCheckMs;
@@ -240,7 +241,7 @@ async function capture(
   }
 }
 
-/** An unknown version is treated as one that needs every precaution. */
+/** Reads the member's etcd version. If the version is unknown, all workarounds for older versions are applied. */
 async function readVersion(member: EtcdMember): Promise<string> {
   return member.status().then(
     ({ version }) => version,
@@ -312,7 +313,7 @@ function abortLater(target: AbortController, signal: AbortSignal, delayMs: numbe
   };
 }
 
-/** Starts recording the facts of a session's member, from the captured point on. */
+/** Starts recording the compact revision and database size of the session's member, beginning at the last captured revision. */
 function recordFacts(
   { timeline, revision }: { timeline: number; revision: number },
   { spec, context, member, claim, telemetry }: Tools<'spec' | 'context' | 'member' | 'claim' | 'telemetry'>,
@@ -324,7 +325,7 @@ function recordFacts(
     revision,
     deltaPeriodMs: spec.snapshots.deltaPeriodMs,
     sample: async (known, signal) => {
-      // In this order, because a size from before a defragmentation must not stand for a revision after it.
+      // The order of these reads matters: a size from before a defragmentation must not be recorded for a revision after it.
       const compaction = await findCompactRevision(member, known, { signal });
       status = await member.status({ signal });
       return { ...compaction, databaseBytes: status.dbBytes };

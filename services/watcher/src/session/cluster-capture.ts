@@ -35,48 +35,48 @@ export interface ClusterCaptureOptions {
   /** Limits how many captures of this process start at the same time. */
   slots: OpeningSlots;
   budget: MemoryBudget;
-  /** This and the next two are process-wide rate limits: for deferred work, for status requests, and for the other polls. */
+  /** The first of three process-wide rate limiters, which are for low-priority work, for status requests, and for the other polls. */
   later: Pace;
   authPace: Pace;
   pollPace: Pace;
-  /** This installation's right to write to the repository. */
+  /** The permission of this daemon or fleet to write to the repository. */
   claim: ClusterClaim;
   recorder: ClusterRecorder;
   fence: FenceKind;
   /** Returns true when the whole service stops, and no other watcher takes over. */
   isLast: () => boolean;
-  /** Called when the capture fails for a new reason, which `facts` then has. */
+  /** Called when capture fails for a new reason. `facts` then returns that reason. */
   onFailure: () => void;
 }
 
-/** Interval for querying etcd's head: a watch that is paused or not open does not report it. */
+/** Interval for querying etcd's current revision, which a paused or closed watch does not report. */
 const HEAD_POLL_MS = 2_000;
-/** The same interval while everything is captured and the watch is open: the query is then needed only to detect a dead watch. */
+/** The longer query interval while the watch is open and everything is captured. The query then only detects a broken watch. */
 const IDLE_HEAD_POLL_MS = 10_000;
-/** A status that takes longer leads to a reading of all members. */
+/** Timeout for a status request. If it is exceeded, all members are queried. */
 const STATUS_TIMEOUT_MS = 3_000;
-/** The stop of the service waits for this answer. */
+/** Timeout for the final query of etcd's revision. It is short, because the service's shutdown waits for it. */
 const LAST_HEAD_TIMEOUT_MS = 1_000;
-/** Maximum length that the owner's key accepts. */
+/** Maximum length of the status text that is stored in the cluster's owner key. */
 const DETAIL_LENGTH_MAX = 4_096;
-/** A session that captured for this long counts as successful: the next retry starts with the shortest pause again. */
+/** A session that has captured for this long counts as successful, and resets the retry backoff. */
 const GOOD_SESSION_MS = 10_000;
 
 /**
- * Streams one cluster's changes into NATS until it is stopped. A session watches one member, and is restarted with backoff when it ends.
- * This is the watcher's only retry layer. Beside it run the polls of member health, of users and roles, and of etcd's newest revision
- * (head).
+ * Streams one cluster's changes into NATS until it is stopped. Each session watches one member, and a new session starts with backoff when
+ * it ends. This is the watcher's only retry layer. Alongside the sessions, this class polls the health of the members, etcd's users and
+ * roles, and etcd's current revision (the head).
  */
 export class ClusterCapture {
   readonly #options: ClusterCaptureOptions;
   readonly #telemetry: CaptureTelemetry;
   readonly #memory = new CaptureMemory();
   readonly #members: MemberTracker;
-  /** Resolves when the first session has its slot. */
+  /** Resolves when the first session is allowed to start (see `OpeningSlots`). */
   readonly #firstTurn = Promise.withResolvers<void>();
-  /** The code with which the last session failed. */
+  /** The error code with which the last session failed. */
   #failedWith = '';
-  /** It is set while the next query of the head waits for `IDLE_HEAD_POLL_MS`. */
+  /** The timer for the next query of etcd's revision. It is set while the idle interval `IDLE_HEAD_POLL_MS` applies. */
   #idleHeadTimer: NodeJS.Timeout | undefined;
   #watching = false;
   #detail = 'starting';
@@ -87,9 +87,9 @@ export class ClusterCapture {
   readonly #written = new WrittenHours();
   readonly #idleTimes = new IdleTimes();
   #etcd: EtcdFacts | undefined;
-  /** The endpoints to watch while members differ. */
+  /** The endpoints to watch while some members have diverged from the majority. */
   #preferredEndpoints: readonly string[] | undefined;
-  /** The endpoints that did not continue what was captured, since the last capture. */
+  /** The endpoints whose history was found not to continue the captured history, since capture last ran. */
   readonly #rejectedEndpoints = new Set<string>();
   #watched: { endpoint: string; leave: AbortController } | undefined;
 
@@ -105,7 +105,7 @@ export class ClusterCapture {
     return this.#watching;
   }
 
-  /** One line for display. */
+  /** The state of the capture, as one line of text for display. */
   get detail(): string {
     return this.#detail;
   }
@@ -177,7 +177,7 @@ export class ClusterCapture {
       clock: context.clock,
       signal: background,
     });
-    // A first reading asks the store for the recorded members, which must not delay the captures that still wait for their turn.
+    // The first poll reads the recorded members from the store. It waits, so that it does not delay captures that have not started yet.
     const polling = this.#firstTurn.promise.then(() => poll.run());
     const auth = followAuth({
       ...this.#options,
@@ -201,7 +201,7 @@ export class ClusterCapture {
     }
   }
 
-  /** A paused capture has no watch that shows what etcd has written since the last attempt. */
+  /** Records etcd's revision one last time. While capture is paused, no watch shows what etcd has written since the last attempt. */
   async #noteLastHead(): Promise<void> {
     const { spec, context, recorder } = this.#options;
     const signal = responseTimeout(LAST_HEAD_TIMEOUT_MS);
@@ -209,7 +209,7 @@ export class ClusterCapture {
     recorder.noteSeen((await loan.cluster.chooseForWatch({ signal, among: this.#preferredEndpoints })).head.revision);
   }
 
-  /** Moves the watch off diverged members, because their revisions do not match the fulls, which come from the majority. */
+  /** Moves the watch away from diverged members, because their revisions do not match the full snapshots, which come from the majority. */
   #avoid(diverged: readonly string[]): void {
     const others = this.#endpoints().filter((endpoint) => !diverged.includes(endpoint));
     this.#preferredEndpoints = diverged.length === 0 || others.length === 0 ? undefined : others;
@@ -226,7 +226,7 @@ export class ClusterCapture {
   /** Chooses fallback endpoints after a failure of etcd, and returns to the configured ones when they work again. */
   async #chooseEndpoints(signal: AbortSignal): Promise<void> {
     const before = this.#endpoints();
-    // Only hashes show some differences, and they are too costly for each attempt of an outage.
+    // Some differences between members show only in their hashes, but hashing is too expensive to repeat at every retry during an outage.
     const hash = this.#failedWith === 'PROOF_FAILED' ? 'auto' : 'never';
     if (hash === 'auto' || this.#failedWith.startsWith('ETCD_') || before !== this.#options.spec.endpoints) {
       await this.#members.reroute(hash, signal);
@@ -238,8 +238,9 @@ export class ClusterCapture {
   }
 
   /**
-   * The first member to answer may be damaged, or on the other side of a split. A new history begins only if no other continues the old one.
-   * @throws EtcdOpsError ETCD_WRONG_CLUSTER while a side has not been tried; as `requireMajority`.
+   * Ensures that a new history begins only if no other member continues the captured history. The first member that responded may be
+   * damaged, or on the wrong side of a split brain.
+   * @throws EtcdOpsError ETCD_WRONG_CLUSTER if a side of the split has not been tried yet, and the errors of `requireMajority`.
    */
   async #tryOtherSides(endpoint: string, signal: AbortSignal): Promise<void> {
     const { facts, equal, majority } = await this.#members.requireMajority(endpoint, signal);
@@ -253,7 +254,7 @@ export class ClusterCapture {
     if (untried === undefined) return;
     this.#preferredEndpoints = untried;
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
-      message: `The members have split, and ${endpoint} does not continue what was captured: trying ${untried.join(', ')}`,
+      message: `The cluster has a split brain, and the history of ${endpoint} does not continue the captured history. Trying ${untried.join(', ')}`,
     });
   }
 
@@ -288,7 +289,7 @@ export class ClusterCapture {
         .catch(explainNewClusterId);
       this.#watched = { endpoint: member.endpoint, leave };
       await member.requireWholeKeySpace({ signal });
-      // The writer record must show that etcd answers, also while the capture waits for room.
+      // The writer record must show that etcd responds, even while capture is waiting for free disk space.
       recorder.noteSeen(head.revision);
       await context.requireStreamRoom?.(spec.name, 0);
       using _head = this.#followHead(member);
@@ -320,18 +321,18 @@ export class ClusterCapture {
       this.#setWatching(false, 'the watch ended');
       if (!signal.aborted) this.#logEnd(end);
     } catch (thrown) {
-      // The errors that follow the loss of the repository or the member are less specific than its reason.
+      // If the session was aborted because the repository or the member was lost, that reason is more specific than the resulting errors.
       const error: unknown = lost.aborted && !signal.aborted ? lost.reason : firstFailure(thrown);
       this.#setWatching(false, describeError(onThisMachine(error)));
       context.peers?.noteFailure(spec.name, error);
       this.#failure = { ...failureOf(error), at: new Date(context.clock.now()).toISOString() };
       this.#failedWith = this.#failure.code;
       this.#failingSince ??= this.#failure.at;
-      // The connection expects another cluster at this address: drop it and identify the cluster again.
+      // A different cluster responds at this address. Drop the connection, so that the cluster is identified again.
       if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) context.etcd.forget(spec.name);
       if (signal.aborted) return;
       void recorder.noteStalled(signal);
-      // One warning per outage: later attempts with the same failure are logged at a lower level.
+      // Log one warning per outage. Later attempts that fail in the same way are logged at a lower level.
       const description = describeError(error);
       if (description !== this.#lastError && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
         logger.error({ error }, 'The cluster is not backed up: another daemon uses its repository');
@@ -341,7 +342,7 @@ export class ClusterCapture {
     }
   }
 
-  /** Postpones the query of the head if a status already shows that the member has a leader and no uncaptured revision. */
+  /** Postpones the next query of etcd's revision if a status already shows that the member has a leader and that everything is captured. */
   #confirmHead({ leaderId, revision }: MemberStatus): void {
     const captured = this.#memory.lag.at(monotonicMs(this.#options.context.clock))?.revision;
     if (!this.#watching || leaderId === 0n || revision !== captured) return;
@@ -401,7 +402,7 @@ export class ClusterCapture {
   }
 
   #setWatching(watching: boolean, detail: string): void {
-    // A new watch proves that etcd answers, and the next reading of the members may be a minute away.
+    // A new watch shows that etcd responds again. Clear the outage now, because the next poll of the members may be a minute away.
     if (watching && !this.#watching && this.#etcd?.silentSince !== undefined) this.#etcd = undefined;
     this.#watching = watching;
     this.#detail = detail;
@@ -413,15 +414,18 @@ function ttlsOf({ asking, waiting }: TtlBacklog): Pick<CaptureFacts, 'ttlsAsked'
   return { ...(asking === 0 ? {} : { ttlsAsked: asking }), ...(waiting === 0 ? {} : { ttlsWaiting: waiting }) };
 }
 
-/** The endpoints were of one cluster when the connection was made, so the usual advice to correct them does not fit. */
+/**
+ * Replaces the error for a changed cluster id. Its usual advice is to correct the endpoints, but they were correct when the connection was
+ * made.
+ */
 function explainNewClusterId(error: unknown): never {
   if (!isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) {
     throw error;
   }
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
-    message: { en: 'etcd answers with a new cluster id', zh: 'etcd 返回了新的集群 ID' },
+    message: { en: 'etcd reports a new cluster id', zh: 'etcd 返回了新的集群 ID' },
     remedy: {
-      en: 'This is expected after a restore, and the watcher reconnects by itself.',
+      en: 'This is expected after a restore. The watcher reconnects automatically.',
       zh: '恢复之后出现此情况属于正常，watcher 会自动重新连接。',
     },
     cause: error,

@@ -2,25 +2,25 @@ import { isEtcdOpsError, monotonicMs, repeatEvery } from '@etcd-ops/core';
 import type { MemberStatus } from '@etcd-ops/etcd-client';
 import type { Clock, Pace } from '@etcd-ops/service-kit';
 
-/** The delay before all members are first read, because a starting capture has more urgent requests. */
+/** Delay before all members are queried for the first time, because a starting capture has more urgent requests. */
 const FIRST_PAUSE_MS = 5_000;
 const TICK_MS_MAX = 3_000;
-/** After a refusal, the poll pauses for this many intervals, because etcd logs each refused call. */
+/** After etcd denies a request, the poll pauses for this many intervals, because etcd logs each denied request. */
 const POLLS_PER_REFUSAL = 20;
 
 export interface Reading {
-  /** The answers of the endpoints, in their order. */
+  /** The statuses that the members returned, in the order of the endpoints. */
   statuses: MemberStatus[];
-  /** The next reading is due after once to twice this time. */
+  /** All members are queried again after one to two times this interval. */
   pauseMs: number;
 }
 
 export interface ClusterPollOptions {
   statusEveryMs: number;
-  /** Limits the statuses of all clusters of this watcher. */
+  /** Rate-limits the status requests of all clusters of this watcher. */
   pace: Pick<Pace, 'turn'>;
   askStatus: () => Promise<MemberStatus>;
-  /** Asks all members. It MUST NOT reject. */
+  /** Queries all members. It MUST NOT reject. */
   readMembers: () => Promise<Reading>;
   onStatus: (status: MemberStatus) => void;
   clock: Clock;
@@ -28,8 +28,9 @@ export interface ClusterPollOptions {
 }
 
 /**
- * Polls a cluster at two rates. Each tick requests the Status of one member, which shows whether anything was written. A reading queries
- * all members. It replaces a tick when it is due, and follows at once if the leader, the alarms or the answering member have changed.
+ * Polls a cluster at two rates. A frequent *tick* requests the status of one member, which shows whether anything was written. A less
+ * frequent *reading* queries all members. A reading replaces a tick when it is due, and also runs immediately if the leader, the alarms or
+ * the responding member have changed.
  */
 export class ClusterPoll {
   readonly #options: ClusterPollOptions;
@@ -44,7 +45,7 @@ export class ClusterPoll {
     this.#options = options;
   }
 
-  /** Settles as the next status does, and rejects when the poll ends. */
+  /** Returns the result of the next status request. It rejects if that request fails, or if the poll ends. */
   async nextStatus(): Promise<MemberStatus> {
     this.#options.signal.throwIfAborted();
     return await (this.#next ??= Promise.withResolvers()).promise;
@@ -91,7 +92,7 @@ export class ClusterPoll {
     const { statuses, pauseMs } = await readMembers();
     this.#reading = undefined;
     this.#readingDueMs = this.#after(pauseMs);
-    // Raft positions are compared between answers of one member.
+    // Prefer the same member as before, because only the raft positions of one member can be compared.
     const status = statuses.find(({ memberId }) => memberId === this.#last?.memberId) ?? statuses[0];
     if (status !== undefined && monotonicMs(clock) + Math.min(statusEveryMs, TICK_MS_MAX) / 2 >= this.#statusDueMs) {
       this.#note(status);

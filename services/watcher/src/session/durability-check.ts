@@ -18,15 +18,15 @@ export interface DurabilityCheckOptions {
 }
 
 /**
- * Checks, beside the capture, whether captured events become durable. If deltas are cut but the position does not change, messages may be
- * missing in the middle of the stream, and no reader can reach its end. Then the watch is ended, and the next session continues before the
- * gap. Deltas that fail because the store is unavailable are not this check's concern.
+ * Checks, alongside capture, that the captured events are being uploaded. If delta tasks succeed but the uploaded position does not
+ * advance, messages may be missing from the middle of the stream, so that no reader can reach its end. The watch is then cancelled, and the
+ * next session resumes before the missing messages. Deltas that fail because the store is unreachable are ignored by this check.
  */
 export class DurabilityCheck {
   readonly #options: DurabilityCheckOptions;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
-  /** The `disconnects` of the bus at which the end of the stream was last found intact. */
+  /** The number of NATS disconnects at the time when the end of the stream was last verified. */
   #intactAt: number | undefined;
 
   constructor(options: DurabilityCheckOptions) {
@@ -63,7 +63,7 @@ export class DurabilityCheck {
     }
   }
 
-  /** Returns whether the poll found everything durable, and nothing was captured since. */
+  /** Returns whether the poll found that everything was uploaded, and nothing has been captured since. */
   #isAtRest({ durable }: Poll): boolean {
     const { publisher, ttls } = this.#options;
     const { timeline, revision } = publisher.point;
@@ -81,7 +81,10 @@ export class DurabilityCheck {
     return { captured, durable, cut: delta?.value.ok === true ? delta.value.finishedAt : undefined };
   }
 
-  /** Checks after a reconnect whether NATS has lost its newest messages. The next event would show that, but an idle cluster has none. */
+  /**
+   * Checks after a reconnect whether NATS has lost its newest messages. Publishing the next event would detect that, but an idle cluster
+   * has no events.
+   */
   async #hasLostTail(): Promise<boolean> {
     const { context, telemetry, writer } = this.#options;
     const { disconnects } = context.bus;
@@ -97,7 +100,7 @@ export class DurabilityCheck {
     const known = await readDurablePoint(context.bus, telemetry.cluster);
     const connection = await connectStream(context.bus, telemetry.cluster, known, { signal: this.#stop.signal });
     if (isReached(connection, captured)) return false;
-    // Messages that were stored and trimmed meanwhile are no gap: in that case the position has changed.
+    // Messages that were uploaded and trimmed in the meantime are not lost. In that case, the uploaded position has changed.
     const after = await readDurablePoint(context.bus, telemetry.cluster);
     return after?.revision === known?.revision && after?.timeline === known?.timeline;
   }
@@ -115,7 +118,9 @@ interface Poll {
   cut: string | undefined;
 }
 
-/** True when a delta was cut since the last check, there were captured events to store, and the durable position has not changed. */
+/**
+ * Returns true if a delta task has succeeded since the last check and there were events to upload, but the uploaded position is unchanged.
+ */
 function isStuck(before: Poll, { durable, cut }: Poll): boolean {
   const isCut = cut !== undefined && cut !== before.cut;
   const isSame = durable?.revision === before.durable?.revision && durable?.timeline === before.durable?.timeline;

@@ -8,16 +8,19 @@ import type { HealthMetrics } from '../health-metrics.ts';
 import type { Reading } from './cluster-poll.ts';
 import type { MemberTracker } from './member-tracker.ts';
 
-/** The pause between two readings grows with the fleet, so that a few clusters are seen within seconds and a thousand cost little. */
+/**
+ * The interval between health checks grows with the number of clusters, so a few clusters are checked every few seconds, and a thousand
+ * stay cheap.
+ */
 const PAUSE_MS_PER_CLUSTER = 1_000;
 const PAUSE_MS_MIN = 5_000;
 const PAUSE_MS_MAX = 60_000;
-/** The pause is at most this long while something is wrong. */
+/** Maximum interval between health checks while the cluster has a problem. */
 const TROUBLE_PAUSE_MS = 10_000;
 const CERTIFICATES_MS = 600_000;
-/** etcd logs each handshake at a peer URL that it rejects. */
+/** Interval for reading peer certificates. It is long, because etcd logs each handshake that it rejects at a peer URL. */
 const PEER_CERTIFICATES_MS = 3_600_000;
-/** A certificate that expires soon is read more often, so that its renewal ends the problem. */
+/** Interval for reading a certificate that expires soon. It is short, so that the problem is resolved soon after the renewal. */
 const EXPIRING_MS = 60_000;
 
 export interface HealthFollowerOptions {
@@ -28,13 +31,13 @@ export interface HealthFollowerOptions {
   members: MemberTracker;
   signal: AbortSignal;
   onFacts: (facts: EtcdFacts) => void;
-  /** Gets the endpoints of the members whose data is not that of the majority, after each check. */
+  /** Called after each check with the endpoints of the members whose data differs from the majority's. */
   onDiverged: (endpoints: string[]) => void;
   /** Returns the endpoint that the capture uses. */
   watched: () => string | undefined;
 }
 
-/** Asks every member for its state, beside the capture: for the pages, commands, metrics and notifications that show the cluster. */
+/** Polls the state of every member alongside capture. The console, commands, metrics and notifications use the results. */
 export class HealthFollower implements Disposable {
   readonly #options: HealthFollowerOptions;
   /** The cached expiry times (`ends`) of the certificates on client connections, and when they were read. */
@@ -73,7 +76,7 @@ export class HealthFollower implements Disposable {
     } catch (error) {
       if (!signal.aborted) {
         metrics.assessed(spec.name, undefined);
-        // The capture logs outages.
+        // The capture session already logs outages.
         logger.debug({ reason: describeError(error) }, 'Could not read the state of the members');
         this.#noteFailure(error, startedAt);
       }
@@ -82,7 +85,8 @@ export class HealthFollower implements Disposable {
   }
 
   /**
-   * Records since when etcd has not answered. The watch of a frozen etcd stays open for a while, so the capture alone would report it late.
+   * Records the time since which etcd has not responded. A watch on a frozen etcd stays open for a while, so capture alone would detect the
+   * outage late.
    */
   #noteFailure(error: unknown, at: string): void {
     if (this.#facts === undefined) return;
@@ -125,7 +129,10 @@ export class HealthFollower implements Disposable {
   }
 }
 
-/** Returns the endpoints that capture must avoid. In a split brain it stays with its current side, because only the user may choose one. */
+/**
+ * Returns the endpoints that capture must avoid. In a split brain, capture stays on its current side, because only an operator may choose a
+ * side.
+ */
 function divergedEndpoints({ members, facts }: Assessment, watched: string | undefined): string[] {
   const others = facts.sides?.filter((side) => !side.members.some(({ endpoint }) => endpoint === watched));
   const diverged = others?.flatMap((side) => side.members) ?? members.filter(({ sound }) => sound.value === 'no');
@@ -136,7 +143,7 @@ function pauseFor(clusters: number, isWell: boolean): number {
   return Math.min(Math.max(PAUSE_MS_MIN, clusters * PAUSE_MS_PER_CLUSTER), isWell ? PAUSE_MS_MAX : TROUBLE_PAUSE_MS);
 }
 
-/** Adds to each silent member when it last answered. A member without a `version` has not answered. */
+/** Adds the time of the last response to each member that did not respond. Such a member has no `version`. */
 export function withLastAnswers(facts: EtcdFacts, before: EtcdFacts | undefined): EtcdFacts {
   const members = facts.members.map((member) => {
     const known = before?.members.find(({ name }) => name === member.name);

@@ -9,12 +9,12 @@ const IDLE_MS_MIN = 60_000;
  * Remembers when a cluster's last long idle period ended. Otherwise the first write after a quiet day would look like a day of backup lag.
  */
 export class IdleTimes {
-  /** The current revision, and from when to when it was observed. */
+  /** The current revision, and the first and last time at which it was observed. */
   #unchanged: (Position & { fromMs: number; toMs: number }) | undefined;
   /** The last long idle period: etcd stayed at `revision` until the time `until`. */
   #ended: CaptureFacts['idle'];
 
-  /** Takes the position of a capture that is watching, and returns the last idle time of its timeline. */
+  /** Records the position of a running capture, and returns the last long idle period in its timeline. */
   note(position: Position, nowMs: number, deltaPeriodMs: number): CaptureFacts['idle'] {
     const { timeline, revision, headRevision = revision } = position;
     const unchanged = this.#unchanged;

@@ -26,25 +26,26 @@ export interface MemberTrackerOptions {
 }
 
 const TIMEOUT_MS = 5_000;
-/** The reader is replaced after this time. That refreshes its cached quotas, and closes its connections to removed members. */
+/** The member reader is replaced after this time, which refreshes its cached quotas and closes its connections to removed members. */
 const READER_AGE_MS_MAX = 3_600_000;
-/** How long a partition must last before this daemon steps down. A restart of a member or an election takes less. */
+/** How long a network partition must last before this daemon steps down. It is longer than a member restart or a leader election. */
 const STEP_DOWN_MS = 30_000;
 
 /**
- * Makes sure that a capture reads from the majority of its cluster.
+ * Ensures that capture reads from the majority of the cluster's members.
  *
  * - It records the member list in the repository, so that the members can be found when the configured endpoints fail.
- * - While those endpoints are down or have diverged, it directs this process to *fallback endpoints* of other members.
- * - If the majority runs but is unreachable, this host is *partitioned*. It then steps down, so that another daemon takes over.
+ * - While the configured endpoints are down or have diverged, it directs this process to *fallback endpoints* of other members.
+ * - If the majority is running but cannot be reached, this host is *partitioned*. The daemon then steps down, so that a standby can take
+ *   over.
  *
- * `facts.elsewhere` lists recorded members that still run as a majority apart from the cluster at our endpoints. That happens after one
- * member was restarted with `--force-new-cluster`, for example.
+ * `facts.elsewhere` lists recorded members that still form a majority, separately from the cluster at the configured endpoints. That
+ * happens, for example, after one member was restarted with `--force-new-cluster`.
  */
 export class MemberTracker implements Disposable {
   readonly #options: MemberTrackerOptions;
   #polled: { cluster: EtcdCluster; reader: MemberReader; sinceMs: number } | undefined;
-  /** It is set when `requireMajority` has just chosen fallback endpoints, so that `reroute` need not inspect the cluster again. */
+  /** True if `requireMajority` has just chosen fallback endpoints, so that `reroute` does not need to inspect the cluster again. */
   #isRerouted = false;
   #partitionedSinceMs: number | undefined;
 
@@ -58,8 +59,8 @@ export class MemberTracker implements Disposable {
   }
 
   /**
-   * Asks all members, over connections that stay open between polls.
-   * @throws EtcdOpsError when nothing can be seen of the cluster.
+   * Queries all members, over connections that stay open between polls.
+   * @throws EtcdOpsError if no information about the cluster is available.
    */
   async read(cluster: EtcdCluster, signal: AbortSignal): Promise<Assessment> {
     const { context, recorder, onWatchedDiverged } = this.#options;
@@ -70,7 +71,8 @@ export class MemberTracker implements Disposable {
       this.#polled = { cluster, reader, sinceMs };
     }
     const { reader } = this.#polled;
-    // Only a new reader asks the store. Behind a gRPC proxy no members are ever recorded, so each poll would ask it again.
+    // Read the members from the store only once per reader. Behind a gRPC proxy, no members are ever recorded, so every poll would read
+    // again.
     const recorded = this.#polled.sinceMs === sinceMs ? await recorder.recorded() : recorder.lastRecorded;
     // With `split: 'sides'`, endpoints that belong to different clusters are reported as the sides of a split, and cause no error.
     const facts = await reader.observe({ signal, hash: 'never', split: 'sides', recorded });
@@ -87,7 +89,7 @@ export class MemberTracker implements Disposable {
     return assessed;
   }
 
-  /** Chooses the configured or the fallback endpoints for the next session. A cluster of one member needs no request. */
+  /** Chooses between the configured and the fallback endpoints for the next session. No request is sent for a single-member cluster. */
   async reroute(hash: HashMode, signal: AbortSignal): Promise<void> {
     const { recorder, context, spec } = this.#options;
     if (this.#isRerouted) {
@@ -102,8 +104,9 @@ export class MemberTracker implements Disposable {
   }
 
   /**
-   * Checks that a member belongs to the majority, before a new history begins because it does not continue the captured one.
-   * @throws EtcdOpsError ETCD_WRONG_CLUSTER or PROOF_FAILED while a majority may continue the old one.
+   * Checks that a member belongs to the majority. It is called before a new history begins because the member's history differs from the
+   * captured history.
+   * @throws EtcdOpsError ETCD_WRONG_CLUSTER or PROOF_FAILED if a majority may still continue the captured history.
    */
   async requireMajority(endpoint: string, signal: AbortSignal): Promise<Assessment> {
     const { context, spec } = this.#options;
@@ -121,7 +124,7 @@ export class MemberTracker implements Disposable {
     throw partitionedError([endpoint], facts.elsewhere ?? majority);
   }
 
-  /** Ends a partition, because a session is capturing again. */
+  /** Records that this host is no longer partitioned, because a session is capturing again. */
   noteWatching(): void {
     this.#partitionedSinceMs = undefined;
   }
@@ -135,7 +138,7 @@ export class MemberTracker implements Disposable {
     if (endpoints !== undefined && context.etcd.fallbackEndpoints(spec) === undefined) {
       logger.info({ endpoints }, 'The configured endpoints do not lead to the majority; using other members');
     }
-    // The fallback stays while the majority runs but has not answered in time, because the configured member is no better.
+    // Keep the fallback endpoints while the majority is running but slow to respond, because the configured member is not a better choice.
     if (endpoints !== undefined || cluster.facts.elsewhere === undefined) context.etcd.setFallback(spec, endpoints);
     return cluster;
   }
@@ -152,10 +155,10 @@ export class MemberTracker implements Disposable {
 
 export function divergedError(endpoints: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('PROOF_FAILED', {
-    message: `${endpoints.join(', ')} holds other data than the majority`,
+    message: `The data at ${endpoints.join(', ')} differs from the data of the majority of members`,
     remedy: (say) => ({
-      en: `The backups continue with the majority. ${say.command('status')} names the repair.`,
-      zh: `备份会跟随多数成员继续。${say.command('status')} 会给出修复命令。`,
+      en: `Backups continue from the majority. Run ${say.command('status')} to see how to repair the cluster.`,
+      zh: `备份会继续从多数成员获取。请运行 ${say.command('status')} 查看如何修复集群。`,
     }),
   });
 }

@@ -1,9 +1,9 @@
 import { ResponseTimer, Semaphore } from '@etcd-ops/core';
 
 /**
- * Limits how many clusters start their watch at the same time. If a hundred started together, all would be ready as
- * late as the last. A slot is freed after `lentMsMax`, so that an unreachable cluster blocks no others. `ResponseTimer` extends that time
- * while the process lacks CPU, when more starts would only slow each other down.
+ * Limits how many clusters start their watches at the same time. If a hundred clusters started together, each would
+ * be ready only as late as the slowest. A slot is released after `lentMsMax`, so that an unreachable cluster does not block the others.
+ * `ResponseTimer` extends that time while the process is short of CPU, because further starts would then only slow each other down.
  */
 export class OpeningSlots {
   readonly #lentMsMax: number;

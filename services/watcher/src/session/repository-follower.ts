@@ -9,7 +9,7 @@ export interface RepositoryFollowerOptions {
   context: ServiceContext;
   logger: Logger;
   signal: AbortSignal;
-  /** Gets the time at which the repository was found gone, and undefined when it is back. */
+  /** Called with the time at which the repository was found to be missing, and with undefined when it exists again. */
   onChange: (goneSince: string | undefined) => void;
 }
 

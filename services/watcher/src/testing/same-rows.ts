@@ -53,7 +53,7 @@ export async function expectSameRows(
     }
   }
   expect(onlyInFile).toEqual([]);
-  // Leases run out after the snapshot, too: what is newer than the file proves nothing.
+  // Leases also expire after the snapshot, so rows that are newer than the snapshot cannot be compared.
   const mains = [...captured.keys()].map((key) => Number.parseInt(key.slice(0, 16), 16));
   expect(mains.filter((main) => main > Math.max(options.after, compactRevision) && main <= revision)).toEqual([]);
   return compared;

@@ -92,7 +92,7 @@ export class WatcherFixture extends ServiceFixture {
     return (this.#captured?.expected.revision ?? 1) - 1;
   }
 
-  /** The causes of the fulls that were asked for. */
+  /** Returns the causes of the full snapshots that were requested. */
   async fullCauses(): Promise<unknown[]> {
     const jsm = await this.bus.jsm();
     const subject = `etcdops.task.full.any.prod=2Eeu`;
