@@ -2,20 +2,20 @@ import { lastEvent, positionKey, positions, type Bus } from '@etcd-ops/bus';
 import { repositoryHead, type ObjectStore, type Revision } from '@etcd-ops/core';
 import { clusterIdOfTimeline } from './repository-records.ts';
 
-/** The newest known point of a cluster's history. A new full snapshot is checked against it, to detect a stale or restored etcd. */
+/** The newest known point in a cluster's history. A new full snapshot is checked against it, to detect a lagging or restored etcd. */
 export interface HistoryAnchor {
   timeline: number;
-  /** This is the last captured revision, which the full must contain. */
+  /** The last captured revision, which the full snapshot must contain. */
   revision: Revision;
-  /** This is the RevisionDigest of that revision's rows, possibly sealed, or null if it is unknown. */
+  /** The RevisionDigest of that revision's rows, possibly in sealed form, or null if it is unknown. */
   digest: string | null;
   clusterId: bigint | undefined;
 }
 
 /**
- * Returns the newer of the watcher's last event in NATS and the uploader's recorded position. The latter is newer if the stream has lost
- * its last messages. The repository is read, too, if neither exists or no watcher keeps them current. Returns undefined for a cluster
- * without any record.
+ * Returns the watcher's last event in NATS or the uploader's recorded position, whichever is newer. The recorded position is newer if the
+ * stream has lost its last messages. The repository is also read if neither exists, or if no watcher keeps them up to date. Returns
+ * undefined if nothing is recorded for the cluster.
  */
 export async function findAnchor(
   bus: Bus,

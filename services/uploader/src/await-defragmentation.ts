@@ -6,9 +6,9 @@ import type { Clock } from '@etcd-ops/service-kit';
 const POLL_MS = 1_000;
 
 /**
- * Lets a full wait while a member that it may read is defragmented, because both take room on its disk. The maintainer
- * begins no further member while a full is queued. After the timeout, the full goes on, so that a member that hangs
- * stops no backup.
+ * Delays a full snapshot while a member that it may read from is being defragmented, because both operations need space on the member's
+ * disk. The maintainer does not start defragmenting another member while a snapshot is queued. After the timeout, the snapshot proceeds
+ * anyway, so that a hanging member cannot block backups.
  */
 export async function awaitDefragmentation(
   etcd: EtcdCluster,

@@ -9,7 +9,7 @@ const scratch = tempDir();
 const [path, cluster] = [scratch.file('full'), 'prod'];
 const { signal } = new AbortController();
 const REVISIONS = [2, 3, 4, 5, 6];
-/** The full ends at revision 5, and is compacted at 2. */
+/** The full snapshot ends at revision 5, and is compacted at revision 2. */
 const rows = rowsOfHistory(['a', 'b', 'c', 'd'].map((key) => [{ key, valueBytes: 1 }]));
 beforeAll(() => writeModelStore(path, rows, { scheduled: 2, finished: 2 }));
 afterAll(() => scratch.remove());

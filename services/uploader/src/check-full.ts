@@ -14,28 +14,32 @@ import type { HistoryAnchor } from './anchor.ts';
 
 export interface FullCheckOptions {
   path: string;
-  /** Checksums of the bytes as etcd sent them. If given, the file on disk is compared with them, too. */
+  /** Checksums of the bytes that etcd sent. If they are given, the file on disk is also verified against them. */
   runs: RunChecksums | undefined;
   cluster: string;
-  /** The last revision that was backed up, with a digest of its rows. A snapshot with other rows there is of a forked history. */
+  /**
+   * The last revision that was backed up, with a digest of its rows. If the snapshot has different rows at that revision, its history has
+   * diverged.
+   */
   anchor: HistoryAnchor | undefined;
   /** Revision of a linearizable read on the same member just before the snapshot. */
   headRevision: Revision;
   clusterId: bigint;
-  /** The member could not prove that it is up to date: the snapshot may end before the expected history does. */
+  /** True if the member could not confirm that it is up to date. The snapshot may then end before the last captured revision. */
   stale: boolean;
   signal: AbortSignal;
 }
 
 export interface CheckedFull {
   info: StoreInfo;
-  /** It is true if the file's rows of the last captured revision were compared with the recorded ones. */
+  /** True if the snapshot's rows at the last captured revision were compared with the recorded digest. */
   compared: boolean;
 }
 
 /**
- * Proves that a spooled snapshot is an intact database, new enough, and part of the history under which it will be stored.
- * @throws EtcdOpsError SPOOL_DAMAGED, BOLT_DAMAGED, MVCC_DAMAGED, SNAPSHOT_INCOMPLETE (too old: take it again), CLUSTER_FORKED.
+ * Verifies that a downloaded snapshot is an intact database, is recent enough, and belongs to the timeline under which it will be uploaded.
+ * @throws EtcdOpsError SPOOL_DAMAGED, BOLT_DAMAGED, MVCC_DAMAGED, SNAPSHOT_INCOMPLETE (the snapshot is too old and must be taken again),
+ * CLUSTER_FORKED.
  */
 export async function checkFull({
   path,
@@ -48,14 +52,18 @@ export async function checkFull({
   signal,
 }: FullCheckOptions): Promise<CheckedFull> {
   if (anchor?.clusterId !== undefined && anchor.clusterId !== clusterId) {
-    throw forked(cluster, anchor, `its id is ${clusterId.toString(16)} and was ${anchor.clusterId.toString(16)}`);
+    throw forked(
+      cluster,
+      anchor,
+      `its cluster id has changed from ${anchor.clusterId.toString(16)} to ${clusterId.toString(16)}`,
+    );
   }
   await readBack({ path, runs, signal }, (file) => checkBoltFile(file, { signal }));
   using file = BoltFile.open(path);
   const info = readStoreInfo(file);
   if (info.revision < headRevision) {
     throw new EtcdOpsError('SNAPSHOT_INCOMPLETE', {
-      message: `The snapshot of ${cluster} ends at revision ${info.revision} although ${headRevision} was read before`,
+      message: `The snapshot of ${cluster} ends at revision ${info.revision}, although etcd had already reached revision ${headRevision}`,
     });
   }
   if (anchor === undefined) return { info, compared: false };
@@ -67,8 +75,8 @@ export async function checkFull({
 }
 
 /**
- * Also compares the rows captured while the snapshot was being transferred, as far as the file reaches: a cluster that was restored
- * meanwhile may share the revision that was known before.
+ * Compares the snapshot with the rows that were captured during its download, up to the snapshot's revision. The first check is not enough,
+ * because a cluster that was restored in the meantime may still contain the earlier revision.
  * @throws EtcdOpsError CLUSTER_FORKED
  */
 export function checkFullAgain(
@@ -81,22 +89,23 @@ export function checkFullAgain(
   assertContainsAnchor(file, info, cluster, now);
 }
 
-/** Returns true when there was a digest to compare. */
+/** Checks that the snapshot contains the recorded rows of the last captured revision. Returns false if no comparison was possible. */
 function assertContainsAnchor(file: BoltFile, info: StoreInfo, cluster: string, anchor: HistoryAnchor): boolean {
   // Rows at or below the compaction revision may be missing.
   if (anchor.digest === null || info.compactRevision >= anchor.revision) return false;
   const found = digestOfRevision(file, anchor.revision);
-  if (found === null) throw forked(cluster, anchor, 'it has no rows of that revision');
-  if (!digestFits(anchor.digest, found.digest)) throw forked(cluster, anchor, 'its rows of that revision differ');
+  if (found === null) throw forked(cluster, anchor, 'it does not contain that revision');
+  if (!digestFits(anchor.digest, found.digest))
+    throw forked(cluster, anchor, 'it has different changes at that revision');
   return true;
 }
 
 export function forked(cluster: string, anchor: HistoryAnchor, evidence: string): EtcdOpsError {
   return new EtcdOpsError('CLUSTER_FORKED', {
-    message: `${cluster} does not continue from revision ${anchor.revision} of timeline ${anchor.timeline}: ${evidence}. The full snapshot was not stored`,
+    message: `The history of ${cluster} has diverged from its backups, and does not continue from revision ${anchor.revision} of timeline ${anchor.timeline}: ${evidence}. The full snapshot was not uploaded`,
     remedy: {
-      en: 'The watcher begins a new timeline and asks for a full snapshot of it; no action is needed.',
-      zh: 'watcher 会开始新的时间线并为其请求全量快照；无需任何操作。',
+      en: 'No action is needed. The watcher starts a new timeline and requests a new full snapshot.',
+      zh: '无需任何操作。watcher 会开始新的时间线，并请求新的全量备份。',
     },
   });
 }

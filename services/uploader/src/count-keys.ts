@@ -1,9 +1,9 @@
 import type { EtcdMember } from '@etcd-ops/etcd-client';
 
 export interface KeyCounts {
-  /** Live keys; undefined when the member did not count them. */
+  /** The number of existing keys, or undefined if the member could not count them. */
   keys: number | undefined;
-  /** How many of them are attached to leases, estimated where there are many leases; undefined when unknown. */
+  /** The number of keys that are attached to leases, or undefined if it is unknown. It is an estimate if there are many leases. */
   leasedKeys: number | undefined;
 }
 
@@ -13,12 +13,12 @@ type Counter = Pick<EtcdMember, 'countKeys' | 'leases' | 'countKeysOfLease'>;
 const LEASES_ASKED_MAX = 100;
 
 /**
- * Counts the keys of a cluster. Keys with leases are counted separately, because their expiry is no loss, and they can be the majority:
- * Kubernetes events, for example. etcd cannot count them directly, so its leases are queried.
+ * Counts the keys of a cluster. Keys with leases are counted separately, because their expiry is not data loss, and they can be the
+ * majority of keys (Kubernetes Events, for example). etcd cannot count them directly, so each lease is queried for its keys.
  */
 export async function countKeys(member: Counter, signal: AbortSignal): Promise<KeyCounts> {
   const keys = await member.countKeys({ signal }).catch(() => undefined);
-  // Refused if the user may not read all of those keys.
+  // etcd denies this request if the user is not allowed to read all keys of a lease.
   const leasedKeys = keys === undefined ? undefined : await countLeased(member, signal).catch(() => undefined);
   return { keys, leasedKeys: leasedKeys === undefined ? undefined : Math.min(leasedKeys, keys!) };
 }

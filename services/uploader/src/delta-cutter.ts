@@ -14,44 +14,46 @@ import {
   type RowBlock,
 } from '@etcd-ops/core';
 
-/** The point up to which a cluster's events are durable. */
+/** The point up to which a cluster's events have been uploaded. */
 export interface CutPosition {
   timeline: number;
   revision: Revision;
-  /** RevisionDigest of the rows of `revision`; sealed when it comes from an encrypted delta, null when unknown. */
+  /** The RevisionDigest of the rows of `revision`, or null if it is unknown. It is in sealed form if it comes from an encrypted delta. */
   digest: string | null;
-  /** The last stream sequence covered. */
+  /** The sequence of the last stream message that has been uploaded. */
   sequence: number;
 }
 
 export type CutStep =
-  /** Store the object, then update the position, then trim. */
+  /** A finished delta. The caller must upload it, then update the position, and then trim the stream. */
   | {
       kind: 'delta';
       key: string;
       delta: FinishedDelta;
       position: CutPosition;
-      /** The last stream sequence with rows in it: later messages up to the position contain only leases. */
+      /** The sequence of the last stream message that has rows. Later messages up to the position contain only lease records. */
       rowsSequence: number;
     }
-  /** Lease records after the last rows; stored like a delta. */
+  /** Lease records that arrived after the last rows. They are uploaded in the same way as a delta. */
   | { kind: 'leases'; key: string; object: LeaseObject; position: CutPosition }
-  /** A new history begins, and the previous one is closed. `previous` is undefined for the very first. */
+  /** A new history begins, and the previous history is closed. `previous` is undefined for a cluster's first history. */
   | { kind: 'start'; start: StartEvent; previous: CutPosition | undefined; position: CutPosition };
 
 export interface CutOptions {
   cluster: string;
-  /** Where to continue; undefined when nothing was ever recorded: then rows count from the first start on. */
+  /**
+   * The position from which to continue. If it is undefined, nothing was ever recorded, and rows are used from the first start event on.
+   */
   from: CutPosition | undefined;
   events: AsyncIterable<EventRead>;
   /** An object is closed before the event that would exceed this size; a single larger event becomes its own object. */
   deltaObjectBytesMax: number;
-  /** Determines the compression and the names of the objects; the caller encrypts them when it stores them. */
+  /** Determines the compression and the names of the objects. The caller encrypts the objects when it uploads them. */
   packing?: Packing;
   signal?: AbortSignal;
   /**
-   * Called for events that do not continue the recorded history and are ignored: no start precedes them, they follow a gap, or they are in
-   * another timeline.
+   * Called for events that are ignored because they do not continue the recorded history. Such events have no start event before them,
+   * follow a gap, or belong to another timeline.
    */
   onUnanchored: (event: EventRead) => void;
   /** Called for the rows that go into the next delta. They are valid only during the call. */
@@ -59,9 +61,9 @@ export interface CutOptions {
 }
 
 /**
- * Turns events into delta objects. The result depends only on the position and the events, never on the clock or the process: two uploaders
- * on one task, or one that restarts after a crash, create the same objects under the same keys. The events are the watcher's messages in
- * NATS. `rows` has etcd's changes and lease TTLs, and `start` says where capture began or resumed.
+ * Converts the watcher's NATS messages (events) into delta objects. A `rows` event contains etcd's changes and lease TTLs, and a `start`
+ * event records where capture began or resumed. The result depends only on the position and the events, never on the clock or the process.
+ * Two uploaders that run the same task, or an uploader that restarts after a crash, therefore create identical objects under the same keys.
  */
 export async function* cutDeltas(options: CutOptions): AsyncGenerator<CutStep> {
   const cutter = new DeltaCutter(options);
@@ -70,7 +72,7 @@ export async function* cutDeltas(options: CutOptions): AsyncGenerator<CutStep> {
     if (event.kind === 'start') yield* cutter.start(event);
     else yield* cutter.rows(event);
     const bytes = event.kind === 'rows' ? event.rowBlock.length : 0;
-    // The object contains copies of the rows.
+    // The event can be freed, because the delta object contains copies of its rows.
     event.free?.();
     await yielder.tick(bytes);
   }
@@ -86,7 +88,7 @@ class DeltaCutter {
   #position: CutPosition | undefined;
   #encoder: DeltaEncoder | undefined;
   #rowsSequence = 0;
-  /** Lease records that arrived without rows: they go into the object of the next rows, or into their own object when no rows come. */
+  /** Lease records that arrived without rows. They go into the next delta, or into a separate object if no rows follow. */
   readonly #leases: RowsRead[] = [];
 
   constructor(options: CutOptions) {
@@ -97,7 +99,7 @@ class DeltaCutter {
   *start(event: StartRead): Generator<CutStep> {
     const { timeline, revision, digest } = event;
     const previous = this.#position;
-    // The stream was lost and continues at a point that is already durable.
+    // After the stream was lost, capture may resume at a revision that has already been uploaded.
     const isKnown = previous !== undefined && timeline === previous.timeline && revision <= previous.revision;
     if (isKnown) return;
     if (previous !== undefined && timeline < previous.timeline) {
@@ -116,7 +118,7 @@ class DeltaCutter {
       this.#options.onUnanchored(event);
       return;
     }
-    // Durable events may not have been trimmed yet. They must not change the next object, so their leases are ignored.
+    // Uploaded events may not have been trimmed from the stream yet. They must not affect the next object, so their leases are ignored too.
     if (event.lastPartSequence <= this.#position.sequence && event.last <= this.#position.revision) return;
     const { rows, rowBlock } = event;
     const fromRow = rows === undefined ? 0 : rows.firstRowAbove(this.#position.revision);
@@ -156,7 +158,7 @@ class DeltaCutter {
     };
   }
 
-  /** Stores leases for which no rows came. Each message goes completely into one object. */
+  /** Creates objects for lease records that no rows followed. A message is never split across two objects. */
   *closeLeases(): Generator<CutStep> {
     const waiting = this.#leases.splice(0);
     for (let from = 0, to = 1; from < waiting.length && this.#position !== undefined; from = to++) {
@@ -192,7 +194,9 @@ class DeltaCutter {
   }
 }
 
-/** Returns whether the rows continue the position without a gap. The stream's reader may have accepted its first message unchecked. */
+/**
+ * Returns whether the rows continue from the position without a gap. The stream's reader may not have checked this for its first message.
+ */
 function isAnchored({ timeline, first }: RowsRead, position: CutPosition): boolean {
   return timeline === position.timeline && first <= position.revision + 1;
 }

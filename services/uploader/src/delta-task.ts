@@ -32,20 +32,23 @@ export interface DeltaTaskOptions {
   signal: AbortSignal;
 }
 
-/** Maximum number of histories in an entry of the task history; the newest are kept. */
+/** Maximum number of start events that are listed in a task's history entry. The newest are kept. */
 const STARTS_MAX = 16;
-/** How often another uploader may be faster before the task is returned to the queue. */
+/** Maximum number of times that another uploader may update the position first, before the task is returned to the queue. */
 const RACES_MAX = 20;
-/** A task older than this is late, as after an outage of the store. No other delta task of its cluster could be queued meanwhile. */
+/**
+ * A task older than this is considered late, as after an outage of the store. While it waited, no other delta task could be queued for its
+ * cluster.
+ */
 const LATE_MS = 30_000;
 
-/** Returns a task for work that does not come from the queue. */
+/** Returns a delta task for an immediate upload that does not go through the task queue. */
 export function flushTask(cluster: string, cutSequence: number, clock: Clock): DeltaTask {
   const createdAt = new Date(clock.now()).toISOString();
   return { version: 1, id: randomUUID(), kind: 'delta', cause: 'flush', pool: 'any', cluster, cutSequence, createdAt };
 }
 
-/** Moves the cut of a late task to the end of the stream, so that a fleet catches up in one pass through the queue. */
+/** Extends a late task to cover the whole stream, so that a fleet uploads its backlog in a single pass through the queue. */
 export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOptions): Promise<DeltaTask> {
   if (clock.now() - Date.parse(task.createdAt) < LATE_MS) {
     return task;
@@ -55,34 +58,34 @@ export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOp
 }
 
 /**
- * Moves a cluster's events from its NATS stream into the object store, up to the stream sequence `cutSequence` (the cut). For each delta it
- * stores the object, records the new position in NATS, and then trims the stream. A crash between two steps is harmless, because the same
- * events create the same object again.
+ * Uploads a cluster's events from its NATS stream to the store, up to the stream sequence `cutSequence`. For each delta, it uploads the
+ * object, records the new position in NATS, and then trims the stream. A crash between these steps is harmless, because the same events
+ * produce the same object again.
  */
 export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): Promise<TaskOutcome> {
   const summary: DeltaSummary = { deltas: [], leases: 0, starts: [], bytes: 0, plainBytes: 0, revision: 0 };
   let before: Recorded | undefined;
   for (let race = 0; race < RACES_MAX; race++) {
     const recorded = await readRecorded(task.cluster, options);
-    // If messages disappear while the position stays the same, no other uploader trimmed them: they are lost, and that is reported.
+    // If messages disappear while the position is unchanged, no other uploader has trimmed them. They are lost, which is reported.
     const alone = before !== undefined && recorded.revision === before.revision;
     const outcome = await cutOnce(task, recorded, { summary, alone }, options);
     if (outcome === 'done') return outcomeOf(summary, options.packing);
     before = recorded;
   }
   throw new EtcdOpsError('BUS_FAILED', {
-    message: `Other uploaders moved the position of ${task.cluster} ${RACES_MAX} times meanwhile`,
+    message: `Could not upload the changes of ${task.cluster}, because other uploaders updated its upload position ${RACES_MAX} times in the meantime`,
   });
 }
 
 interface DeltaSummary {
   deltas: string[];
-  /** Lease records that were stored in their own objects. */
+  /** The number of lease records that were uploaded in separate objects. */
   leases: number;
-  /** Histories that began: operators may have to know about them. */
+  /** The start events that this task processed. Operators may need to be notified of a new history. */
   starts: { cause: string; timeline: number; revision: number; after?: number; compacted?: number }[];
   bytes: number;
-  /** Bytes of the rows before compression: the work of a restore. */
+  /** The uncompressed size of the rows, which determines how much work a restore has to do. */
   plainBytes: number;
   revision: number;
 }
@@ -100,10 +103,10 @@ async function cutOnce(
   const { bus, logger, signal, deltaObjectBytesMax, packing, review } = options;
   const { cluster, cutSequence } = task;
   let trimmed = false;
-  /** True while every message up to the cut is durable or a harmless repetition. */
+  /** True as long as every message up to `cutSequence` has been uploaded or is a harmless duplicate. */
   let isAllKnown = true;
-  // Reads from the oldest message in the stream, not from the recorded sequence: a server that lost its tail assigns the same sequences
-  // again. Revisions that are already durable are clipped.
+  // Read from the oldest message in the stream instead of from the recorded sequence, because a NATS server that has lost its last messages
+  // reuses their sequences. Revisions that are already uploaded are skipped.
   const { disconnects } = bus;
   const facts = await streamFacts(bus, cluster);
   const { firstSequence, lastSequence } = facts;
@@ -148,16 +151,16 @@ async function cutOnce(
       const durable = await makeDurable(step, cluster, options);
       if (step.kind === 'delta') await review?.review(step.delta.facts);
       if (durable.step.kind !== 'leases') deltaKey = durable.step.kind === 'delta' ? durable.step.key : undefined;
-      // The first record of how a timeline began is authoritative, and another uploader may have written it: the next task reads the
-      // cluster id from the repository.
+      // The first record of a timeline's start is authoritative, and another uploader may have written it. The next task therefore reads
+      // the cluster id from the repository.
       if (durable.step.position.timeline !== position?.timeline) clusterId = undefined;
       revision = await savePosition(durable.step, { cluster, clusterId, revision, deltaKey }, options);
       if (revision === undefined) return 'overtaken';
-      // A server that was down meanwhile may have lost the messages up to the end it had reported.
+      // If the NATS server was down in the meantime, it may have lost messages that it had already reported.
       const { sequence } = durable.step.position;
       await trimEvents(bus, cluster, sequence, bus.disconnects === disconnects ? facts : undefined);
       noteStep(durable, cluster, summary, options);
-      // Events not covered go into the next object.
+      // The existing object covers fewer events than this step. The remaining events go into the next object.
       if (durable.step.position.sequence !== step.position.sequence) return 'overtaken';
     }
     if (revision === recorded.revision && position !== undefined) {
@@ -172,8 +175,8 @@ async function cutOnce(
 }
 
 /**
- * Returns the recorded position, unless the bus lost the newest one. In that case the rows that exist only in the repository have to be
- * included, or no later event would continue the history.
+ * Returns the recorded position, or recovers it from the repository if NATS has lost the newest position. The recovered position must
+ * include the rows that exist only in the repository, because later events would otherwise not continue from it.
  */
 async function recoverPosition(
   { position }: Recorded,
@@ -193,7 +196,9 @@ async function recoverPosition(
   return proven;
 }
 
-/** Another uploader stored and trimmed the events while they were being read: the rest must not become an object of its own. */
+/**
+ * Thrown if another uploader has uploaded and trimmed the events during the read. The remaining events must not become a separate object.
+ */
 class TrimmedMeanwhile extends Error {}
 
 async function* untilTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => boolean): AsyncGenerator<EventRead> {
@@ -205,8 +210,8 @@ async function* untilTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => 
 }
 
 /**
- * A full may record a new history before its first delta is cut. The start is then already known, but the record of how it began is still
- * missing.
+ * Makes sure that a timeline's record is written. A full snapshot may begin a new timeline before its first delta exists. The start event
+ * then appears to be handled already, although the record of the timeline's start is still missing.
  */
 async function* withTimelineRecorded(
   events: AsyncIterable<EventRead>,
@@ -223,9 +228,9 @@ async function* withTimelineRecorded(
 }
 
 /**
- * Returns the stream sequence to record after a task that stored nothing, if any. It moves back if NATS has lost its last messages, because
- * new events reuse those sequences and would seem stored. It moves forward past duplicates of stored events, which would otherwise cause a
- * task in every period.
+ * Returns the stream sequence to record after a task that uploaded nothing, or undefined if it is unchanged. The sequence moves back if
+ * NATS has lost its last messages, because new events reuse those sequences and would appear to be uploaded already. It moves forward past
+ * duplicates of uploaded events, which would otherwise trigger a task in every interval.
  */
 function coveredSequence(
   recorded: number,
@@ -243,8 +248,8 @@ async function expectedNextEvent(
   store: ObjectStore,
 ): Promise<Expectation | undefined> {
   if (position === undefined) return undefined;
-  // Runs for each delta of each cluster, so the cluster id is read only if needed: a position derived from the repository may be in a later
-  // timeline.
+  // This runs for every delta of every cluster, so the cluster id is read from the store only if needed. That is the case if the position
+  // was derived from the repository, and is in a later timeline.
   const known = position.timeline === recorded.position?.timeline ? recorded.clusterId : undefined;
   const clusterId = known ?? (await clusterIdOfTimeline(store, cluster, position.timeline));
   return clusterId === undefined

@@ -13,20 +13,20 @@ export interface StepOptions {
 
 const RELEASED_BYTES = Buffer.alloc(0);
 
-/** Returns whether a start event begins a timeline, a separate history of revisions: at the first backup, or after etcd was restored. */
+/** Returns whether a start event begins a new timeline, which happens at the first backup and after etcd was restored. */
 export function beginsTimeline({ cause }: StartEvent): boolean {
   return cause === 'first' || cause === 'fork';
 }
 
 export interface DurableStep {
-  /** The step as it was stored. */
+  /** The step as it was uploaded. */
   step: CutStep;
   storedBytes: number;
 }
 
 /**
- * Stores one step of `cutDeltas` in the repository: a delta, lease records, or the start of a history.
- * @throws EtcdOpsError STORE_EXISTS when an object contradicts the step; STORE_..., CANCELLED.
+ * Uploads one step of `cutDeltas` to the repository: a delta, lease records, or the start of a history.
+ * @throws EtcdOpsError STORE_EXISTS if an existing object conflicts with the step; STORE_..., CANCELLED.
  */
 export async function makeDurable(step: CutStep, cluster: string, options: StepOptions): Promise<DurableStep> {
   if (step.kind === 'delta') return await storeDelta(step, cluster, options);
@@ -39,8 +39,8 @@ export async function makeDurable(step: CutStep, cluster: string, options: StepO
 }
 
 /**
- * Stores a delta, and accepts an existing object with the same name and rows, even with fewer lease records. An uploader leaves one if it
- * crashes before saving its position, and refusing it would block an idle cluster until its next write.
+ * Uploads a delta. An existing object with the same name and rows is accepted, even if it has fewer lease records. An uploader leaves such
+ * an object if it crashes before saving its position, and rejecting it would block an idle cluster's backups until the next write.
  */
 async function storeDelta(
   step: CutStep & { kind: 'delta' },
@@ -53,8 +53,8 @@ async function storeDelta(
     signal,
     settle: true,
   });
-  // The step stays referenced until the next one is created, so its bytes are released here: otherwise two objects would be in memory at a
-  // time.
+  // Release the delta's bytes now. The step stays referenced until the next step is created, so two deltas would otherwise be in memory at
+  // once.
   step.delta.bytes = RELEASED_BYTES;
   if (key !== step.key) {
     logger.error(
@@ -63,7 +63,7 @@ async function storeDelta(
     );
     return { step: { ...step, key }, storedBytes };
   }
-  // With `same-rows`, the existing object may lack later lease records. The position then stops at the last message with rows.
+  // With `same-rows`, the existing object may be missing later lease records. The position then stops at the last message with rows.
   if (outcome !== 'same-rows') return { step, storedBytes };
   return { step: { ...step, position: { ...step.position, sequence: step.rowsSequence } }, storedBytes };
 }
@@ -89,7 +89,7 @@ async function recordStart(
   if (pin !== undefined) reportPin(logger, pin);
 }
 
-/** Logs that a state is kept because its timeline ended. */
+/** Logs that the last state of a timeline was pinned, because the timeline has ended. */
 export function reportPin(logger: Logger, { cluster, id, timeline, revision }: PinRecord): void {
   logger.warn({ cluster, pin: id, timeline, revision }, 'Pinned the last state before the fork; unpin releases it');
 }

@@ -17,7 +17,7 @@ import type { Spool } from './spool.ts';
 export interface StoredFull {
   key: string;
   manifest: FullManifest;
-  /** Opened before the full was stored, because the file may have been removed since. */
+  /** The snapshot file. It is opened before the upload, because the upload may remove it. */
   file: BoltFile;
 }
 
@@ -31,7 +31,7 @@ export interface EdgeProofOptions {
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
-/** For the history, and for the scheduler, which requests another full after a failed edge. */
+/** The result of a consistency check, for the task history and for the scheduler, which requests another full snapshot after a failure. */
 export interface EdgeSummary {
   verdict: ProofRecord['verdict'];
   from: number;
@@ -41,9 +41,9 @@ export interface EdgeSummary {
 }
 
 /**
- * Makes an *edge proof*: checks that a new full snapshot has the same rows as the deltas before it. The full stays stored, whatever the
- * result. A mismatch is recorded in the repository, where restore plans take it into account. The verdict `open` means that something was
- * missing, and the comparison is left to the next full.
+ * Runs the consistency check (called an edge proof in the code), which verifies that a new full snapshot has the same rows as the deltas
+ * before it. The snapshot is kept whatever the result. A mismatch is recorded in the repository, so that restores take it into account. The
+ * verdict `open` means that data for the comparison was missing, and that it is left to the next full snapshot.
  */
 export async function proveEdgeOfFull(
   { key, manifest, file }: StoredFull,
@@ -76,7 +76,7 @@ export async function proveEdgeOfFull(
         'EDGE PROOF FAILED: this full snapshot and the deltas before it hold different rows; see "A proof failed" in the operations guide',
       );
     } else if (record.isUnreadable === true) {
-      // An uploader may have no private key on purpose. The proofs of chains compare these objects.
+      // An uploader may deliberately have no private key. Test restores compare these objects instead.
       logger.debug(facts, 'Encrypted deltas get no edge proof');
     } else if (verdict === 'open') {
       logger.warn({ ...facts, problem }, 'The edge proof of this full snapshot is undecided');
@@ -89,7 +89,7 @@ export async function proveEdgeOfFull(
     }
     return { verdict, from, to, rows, ...(problem === undefined ? {} : { problem }) };
   } catch (error) {
-    // The full is stored: taking it again would prove nothing more.
+    // The snapshot is already uploaded, and taking it again would not help, so the task does not fail.
     logger.warn(
       { cluster, full: full.key, reason: describeError(error) },
       'Could not run the edge proof of this full snapshot',

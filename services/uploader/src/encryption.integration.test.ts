@@ -183,7 +183,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('an encrypted reposit
       const witness = await liveHash(etcd);
       const inventory = await readInventory(fixture.store, CLUSTER);
       expect(inventory).toMatchObject({ foreign: [], incomplete: [], damaged: [] });
-      // Continuity is proven by a digest that only a holder of the rows can compute.
+      // Continuity is verified with a digest that cannot be computed without the rows.
       expect(inventory.timelines).toHaveLength(1);
       const [timeline] = inventory.timelines;
       expect(timeline!.fulls.every(({ manifest }) => manifest.encryption?.format === 'age')).toBe(true);
@@ -224,7 +224,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('an encrypted reposit
     expect(timeline!.fulls.map(({ manifest }) => manifest.proof)).toEqual([undefined, { kind: 'edge' }]);
     for (const { key, manifest } of timeline!.fulls) {
       expect(manifest.lastRevisionDigest).toMatch(SEALED_DIGEST);
-      // Imitates a different history.
+      // This simulates a diverged history.
       const other = { ...manifest, lastRevisionDigest: await sealDigest('ab'.repeat(32)) };
       await store.delete([manifestKey(key)]);
       await store.put(manifestKey(key), encodeManifest(other));

@@ -17,16 +17,16 @@ import { randomBytes } from 'node:crypto';
 import type { DeletionReview } from './deletions/deletion-review.ts';
 
 export interface FileDeltasOptions {
-  /** The database file was checked, and is not compacted beyond `after`, so it has every later row. */
+  /** The path of the verified database file. It must not be compacted beyond `after`, so that it contains every later row. */
   path: string;
-  /** Lower-case hex; it identifies the writer of the rows, as an epoch does for rows from the stream. */
+  /** The file's hash in lower-case hex. It identifies the source of the rows, as the watcher's epoch does for rows from the stream. */
   fileSha256: string;
   cluster: string;
   timeline: number;
   clusterId: bigint;
-  /** This is the last captured revision. */
+  /** The last captured revision. */
   after: Revision;
-  /** Every row of the file is at least as old. */
+  /** The start time of the snapshot. Every row in the file was written at or before this time. */
   beganMs: number;
   deltaObjectBytesMax: number;
   packing: Packing;
@@ -38,13 +38,14 @@ export interface FileDeltasOptions {
 export interface StoredFileDeltas {
   keys: string[];
   bytes: number;
-  /** This is the snapshot's revision, or `after` if the file contains no later one. */
+  /** The snapshot's revision, or `after` if the file contains no later revision. */
   revision: Revision;
 }
 
 /**
- * Extracts the revisions that the watcher has missed from a full snapshot's database file, and stores them as ordinary deltas. They have
- * the rows that a watch would have delivered, without its load on etcd. The file has no times, so all get the snapshot's start time.
+ * Extracts the revisions that the watcher has missed from a full snapshot's database file, and uploads them as ordinary deltas. These
+ * deltas have the same rows that a watch would have delivered, but cause no further load on etcd. The file contains no timestamps, so all
+ * revisions get the snapshot's start time.
  */
 export async function storeFileDeltas(options: FileDeltasOptions): Promise<StoredFileDeltas> {
   const { path, after, store, review, signal } = options;
@@ -69,15 +70,15 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
     review?.addRows(block, { from, to }, { last: encoder.lastRevision, observedMs: options.beganMs });
   };
   const isEncrypted = options.packing.recipients !== undefined;
-  // The epoch identifies a delta's writer. Deriving it from the file makes a retry write the same objects. Encrypted deltas get a random
-  // one, because the manifest shows the file's hash unencrypted.
+  // The epoch identifies the source of a delta. It is derived from the file, so that a retry writes the same objects. Encrypted deltas get
+  // a random epoch, because the manifest shows the file's hash unencrypted.
   const epoch = isEncrypted ? randomBytes(16).toString('hex') : options.fileSha256.slice(0, 32);
   let encoder = newEncoder({ ...options, epoch });
   for (const block of rowsAbove(file, after)) {
     await yielder.tick(block.bytes.length);
     let from = 0;
     if (encoder.lastRevision > 0 && encoder.byteLength + block.bytes.length > options.deltaObjectBytesMax) {
-      // The rest of its last revision belongs to the same object.
+      // A revision is never split, so the remaining rows of the last revision go into the same object.
       from = block.firstRowAbove(encoder.lastRevision);
       add(encoder, block, 0, from);
       if (from < block.rowCount) {
@@ -93,7 +94,7 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
   return stored;
 }
 
-/** Returns the leases at the end of the file, so that a restore to an earlier revision finds their TTLs as well. */
+/** Returns the leases in the snapshot, so that a restore to an earlier revision also finds their TTLs. */
 function leaseRecords(file: BoltFile) {
   const { revision } = readStoreInfo(file);
   return [...readLeases(file)].map(([id, { ttlSeconds }]) => ({

@@ -10,7 +10,7 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 
-/** Maximum clock difference between the process that requests a full and the one that takes it. */
+/** Maximum clock difference between the process that requests a full snapshot and the process that takes it. */
 const SKEW_MS_MAX = 3_600_000;
 const MANIFEST_BYTES_MAX = 1024 * 1024;
 
@@ -20,9 +20,10 @@ export interface FullOfTask {
 }
 
 /**
- * Finds a full snapshot that makes this task unnecessary, as when an uploader stored it and crashed before reporting. Manifests name their
- * task, so the recent ones are searched for its id. A task with `after` comes from a watcher that has fallen behind at that revision.
- * Another task's full beyond that revision will do for it, because the watcher may have asked just after that one was stored.
+ * Finds an existing full snapshot that makes this task unnecessary, as when an uploader uploaded it and then crashed before reporting. Each
+ * manifest records its task's id, so the recent manifests are searched for that id. A task with `after` comes from a watcher that has
+ * fallen behind at that revision. Any snapshot beyond that revision satisfies such a task, because the watcher may have sent its request
+ * just after that snapshot was uploaded.
  */
 export async function findFullOfTask(
   { id, cluster, createdAt, after }: FullTask,
@@ -44,7 +45,7 @@ export async function findFullOfTask(
   return undefined;
 }
 
-/** Skips missing and damaged manifests: they do not belong to the task. */
+/** Reads a manifest. Returns undefined if it is missing or damaged, so that it is not attributed to the task. */
 async function readManifest(store: ObjectStore, key: string, signal: AbortSignal): Promise<FullManifest | undefined> {
   try {
     return decodeManifest(await store.get(key, { bytesMax: MANIFEST_BYTES_MAX, signal }));

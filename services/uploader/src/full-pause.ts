@@ -4,7 +4,9 @@ import type { UploaderSettings } from './settings.ts';
 
 type Pauses = Pick<UploaderSettings, 'spoolFullBackoffMs' | 'taskBackoffMs'>;
 
-/** The first attempt removes the fulls that were kept, and the second may reach another uploader. */
+/**
+ * Attempts allowed when disk space is short. The first deletes cached snapshots from the spool, and the second may run on another uploader.
+ */
 const ATTEMPTS_WITHOUT_ROOM = 2;
 
 /** Returns the backoff after a failed full snapshot. */
@@ -14,8 +16,8 @@ export function fullBackoffMs(attempt: number, code: string, { spoolFullBackoffM
 }
 
 /**
- * Makes a lasting lack of room the end of a task, which the scheduler then orders again. A cluster has one place in the
- * queue, so a full that waited there would keep out that of a recovery, which may use more room.
+ * Ends a task that repeatedly runs out of disk space, instead of retrying it. The scheduler requests the snapshot again later. A cluster
+ * can have only one full snapshot in the queue, so a waiting task would block the snapshot of a recovery, which may use more disk space.
  */
 export function endWithoutRoom(error: unknown, attempt: number, { spoolFullBackoffMs }: Pauses): unknown {
   if (!isOutOfSpace(error) || attempt < ATTEMPTS_WITHOUT_ROOM || spoolFullBackoffMs > 0) return error;

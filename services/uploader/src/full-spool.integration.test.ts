@@ -45,7 +45,7 @@ it('with a set pause, retries wait minutes for free disk space', () => {
   expect(waitedMs('ETCD_TIMEOUT')).toBeLessThan(20_000);
 });
 
-/** Imitates other database sizes: no test may fill a disk. */
+/** Makes etcd report a different database size, because a test must not fill a real disk. */
 function withDatabaseBytes(etcd: ServiceContext['etcd'], sizeOf: (bytes: number) => number): ServiceContext['etcd'] {
   const disguised = (cluster: EtcdCluster): EtcdCluster =>
     new Proxy(cluster, {

@@ -7,7 +7,9 @@ import { expect, it } from 'vitest';
 import { CLUSTER, need, UploaderFixture } from './testing/uploader-fixture.ts';
 import { fullTask } from './testing/run-full.ts';
 
-/** Loaded into the uploader first: SIGKILL directly after a full is committed, before the queue is informed. */
+/**
+ * A script that is preloaded into the uploader. It sends SIGKILL right after a full snapshot is uploaded, before the task is acknowledged.
+ */
 const DIE_BEHIND_THE_MANIFEST = `
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

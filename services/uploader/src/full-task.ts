@@ -44,18 +44,19 @@ export interface FullTaskOptions extends SpoolFullOptions {
   bus: Bus;
   deltaObjectBytesMax: number;
   metrics: UploaderMetrics;
-  /** Loads the keys with which the full is compared with earlier backups. It must not reject. */
+  /** Loads the decryption keys that are needed to compare the snapshot with earlier backups. It must not reject. */
   identities?: (() => Promise<Identities | undefined>) | undefined;
-  /** True for a one-off backup into a repository that another host writes. This host's configuration is then not stored. */
+  /** True for a one-off backup into a repository that another host writes to. This host's configuration is then not uploaded. */
   isGuest?: boolean | undefined;
   /** Looks for accidental deletions in the revisions that `catchUp` extracts. */
   review?: DeletionReview | undefined;
 }
 
 /**
- * Takes a full snapshot: downloads it to the local spool directory, checks it, and only then stores it. The manifest is written last,
- * because a full without one does not count. The snapshot must contain the anchor, the last revision that was backed up. Otherwise the
- * cluster has forked, as after a restore, and needs a new timeline. Two uploaders at the same time create two fulls.
+ * Takes a full snapshot: downloads it to the local spool directory, verifies it, and then uploads it. The manifest is written last, because
+ * a snapshot without a manifest is not treated as a backup. The snapshot must contain the last revision that was backed up (the anchor). If
+ * it does not, the cluster's history has diverged, as after a restore, and needs a new timeline. Two uploaders that run at the same time
+ * create two snapshots.
  */
 export async function runFullTask(task: FullTask, options: FullTaskOptions): Promise<TaskOutcome> {
   const { spec, bus, store, logger } = options;
@@ -91,9 +92,9 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
 
 interface FullHistory {
   isWatched: boolean;
-  /** The history that the file must contain. */
+  /** The last captured revision, which the snapshot must contain. */
   anchor?: HistoryAnchor | undefined;
-  /** The full begins a new timeline. */
+  /** The end of the old history. It is set if the snapshot begins a new timeline. */
   forkedFrom?: HistoryAnchor;
 }
 
@@ -130,7 +131,7 @@ async function storeFull(
   const { anchor, source, spooled, checked } = full;
   const { clusterId, stale } = source;
   progress({ phase: 'store', bytesDone: 0, bytesTotal: (full.packed ?? spooled).bytes });
-  // If a new timeline began meanwhile, it is unclear which one the file belongs to.
+  // If a new timeline began during the download, it is unclear which timeline the snapshot belongs to.
   const now = await orCancelled(findAnchor(bus, store, cluster, { isWatched }), signal);
   if (anchor !== undefined && now?.timeline !== anchor.timeline) {
     throw forked(cluster, anchor, 'a new timeline began during the snapshot');
@@ -163,22 +164,22 @@ async function storeFull(
     const pin = await keepStateBeforeRaise(store, { cluster, timeline, raisedTo, nowMs: clock.now(), signal });
     if (pin !== undefined) reportPin(logger, pin);
   }
-  // Runs before the full exists, so that a visible full implies a complete history up to it.
+  // The missed deltas are uploaded before the snapshot, so that a visible snapshot implies a complete history up to its revision.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
   const restoredAt = origins?.at(-1)?.startsAt ?? 0;
   if (timeline > 1 || restoredAt > 0) {
-    // It needs the tables of Kubernetes, which must not delay the start of the uploader.
+    // This module is loaded on demand, because its Kubernetes tables would delay the start of the uploader.
     const { endRestoredAlarms } = await import('./deletions/restored-alarms.ts');
     await endRestoredAlarms(
       { cluster, timeline, restoredAt, path: spooled.path, atMs: spooled.beganMs },
       { bus, store, logger, signal },
     );
   }
-  // An open file stays readable after the store has removed it.
+  // Open the file before the upload, because an open file stays readable even if the store moves or deletes it.
   using proved = spec.proof.edge ? BoltFile.open(spooled.path) : undefined;
   const manifest = await buildManifest({ ...made, capturedBy, stored: await uploadFull(key, full, options) });
   const loss = findLoss(before, manifest, restored);
-  // This takes no signal, because a cancellation between the two objects would leave the first behind.
+  // This upload cannot be cancelled, because that would leave the snapshot in the store without its manifest.
   await store.put(manifestKey(key), encodeManifest(manifest));
   noteStored({ key, manifest, compared: checked.compared, loss, tookMs: monotonicMs(clock) - startedMs }, options);
   if (options.isGuest !== true) await keepSpec(spec, { store, bus, isStale: stale, clock, logger, signal });
@@ -212,7 +213,10 @@ function noteStored(
   logger.error({ cluster, before, keys }, 'KEYS LOST: most keys of the cluster are gone');
 }
 
-/** Writes the records of the cluster and of a new timeline. A delta task usually records a timeline, but none runs without a watcher. */
+/**
+ * Writes the records of the cluster and of a new timeline. A delta task usually records the timeline, but no delta task runs if deltas are
+ * off.
+ */
 async function recordBeginning(
   store: ObjectStore,
   beginning: {
@@ -262,7 +266,7 @@ async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, clu
   return Math.max(timeline, head?.newestTimeline ?? 0) + 1;
 }
 
-/** Stores the rows after the last captured revision as deltas, if the task is a catch-up and the file still has all of them. */
+/** Uploads the rows after the last captured revision as deltas, if the task is a catch-up and the snapshot still contains all of them. */
 async function catchUp(
   { after }: FullTask,
   facts: { spooled: SpooledSnapshot; checked: CheckedFull; timeline: number; clusterId: bigint },

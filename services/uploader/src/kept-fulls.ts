@@ -1,17 +1,17 @@
 import { monotonicMs } from '@etcd-ops/core';
 
-/** After this time a new snapshot is worth more than the read that it costs. */
+/** Maximum age of a cached snapshot. After this time, taking a fresh snapshot is worth the load on etcd. */
 const KEPT_MS_MAX = 30 * 60_000;
-/** The clusters of a failing store must not fill the spool of a fleet. */
+/** Maximum number of cached snapshots, so that the clusters of one failing store cannot fill a fleet's spool directory. */
 const KEPT_MAX = 3;
 const POLL_MS = 500;
 
-/** Keeps spooled fulls whose upload has failed for the next attempt, at most one of each cluster. */
+/** Caches full snapshots whose upload has failed, so that the next attempt can reuse them. It keeps at most one snapshot per cluster. */
 export class KeptFulls<Full extends AsyncDisposable & { spooledAtMs: number }> {
   readonly #kept = new Map<string, { full: Full; expiry: NodeJS.Timeout }>();
   readonly #isRoomShort: (() => Promise<boolean>) | undefined;
 
-  /** A kept full is only a cache, so it gives way when `isRoomShort`. */
+  /** The snapshots are only a cache, so they are deleted when `isRoomShort` reports low disk space. */
   constructor(isRoomShort?: () => Promise<boolean>) {
     this.#isRoomShort = isRoomShort;
   }
@@ -27,7 +27,7 @@ export class KeptFulls<Full extends AsyncDisposable & { spooledAtMs: number }> {
     await this.trim(KEPT_MAX);
   }
 
-  /** Hands the cluster's full over to the caller, who must dispose of it or keep it again. */
+  /** Removes the cluster's snapshot from the cache and returns it. The caller must dispose of it or put it back. */
   take(cluster: string): Full | undefined {
     const kept = this.#kept.get(cluster);
     clearInterval(kept?.expiry);
@@ -35,7 +35,7 @@ export class KeptFulls<Full extends AsyncDisposable & { spooledAtMs: number }> {
     return kept?.full;
   }
 
-  /** Removes the oldest fulls until at most `count` are left. */
+  /** Deletes the oldest snapshots until at most `count` are left. */
   async trim(count: number): Promise<void> {
     for (const cluster of this.#kept.keys()) if (this.#kept.size > count) await this.#drop(cluster);
   }

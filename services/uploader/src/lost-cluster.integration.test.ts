@@ -36,9 +36,9 @@ it('the last state of a cluster that was recreated empty is pinned, and causes a
   const [alarm] = await lost();
   expect(alarm).toMatchObject({ what: 'keys', before: { timeline: 1, keys: 6 }, now: { timeline: 2, keys: 0 } });
   const { retention } = await readInventory(fixture.store, CLUSTER);
-  // Includes not only the last full, but also what was captured after it.
+  // The pin covers not only the last full snapshot, but also the changes that were captured after it.
   expect(retention?.pins.map(({ record }) => [record.timeline, record.revision, record.endedBy])).toEqual([[1, 8, 2]]);
-  // The task is recorded after its full is stored.
+  // The task is recorded after its full snapshot is uploaded.
   const { summary } = await eventually(async () => {
     const done = (await lastDone(fixture.bus).get(lastDoneKey('full', CLUSTER)))!.value;
     return done.summary['timeline'] === 2 && done;

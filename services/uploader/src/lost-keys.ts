@@ -20,17 +20,18 @@ const summarySchema = z.object({
   origins: z.array(originSchema()).exactOptional(),
 });
 
-/** Facts of the cluster recorded with the previous full. */
+/** Information about the cluster that was recorded with the previous full snapshot. */
 export type FullBefore = Partial<z.infer<typeof summarySchema>>;
 
-/** Findings about a new full that need attention: for the summary of its task. */
+/** Signs of data loss in a new full snapshot, which are reported in the summary of its task. */
 export interface FoundLoss {
   lostKeys?: { before: number; now: number };
   otherCluster?: { before: string; now: string };
 }
 
 /**
- * Returns the facts of the newest stored full: from the last task, or from the repository when that task failed or ran an older version.
+ * Returns the information recorded with the newest full snapshot. It comes from the last task, or from the repository if that task failed
+ * or ran on an older version of etcd-ops.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readFullBefore(

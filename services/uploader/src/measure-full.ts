@@ -4,7 +4,7 @@ import { estimateByLastFull, type ServiceContext } from '@etcd-ops/service-kit';
 
 const ANSWER_MS_MAX = 3_000;
 
-/** Returns the size of the database as etcd reports it, or else that of the last full. */
+/** Returns the database size that etcd reports, or otherwise the size of the last full snapshot. */
 export async function measureFull(spec: ClusterSpec, { bus, etcd, spoolDir }: ServiceContext): Promise<TaskSize> {
   const estimate = await estimateByLastFull(bus, spec.name, spoolDir);
   const signal = responseTimeout(ANSWER_MS_MAX);
@@ -12,7 +12,7 @@ export async function measureFull(spec: ClusterSpec, { bus, etcd, spoolDir }: Se
     const { dbBytes } = await etcd.use(spec, { signal }, (cluster) => cluster.anyStatus({ signal }));
     return { ...estimate, bytes: dbBytes };
   } catch {
-    // The task meets the same error, and reports it.
+    // The task itself will encounter the same error, and will report it.
     return { ...estimate, isSlow: true };
   }
 }

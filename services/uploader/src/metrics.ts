@@ -9,35 +9,39 @@ export function createUploaderMetrics(metrics: Metrics) {
   return {
     durableRevision: metrics.gauge({
       name: 'uploader_durable_revision',
-      help: 'Last revision stored in deltas.',
+      help: 'Last revision that has been uploaded in a delta.',
       labels,
     }),
-    deltas: metrics.counter({ name: 'uploader_deltas_total', help: 'Deltas stored.', labels }),
+    deltas: metrics.counter({ name: 'uploader_deltas_total', help: 'Deltas uploaded.', labels }),
     deltaBytes: metrics.counter({
       name: 'uploader_delta_bytes_total',
-      help: 'Bytes of deltas stored.',
+      help: 'Bytes of deltas uploaded.',
       labels,
     }),
     leaseRecords: metrics.counter({
       name: 'uploader_lease_records_total',
-      help: 'Lease records stored without rows.',
+      help: 'Lease records that were uploaded separately from deltas.',
       labels,
     }),
-    fulls: metrics.counter({ name: 'uploader_fulls_total', help: 'Fulls stored.', labels }),
-    fullBytes: metrics.counter({ name: 'uploader_full_bytes_total', help: 'Bytes of fulls stored.', labels }),
+    fulls: metrics.counter({ name: 'uploader_fulls_total', help: 'Full snapshots uploaded.', labels }),
+    fullBytes: metrics.counter({
+      name: 'uploader_full_bytes_total',
+      help: 'Bytes of full snapshots uploaded.',
+      labels,
+    }),
     fullSeconds: metrics.histogram({
       name: 'uploader_full_seconds',
-      help: 'Duration of a full, from the first request to the manifest.',
+      help: 'Duration of a full snapshot, from the first request to etcd until its manifest is uploaded.',
       labels: {},
     }),
     edges: metrics.counter({
       name: 'uploader_edge_proofs_total',
-      help: 'Fulls compared with the deltas before them; open means that something was missing.',
+      help: 'Consistency checks of a new full snapshot against the deltas before it. The verdict open means that data for the comparison was missing.',
       labels: { ...labels, verdict: PROOF_VERDICTS },
     }),
     fullRevision: metrics.gauge({
       name: 'uploader_full_revision',
-      help: 'Last revision of the newest full.',
+      help: 'Revision of the newest full snapshot.',
       labels,
     }),
     spoolBytes: metrics.gauge({
@@ -47,7 +51,7 @@ export function createUploaderMetrics(metrics: Metrics) {
     }),
     spoolFreeBytes: metrics.gauge({
       name: 'spool_free_bytes',
-      help: 'Free bytes on its file system.',
+      help: 'Free bytes on the file system of the spool directory.',
       labels: {},
     }),
   };

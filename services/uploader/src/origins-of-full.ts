@@ -16,15 +16,18 @@ import {
 import type { Logger } from '@etcd-ops/service-kit';
 import type { FullBefore } from './lost-keys.ts';
 
-/** The first full of a restored cluster must not wait long. If its origin is not recorded, readers trace it themselves. */
+/**
+ * Time limit for the search, so that the first snapshot of a restored cluster is not delayed for long. If no origin is recorded, readers
+ * search for it themselves.
+ */
 const TRACE_MS_MAX = 30_000;
 
 export interface FoundOrigins {
-  /** The manifest records these restores. They are undefined if it is unknown whether the cluster was restored. */
+  /** The restores to record in the manifest, or undefined if it is unknown whether the cluster was restored. */
   origins: Origin[] | undefined;
-  /** Set when this is the first full after a restore. */
+  /** The state from which the cluster was restored. It is set if this is the first full snapshot after the restore. */
   restored?: Origin | undefined;
-  /** The revision at which that restore began, if it stayed in its timeline. */
+  /** The bumped revision at which the restored cluster began, if the restore did not begin a new timeline. */
   raisedTo?: number | undefined;
 }
 
@@ -33,15 +36,16 @@ interface OriginOptions {
   cluster: string;
   logger: Logger;
   identities?: (() => Promise<Identities | undefined>) | undefined;
-  /** Earlier fulls are unpacked here for the comparison. */
+  /** The temporary directory in which earlier full snapshots are unpacked for the comparison. */
   scratchDir: string;
   signal: AbortSignal;
 }
 
 /**
- * Detects from a new full snapshot that the cluster was restored, and finds the origin: the backed-up timeline and revision that it was
- * restored from. It searches only on a new timeline, or after a revision bump. It first compares rows, within a time limit, and falls back
- * to recorded digests. Each manifest repeats the origins of its timeline, so that they outlast the first full.
+ * Detects from a new full snapshot that the cluster was restored, and finds the origin, which is the backed-up timeline and revision that
+ * was restored. The search runs only on a new timeline or after a revision bump. It first compares rows, within a time limit, and then
+ * falls back to recorded digests. Every manifest repeats the origins of its timeline, so that they are not lost when the first snapshot is
+ * deleted.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findOrigins(

@@ -12,9 +12,9 @@ import type { CutPosition } from './delta-cutter.ts';
 
 /**
  * Derives the revision after which the next delta begins, when NATS has no recorded position. Normally that is the repository's newest
- * revision (`head`). But if a full snapshot is ahead of the deltas, and the event stream still has revisions in between, those are stored,
- * too: the full may lack their history. Returns undefined to begin at the stream's start event. `sequence` is 0, because no message of the
- * stream is known to be stored.
+ * revision (`head`). However, if a full snapshot is ahead of the deltas, and the event stream still has the revisions in between, those
+ * revisions are uploaded too, because the snapshot may not contain their history. Returns undefined to begin at the stream's start event.
+ * `sequence` is 0, because no message of the stream is known to be uploaded.
  */
 export async function positionFromRepository({
   bus,
@@ -35,7 +35,7 @@ export async function positionFromRepository({
   const last = farthest(deltas);
   if (last !== undefined && last.last >= head.revision) return atHead;
   const { first } = await connectStream(bus, cluster, head, { signal });
-  // A start event contains the point from which its rows continue; without one, rows count from the first available revision.
+  // A start event records the revision that its rows follow. Without a start event, rows are used from the first available revision.
   const from = first?.kind === 'start' ? 0 : (first?.first ?? Infinity) - 1;
   if (first === undefined || from > head.revision || (from > 0 && first.timeline !== head.timeline)) return atHead;
   if (from > (last?.last ?? 0)) return { ...atHead, revision: from, digest: null };

@@ -3,15 +3,17 @@ import { isOfCluster, listProofs, readInventory, withFreshEnd, type FullEntry, t
 
 /** What the repository shows about earlier backups when NATS has no record of them. */
 export interface RecalledBackups {
-  /** A full snapshot that was taken since the task's scheduled time (`tick`), so that no other is needed. */
+  /** A full snapshot that was taken since the task's scheduled time (`tick`), which makes the task unnecessary. */
   full?: FullEntry;
-  /** The time of the newest test restore (proof), or else of the oldest full. From it the scheduler sees whether one was missed. */
+  /**
+   * The time of the newest test restore, or otherwise of the oldest full snapshot. The scheduler uses it to detect a missed test restore.
+   */
   unprovenSince?: string;
 }
 
 /**
- * Checks whether a scheduled full already exists when NATS has no record of any, as after a loss of its data. The uploader does this
- * because the scheduler cannot reach the store.
+ * Checks whether a scheduled full snapshot already exists when NATS has no record of any snapshot, as after NATS has lost its data. The
+ * uploader does this because the scheduler has no access to the store.
  */
 export async function recallBackups(
   { cluster, tick }: FullTask,

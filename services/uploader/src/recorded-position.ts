@@ -9,7 +9,7 @@ interface Recorder {
   clock: Clock;
 }
 
-/** The recorded position and its revision in the KV bucket; `revision` is undefined when the bus has none. */
+/** The recorded upload position, and its revision in the KV bucket. `revision` is undefined if NATS has no position. */
 export interface Recorded {
   position: CutPosition | undefined;
   /** The cluster id of the position's timeline, if the repository's record contains it as well. */
@@ -18,7 +18,7 @@ export interface Recorded {
   deltaKey?: string | undefined;
 }
 
-/** Reads the position up to which a cluster's events are stored. If NATS has none, it is derived from the repository. */
+/** Reads the position up to which a cluster's events have been uploaded. If NATS has no position, it is derived from the repository. */
 export async function readRecorded(
   cluster: string,
   { bus, store, signal }: { bus: Bus; store: ObjectStore; signal: AbortSignal },
@@ -56,7 +56,7 @@ export async function savePosition(
     : positions(bus).update(key, value, stored.revision);
 }
 
-/** Records that the stream was read up to this sequence and nothing had to be stored. */
+/** Records that the stream was read up to this sequence, and contained nothing to upload. */
 export async function recordCovered(
   position: CutPosition,
   sequence: number,
@@ -65,7 +65,7 @@ export async function recordCovered(
 ): Promise<void> {
   const updatedAt = new Date(clock.now()).toISOString();
   const value: Position = { version: 1, ...position, ...recordedId(clusterId), sequence, updatedAt };
-  // After NATS lost its data, a quiet cluster gets its position in no other way.
+  // After NATS has lost its data, this is the only place where an idle cluster's position is recreated.
   if (revision === undefined) await positions(bus).create(positionKey(cluster), value);
   else await positions(bus).update(positionKey(cluster), value, revision);
 }

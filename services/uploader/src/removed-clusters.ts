@@ -3,16 +3,17 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { retry, whenAborted, type ServiceContext } from '@etcd-ops/service-kit';
 import { flushTask } from './delta-task.ts';
 
-/** Time for the watcher to publish what it had received. */
+/** How long to wait for the watcher to publish the changes that it has already received. */
 const WATCHER_STOP_MS = 3_000;
-/** Outlasts an outage of the store of an hour. */
+/** The retries continue long enough to survive a one-hour outage of the store. */
 const RETRIES = { delayMs: 5_000, delayMsMax: 60_000, deadlineMs: 3_600_000 };
 
 type StoreDelta = (task: DeltaTask, spec: ClusterSpec) => Promise<unknown>;
 
 /**
- * Stores the last changes of each cluster that is removed, and then removes its event stream. No task can do that, because its worker would
- * find no spec. Every uploader tries it, which is as safe as a repeated task.
+ * Uploads the remaining changes of each cluster that is removed from the configuration, and then deletes its event stream. A queued task
+ * cannot do this, because its worker would not find the cluster's settings. Every uploader attempts it, which is as safe as retrying a
+ * task.
  */
 export async function drainRemovedClusters(
   context: ServiceContext,
@@ -51,6 +52,6 @@ async function drainOnce(spec: ClusterSpec, { bus, clock }: ServiceContext, stor
   await storeDelta(flushTask(cluster, unstored.lastSequence, clock), spec);
   if ((await releaseStream(bus, cluster)) === undefined) return;
   throw new EtcdOpsError('BUS_FAILED', {
-    message: `The event stream of ${cluster} still holds changes that are not stored`,
+    message: `The event stream of ${cluster} still contains changes that have not been uploaded`,
   });
 }

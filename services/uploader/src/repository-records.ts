@@ -13,7 +13,7 @@ import {
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 
-/** The beginning of a timeline, which is one history of revisions. A new one begins at a fork, when etcd is restored or replaced. */
+/** The start of a timeline. A new timeline begins when the cluster's history diverges, because etcd was restored or replaced. */
 export interface TimelineStart {
   cluster: string;
   timeline: number;
@@ -35,9 +35,9 @@ export async function recordCluster(
 }
 
 /**
- * Writes `cluster.json` and `timeline.json` unless they exist: the first record of how a timeline began is authoritative. The restorable
- * state of the previous timelines is pinned first, so that no record of a fork exists without the pin.
- * @returns that pin, if it was created now.
+ * Writes `cluster.json` and `timeline.json` unless they exist, because the first record of a timeline's start is authoritative. The last
+ * restorable state of the earlier timelines is pinned first, so that a new timeline is never recorded without that pin.
+ * @returns The pin, if this call created it.
  */
 export async function recordTimeline(store: ObjectStore, start: TimelineStart): Promise<PinRecord | undefined> {
   const { cluster, timeline, revision, previous } = start;

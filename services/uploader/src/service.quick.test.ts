@@ -116,7 +116,7 @@ describe('the uploader', skipFor(missingServers()), () => {
     using _members = vi.spyOn(EtcdCluster.prototype, 'members').mockReturnValueOnce([member as never]);
     expect(await run(fixture, fullTask())).toMatchObject({ ok: true });
     expect(snapshotsAtWait).toBe(0);
-    // A copy takes this field as proof of one history, which only a watcher gives.
+    // A copy treats this field as evidence of an unbroken history, which only a watcher can provide.
     expect((await readInventory(store, CLUSTER)).timelines[0]!.fulls[0]!.manifest).not.toHaveProperty('capturedBy');
   });
 

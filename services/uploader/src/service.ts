@@ -35,19 +35,22 @@ export interface UploaderOptions extends UploaderSettings {
   identities?: (cluster: string) => Promise<Identities | undefined>;
 }
 
-/** Stores full and delta snapshots. Stateless: any number of replicas, and a crash at any moment is harmless. */
+/**
+ * Creates the uploader service, which uploads full snapshots and deltas. It is stateless, so any number of replicas can run, and a crash at
+ * any time is harmless.
+ */
 export function createUploaderService(context: ServiceContext, settings: UploaderOptions): Service {
   const needs = { service: 'uploader', etcd: 'maintenanceAuth', stores: 'first', encrypts: true } as const;
   return withPeers(context, needs, (own) => createUploader(own, settings));
 }
 
 function createUploader(context: ServiceContext, settings: UploaderOptions): Service {
-  // Two loops, so that deltas never wait for a full.
+  // Deltas and full snapshots have separate worker loops, so that a delta never waits for a snapshot.
   let loops: readonly Service[] = [];
   return {
     name: 'uploader',
     async run(signal) {
-      // This comes before any wait, so that in a daemon the place of the restorer is the newer one.
+      // This must run before any `await`, so that in a daemon the restorer registers its directory later, and takes precedence.
       let folder = context.spoolDir;
       using _place = useTemporaryFolder({ folder: () => folder, settings: ['ETCD_OPS_SPOOL_DIR'] });
       await using spool = await Spool.open(folder);
@@ -77,7 +80,7 @@ function createUploader(context: ServiceContext, settings: UploaderOptions): Ser
   };
 }
 
-/** Stores all that waits in a cluster's event stream, without the queue and without etcd. */
+/** Uploads everything in a cluster's event stream, without using the task queue or contacting etcd. */
 export async function storeEventStream(
   context: ServiceContext,
   spec: ClusterSpec,
@@ -122,8 +125,8 @@ function createDeltaService(context: ServiceContext, settings: UploaderOptions, 
       const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
       const outcome = await runDeltaTask(await extendLateCut(task, options), { ...options, review });
       const alarms = await review.alarms({ isRepeated: isRedelivered });
-      // `keepSpec` saves the cluster's settings in the repository. `allowStale` may be set for one emergency backup, so the full task
-      // decides.
+      // `keepSpec` saves the cluster's settings in the repository. `allowStale` may be set only temporarily for an emergency backup, so in
+      // that case the full snapshot task decides whether to save them.
       const mayBeTemporary = spec.snapshots.allowStale === true;
       const kept = mayBeTemporary ? {} : await keepSpec(spec, { store, bus, lastDone, clock, logger, signal });
       const summary = { ...outcome.summary, ...kept };
@@ -158,11 +161,11 @@ function createFullService(
     async handler(task, taskContext) {
       const spec = requireSpec(context, task.cluster);
       const store = await openStore(spec.store);
-      // A full that a person asks for begins a lost repository anew.
+      // Only a snapshot that an operator has requested may recreate a repository that has disappeared.
       if (task.cause !== 'request' && settings.isOnRequest !== true) await presence.require(spec, store);
       const { full, ...recalled } =
         taskContext.lastDone === undefined ? await recallBackups(task, store, taskContext.signal) : {};
-      // The store is recorded so that a later process can tell a lost repository from a new one.
+      // The store is recorded so that a later process can distinguish a lost repository from a new repository.
       const known = { ...recalled, store: store.description };
       if (full !== undefined) return { summary: { ...summaryOf(full), ...known }, doneAtMs: full.createdAtMs };
       await followMajority(spec, context, taskContext.signal);
@@ -185,7 +188,7 @@ function createFullService(
           store,
           packing,
           review,
-          // A backup needs no private key, and the restorer reports one that cannot be read.
+          // A backup does not need a private key, and the restorer already reports a key that cannot be read.
           identities: async () => await settings.identities?.(spec.name).catch(() => undefined),
           etcd: cluster,
           spool,
@@ -209,7 +212,7 @@ function createFullService(
   });
 }
 
-/** The review needs the tables of Kubernetes, so it is loaded with the first task and does not delay the start. */
+/** Starts the deletion review. It is loaded with the first task, because its Kubernetes tables would delay the start of the service. */
 async function startReview(options: ReviewOptions): Promise<DeletionReview> {
   const { DeletionReview } = await import('./deletions/deletion-review.ts');
   return new DeletionReview(options);

@@ -5,27 +5,29 @@ const MIB = 1024 * 1024;
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
 const AT_A_TIME =
-  'Clusters whose deltas are written, and fulls taken, at the same time; default: see docs/operations/scheduling.md.';
+  'Maximum number of delta uploads, and of full snapshots, that run at the same time. For the defaults, see docs/operations/scheduling.md.';
 
 /** Settings specific to the uploader. */
 export const uploaderSettings = z.object({
   deltaObjectBytesMax: integerSetting({ min: 1, max: 1024 * MIB, default: 16 * MIB }).describe(
-    'A delta object is closed before it grows above this; it is built in memory and stored with one conditional put.',
+    'Maximum size of a delta. Each delta is built in memory, and uploaded with one conditional request.',
   ),
   deltaConcurrencyMax: concurrencySetting(256).describe(AT_A_TIME),
   fullConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   spoolBytesMax: integerSetting({ min: MIB, max: Number.MAX_SAFE_INTEGER, default: 64 * 1024 * MIB }).describe(
-    'Bytes that one full snapshot may take in the spool directory.',
+    'Maximum size of one full snapshot in the spool directory.',
   ),
-  taskAttemptsMax: integerSetting({ min: 1, max: 100, default: 5 }).describe('Attempts before a task is given up.'),
+  taskAttemptsMax: integerSetting({ min: 1, max: 100, default: 5 }).describe(
+    'Maximum number of attempts for an upload task.',
+  ),
   taskBackoffMs: integerSetting({ min: 1, max: 600_000, default: 1_000 }).describe(
-    'Pause before the second attempt; it grows with each one.',
+    'Delay before the first retry of an upload task. The delay grows with each retry.',
   ),
   spoolFullBackoffMs: integerSetting({ min: 0, max: 600_000, default: 0 }).describe(
-    'Pause before a full that found no room in the spool is tried again; it doubles each time, and holds up other fulls of the cluster. With 0, the full is given up and the scheduler orders it again.',
+    'Delay before a full snapshot is retried after the spool directory ran out of space. The delay doubles each time, and blocks other full snapshots of the cluster. With 0, the task fails, and the scheduler requests the snapshot again later.',
   ),
   taskAckWaitMs: integerSetting({ min: 1_000, max: 600_000, default: 30_000 }).describe(
-    'Time without a heartbeat after which a task goes to another uploader.',
+    'Time without a heartbeat after which a task is reassigned to another uploader.',
   ),
 });
 

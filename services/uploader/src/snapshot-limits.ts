@@ -1,16 +1,19 @@
 import { currentPace, EtcdOpsError, monotonicMs, ResponseTimer, startWorkTimer, stretched } from '@etcd-ops/core';
 
-/** While a snapshot is open, etcd cannot reuse pages, and a defragmentation or a growing file blocks all its writes. */
+/**
+ * How long a snapshot may stall. While a snapshot is open, etcd cannot reuse pages, and a defragmentation or a growing database file blocks
+ * all writes.
+ */
 const STALL_MS = 20_000;
-/** A snapshot rests only while it is on course to end within this share of its timeout. */
+/** I/O throttling pauses a snapshot only while the snapshot is on course to finish within this fraction of its timeout. */
 const PACED_SHARE = 0.5;
-/** The progress with which a snapshot is credited at its start, so that it does not begin in a hurry. */
+/** The progress that is assumed at the start of a snapshot, so that I/O throttling applies from the beginning. */
 const HEAD_START = 0.1;
 
-/** Ends a snapshot that takes too long or stands still, and keeps the pace of its job from causing that. */
+/** Aborts a snapshot that takes too long or is stalled, and prevents I/O throttling from causing either. */
 export class SnapshotLimits implements Disposable {
   readonly #exceeded = new AbortController();
-  /** Its reason is the error to report. */
+  /** Aborted when a limit is exceeded. The signal's reason is the error to report. */
   readonly signal = this.#exceeded.signal;
   readonly #cluster: string;
   #timeout: NodeJS.Timeout;
@@ -30,7 +33,10 @@ export class SnapshotLimits implements Disposable {
     this.#timeout = setTimeout(expire, timeoutMs);
   }
 
-  /** Passes on the blocks, and times their reader. The client of etcd notices a silent member by itself. */
+  /**
+   * Yields the snapshot's blocks, and measures how long the consumer takes for each. The etcd client detects an unresponsive member by
+   * itself.
+   */
   async *watch(blocks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     for await (const block of blocks) {
       using _stall = new ResponseTimer(() => this.#exceeded.abort(this.#stalled()), STALL_MS);
@@ -46,10 +52,13 @@ export class SnapshotLimits implements Disposable {
   #stalled(): EtcdOpsError {
     return new EtcdOpsError('SNAPSHOT_INCOMPLETE', {
       message: {
-        en: `The snapshot of ${this.#cluster} was given up, because the disk of the spool took no data for ${stretched(STALL_MS) / 1_000} s`,
-        zh: `暂存目录所在的磁盘 ${stretched(STALL_MS) / 1_000} 秒未能写入数据，已放弃 ${this.#cluster} 的快照`,
+        en: `The snapshot of ${this.#cluster} was aborted, because no data could be written to the spool directory's disk for ${stretched(STALL_MS) / 1_000} s`,
+        zh: `暂存目录所在的磁盘 ${stretched(STALL_MS) / 1_000} 秒未能写入数据，已中止 ${this.#cluster} 的快照`,
       },
-      remedy: { en: 'Check that disk. The snapshot is taken again.', zh: '请检查该磁盘。快照会重新获取。' },
+      remedy: {
+        en: 'Check the disk of the spool directory. The snapshot will be retried.',
+        zh: '请检查暂存目录所在的磁盘。快照将会重试。',
+      },
     });
   }
 }

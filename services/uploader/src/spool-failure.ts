@@ -9,8 +9,8 @@ import {
 import { dirname } from 'node:path';
 
 const ADVICE = {
-  en: 'Free space there, or name a folder on another disk with ETCD_OPS_SPOOL_DIR. If a daemon takes the backup, set variables for that daemon and restart it.',
-  zh: '请在那里腾出空间，或用 ETCD_OPS_SPOOL_DIR 指定其他磁盘上的目录。若备份由守护进程执行，请为它设置变量并重启。',
+  en: 'Free up space on that disk, or set ETCD_OPS_SPOOL_DIR to a directory on another disk. If a daemon takes the backup, set the environment variable for that daemon and restart it.',
+  zh: '请释放该磁盘的空间，或将 ETCD_OPS_SPOOL_DIR 设为其他磁盘上的目录。若备份由守护进程执行，请为该守护进程设置此环境变量并重启。',
 };
 
 export function spoolRefusal(folder: string, shortage: Shortage): EtcdOpsError {
@@ -23,6 +23,6 @@ export function spoolFailure(path: string, thrown: unknown): unknown {
   if (isEtcdOpsError(cause) || !(cause instanceof Error) || !('syscall' in cause)) return cause;
   if (!isDiskFull(cause)) return new EtcdOpsError('DISK_FAILED', { message: `Writing ${path} failed`, cause });
   const folder = dirname(path);
-  const message = `The spool ${folder} is full, and the snapshot needs more`;
+  const message = `The spool directory ${folder} does not have enough free space for the snapshot`;
   return new EtcdOpsError('SPOOL_FULL', { message, remedy: ADVICE, facts: { path: folder }, cause });
 }

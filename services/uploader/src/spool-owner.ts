@@ -3,9 +3,9 @@ import { readFile, readlink, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 
 /**
- * The owner of a directory in the spool. Process ids are valid within one PID namespace only: in two containers that share a volume, both
- * processes may have id 1. So the directory name contains the namespace and the boot id of its kernel. For a directory from another
- * namespace, the time since the owner last touched it decides.
+ * Identifies the process that owns a directory in the spool. A process id is unique only within one PID namespace: in two containers that
+ * share a volume, both processes may have id 1. The directory name therefore also encodes the PID namespace and the kernel's boot id. A
+ * directory from another namespace is considered abandoned if its owner has not touched it for some time.
  */
 export interface SpoolOwner {
   /** 12 hex digits, the same for all processes that can see each other's ids. */
@@ -21,7 +21,7 @@ export const TOUCH_EVERY_MS = 20_000;
  * minutes.
  */
 const SILENCE_MS_MAX = 10 * 60_000;
-/** Older versions do not touch their directories: this limit is longer than the longest upload. */
+/** The limit for directories of older etcd-ops versions, which do not touch them. It is longer than the longest upload. */
 const OLD_SILENCE_MS_MAX = 24 * 3_600_000;
 
 const NAME = /^uploader-(?<namespace>[0-9a-f]{12})-(?<pid>\d+)-(?<startedMs>\d+)-[0-9a-f-]+$/;

@@ -3,7 +3,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
 import { spoolFailure } from './spool-failure.ts';
 
-/** etcd ends a snapshot with the SHA-256 of everything before. Source: etcd server/etcdserver/api/v3rpc/maintenance.go. */
+/** etcd ends a snapshot with the SHA-256 of all preceding bytes. Source: etcd server/etcdserver/api/v3rpc/maintenance.go. */
 const TRAILER_BYTES = 32;
 
 export interface SpooledSnapshot {
@@ -12,15 +12,17 @@ export interface SpooledSnapshot {
   bytes: number;
   /** Hash of the whole file, lower-case hex. */
   sha256: string;
-  /** Checksums of the bytes that etcd sent: the file is compared with them before it is stored. */
+  /** Checksums of the bytes that etcd sent. The file is verified against them before it is uploaded. */
   runs: RunChecksums;
-  /** When the first part arrived, in milliseconds since the epoch: every row of the file is at least as old. */
+  /**
+   * The time at which the first block arrived, in milliseconds since the epoch. Every row in the file was written at or before this time.
+   */
   beganMs: number;
 }
 
 export interface SpoolOptions {
   path: string;
-  /** Database size as reported by etcd; the disk must have room for it. */
+  /** The database size that etcd reports. The disk must have at least this much free space. */
   expectedBytes: number;
   bytesMax: number;
   now: () => number;
@@ -29,8 +31,9 @@ export interface SpoolOptions {
 }
 
 /**
- * Writes a snapshot to a file and checks its trailing hash. A blob is no longer accessed once the next one has been requested.
- * @throws EtcdOpsError SNAPSHOT_INCOMPLETE (take it again), SPOOL_FULL, LIMIT_EXCEEDED, DISK_FAILED, and those of the stream.
+ * Writes a snapshot to a file, and verifies its trailing hash. Each blob is not accessed again after the next blob has been requested.
+ * @throws EtcdOpsError SNAPSHOT_INCOMPLETE (the snapshot must be taken again), SPOOL_FULL, LIMIT_EXCEEDED, DISK_FAILED, and the errors of
+ * the stream.
  */
 export async function spoolSnapshot(blobs: AsyncIterable<Buffer>, options: SpoolOptions): Promise<SpooledSnapshot> {
   const { path, expectedBytes, bytesMax } = options;
@@ -78,13 +81,15 @@ async function copyAndHash(
   }
   if (held.length < TRAILER_BYTES) throw damaged(`it ended after ${bytes} bytes`);
   const whole = content.copy().update(held);
-  if (!content.digest().equals(held)) throw damaged('its trailing SHA-256 does not match its bytes');
+  if (!content.digest().equals(held)) throw damaged('its trailing SHA-256 checksum does not match its contents');
   await syncing.finish();
   await file.sync();
   return { path, bytes, sha256: whole.digest('hex'), runs: runs.finish(), beganMs };
 }
 
-/** The last 32 bytes are the hash itself and not part of the hashed data: they are held back until the end is known. */
+/**
+ * Hashes all data except the last 32 bytes received so far, and returns those bytes. At the end of the stream, they are the hash itself.
+ */
 function hashBehind(content: Hash, held: Buffer, blob: Buffer): Buffer {
   const ready = held.length + blob.length - TRAILER_BYTES;
   if (ready <= 0) return Buffer.concat([held, blob]);
@@ -93,7 +98,7 @@ function hashBehind(content: Hash, held: Buffer, blob: Buffer): Buffer {
   return Buffer.concat([held.subarray(ofHeld), blob.subarray(ready - ofHeld)]);
 }
 
-/** Builds a retriable error for a damaged snapshot, because the next one may be intact. */
+/** Builds a retriable error for a damaged snapshot, because the next snapshot may be intact. */
 function damaged(rule: string): EtcdOpsError {
   const cause = new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', { message: `The snapshot is damaged: ${rule}` });
   return new EtcdOpsError('SNAPSHOT_INCOMPLETE', { message: `The snapshot was received incompletely: ${rule}`, cause });
@@ -101,9 +106,9 @@ function damaged(rule: string): EtcdOpsError {
 
 function tooLarge(path: string, bytes: number, bytesMax: number): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `A snapshot of ${bytes} bytes is larger than the ${bytesMax} that the spool at ${path} may take`,
+    message: `The snapshot has ${bytes} bytes, which exceeds the limit of ${bytesMax} bytes for the spool directory ${path}`,
     remedy: {
-      en: 'Raise ETCD_OPS_SPOOL_BYTES_MAX if the size is right.',
+      en: 'If this size is expected, increase ETCD_OPS_SPOOL_BYTES_MAX.',
       zh: '若该大小无误，请调大 ETCD_OPS_SPOOL_BYTES_MAX。',
     },
   });

@@ -13,17 +13,20 @@ import { dirname, join } from 'node:path';
 import { directoryName, isAbandoned, thisOwner, TOUCH_EVERY_MS, type SpoolOwner } from './spool-owner.ts';
 import { spoolRefusal } from './spool-failure.ts';
 
-/** Room is short a little before it ends, because waiting changes and small jobs need some, too. */
+/** Disk space counts as low while less than this is free, because the backlog and small jobs also need some space. */
 const SPARE_BYTES = 32 * 1024 * 1024;
 
-/** The directory for snapshots on their way from etcd to the store. It belongs to this process and is removed with it. */
+/**
+ * The directory in which snapshots are kept between their download and their upload. It belongs to this process, and is deleted when the
+ * process stops.
+ */
 export class Spool implements AsyncDisposable {
   readonly directory: string;
   readonly #touching: NodeJS.Timeout;
 
   private constructor(root: string, directory: string, owner: SpoolOwner) {
     this.directory = directory;
-    // Also removes directories abandoned later: otherwise a process that runs for months would keep them all that time.
+    // Also delete directories that other processes abandon later. Otherwise they would remain for as long as this process runs.
     const touch = async (): Promise<void> => {
       await utimes(directory, new Date(), new Date());
       await sweep(root, owner);
@@ -32,8 +35,8 @@ export class Spool implements AsyncDisposable {
   }
 
   /**
-   * Removes what dead processes left below `root`, and creates a directory for this one. `root` may be shared by processes in several
-   * containers.
+   * Deletes the directories that dead processes left below `root`, and creates a directory for this process. Processes in several
+   * containers may share `root`.
    * @throws EtcdOpsError DISK_FAILED
    */
   static async open(root: string): Promise<Spool> {
@@ -49,7 +52,7 @@ export class Spool implements AsyncDisposable {
     return new Spool(root, directory, owner);
   }
 
-  /** Returns a path for one file, which is held to its room and removed with its scope. */
+  /** Returns the path of a temporary file. Its size is limited to the available disk space, and it is deleted when it is disposed of. */
   file(name: string, kind?: 'snapshot'): SpoolFile {
     return new SpoolFile(join(this.directory, `${randomUUID()}-${name}`), kind);
   }

@@ -19,7 +19,10 @@ import type { SpooledSnapshot } from './spool-snapshot.ts';
 import type { Spool } from './spool.ts';
 import { takeSnapshot, type SnapshotSource, type TakeSnapshotOptions } from './take-snapshot.ts';
 
-/** The packed copy may add this share to what a full writes. Data that shrinks less is packed during its upload. */
+/**
+ * A compressed copy is written to the spool only if it is at most this fraction of the snapshot's size. Other snapshots are compressed
+ * during the upload.
+ */
 const PACKED_SHARE_MAX = 0.25;
 
 export interface SpoolFullOptions extends TakeSnapshotOptions {
@@ -32,25 +35,25 @@ export interface SpoolFullOptions extends TakeSnapshotOptions {
 
 /** A checked snapshot that waits for its upload. Disposing of it removes its files. */
 export interface SpooledFull extends AsyncDisposable {
-  /** The task that has last tried to store it. */
+  /** The id of the task that last tried to upload the snapshot. */
   taskId: string;
-  /** The timeline and the settings that it was made for. */
+  /** Identifies the timeline and the settings for which the snapshot was prepared. */
   madeFor: string;
-  /** By the monotonic clock. */
+  /** The time at which the download finished, on the monotonic clock. */
   spooledAtMs: number;
-  /** The same moment by the wall clock. */
+  /** The time at which the download finished, on the wall clock. */
   finishedMs: number;
-  /** The history that it was checked against. */
+  /** The last captured revision, against which the snapshot was checked. */
   anchor: HistoryAnchor | undefined;
   source: SnapshotSource;
   spooled: SpooledSnapshot;
   checked: CheckedFull;
-  /** The file in its stored form, if the spool has one. */
+  /** The compressed or encrypted copy that will be uploaded, if one was written to the spool. */
   packed: PackedFile | undefined;
   uploaded?: StoredBytes;
 }
 
-/** Returns the snapshot that an earlier attempt could not store, or else takes and checks a new one. */
+/** Returns the snapshot that an earlier attempt failed to upload, or otherwise takes and verifies a new snapshot. */
 export async function spoolFull(
   task: FullTask,
   anchor: HistoryAnchor | undefined,
@@ -60,7 +63,7 @@ export async function spoolFull(
   const { signal, progress } = options.context;
   const madeFor = JSON.stringify([anchor?.timeline, spec, packing.recipients?.fingerprints]);
   const earlier = kept.take(spec.name);
-  // A folder store may have taken the file before the manifest failed.
+  // A store in a local directory may already have moved the file away before writing the manifest failed.
   const isUsable = earlier?.madeFor === madeFor && existsSync((earlier.packed ?? earlier.spooled).path);
   if (isUsable && isRetry(task, earlier, options)) return { ...earlier, taskId: task.id };
   await earlier?.[Symbol.asyncDispose]();
@@ -75,7 +78,7 @@ export async function spoolFull(
   const { source, spooled } = await takeSnapshot(path, anchor, { ...options, onWritten });
   progress({ phase: 'check', bytesDone: 0, bytesTotal: spooled.bytes });
   const { clusterId, headRevision, stale } = source;
-  // Compression and encryption compare the bytes that they read themselves.
+  // If the file is compressed or encrypted, that step verifies the checksums while it reads the file.
   const runs = packer === undefined ? spooled.runs : undefined;
   const checked = await checkFull({ path, runs, cluster: spec.name, anchor, headRevision, clusterId, stale, signal });
   const packed = await (packer?.finish(spooled.runs).catch((error: unknown) => {
@@ -97,8 +100,8 @@ export async function spoolFull(
 }
 
 /**
- * The scheduler repeats a task that was given up under a new id. The old snapshot will do for that if deltas continue it. Any other task
- * may need writes that came later.
+ * Returns whether a task may reuse an earlier snapshot. The scheduler retries a failed task under a new id, and the old snapshot is good
+ * enough for that retry if deltas continue from it. Any other task may need writes that happened after the snapshot.
  */
 function isRetry({ id, cause }: FullTask, { taskId }: SpooledFull, { spec, context }: SpoolFullOptions): boolean {
   return (
@@ -106,7 +109,7 @@ function isRetry({ id, cause }: FullTask, { taskId }: SpooledFull, { spec, conte
   );
 }
 
-/** Stores the data of a full, unless an earlier attempt has done so. */
+/** Uploads the data of a full snapshot, unless an earlier attempt has already uploaded it. */
 export async function uploadFull(key: string, full: SpooledFull, options: SpoolFullOptions): Promise<StoredBytes> {
   const { store, packing } = options;
   const { signal, progress } = options.context;
@@ -121,7 +124,10 @@ export async function uploadFull(key: string, full: SpooledFull, options: SpoolF
   return full.uploaded;
 }
 
-/** Such a store takes a file by renaming it. A folder that does not exist yet is taken to be on that disk. */
+/**
+ * Returns whether the store is a directory on the spool's disk, so that a file can be moved into it by renaming. A directory that does not
+ * exist yet is assumed to be on that disk.
+ */
 async function isStoreOnSpoolDisk({ spec, store, spool }: SpoolFullOptions): Promise<boolean> {
   if (store.localPath === undefined) return false;
   const folder = await stat(spec.store.bucket).catch(() => undefined);

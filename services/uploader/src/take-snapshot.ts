@@ -15,9 +15,9 @@ export interface SnapshotSource extends KeyCounts {
   memberId: bigint;
   version: string;
   member: MemberSettings;
-  /** The member's revision before the snapshot: the file must reach it. */
+  /** The member's revision before the snapshot. The snapshot must contain at least this revision. */
   headRevision: number;
-  /** The member had no quorum: only the file itself shows how new it is. */
+  /** True if the member had no quorum. Only the snapshot's own revision then shows how recent it is. */
   stale: boolean;
 }
 
@@ -28,14 +28,15 @@ export interface TakeSnapshotOptions {
   logger: Logger;
   clock: Clock;
   context: Pick<TaskContext, 'signal' | 'progress'>;
-  /** Gets the size of the file whenever it has grown. */
+  /** Called with the size of the file whenever it has grown. */
   onWritten?: (bytes: number) => void;
 }
 
 /**
- * Streams a snapshot to a file, from the member on which it causes the least load. The linearizable read that chose the member proves that
- * it is up to date.
- * @throws EtcdOpsError CLUSTER_FORKED when the cluster has less than was captured, PROOF_FAILED, ETCD_TIMEOUT, and those of etcd and the spool.
+ * Streams a snapshot to a file, from the member on which it causes the least load. The member is selected with a linearizable read, which
+ * confirms that it is up to date.
+ * @throws EtcdOpsError CLUSTER_FORKED if the cluster's revision is below the last captured revision, PROOF_FAILED, ETCD_TIMEOUT, and the
+ * errors of etcd and the spool.
  */
 export async function takeSnapshot(
   path: string,
@@ -55,7 +56,7 @@ export async function takeSnapshot(
       'STALE: this full snapshot comes from a member without quorum; writes acknowledged later may be missing',
     );
   } else if (anchor !== undefined && headRevision < anchor.revision) {
-    throw forked(spec.name, anchor, `it has only ${headRevision} revisions`);
+    throw forked(spec.name, anchor, `it is only at revision ${headRevision}`);
   }
   using limits = new SnapshotLimits(spec.name, { timeoutMs: spec.timeouts.snapshotMs, dbBytes });
   const limited = AbortSignal.any([signal, limits.signal]);
@@ -83,9 +84,9 @@ export async function takeSnapshot(
 }
 
 /**
- * Returns the endpoints of the majority if the members hold different data. Large databases are compared by their revisions alone: a member
- * serves no writes while it hashes.
- * @throws EtcdOpsError PROOF_FAILED when no endpoint leads to a majority.
+ * Returns the endpoints of the majority if the members have different data. Large databases are compared only by their revisions, because a
+ * member serves no writes while it computes a hash.
+ * @throws EtcdOpsError PROOF_FAILED if no configured endpoint belongs to the majority.
  */
 async function findMajorityEndpoints(
   etcd: EtcdCluster,
@@ -102,10 +103,10 @@ async function findMajorityEndpoints(
   const endpoints = majority.endpoints.filter((url) => etcd.members().some(({ endpoint }) => endpoint === url));
   if (endpoints.length === 0) {
     throw new EtcdOpsError('PROOF_FAILED', {
-      message: `No backup is taken, because the members hold different data (${reason}), and only ${majority.endpoints.join(', ')} lead to the majority`,
+      message: `No backup was taken, because the members have different data (${reason}), and the majority can be reached only at ${majority.endpoints.join(', ')}`,
       remedy: (say) => ({
-        en: `Add them to ${say.option('endpoints')}, and run ${say.command('members')}: it names the command that repairs the cluster.`,
-        zh: `请把它们加入 --endpoints，并运行 ${say.command('members')}：它会给出修复集群的命令。`,
+        en: `Add these endpoints to ${say.option('endpoints')}. Then run ${say.command('members')}, which prints the command that repairs the cluster.`,
+        zh: `请把这些端点加入 --endpoints，然后运行 ${say.command('members')}，它会给出修复集群的命令。`,
       }),
     });
   }

@@ -2,18 +2,19 @@ import { readInventory, readDeltaEnd, type DeltaEntry, type ObjectStore, type Ti
 import type { CutPosition } from './delta-cutter.ts';
 
 /**
- * Returns true when the stream was trimmed beyond the recorded position. An uploader trims only what it has recorded, so either another one
- * has just updated the position, or the bus lost the newest position: after a power failure a server lacks what it had not synced.
+ * Returns true if the stream was trimmed beyond the recorded position. An uploader trims only what it has recorded, so there are two
+ * possible causes. Either another uploader has just updated the position, or NATS has lost the newest position, because a power failure
+ * discards data that was not yet synced to disk.
  */
 export function isTrimmedBeyond(position: CutPosition, firstSequence: number): boolean {
-  // Trimming always keeps the last message; otherwise the first message after the position comes next.
+  // The first message is normally the one after the position, or the one at the position, because trimming always keeps the last message.
   return firstSequence > position.sequence + 1;
 }
 
 /**
- * Reconstructs the position, up to which events are stored, after NATS has lost it. The repository has it, because events are stored before
- * they are trimmed. Returns the end of the contiguous deltas in the position's timeline, or in one that began after it. Returns the
- * position itself if there are none.
+ * Reconstructs the upload position from the repository after NATS has lost it. This is possible because events are uploaded before they are
+ * trimmed. Returns the end of the contiguous deltas in the position's timeline or in a later timeline. If there are no such deltas, it
+ * returns the given position.
  */
 export async function readPositionFromDeltas(
   store: ObjectStore,

@@ -31,7 +31,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('uploader on etcd %s'
       await eventually(async () => (await readInventory(fixture.store, CLUSTER)).timelines[0]?.fulls.length === 1);
       await load(1);
       const loading = load(2);
-      // The task of the first full may still be running.
+      // The task of the first full snapshot may still be running.
       await eventually(async () => (await dispatchTask(fixture.bus, fullTask())) === 'accepted');
       await loading;
       await watcher.kill();
@@ -49,7 +49,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('uploader on etcd %s'
       // Cuts by size happened without a request.
       expect(inventory.timelines[0]!.deltas.length).toBeGreaterThan(1);
       expect(await restoredHash(fixture, witness)).toBe(witness.hash);
-      // A full after all of them is compared with the deltas, row for row; the previous full may still be running.
+      // A later full snapshot is compared with the deltas, row by row. The previous snapshot may still be running.
       await eventually(async () => (await dispatchTask(fixture.bus, fullTask())) === 'accepted');
       const edges = async () => await listProofs(fixture.store, CLUSTER);
       await eventually(async () => (await edges()).some(({ revision }) => revision >= witness.revision));
@@ -141,7 +141,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('uploader on etcd %s'
     expect((await positions(fixture.bus).get(positionKey(CLUSTER)))?.value).toMatchObject({ revision: 6 });
     const deltas = async () => (await readInventory(fixture.store, CLUSTER)).timelines[0]!.deltas;
     expect((await deltas()).map(({ first, last }) => [first, last])).toEqual([[2, 6]]);
-    // A full is ahead of the deltas, and the bus lost their position: the events after them are still cut.
+    // A full snapshot is ahead of the deltas, and NATS has lost the upload position. The events after the deltas are still uploaded.
     await positions(fixture.bus).delete(positionKey(CLUSTER));
     const again = await fixture.spawnWatcher();
     for (let index = 0; index < 3; index++) await etcd.etcdctl('put', `b${index}`, 'x');

@@ -163,7 +163,9 @@ describe(
           expect(exitCode, stderr).toBe(12);
           return stderr.replaceAll(/\s+/g, ' ');
         };
-        expect(await refusalOf('backup')).toMatch(/needs at least [\d.]+ MB.*Free space there.*ETCD_OPS_SPOOL_DIR/);
+        expect(await refusalOf('backup')).toMatch(
+          /needs at least [\d.]+ MB.*Free up space on that disk.*ETCD_OPS_SPOOL_DIR/,
+        );
         expect(await refusalOf('get', '/shop/7/new')).toContain('--temp-dir and --cache-dir');
         const folders = ['--temp-dir', roomy.path, '--cache-dir', roomy.path];
         expect(await run('get', '/shop/7/new', ...folders)).toContain('only in a delta');

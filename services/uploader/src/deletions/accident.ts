@@ -2,18 +2,20 @@ import type { DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
 import { keyText } from '@etcd-ops/core';
 import { describeLocation, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 
-/** An alarm, with what the next deltas need to continue or end it. */
+/** A deletion alarm, together with the state that is needed to extend or resolve it when later deltas are reviewed. */
 export type TrackedAlarm = DeletionWatch['alarms'][number];
 /** The etcd key of a PersistentVolumeClaim, and the name of the PersistentVolume that it was bound to. */
 export type Disk = NonNullable<TrackedAlarm['disks']>[number];
 
-/** The severity of an alarm. `light` is for what looks like the clean-up of a CI pipeline, and `heavy` for lost disks or workloads. */
+/**
+ * The severity of an alarm. `light` is for deletions that look like a CI pipeline's clean-up, and `heavy` is for lost disks or workloads.
+ */
 export const WEIGHT = { light: 0, usual: 1, heavy: 2 } as const;
-/** A prefix may be as long as a key, and an alarm must fit into a message. */
+/** Maximum length of a name in an alarm. A prefix can be as long as a key, but an alarm must fit into one NATS message. */
 const NAME_LENGTH_MAX = 512;
 const NAMED_MAX = 5;
 
-/** A deletion that may be a mistake, and so is worth an alarm. Names and keys are latin1 text, one character for each byte. */
+/** A deletion that may be a mistake, and therefore raises an alarm. Names and keys are latin1 text, with one character for each byte. */
 export interface Accident
   extends
     Pick<
@@ -22,36 +24,39 @@ export interface Accident
     >,
     Pick<TrackedAlarm, 'disks' | 'nodes' | 'pattern'> {
   atMs: number;
-  /** True if no single deletion id undoes it, as when several small deletions have added up. */
+  /** True if no single deletion id can undo the accident, for example because it is the sum of several small deletions. */
   isSum: boolean;
   /** Some of the deleted keys. The alarm ends when they exist again. */
   awaitedKeys: string[];
   /** The API server's key prefix in etcd, usually `/registry`. */
   registry?: string;
-  /** This command undoes the accident, where `undelete` does not. */
+  /** The command that undoes the accident. It is set only if `undelete` is not the right command. */
   command?: string[];
   /** True if Kubernetes' garbage collector deleted the objects, because their owner was deleted. */
   isConsequence?: boolean;
 
-  /** The API server and the end of the deletion so far, for joining later ones to it. It is absent if the time is imprecise. */
+  /**
+   * The API server's scope and the latest time of the deletion, which are used to group later deletions with it. It is absent if the time
+   * is imprecise.
+   */
   span?: { scope: string; endMs: number };
 }
 
-/** An object whose deletion is worth an alarm by itself. */
+/** A deleted Kubernetes object that is important enough to raise an alarm by itself. */
 export interface VitalLoss {
   key: string;
   location: ObjectLocation;
   registry: string;
-  /** The revision at which its deletion began. */
+  /** The revision at which the deletion of the object began. */
   began: number;
-  /** The revision that created it, or 0 if that is unknown. */
+  /** The revision that created the object, or 0 if it is unknown. */
   created: number;
   hasOwner: boolean;
   /** False if the object's value could not be read, as with encryption at rest. */
   isReadable: boolean;
   /** The key of the PersistentVolumeClaim. It is set for a claim, and for a volume that could be read. */
   claim?: string;
-  /** It was created recently or has a generated name, so a CI pipeline may have made it. */
+  /** True if the object was created recently or has a generated name, which suggests that a CI pipeline created it. */
   isYoung?: boolean;
 }
 
@@ -59,7 +64,7 @@ export function weightOf({ weight = WEIGHT.usual }: Pick<DeletionAlarm, 'weight'
   return weight;
 }
 
-/** Names the first few objects as kubectl takes them. */
+/** Returns the names of the first few objects, in the form that kubectl accepts. */
 export function namesOfObjects(objects: readonly ObjectLocation[]): string[] {
   const names = objects
     .slice(0, NAMED_MAX)
@@ -67,7 +72,7 @@ export function namesOfObjects(objects: readonly ObjectLocation[]): string[] {
   return [...names.map((name) => keyText(Buffer.from(name, 'latin1'))), ...(objects.length > NAMED_MAX ? ['...'] : [])];
 }
 
-/** Returns the fields of an alarm that say what is lost. */
+/** Returns the fields of an alarm that describe what was deleted. */
 export function subjectOf({
   what,
   name,

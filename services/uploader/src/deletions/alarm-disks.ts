@@ -6,19 +6,19 @@ import { isLiveObject, readObjects } from './read-objects.ts';
 
 /** Maximum number of disks in a deletion alarm, which must fit into a NATS message. A disk is a claim and its PersistentVolume. */
 export const DISKS_MAX = 100;
-/** The placeholder for the volume of an encrypted claim. Its state stays unknown, so only an undelete ends its alarm. */
+/** The placeholder for the volume of an encrypted claim. The volume's state stays unknown, so only an undelete resolves the alarm. */
 export const UNKNOWN_VOLUME = '';
 const CLAIM_PATH = /persistentvolumeclaims\/([^/]+)\/[^/]+$/;
 
 export interface DiskState {
-  /** The claim is bound to this volume again, and neither is being deleted. */
+  /** True if the claim is bound to this volume again, and neither is being deleted. */
   isBack: boolean;
   /**
-   * `safe`: the volume is not being erased. `lost`: it is gone. `replaced`: it is kept, but the claim no longer names it. Undefined:
-   * Kubernetes is about to erase it.
+   * The state of the volume. It is `safe` if it is not being erased, and `lost` if it is gone. It is `replaced` if it still exists, but the
+   * claim no longer refers to it. It is undefined if Kubernetes is about to erase it.
    */
   now: 'safe' | 'lost' | 'replaced' | undefined;
-  /** The reclaim policy that erases the volume, also if it was changed to keep the volume. */
+  /** The reclaim policy that would erase the volume. It stays set even if the policy was later changed to keep the volume. */
   policy: string | undefined;
 }
 
@@ -46,7 +46,7 @@ export function joinDisks(...lists: (readonly Disk[] | undefined)[]): Pick<Track
   return byClaim.size === 0 ? {} : { disks: [...byClaim.values()].map(([first]) => first!).slice(0, DISKS_MAX) };
 }
 
-/** Returns the present state of each disk, or undefined where the cluster does not tell. */
+/** Returns the current state of each disk, or undefined for a disk whose state cannot be read from the cluster. */
 export async function readDiskStates(
   cluster: ClusterReads,
   disks: readonly Disk[],
@@ -63,7 +63,7 @@ export async function readDiskStates(
     if (volume === undefined) return { isBack: false, now: 'lost', policy: undefined };
     const isReplaced = claim !== undefined && fieldAt(claim, 'spec', 'volumeName') !== disk.volume;
     const isBeingDeleted = [claim, volume, namespace].some((one) => typeof one === 'object' && !isLiveObject(one));
-    // A condemning pod owns the claim after a StatefulSet's scale-down, so the claim will be deleted with it.
+    // After a StatefulSet is scaled down, a terminating pod can own the claim. The claim will then be deleted with that pod.
     const isBack = claim !== undefined && !isReplaced && !isBeingDeleted && condemningPodOf(claim) === undefined;
     const { state, policy } = judgeVolume(volume, !isBack) ?? {};
     return { isBack, policy, now: state === 'endangered' ? undefined : isReplaced ? 'replaced' : 'safe' };

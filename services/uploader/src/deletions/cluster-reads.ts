@@ -5,7 +5,10 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 
 export type KeyAtRevision = Pick<KeyValue, 'createRevision' | 'modRevision' | 'lease' | 'value'>;
 
-/** Reads from the live cluster what tombstones do not contain. Each method returns undefined if it fails. Keys are latin1 text. */
+/**
+ * Reads from the running cluster the information that delete events do not contain. Each method returns undefined if it fails. Keys are
+ * latin1 text.
+ */
 export interface ClusterReads {
   /** Reads each key at its revision, where 0 means the newest. */
   read(questions: readonly { key: string; revision: number }[]): Promise<(KeyAtRevision | undefined)[] | undefined>;
@@ -16,11 +19,13 @@ export interface ClusterReads {
   isLeaseLive(lease: bigint): Promise<boolean | undefined>;
 }
 
-/** Timeout for all requests about one delta. The delta is already stored, but its position is recorded only afterwards. */
+/**
+ * Total timeout for all requests about one delta. The delta is already uploaded, but its position is recorded only after these requests.
+ */
 const TIMEOUT_MS = 10_000;
 const FIRST_KEYS = 8;
 
-/** Returns a reader that connects at its first request, so a delta without deletions costs the cluster nothing. */
+/** Returns a reader that connects at its first request, so that a delta without deletions causes no load on the cluster. */
 export function openClusterReads(
   spec: ClusterSpec,
   { etcd, logger }: Pick<ServiceContext, 'etcd' | 'logger'>,

@@ -9,9 +9,11 @@ import {
 } from './hidden-marks.ts';
 import { standardObjectsOf } from './standard-objects.ts';
 
-/** A namespace is polled until this long after the suspected write. Its controller begins to empty it after five seconds. */
+/**
+ * A namespace is polled for this long after the write that may have started its deletion. Kubernetes begins to empty it after five seconds.
+ */
 const POLL_UNTIL_MS = 7_000;
-/** An older suspect needs no request, because the delta already contains what the controller did. */
+/** A suspected write that is older than this is not checked in etcd, because the delta already contains the controller's reaction. */
 const SUSPECT_AGE_MS_MAX = 10_000;
 /** The API server deletes or marks the first resources of a deleted CRD within this time. */
 const CRD_CHECK_MS = 2_000;
@@ -24,17 +26,17 @@ interface ConfirmContext {
 }
 
 /**
- * Asks the live cluster whether encrypted namespaces and CRDs are being deleted. Takes three seconds at most.
+ * Checks in the running cluster whether encrypted namespaces and CRDs are being deleted. It takes at most three seconds.
  *
- * Encryption hides a deletionTimestamp, so a write that may have set one is only a *suspect* (hidden-marks.ts). It becomes a
- * confirmed *mark* when the content of the namespace or CRD begins to disappear. If that happens just after the end of a delta,
- * waiting for the next delta would delay the alarm by a whole period.
+ * Encryption at rest hides the deletionTimestamp, so a write that may have set it is only a *suspect* (see hidden-marks.ts). The write is
+ * confirmed as a *mark* when the contents of the namespace or CRD begin to disappear. If that happens just after the end of a delta,
+ * waiting for the next delta would delay the alarm by a whole delta interval.
  */
 export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmContext): Promise<HiddenMarks> {
   if (hidden.suspects.length === 0) return hidden;
   const nowMs = context.clock.now();
-  // Two kinds of suspect are checked. With `sizesOf: 'answer'`, a CRD's size changed as it does for a deletionTimestamp and the API
-  // server's reaction. With `isLikely`, a namespace grew by no more than a deletionTimestamp adds.
+  // Two kinds of suspect are checked. `sizesOf: 'answer'` means that a CRD's size changed as expected for a deletionTimestamp followed by
+  // the API server's status update. `isLikely` means that a namespace grew by no more than the size of a deletionTimestamp.
   const isDue = ({ key, atMs, isLikely, sizesOf }: Suspect): boolean =>
     sizesOf === 'answer' ||
     (isLikely &&
@@ -46,7 +48,7 @@ export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmConte
     due.map((one) => (one.sizesOf === 'answer' ? isCrdBeingDeleted(one, context) : pollNamespace(one, context))),
   );
   const confirmed = due.filter((_, index) => verdicts[index]);
-  // A CRD is checked only briefly. Later, ordinary writes to all its resources would look like their deletion.
+  // A CRD is checked only for a short time. After that, ordinary writes to all its resources could be mistaken for their deletion.
   const withoutSizeHint = (suspect: Suspect): Suspect => {
     const { sizesOf: _, ...rest } = suspect;
     return rest;
@@ -57,14 +59,20 @@ export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmConte
   return { marks: [...hidden.marks, ...confirmed], suspects };
 }
 
-/** Returns whether the first resources of a CRD were all deleted or written since the suspected write, as its deletion would cause. */
+/**
+ * Returns whether the first resources of a CRD have all been deleted or modified since the suspected write, which indicates that the CRD is
+ * being deleted.
+ */
 async function isCrdBeingDeleted({ key, revision }: Suspect, { cluster }: ConfirmContext): Promise<boolean> {
   const first = (await cluster.firstKeys(resourcesOf(key)[0]!, revision)) ?? [];
   const now = first.length === 0 ? undefined : await cluster.read(first.map((one) => ({ key: one, revision: 0 })));
   return now?.every((one) => one === undefined || one.modRevision > revision) === true;
 }
 
-/** Polls until a namespace is gone, has grown by the conditions of its termination, or has lost an object that every namespace has. */
+/**
+ * Polls a namespace for signs of deletion: it is gone, its size has grown by the termination conditions, or one of its default objects is
+ * missing.
+ */
 async function pollNamespace(
   { key, revision, atMs, bytes }: Suspect,
   { cluster, clock }: ConfirmContext,
@@ -80,7 +88,7 @@ async function pollNamespace(
     if (answers === undefined) return false;
     const [namespace, ...content] = answers;
     if (namespace === undefined || namespace.value.length - bytes >= CONDITIONS_BYTES_MIN) return true;
-    // A live namespace gets such an object back at once, so it must be missing in two polls in a row.
+    // In an active namespace, Kubernetes recreates a default object immediately, so the object must be missing in two consecutive polls.
     const isMissing = content.includes(undefined);
     if (isMissing && wasMissing) return true;
     if (!isMissing && clock.now() - atMs >= POLL_UNTIL_MS) return false;

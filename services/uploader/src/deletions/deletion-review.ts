@@ -1,19 +1,26 @@
 /**
- * The alarm for deletions, which runs once for each stored delta.
+ * Detects accidental deletions, and raises alarms for them. The review runs once for each uploaded delta, in these steps:
  *
- * 1. `review-changes.ts` lists the deletions of the delta. It asks etcd what the removed keys had been, because a tombstone shows neither
- *    lease nor owner, and recognises the marks of encrypted namespaces by their sizes (`hidden-marks.ts`).
- * 2. `find-accidents.ts` picks namespaces, definitions, Helm releases, large shares of a prefix, vital objects and applications.
- *    `find-scalings.ts` adds the claims that will go with their pods.
- * 3. `weigh-accident.ts` reads what each takes. A young, numbered namespace is light. Disks, workloads and all nodes are heavy.
- * 4. `raise-alarms.ts` adds it to the alarm of its accident or series, or pins the state before it and raises a new one.
- * 5. `end-alarms.ts` ends an alarm when its objects exist again, its claims have their old volumes, and its nodes their labels.
+ * 1. `review-changes.ts` lists the deletions in the delta. It reads the previous values of the deleted keys from etcd, because a delete
+ *    event shows neither the key's lease nor its owner. For encrypted namespaces, it infers a deletion from their sizes
+ *    (`hidden-marks.ts`).
+ * 2. `find-accidents.ts` selects the deletions that may be mistakes: namespaces, CRDs, Helm releases, a large share of the keys below a
+ *    prefix, vital objects and applications. `find-scalings.ts` adds PersistentVolumeClaims that will be deleted with their pods.
+ * 3. `weigh-accident.ts` rates the severity of each. A recently created namespace with a generated name is light. The loss of disks,
+ *    workloads or all nodes is heavy.
+ * 4. `raise-alarms.ts` adds the deletion to a related alarm. If there is none, it pins the state before the deletion and raises a new
+ *    alarm.
+ * 5. `end-alarms.ts` resolves an alarm when its objects exist again, its claims have their old volumes, and its nodes have their labels.
  *
- * What always holds: a failure here fails no backup. A delta without removals, owned claims or open alarms asks etcd nothing. What etcd
- * does not tell never ends an alarm. No limit of an hour holds back a heavy alarm.
+ * These rules always hold:
+ * - A failure of the review never fails a backup.
+ * - No request is sent to etcd for a delta without deleted keys, pod-owned claims or open alarms.
+ * - An alarm is never resolved if the state of its objects cannot be read from etcd.
+ * - The hourly limit never suppresses a heavy alarm.
  *
- * Terms: the watch is the document in NATS that carries all state from one delta to the next. A mark is a deletionTimestamp.
- * A series is the deletions of short-lived namespaces or claims with one pattern of names.
+ * Terms: the *watch* is the document in NATS that carries the state from one delta to the next, and is not an etcd watch. A *mark* is a
+ * write that sets a deletionTimestamp. A *series* is a sequence of deletions of short-lived namespaces or claims whose names follow one
+ * pattern.
  */
 import {
   ALARM_DEFAULTS,
@@ -43,7 +50,7 @@ import { joinAlarms } from './raise-alarms.ts';
 import { EVENTS_MAX, reviewChanges, watchBefore } from './review-changes.ts';
 import { updateAlarms } from './update-alarms.ts';
 
-/** Maximum attempts of the compare-and-set, because a delta task and the catch-up of a full may write at the same time. */
+/** Maximum number of compare-and-set attempts. A delta task and a catch-up from a full snapshot may write at the same time. */
 const WRITES_MAX = 5;
 
 export interface ReviewOptions {
@@ -52,17 +59,19 @@ export interface ReviewOptions {
   context: Pick<ServiceContext, 'bus' | 'etcd' | 'logger' | 'clock'>;
   store: ObjectStore;
   packing: Packing;
-  /** True if the rows come from a full snapshot. Earlier rows may still wait in the stream, so only the alarms are saved. */
+  /** True if the rows come from a full snapshot. Earlier rows may still be waiting in the stream, so only the alarms are saved. */
   isCatchUp?: boolean;
   signal: AbortSignal;
 }
 
-/** Looks for deletions in the rows of a task: stores their summaries, and raises alarms. Its failures never fail a backup. */
+/**
+ * Looks for deletions in the rows of a task, uploads summaries of them, and raises alarms. A failure of the review never fails a backup.
+ */
 export class DeletionReview {
   readonly #options: ReviewOptions;
   readonly #scanner: ChangeScanner;
   #times: { revision: number; observedMs: number }[] = [];
-  /** The detection state after the last reviewed delta. It is a document in NATS, and no etcd watch. */
+  /** The detection state after the last reviewed delta. Despite its name, it is a document in NATS and not an etcd watch. */
   #watch: DeletionWatch | undefined;
 
   constructor(options: ReviewOptions) {
@@ -70,7 +79,7 @@ export class DeletionReview {
     this.#scanner = new ChangeScanner({ remembers: false, eventsMax: EVENTS_MAX, setsQueuesApart: true });
   }
 
-  /** Forgets rows that went into no delta. */
+  /** Discards the collected rows that were not included in any delta. */
   restart(): void {
     this.#scanner.take(0, 0, []);
     this.#times = [];
@@ -82,13 +91,13 @@ export class DeletionReview {
     { last, observedMs }: { last: number; observedMs: number },
   ): void {
     this.#scanner.add(rows, from, to);
-    // As in the delta, times never decrease.
+    // Timestamps must never decrease, as in the delta itself.
     this.#times.push({ revision: last, observedMs: Math.max(observedMs, this.#times.at(-1)?.observedMs ?? 0) });
   }
 
   /**
-   * Reviews a delta for deletions. Call it after the delta is stored and before its position is, so that a crash in between repeats the
-   * review.
+   * Reviews a delta for deletions. Call it after the delta is uploaded and before its position is recorded, so that the review is repeated
+   * after a crash.
    */
   async review(facts: FinishedDelta['facts']): Promise<void> {
     const { spec, context } = this.#options;
@@ -106,7 +115,7 @@ export class DeletionReview {
     }
   }
 
-  /** Returns the alarms of this task, also those of an attempt that died before it could report them. */
+  /** Returns the alarms of this task, including those of an earlier attempt that crashed before it could report them. */
   async alarms({ isRepeated }: { isRepeated: boolean }): Promise<DeletionAlarm[]> {
     const watch = this.#watch ?? (isRepeated ? (await this.#read())?.value : undefined);
     return (watch?.alarms ?? []).filter(({ taskId }) => taskId === this.#options.taskId).map(({ alarm }) => alarm);
@@ -148,7 +157,7 @@ export class DeletionReview {
     await recordUndone(store, { cluster: spec.name, deletions: endedSince(before.alarms, this.#watch.alarms), signal });
   }
 
-  /** Keeps the alarms that another task has stored meanwhile. */
+  /** Saves the detection state, and merges in any alarms that another task has saved in the meantime. */
   async #save(own: DeletionWatch, read: Stored<DeletionWatch> | undefined): Promise<void> {
     const { spec, context, isCatchUp } = this.#options;
     const [documents, key] = [deletionWatches(context.bus), deletionWatchKey(spec.name)];
@@ -159,10 +168,12 @@ export class DeletionReview {
       const written = await (stored ? documents.update(key, watch, stored.revision) : documents.put(key, watch));
       if (written !== undefined) return;
     }
-    throw new EtcdOpsError('BUS_FAILED', { message: `Other uploaders changed ${key} ${WRITES_MAX} times meanwhile` });
+    throw new EtcdOpsError('BUS_FAILED', {
+      message: `Could not update ${key} in NATS, because other uploaders changed it ${WRITES_MAX} times in the meantime`,
+    });
   }
 
-  /** Stores a summary. A failure must not prevent the alarm, and only makes readers fall back to the deltas. */
+  /** Uploads a summary of deletions. A failure must not prevent the alarm. Without the summary, readers scan the deltas instead. */
   async #store(summary: ChangeSummary, timeline: number): Promise<void> {
     const { spec, store, packing, context, signal } = this.#options;
     try {

@@ -16,12 +16,16 @@ import type { IgnoredNames } from './ignored-names.ts';
 import { AWAITED_MAX } from './join-accidents.ts';
 import { isLiveObject, readObjects } from './read-objects.ts';
 
-/** The kinds that an alarm waits for if encryption hides their owners. They seldom have one, so undelete restores them. */
+/**
+ * The kinds of objects that an alarm waits for if encryption hides their owners. These kinds seldom have an owner, so undelete restores
+ * them.
+ */
 const LASTING_KINDS = new Set<string | undefined>([...WORKLOADS, 'Secret', 'ConfigMap', 'Service']);
 
 /**
- * Adds the objects that went with a deletion to its alarm's `awaited` list. That list has the hashes of the keys that must exist again
- * before the alarm ends, at the time `backAt`. A recreated namespace alone is not enough, because GitOps brings back only what Git has.
+ * Adds the objects that were deleted together with a namespace or CRD to the alarm's `awaited` list. The list contains hashes of the keys
+ * that must exist again before the alarm is resolved (`backAt`). Recreating the namespace is not enough, because GitOps tools restore only
+ * the objects that are in Git.
  */
 export async function awaitContent(
   alarms: readonly TrackedAlarm[],
@@ -37,7 +41,7 @@ export async function awaitContent(
       object === undefined || ignored.has(key, object.location) ? [] : { key, ended, location: object.location },
     );
     const claims = removed.flatMap(({ key, location }) => (location.kind === 'PersistentVolumeClaim' ? key : []));
-    // Secrets are what Git most often lacks, so they come first where not all fit.
+    // Secrets are the objects most often missing from Git, so they have priority if the list cannot hold all objects.
     const asked = removed
       .filter(({ ended, location }) => ended !== undefined && isLasting(location))
       .toSorted((left, right) => Number(right.location.kind === 'Secret') - Number(left.location.kind === 'Secret'))
@@ -64,12 +68,12 @@ export async function awaitContent(
 }
 
 function isAbout({ alarm, last, awaited }: TrackedAlarm, { id, timeline, firstKey }: ListedDeletion): boolean {
-  // An alarm that sums up several deletions waits for nothing more, because its command restores only one prefix.
+  // No objects are added to an alarm that combines several deletions, because its undo command restores only one prefix.
   if (alarm.backAt !== undefined || alarm.timeline !== timeline || alarm.isSum === true) return false;
   return alarm.id === id || last?.id === id || awaited.includes(hashOfKey(firstKey));
 }
 
-/** Returns whether an alarm should wait for such an object. It does not for those that controllers create and remove by themselves. */
+/** Returns whether an alarm should wait for this object. Objects that controllers create and delete automatically are excluded. */
 function isLasting(location: ObjectLocation): boolean {
   return (
     !isRoutineObject(location, true) &&
@@ -80,12 +84,12 @@ function isLasting(location: ObjectLocation): boolean {
   );
 }
 
-/** Removes the keys that a delta has created again from the `awaited` lists, and ends the alarms that lack nothing more. */
+/** Removes the keys that a delta has recreated from the `awaited` lists, and resolves the alarms whose keys all exist again. */
 export function noteUndeleted(
   alarms: DeletionWatch['alarms'],
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
 ): DeletionWatch['alarms'] {
-  // An alarm stays for a day, and nearly no delta creates one of its keys.
+  // Check all alarms at once first, because an alarm is kept for a day, and very few deltas recreate any of its keys.
   const allAwaited = alarms.flatMap(({ awaited }) => awaited);
   const created = createdAmong(allAwaited, changes, 0);
   if (created.size === 0) return alarms;
@@ -105,7 +109,10 @@ export function noteUndeleted(
   });
 }
 
-/** Returns an alarm that no longer awaits the keys that are back. With the last of them, it ends, unless it has disks or nodes. */
+/**
+ * Removes the recreated keys from an alarm's `awaited` list. When the list is empty, the alarm is resolved, unless it also tracks disks or
+ * nodes.
+ */
 export function withKeysBack(tracked: TrackedAlarm, isBack: (hash: string) => boolean, atMs: number): TrackedAlarm {
   const awaited = tracked.awaited.filter((hash) => !isBack(hash));
   const { alarm, disks = [], nodes = [] } = tracked;
@@ -114,7 +121,10 @@ export function withKeysBack(tracked: TrackedAlarm, isBack: (hash: string) => bo
   return awaited.length === tracked.awaited.length ? tracked : { ...tracked, awaited, alarm: { ...alarm, missing } };
 }
 
-/** Checks the disks and nodes of an open alarm in the cluster. A recreated claim may have another volume, and a node may lack labels. */
+/**
+ * Checks the disks and nodes of an open alarm in the cluster. A recreated claim may have a different volume, and a recreated node may be
+ * missing labels.
+ */
 export async function checkDisksAndNodes(
   tracked: TrackedAlarm,
   cluster: ClusterReads,
@@ -154,7 +164,7 @@ function asEnded({ missing: _missing, ...alarm }: DeletionAlarm, atMs: number): 
   return { ...alarm, backAt: new Date(atMs).toISOString() };
 }
 
-/** Returns the deletions whose alarms have ended between two states. */
+/** Returns the ids of the deletions whose alarms were open in `before` and are resolved in `after`. */
 export function endedSince(before: TrackedAlarm[], after: TrackedAlarm[]): string[] {
   const ended = (alarms: TrackedAlarm[]): string[] =>
     alarms.flatMap(({ alarm }) => (alarm.backAt === undefined ? [] : alarm.id));

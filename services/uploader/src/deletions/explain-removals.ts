@@ -11,27 +11,27 @@ import {
 import { locateObject, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import type { ClusterReads } from './cluster-reads.ts';
 
-/** Maximum number of keys to read for one delta. The other keys of a folder are assumed to be like those that were read. */
+/** Maximum number of deleted keys to read from etcd for one delta. The other keys in a folder are assumed to resemble the sampled keys. */
 const KEYS_ASKED_MAX = 256;
 const KEYS_A_REQUEST = 32;
 const LEASES_ASKED_MAX = 16;
 
 export interface ExplainContext {
   cluster: ClusterReads;
-  /** The key prefixes of Kubernetes API servers, such as `/registry`. A key that is no Kubernetes object is called plain. */
+  /** The key prefixes of Kubernetes API servers, such as `/registry`. A key that is not a Kubernetes object is called a plain key. */
   registries: KnownRegistries;
   /** The keys of the namespaces and CRDs that were already being deleted before the delta. */
   terminating: readonly string[];
 }
 
 export interface Explanation {
-  /** The last writes before the removals. */
+  /** The last write of each sampled key before it was deleted. */
   writes: KeyEvent[];
-  /** Prefixes of the kinds whose objects all had owners, as far as they were read. */
+  /** The key prefixes of the kinds whose sampled objects all had an owner. */
   ownedKinds: Set<string>;
 }
 
-/** A removal to look up in the cluster: that of one object, or of the plain keys of one revision. */
+/** A deletion to look up in the cluster. It covers either one Kubernetes object, or the plain keys that one revision deleted. */
 interface Unexplained {
   folder: string;
   events: KeyEvent[];
@@ -49,7 +49,7 @@ export async function explainRemovals(events: readonly KeyEvent[], context: Expl
     asked.flatMap(({ events: own }) => (own.length === 1 ? own : [own[0]!, own.at(-1)!])),
     context,
   );
-  // Without a lease among the keys that were read, none of the others is taken for expired.
+  // If none of the sampled keys had a lease, the other keys are not assumed to have expired either.
   const hasLeases = [...writes.values()].some(({ write }) => write!.lease !== 0n);
   const plain = hasLeases ? all.filter(({ location }) => location === undefined) : [];
   await forgetLiveLeases(plain, writes, context.cluster);
@@ -118,13 +118,13 @@ function sample(all: readonly Unexplained[]): Unexplained[] {
   return chosen;
 }
 
-/** Returns the write before each event that the cluster still has. */
+/** Returns the previous write of each event's key, if the cluster has not compacted it. */
 async function readWrites(
   events: readonly KeyEvent[],
   { cluster, registries }: ExplainContext,
 ): Promise<Map<KeyEvent, KeyEvent>> {
   const writes = new Map<KeyEvent, KeyEvent>();
-  // A compacted revision fails its whole request. Sorting puts the oldest revisions together, so that few requests fail.
+  // One compacted revision fails the whole request. Sorting groups the oldest revisions together, so that few requests fail.
   const newestFirst = events.toSorted((left, right) => right.revision - left.revision);
   for (let from = 0; from < newestFirst.length; from += KEYS_A_REQUEST) {
     const batch = newestFirst.slice(from, from + KEYS_A_REQUEST);
@@ -140,7 +140,9 @@ async function readWrites(
   return writes;
 }
 
-/** Returns the lease that the first and the last key of a revision had; 0n without a common one; undefined when they were not read. */
+/**
+ * Returns the lease that the first and last deleted key of a revision shared, 0n if they shared none, or undefined if they were not read.
+ */
 function leaseOf({ events }: Unexplained, writes: ReadonlyMap<KeyEvent, KeyEvent>): bigint | undefined {
   const [first, last] = [writes.get(events[0]!)?.write, writes.get(events.at(-1)!)?.write];
   if (first === undefined || last === undefined) return undefined;
@@ -160,7 +162,7 @@ async function forgetLiveLeases(
   for (const { write } of writes.values()) if (live.has(write!.lease)) write!.lease = 0n;
 }
 
-/** Infers leases for the keys that were not read, if the sampled keys of their folder all had one. */
+/** Assumes that keys which were not read have expired, if all sampled keys in the same folder had a lease. */
 function likelyExpiries(plain: readonly Unexplained[], writes: ReadonlyMap<KeyEvent, KeyEvent>): KeyEvent[] {
   return [...Map.groupBy(plain, ({ folder }) => folder).values()].flatMap((own) => {
     const read = own.flatMap((one) => leaseOf(one, writes) ?? []);

@@ -18,12 +18,12 @@ import { findVitalLosses, removedObjects } from './find-vital-losses.ts';
 import { IgnoredNames } from './ignored-names.ts';
 import { weighAccident } from './weigh-accident.ts';
 
-/** Deletions below a prefix are added up while their gaps are below `TALLY_GAP_MS`, and for at most `TALLY_AGE_MS`. */
+/** Deletions below a prefix are added up while they are less than `TALLY_GAP_MS` apart, and for at most `TALLY_AGE_MS`. */
 const TALLY_GAP_MS = 60_000;
 const TALLY_AGE_MS = 10 * 60_000;
 const TALLIES_MAX = 32;
 const OPEN_MAX = 16;
-/** Maximum number of prefixes to count for one delta. Each takes two requests that walk etcd's index. */
+/** Maximum number of prefixes whose keys are counted for one delta. Each prefix takes two requests that scan etcd's index. */
 const COUNTED_MAX = 8;
 const FOLDER_DEPTH_MAX = 6;
 const NEVER = Number.MAX_SAFE_INTEGER;
@@ -34,29 +34,32 @@ export interface AccidentContext {
   times: ChangeSummary['times'];
   /** When the last revision of the delta was seen. */
   observedMs: number;
-  /** Objects that were created after this revision are young. Encryption hides their creationTimestamp. */
+  /**
+   * Objects that were created after this revision count as recently created. A revision is used because encryption hides the
+   * creationTimestamp.
+   */
   youngAfter: number;
   /** The key prefixes of the kinds whose sampled objects all had an owner. */
   ownedKinds: ReadonlySet<string>;
-  /** Keys of encrypted namespaces and definitions whose deletion was recognised only now. */
+  /** The keys of encrypted namespaces and CRDs whose deletion began earlier, but was detected only in this delta. */
   revealed: ReadonlySet<string>;
-  /** Set if a huge deletion was only sampled: the number of further keys that each sampled key stands for. */
+  /** The number of further keys that each sampled key represents. It is set only if a very large deletion was sampled. */
   omitted: ChangeSummary['omitted'];
 }
 
 type CarriedState = Pick<DeletionWatch, 'revision' | 'open' | 'tallies'>;
-/** A deletion that may continue in the next delta. There is one for each `area`, which is a namespace or a top-level folder. */
+/** A deletion that may continue in the next delta. Each `area`, which is a namespace or a top-level folder, has at most one. */
 type OpenDeletion = CarriedState['open'][number];
-/** The keys lost below one prefix: by the `newest` deletion, and by `all` recent ones together. */
+/** Counts the keys that were deleted below one prefix, both by the `newest` deletion and by `all` recent deletions together. */
 type Tally = CarriedState['tallies'][number];
-/** A running count of deleted keys. Once it reaches `checkAt`, etcd is asked which share of the prefix that is. */
+/** A running count of deleted keys. When it reaches `checkAt`, etcd is queried to find out what share of the prefix was deleted. */
 type Loss = Tally['all'];
 
 /**
- * Picks the deletions of a delta that are worth an alarm (accidents), and returns the state to carry to the next delta. These count: a
- * namespace or CRD (here called a container), a Helm release, a large share of the keys below a prefix, a vital object such as a volume in
- * use, and a whole application. A removal is one deleted key, and a deletion is the removals of one action.
- * @param deletions Newest first.
+ * Selects the deletions in a delta that should raise an alarm (accidents), and returns the state to carry to the next delta. An alarm is
+ * raised for a namespace or CRD (called a container here), a Helm release, a large share of the keys below a prefix, a vital object such as
+ * a volume in use, and a whole application. A *removal* is one deleted key, and a *deletion* is all removals that one action caused.
+ * @param deletions The deletions, newest first.
  */
 export async function findAccidents(
   deletions: readonly ListedDeletion[],
@@ -76,10 +79,10 @@ export async function findAccidents(
 
 class AccidentFinder {
   readonly #context: AccidentContext;
-  /** Removals up to here were judged with an earlier delta. */
+  /** Removals up to this revision were already evaluated with an earlier delta. */
   readonly #judgedRevision: number;
   readonly #open: Map<string, OpenDeletion>;
-  /** By area: the deletion that the last delta left open. */
+  /** The deletions that were still in progress at the end of the previous delta, by area. */
   readonly #earlier: ReadonlyMap<string, OpenDeletion>;
   readonly #tallies: Map<string, Tally>;
   readonly #areasSeen = new Set<string>();
@@ -108,7 +111,7 @@ class AccidentFinder {
     );
     const { cluster, observedMs, youngAfter } = this.#context;
     const ignored = this.#ignored;
-    // The pods of a claim may have gone with the part of this deletion that an earlier delta has.
+    // The pods that used a claim may have been deleted in the part of this deletion that is in an earlier delta.
     const earlier = this.#earlier.get(deletion.area);
     const continues = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
     const since = continues ? earlier.revision : deletion.revision;
@@ -133,7 +136,7 @@ class AccidentFinder {
     return share ?? (container && this.#containerAccident(deletion, container));
   }
 
-  /** Reports single vital objects. `what` is `keys`, because readers of 0.4 accept no new value there. */
+  /** Reports the deletion of individual vital objects. `what` is `keys`, because etcd-ops 0.4 rejects unknown values in that field. */
   #vitalAccident({ id, revision, time, removals }: ListedDeletion, vital: readonly VitalLoss[]): Accident | undefined {
     if (vital.length === 0) return undefined;
     return {
@@ -175,14 +178,14 @@ class AccidentFinder {
     };
   }
 
-  /** Reports an uninstalled Helm release. `what` is `keys`, because schedulers of 0.3 accept no new value there. */
+  /** Reports an uninstalled Helm release. `what` is `keys`, because schedulers of etcd-ops 0.3 reject unknown values in that field. */
   #releaseAccident(
     { id, revision, time, removals }: ListedDeletion,
     record: SummaryRemoval,
     lost: readonly SummaryRemoval[],
   ): Accident {
     const [namespace, name] = record.removal.object!.release!.split('/') as [string, string];
-    // With --keep-history the record stays, and the hooks of an uninstallation never come back.
+    // With --keep-history, Helm keeps the release record. The objects of uninstall hooks are never recreated.
     const part = lost.find(
       ({ removal: { object } }) => object?.release === `${namespace}/${name}` && object.fitsAnyRelease === false,
     );
@@ -199,7 +202,7 @@ class AccidentFinder {
     };
   }
 
-  /** Reports a deletion that takes a large share of the keys below some prefix, alone or together with recent ones. */
+  /** Reports a deletion that removes a large share of the keys below a prefix, either alone or together with other recent deletions. */
   async #checkShare(deletion: ListedDeletion, lost: readonly SummaryRemoval[]): Promise<Accident | undefined> {
     const lastRevision = lost.reduce((last, { removal }) => Math.max(last, removal.ended!), 0);
     const open = this.#continue(deletion, lastRevision);
@@ -223,7 +226,7 @@ class AccidentFinder {
     return undefined;
   }
 
-  /** Returns the deletion that this one continues from the delta before, or else begins one. */
+  /** Returns the deletion from the previous delta that this deletion continues, or starts tracking a new deletion. */
   #continue({ area, id, revision, time }: ListedDeletion, lastRevision: number): OpenDeletion {
     const { times, observedMs } = this.#context;
     const lastMs = times.get(lastRevision)?.ms ?? observedMs;
@@ -236,7 +239,7 @@ class AccidentFinder {
     return open;
   }
 
-  /** Includes the keys that a sample stands for. */
+  /** Counts deleted keys, including the keys that a sample represents. */
   #count(removals: readonly SummaryRemoval[]): number {
     const { omitted } = this.#context;
     return removals.reduce((sum, { removal }) => sum + (omitted?.get(removal.key) ?? 0), removals.length);
@@ -249,7 +252,7 @@ class AccidentFinder {
       known !== undefined && atMs - known.lastMs <= TALLY_GAP_MS && atMs - known.all.atMs <= TALLY_AGE_MS;
     const newest = known?.newest.id === id ? known.newest : fresh();
     const tally = { prefix, lastMs, newest, all: isRecent ? known.all : fresh() };
-    // Keys that were created after the loss began do not count, or a busy queue would inflate the loss.
+    // Keys that were created after the deletions began are not counted. Otherwise a busy work queue would look like a large loss.
     for (const loss of [tally.newest, tally.all]) {
       loss.keys += this.#count(lost.filter(({ removal }) => removal.created <= loss.revision));
     }
@@ -257,13 +260,13 @@ class AccidentFinder {
     return tally;
   }
 
-  /** Counts the prefix before and after a loss, and returns its size if the net loss is a large share. */
+  /** Counts the keys below a prefix before and after the deletions, and returns the size of the net loss if it is a large share. */
   async #measure(
     prefix: string,
     loss: Loss,
     { lastRevision, isOneTransaction }: { lastRevision: number; isOneTransaction: boolean },
   ): Promise<Pick<Accident, 'keys' | 'keysBefore'> | undefined> {
-    // Churn must not use up the requests that a single large deletion needs.
+    // Frequent small deletions must not use up the request budget that a single large deletion needs.
     if (++this.#counted > (isOneTransaction ? 4 : 1) * COUNTED_MAX) return undefined;
     const { cluster, settings } = this.#context;
     const [before, after] = await Promise.all([
@@ -271,7 +274,7 @@ class AccidentFinder {
       cluster.count(prefix, lastRevision),
     ]);
     if (before === undefined || after === undefined) {
-      // Without the cluster's history, a series may as well be the expiry of many leases.
+      // If the earlier revision cannot be read, a sequence of deletions cannot be distinguished from the expiry of many leases.
       const left = isOneTransaction ? ((await cluster.count(prefix, 0)) ?? 0) : Infinity;
       return loss.keys * 100 >= (loss.keys + left) * settings.percentMin ? { keys: loss.keys } : undefined;
     }
@@ -282,7 +285,10 @@ class AccidentFinder {
     return undefined;
   }
 
-  /** Returns whether a removal counts as a loss. An object with an owner does not, because the owner's deletion is counted. */
+  /**
+   * Returns whether a removal counts as a loss. An object that has an owner does not count, because the owner's deletion is counted
+   * instead.
+   */
   #isLoss({ removal: { object } }: SummaryRemoval): boolean {
     if (object === undefined) return true;
     const { location, uid, ownerUids, isRoutine } = object;
@@ -291,7 +297,10 @@ class AccidentFinder {
   }
 }
 
-/** Returns the losses to measure: that of the newest deletion first, the largest first, and of equal ones only the innermost prefix. */
+/**
+ * Returns the losses to measure. Those of the newest deletion come first, and then larger before smaller. Of nested prefixes with equal
+ * losses, only the innermost is returned.
+ */
 function dueLosses(tallies: readonly Tally[]): { prefix: string; loss: Loss }[] {
   const due = (losses: { prefix: string; loss: Loss }[]) =>
     losses
@@ -324,8 +333,8 @@ function byPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemoval[]
 }
 
 /**
- * Returns the prefixes of a removed key. For an object they are its registry, kind and namespace; for a plain key, its folders or first
- * word.
+ * Returns the prefixes of a deleted key. For a Kubernetes object, they are the prefixes of its registry, kind and namespace. For any other
+ * key, they are its folders, or its first word.
  */
 function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval): string[] {
   if (object !== undefined) {

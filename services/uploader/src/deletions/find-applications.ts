@@ -8,7 +8,7 @@ import { isLiveObject, isYoung, readObjects } from './read-objects.ts';
 /** Maximum number of namespaces to check, because each costs a few requests. */
 const NAMESPACES_MAX = 8;
 const WORKLOAD_FOLDERS = ['deployments', 'statefulsets', 'daemonsets'];
-/** Their controllers prune all that they have applied. */
+/** The kinds of GitOps resources. When one is deleted, its controller deletes all objects that it has applied. */
 const GITOPS_KINDS = new Set([
   'applications.argoproj.io',
   'applicationsets.argoproj.io',
@@ -61,8 +61,9 @@ export async function findApplications(objects: readonly VitalLoss[], search: Se
 }
 
 /**
- * Guesses whether an owner has removed an encrypted object. That may be an older custom resource that went before it, or an ApplicationSet,
- * which stays while it removes its Applications. The other GitOps resources prune without being owners.
+ * Guesses whether an encrypted object was deleted because of its owner. The owner may be an older custom resource that was deleted just
+ * before, or an ApplicationSet, which continues to exist when it deletes its Applications. Other GitOps resources delete objects without
+ * owning them.
  */
 async function mayHaveOwner(
   { registry, location: { plural, namespace }, began, created }: VitalLoss,
@@ -83,7 +84,10 @@ function isWorkloadOrService({ kind }: ObjectLocation): boolean {
   return kind === 'Service' || WORKLOADS.has(kind);
 }
 
-/** Compares the namespace's workloads and Services before and now. It asks etcd, as a part of the deletion may be in another delta. */
+/**
+ * Compares the namespace's workloads and Services before the deletion and now. It queries etcd, because part of the deletion may be in
+ * another delta.
+ */
 async function checkApplicationLost([first]: readonly VitalLoss[], { cluster, since }: Search): Promise<boolean> {
   const { registry, location } = first!;
   const count = async (folders: readonly string[], revision: number): Promise<number> => {
@@ -93,7 +97,7 @@ async function checkApplicationLost([first]: readonly VitalLoss[], { cluster, si
     return counts.reduce<number>((sum, one) => sum + (one ?? NaN), 0);
   };
   const workloads = await count(WORKLOAD_FOLDERS, 0);
-  // A failed count is NaN, and so reports no loss.
+  // A failed count is NaN, so this comparison is false and no loss is reported.
   if (!(workloads < (await count(WORKLOAD_FOLDERS, since)))) return false;
   return workloads === 0 || (await count(['services/specs'], 0)) < (await count(['services/specs'], since));
 }

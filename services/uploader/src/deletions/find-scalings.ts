@@ -14,7 +14,7 @@ import type { ClusterReads } from './cluster-reads.ts';
 import type { IgnoredNames } from './ignored-names.ts';
 import { objectOf, readObjects } from './read-objects.ts';
 
-/** Maximum number of versions of a StatefulSet to read backwards in search of the one before the scale-down. */
+/** Maximum number of earlier versions of a StatefulSet to read while searching for the version before the scale-down. */
 const WRITES_MAX = 16;
 const SETS_MAX = 16;
 
@@ -72,7 +72,7 @@ export async function findScalings(
   return accidents;
 }
 
-/** Returns the claims that these writes gave a pod as their owner, each with the key of its StatefulSet in `set`. */
+/** Returns the claims whose owner was set to a pod by these writes. Each result has the key of the claim's StatefulSet in `set`. */
 async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignored, registries }: Search) {
   const owned = events
     .flatMap(({ key, revision, write }) => {
@@ -99,7 +99,7 @@ async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignor
   });
 }
 
-/** Returns the last revision at which the StatefulSet had a replica for the claim, or else the given one. */
+/** Returns the last revision at which the StatefulSet had a replica for the claim, or the given revision if none is found. */
 async function findRevisionBeforeScaling(
   cluster: ClusterReads,
   { set, location, claim, revision }: { set: string; location: ObjectLocation; claim: string; revision: number },

@@ -7,9 +7,9 @@ const COUNTED_MAX = 2;
 
 /**
  * Detects a `helm uninstall` that began after the revision `after`, and returns the removal of its release record
- * (`sh.helm.release.v1.<name>.v<n>`). An upgrade deletes old records, too, but only an uninstall updates the record first, so that its
- * removal `began` at an earlier revision than it `ended`. Encryption hides that update, and the `uid`. Then the sign is that no record of
- * the release is left.
+ * (`sh.helm.release.v1.<name>.v<n>`). An upgrade also deletes old records, but only an uninstall updates the record before deleting it, so
+ * that the removal `began` at an earlier revision than it `ended`. Encryption at rest hides that update and the `uid`. In that case, an
+ * uninstall is assumed if no record of the release remains.
  */
 export async function findUninstall(
   removals: readonly SummaryRemoval[],

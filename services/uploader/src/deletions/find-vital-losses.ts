@@ -18,9 +18,9 @@ import { findEncryptedClaims, findEncryptedVolumes } from './hidden-disks.ts';
 import type { IgnoredNames } from './ignored-names.ts';
 import { isLiveObject, isYoung, readObjects } from './read-objects.ts';
 
-/** A namespace with more pods than this is taken to use its claims. */
+/** If a namespace has more pods than this, its claims are assumed to be in use. */
 const CLAIM_USERS_MAX = 200;
-/** Owners whose claims are meant to go with them: Jobs, the runs of Tekton, and Argo's Workflows. */
+/** The kinds of owners whose claims are expected to be deleted with them: Pods, Jobs, Tekton runs, and Argo Workflows. */
 const JOB_KINDS = /^(?:Pod|Job|Workflow|\w+Run)$/;
 const CLAIM_USER_RESOURCES = ['statefulsets', 'deployments', 'pods'];
 
@@ -32,7 +32,7 @@ interface Search {
   atMs: number;
 }
 
-/** Returns the removed objects, any of which may be vital. */
+/** Returns the deleted Kubernetes objects, as candidates for `findVitalLosses`. */
 export function removedObjects(removals: readonly SummaryRemoval[]): VitalLoss[] {
   return removals.flatMap(({ removal: { key, object, began, created }, registry }) =>
     object === undefined || registry === undefined
@@ -79,7 +79,10 @@ export async function findVitalLosses(objects: readonly VitalLoss[], search: Sea
 
 type LossWithObject = VitalLoss & { object: JsonObject | undefined };
 
-/** Reads each object as it was before its removal. One that already had a deletionTimestamp is left out, because it is no new loss. */
+/**
+ * Reads each object as it was before its removal. An object that already had a deletionTimestamp is omitted, because its deletion is not
+ * new.
+ */
 async function readBefore(losses: readonly VitalLoss[], { cluster }: Search): Promise<LossWithObject[]> {
   const asked = losses.slice(0, DISKS_MAX);
   const seen = await readObjects(
@@ -95,8 +98,8 @@ async function readBefore(losses: readonly VitalLoss[], { cluster }: Search): Pr
 }
 
 /**
- * Returns the claims whose deletion endangers data. It skips young claims that nothing mounts, which jobs leave behind, and
- * claims that a pod owns, which are ephemeral or are reported by `findScalings`.
+ * Returns the claims whose deletion endangers data. Recently created claims that no pod mounts are skipped, because jobs leave such claims
+ * behind. Claims that a pod owns are also skipped, because they are ephemeral or are reported by `findScalings`.
  */
 async function findEndangeredClaims(claims: readonly LossWithObject[], search: Search): Promise<VitalLoss[]> {
   const volumeOf = ({ key, object = {} }: LossWithObject): string =>
@@ -107,7 +110,7 @@ async function findEndangeredClaims(claims: readonly LossWithObject[], search: S
     claims.map(({ began }) => began - 1),
   );
   const endangered: VitalLoss[] = [];
-  // The claims of one deletion are in one namespace, unless an owner took them.
+  // The claims of one deletion are all in one namespace, unless they were deleted together with their owner.
   let mounted: ReadonlySet<string> | 'unknown' | undefined;
   for (const [index, one] of claims.entries()) {
     const [{ key, object, hasOwner }, volume] = [one, volumes[index]];
@@ -146,7 +149,7 @@ async function readMountedClaims(
   return mounted;
 }
 
-/** Returns the deleted volumes whose claims were still live. It is normal for a provisioner to delete a volume after its claim. */
+/** Returns the deleted volumes whose claims still existed. It is normal for a provisioner to delete a volume after its claim is deleted. */
 async function findBoundVolumes(
   volumes: readonly LossWithObject[],
   { cluster, ignored }: Search,
@@ -163,7 +166,10 @@ async function findBoundVolumes(
   return bound.filter((_, index) => isLiveObject(claims[index]));
 }
 
-/** Returns whether all nodes were deleted. It counts those before the deletion, as finalizers and kubelets distort the present count. */
+/**
+ * Returns whether all nodes were deleted. It uses the node count from before the deletion, because finalizers and kubelets distort the
+ * current count.
+ */
 async function checkAllNodesLost(nodes: readonly VitalLoss[], { cluster }: Search): Promise<boolean> {
   const [first] = nodes;
   if (first === undefined) return false;

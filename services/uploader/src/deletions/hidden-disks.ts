@@ -3,9 +3,9 @@ import type { ClusterReads } from './cluster-reads.ts';
 import { patternOfName } from './ignored-names.ts';
 
 /**
- * Returns the deleted PersistentVolumeClaims that may have cost a disk, in a cluster with encryption at rest. Only keys and revisions can
- * be read there, so every claim counts except that of an ephemeral volume. That one is named `<pod>-<volume>` after a pod that existed at
- * its creation. `began` is the revision at which a deletion began.
+ * Returns the deleted PersistentVolumeClaims that may have caused the loss of a disk, in a cluster with encryption at rest. Only keys and
+ * revisions are readable there, so every claim counts, except the claim of an ephemeral volume. Such a claim is named `<pod>-<volume>`,
+ * after a pod that existed when the claim was created. `began` is the revision at which a deletion began.
  */
 export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
   const endangered: VitalLoss[] = [];
@@ -18,7 +18,8 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
       revision: claim?.createRevision ?? began - 1,
     }));
     if (pods.length > 0 && (await cluster.read(pods))?.some((pod) => pod !== undefined) === true) continue;
-    // The age is unreadable, so a generated name stands in for it. A StatefulSet's ordinal is cut off, as it would look generated.
+    // The claim's age is encrypted, so a generated name is treated as recently created. A StatefulSet's ordinal is removed first, because
+    // it would look generated.
     const isYoung = patternOfName(location.name.replace(/-\d{1,2}$/, '')).isGenerated;
     endangered.push({ ...one, claim: key, isYoung });
   }
@@ -26,8 +27,8 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
 }
 
 /**
- * Returns the encrypted volumes whose removal has left more claims than volumes. A provisioner removes a volume only after its claim, which
- * leaves enough of them.
+ * Returns the deleted encrypted volumes if their deletion has left more claims than volumes. Normal clean-up never does that, because a
+ * provisioner deletes a volume only after its claim.
  */
 export async function findEncryptedVolumes(volumes: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
   const last = volumes.reduce<VitalLoss | undefined>(
@@ -41,6 +42,6 @@ export async function findEncryptedVolumes(volumes: readonly VitalLoss[], cluste
     await count('persistentvolumes', last.began),
   ];
   if (claims === undefined || left === undefined) return [];
-  // If volumes were lacking before, claims are pending, and the numbers tell nothing.
+  // If there were already fewer volumes than claims, some claims are pending, and the counts are inconclusive.
   return left < claims && left + volumes.length >= claims ? [...volumes] : [];
 }

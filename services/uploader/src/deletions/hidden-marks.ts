@@ -10,29 +10,30 @@ import {
 import { namespaceOfStandardObject } from './standard-objects.ts';
 
 /**
- * A *mark* is the write that sets a deletionTimestamp. Under encryption, only its size and the writes after it reveal it.
+ * A *mark* is the write that sets a deletionTimestamp. With encryption at rest, a mark can be detected only from its size and from the
+ * writes that follow it.
  *
- * The mark makes a namespace 15 bytes longer, or one block of AES. Five seconds later the controller removes the content, and writes five
- * conditions into the status. Source: k8s.io/kubernetes, pkg/controller/namespace (namespaceDeletionGracePeriod, and
+ * The mark makes a namespace 15 bytes longer, or one AES block longer. Five seconds later, the namespace controller deletes the contents,
+ * and writes five conditions into the status. Source: k8s.io/kubernetes, pkg/controller/namespace (namespaceDeletionGracePeriod, and
  * deletion/status_condition_utils.go).
  */
 const MARK_BYTES_MAX = 17;
 export const CONDITIONS_BYTES_MIN = 600;
 export const CONTROLLER_WAITS_MS = 4_000;
 /**
- * The API server answers the mark of a definition at once with a condition, and then removes its resources. Source:
+ * When a CRD gets a deletionTimestamp, the API server immediately adds a status condition, and then deletes the CRD's resources. Source:
  * k8s.io/apiextensions-apiserver, pkg/controller/finalizer/crd_finalizer.go.
  */
 const FINALIZER_MS = 1_000;
 const DEFINITION = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
-/** How long a write stays a suspect. The controller may have other namespaces to empty first. */
+/** How long a write is tracked as the possible start of a deletion. The namespace controller may have to empty other namespaces first. */
 const SUSPECT_MS = 120_000;
 const SUSPECTS_MAX = 100;
 
 /**
- * A write to an encrypted namespace or CRD (definition) that may be a mark. `isLikely` is set if a namespace grew by at most a mark's size,
- * or if resources of a CRD were deleted right after. `sizesOf` says how far a CRD's size changes match a deletion: only the `mark`, or also
- * the API server's `answer` to it.
+ * A write to an encrypted namespace or CRD that may have set a deletionTimestamp (a mark). `isLikely` is set if a namespace grew by at most
+ * the size of a mark, or if resources of a CRD were deleted right afterwards. `sizesOf` says which size changes of a CRD match a deletion:
+ * only the `mark`, or also the API server's status update (`answer`).
  */
 export type Suspect = NonNullable<DeletionWatch['suspects']>[number];
 type Write = Pick<Suspect, 'key' | 'revision' | 'atMs' | 'bytes'>;
@@ -40,7 +41,7 @@ type Write = Pick<Suspect, 'key' | 'revision' | 'atMs' | 'bytes'>;
 export interface HiddenMarks {
   /** Writes that turned out to be the beginning of a deletion. They may be older than the delta. */
   marks: Suspect[];
-  /** The writes that are still undecided, and are carried over to the next delta. */
+  /** The writes that are neither confirmed nor ruled out yet. They are carried over to the next delta. */
   suspects: Suspect[];
 }
 
@@ -61,7 +62,7 @@ export function findHiddenMarks(
   const marked = new Set(terminating.map(({ key }) => key));
   const sizes = new Map(earlier.map(({ key, hiddenBytes }) => [key, hiddenBytes]));
   const marks: Suspect[] = [];
-  /** Where the resources of suspect definitions are. */
+  /** Maps the key prefix of each suspected CRD's resources to the key of that CRD. */
   const folders = new Map(known.flatMap(({ key }) => resourcesOf(key).map((folder) => [folder, key] as const)));
   const confirmMark = (suspect: Suspect): void => {
     marks.push(suspect);
@@ -100,7 +101,7 @@ export function findHiddenMarks(
 
   const noteRemoval = ({ key, revision }: KeyEvent, atMs: number): void => {
     const own = recent(key, atMs);
-    // A definition without resources shows its mark only by its sizes.
+    // For a CRD without resources, the size changes are the only evidence of its deletion.
     if ((own?.isLikely === true || own?.sizesOf === 'answer') && DEFINITION.test(key)) confirmMark(own);
     marked.delete(key);
     suspects.delete(key);
@@ -129,7 +130,7 @@ function isWithin(bytes: number, { min, max }: { min: number; max: number }): bo
   return bytes >= min && bytes <= max;
 }
 
-/** Returns the folder of a definition's resources; none for another key. */
+/** Returns the key prefix of a CRD's resources, or an empty list if the key does not belong to a CRD. */
 export function resourcesOf(key: string): string[] {
   const [, registry, plural, group] = DEFINITION.exec(key) ?? [];
   return registry === undefined ? [] : [`${registry}/${group}/${plural}/`];

@@ -33,8 +33,9 @@ function matches(name: string, parts: readonly string[]): boolean {
 }
 
 /**
- * Returns the pattern for the names that a pipeline makes like this one: `ci-*` for `ci-417-api`. A generated part has a digit, or
- * no vowel, as the suffixes of `generateName`. Without one, the last word is taken to vary.
+ * Returns a glob pattern for similar names that a CI pipeline would generate, such as `ci-*` for `ci-417-api`. A part of the name counts as
+ * generated if it has a digit or has no vowel, like the suffixes of `generateName`. If no part looks generated, the last word is assumed to
+ * vary.
  */
 export function patternOfName(name: string): { pattern: string; isGenerated: boolean } {
   const words = name.split('-');

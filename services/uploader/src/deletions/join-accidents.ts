@@ -12,9 +12,9 @@ import { joinDisks } from './alarm-disks.ts';
 export const AWAITED_MAX = 512;
 
 /**
- * Returns whether a new suspicious deletion (accident) belongs to an open alarm, so that one undo command covers both. It must be under the
- * same API server (`scope`), and follow the alarm's `last` deletion closely. This is stricter than `groupAccidents`, which that command
- * uses, because it sees only the deletions that are worth an alarm.
+ * Returns whether a new suspicious deletion (accident) belongs to an open alarm, so that one undo command covers both. The deletion must be
+ * under the same API server (`scope`), and must closely follow the alarm's `last` deletion. This check is stricter than `groupAccidents`,
+ * which the undo command uses, because it sees only the deletions that raise alarms.
  */
 export function coversAccident({ alarm, last }: TrackedAlarm, { atMs, span }: Accident, timeline: number): boolean {
   if (last === undefined || span === undefined || alarm.backAt !== undefined) return false;
@@ -28,8 +28,8 @@ export function lastPartOf({ id, atMs, span }: Accident): Pick<TrackedAlarm, 'la
 }
 
 /**
- * Adds a further deletion of the same accident to an alarm. The alarm is named after the deletion with the highest weight. The weight is
- * the severity. A deletion by Kubernetes' garbage collector (`isConsequence`) is not counted as a further one.
+ * Adds another deletion of the same accident to an alarm. The alarm is named after the deletion with the highest severity (weight). A
+ * deletion by Kubernetes' garbage collector (`isConsequence`) is not counted as an additional deletion.
  */
 export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   if (tracked.last?.id === accident.id) return tracked;
@@ -44,8 +44,9 @@ export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlar
 }
 
 /**
- * Returns the open alarm that an accident joins as part of a *series*: repeated deletions with one name pattern, as from a CI pipeline.
- * Light accidents join from the second one on. Others join from the third, because two may be separate mistakes.
+ * Returns the open alarm that an accident joins as part of a *series*, which is a sequence of deletions with one name pattern, as from a CI
+ * pipeline. Light accidents are grouped from the second deletion on. Other accidents are grouped from the third, because two deletions may
+ * be separate mistakes.
  */
 export function seriesOf(alarms: readonly TrackedAlarm[], accident: Accident): TrackedAlarm | undefined {
   const alike = alarms.filter((one) => one.alarm.backAt === undefined && isAlike(one, accident));
@@ -56,7 +57,7 @@ function isAlike({ alarm, pattern }: TrackedAlarm, accident: Accident): boolean 
   return pattern !== undefined && pattern === accident.pattern && weightOf(alarm) === weightOf(accident);
 }
 
-/** Returns an alarm that lasts until one more deletion is undone as well. */
+/** Returns a copy of the alarm that is resolved only when this accident has also been undone. */
 function awaitingAlso(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   const { awaited, disks, nodes = accident.nodes } = tracked;
   return {
@@ -67,13 +68,16 @@ function awaitingAlso(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   };
 }
 
-/** Returns an alarm that stands for one more deletion of its series. */
+/** Returns a copy of the alarm that counts one more deletion in its series. */
 export function withRepetition(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   const series = { count: (tracked.alarm.series?.count ?? 1) + 1, ignore: accident.pattern! };
   return { ...awaitingAlso(tracked, accident), alarm: { ...tracked.alarm, series } };
 }
 
-/** Extends each alarm to the end of its last deletion. `kubectl delete` waits for that end, and only then does a script go on. */
+/**
+ * Extends each alarm to the time at which its last deletion finished. `kubectl delete` waits until then, so a script's next deletion starts
+ * only afterwards.
+ */
 export function noteEnds(alarms: readonly TrackedAlarm[], deletions: readonly ListedDeletion[]): TrackedAlarm[] {
   return alarms.map((tracked) => {
     const { last } = tracked;

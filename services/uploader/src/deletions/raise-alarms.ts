@@ -19,7 +19,7 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 /** This must be at least the largest `alarmsPerHourMax`, because that limit counts the remembered alarms. */
 const REMEMBERED_MAX = 50;
-/** The document of a cluster must fit into a message of 1 MiB. */
+/** Maximum total size of the remembered alarms, because a cluster's detection state must fit into a NATS message of 1 MiB. */
 const REMEMBERED_BYTES_MAX = 600_000;
 
 export interface RaiseContext {
@@ -35,9 +35,10 @@ export interface RaiseContext {
 type Alarms = Pick<DeletionWatch, 'alarms' | 'unreported'>;
 
 /**
- * Raises an alarm for each accident, which is a deletion that may be a mistake, and pins the revision before it against retention. An
- * accident joins an open alarm if it closely follows that alarm's deletion, or continues a series of similar names such as `ci-*`. Beyond
- * the hourly limit it is only counted, in `unreported`. Its weight (light, usual or heavy) is its severity.
+ * Raises an alarm for each accident, which is a deletion that may be a mistake. It also pins the revision before the deletion, so that
+ * retention keeps it. An accident joins an open alarm if it closely follows that alarm's deletion, or continues a series of similar names
+ * such as `ci-*`. Accidents beyond the hourly limit are only counted, in `unreported`. The weight of an accident (light, usual or heavy) is
+ * its severity.
  * @param watch The detection state that is carried from delta to delta.
  */
 export async function raiseAlarms(
@@ -80,7 +81,10 @@ export async function raiseAlarms(
   return { alarms: trimAlarms(alarms), ...(unreported && { unreported }) };
 }
 
-/** Returns the series that an accident continues. A series whose pin was released is hidden, so only light accidents may join it. */
+/**
+ * Returns the series that an accident continues. If the series' pin was released, its alarm is no longer shown, so only light accidents may
+ * join it.
+ */
 async function findVisibleSeries(
   alarms: readonly TrackedAlarm[],
   accident: Accident,
@@ -92,7 +96,7 @@ async function findVisibleSeries(
   return 'pins' in records && records.pins.some(({ record }) => record.id === series.alarm.pin) ? series : undefined;
 }
 
-/** Adds an accident to the alarm of its series, or to that of the deletions just before it. Returns false if it needs its own. */
+/** Adds an accident to the alarm of its series, or to the alarm of the deletions just before it. Returns false if it needs a new alarm. */
 function addToExisting(
   alarms: TrackedAlarm[],
   accident: Accident,
@@ -113,7 +117,8 @@ function addToExisting(
 }
 
 /**
- * Returns the alarms left in this hour (`room`) and the limit of pins. Lighter alarms do not count, and heavy ones have no hourly limit.
+ * Returns how many more alarms may be raised in this hour (`room`), and the limit for pins. Alarms of lower severity do not count against
+ * the limit, and heavy alarms have no hourly limit.
  */
 function limitsFor(
   accident: Accident,
@@ -133,7 +138,7 @@ function limitsFor(
   };
 }
 
-/** Trims the alarms to the limits. Ended alarms are dropped first, and then the lightest and oldest. */
+/** Trims the list of alarms to its limits. Resolved alarms are dropped first, and then the least severe and oldest. */
 function trimAlarms(alarms: readonly TrackedAlarm[]): TrackedAlarm[] {
   const worth = ({ alarm }: TrackedAlarm): number => (alarm.backAt === undefined ? weightOf(alarm) : -1);
   const ranked = alarms
@@ -145,7 +150,7 @@ function trimAlarms(alarms: readonly TrackedAlarm[]): TrackedAlarm[] {
   return alarms.filter((one) => kept.has(one));
 }
 
-/** Adds the alarms of the last day that only another task knows. An alarm that another task has ended stays ended. */
+/** Merges in the alarms of the last day that another task has raised. An alarm that another task has resolved stays resolved. */
 export function joinAlarms(own: Alarms['alarms'], others: Alarms['alarms'], nowMs: number): Alarms['alarms'] {
   const isNew = ({ alarm, raisedMs }: Alarms['alarms'][number]): boolean =>
     nowMs - raisedMs < DAY_MS && !own.some((one) => one.alarm.id === alarm.id);
@@ -174,8 +179,8 @@ function describeAccident(accident: Accident, timeline: number, cluster: string)
 }
 
 /**
- * Pins the state before a deletion. Pins are not encrypted, so this one names no key. Its id follows from the deletion, so a repeated task
- * writes the same pin.
+ * Pins the state before a deletion. Pins are not encrypted, so the pin must not contain any key name. Its id is derived from the deletion,
+ * so a retried task writes the same pin.
  */
 async function pinBefore(
   { id, revision, atMs }: Accident,

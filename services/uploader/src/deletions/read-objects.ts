@@ -1,9 +1,9 @@
 import { factsOf, fieldAt, readStoredObject, textIn, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import type { ClusterReads, KeyAtRevision } from './cluster-reads.ts';
 
-/** etcd takes 128 operations in a transaction by default, but a value may have a megabyte. */
+/** The number of keys to read in one transaction. etcd allows 128 operations by default, but each value can be a megabyte in size. */
 const BATCH = 32;
-/** An object younger than this may be a temporary one of a CI pipeline. */
+/** An object younger than this may be a temporary object of a CI pipeline. */
 export const YOUNG_MS = 3_600_000;
 
 /** A Kubernetes object as read from etcd. It is `unknown` if it is encrypted or the read failed, and undefined if it does not exist. */

@@ -12,23 +12,23 @@ import type { Logger } from '@etcd-ops/service-kit';
 import type { TrackedAlarm } from './accident.ts';
 import { endedSince, withKeysBack } from './end-alarms.ts';
 
-/** Delta tasks write the same document. After this many conflicts, the next full tries again. */
+/** Maximum number of write conflicts with delta tasks, which update the same document. After that, the next full snapshot tries again. */
 const WRITES_MAX = 5;
 
 export interface RestoredFull {
   cluster: string;
   timeline: number;
-  /** The revision at which the last restore of this timeline began, and 0 without one. */
+  /** The revision at which the last restore within this timeline began, or 0 if there was no such restore. */
   restoredAt: number;
-  /** The plain snapshot. */
+  /** The path of the uncompressed and unencrypted snapshot file. */
   path: string;
   atMs: number;
 }
 
 /**
- * Ends the deletion alarms that a restore of the cluster has resolved. A restore begins a new timeline or bumps the revision, and brings keys
- * back without any watch event. So this looks in a full snapshot for the keys that older alarms wait for, whose hashes are in `awaited`. An
- * alarm is open while it has no `backAt`. A failure never fails the backup.
+ * Resolves the deletion alarms whose keys came back through a restore of the cluster. A restore begins a new timeline or bumps the
+ * revision, and brings keys back without any watch event. This function therefore searches a full snapshot for the keys that older alarms
+ * wait for, whose hashes are in `awaited`. An alarm is open as long as it has no `backAt`. A failure never fails the backup.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function endRestoredAlarms(
@@ -62,7 +62,7 @@ export async function endRestoredAlarms(
   }
 }
 
-/** Returns those of the results of `hashOfKey` whose keys exist at the last revision of a snapshot. */
+/** Returns the given key hashes (see `hashOfKey`) whose keys exist at the last revision of a snapshot. */
 async function findLiveKeys(hashes: ReadonlySet<string>, path: string, signal: AbortSignal): Promise<Set<string>> {
   const live = new Set<string>();
   const isSelected = (key: string): boolean => hashes.has(hashOfKey(key));

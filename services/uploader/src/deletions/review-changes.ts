@@ -23,7 +23,9 @@ import { IgnoredNames } from './ignored-names.ts';
 import { noteEnds } from './join-accidents.ts';
 import { YOUNG_MS } from './read-objects.ts';
 
-/** Deltas without deletions share a summary, which is stored at one of these limits. Until then, readers read the deltas. */
+/**
+ * Deltas without deletions share one summary, which is uploaded when it reaches one of these limits. Until then, readers scan the deltas.
+ */
 const PENDING_DELTAS_MAX = 30;
 const PENDING_BYTES_MAX = 8 * 1024 * 1024;
 const PENDING_CREATIONS_MAX = 512;
@@ -31,7 +33,7 @@ const PENDING_CREATIONS_MAX = 512;
 const CASCADE_MS = 60_000;
 const TERMINATING_MAX = 100;
 const MILESTONE_GAP_MS = 5 * 60_000;
-/** Maximum number of events that the scanner keeps of one delta. Each takes about 1 kB until the review has ended. */
+/** Maximum number of events that the scanner keeps from one delta. Each event uses about 1 kB of memory until the review ends. */
 export const EVENTS_MAX = 20_000;
 
 export interface ReviewContext {
@@ -43,7 +45,7 @@ export interface ReviewContext {
 export interface ReviewedDelta {
   timeline: number;
   changes: ChangeSummary;
-  /** Size of its rows. */
+  /** The size of the delta's rows. */
   bytes: number;
   observedMs: number;
 }
@@ -51,14 +53,14 @@ export interface ReviewedDelta {
 export interface Review {
   /** The detection state to carry to the next delta. */
   watch: DeletionWatch;
-  /** An index of the deletions, which saves readers from scanning the deltas. It must be stored before `watch`. */
+  /** An index of the deletions, which saves readers from scanning the deltas. It must be uploaded before `watch` is saved. */
   summary: ChangeSummary | undefined;
-  /** The deletions that are worth an alarm. */
+  /** The deletions that should raise an alarm. */
   accidents: Accident[];
   deletions: ListedDeletion[];
 }
 
-/** Returns the state of deletion detection before a delta. A gap or a fork resets it, but keeps the alarms and registry prefixes. */
+/** Returns the detection state before a delta. A gap or a new timeline resets the state, except for the alarms and registry prefixes. */
 export function watchBefore(stored: DeletionWatch | undefined, timeline: number, first: number): DeletionWatch {
   if (stored?.timeline === timeline && stored.revision >= first - 1) return stored;
   const { registries = [], alarms = [], unreported } = stored ?? {};
@@ -78,9 +80,9 @@ export function watchBefore(stored: DeletionWatch | undefined, timeline: number,
 }
 
 /**
- * Finds the deletions of a delta, and decides what to store and to report. Writes nothing. A removal is one deleted key, and a deletion is
- * the removals of one action. A routine deletion, such as a lease expiry, raises no alarm. A mark is the write that sets the
- * deletionTimestamp of a namespace or CRD (a container), and is hidden if the value is encrypted.
+ * Finds the deletions in a delta, and decides what to upload and what to report, without writing anything. A *removal* is one deleted key,
+ * and a *deletion* is all removals that one action caused. A routine deletion, such as a lease expiry, raises no alarm. A *mark* is the
+ * write that sets the deletionTimestamp of a namespace or CRD (a container). The mark is hidden if the value is encrypted.
  */
 export async function reviewChanges(
   before: DeletionWatch,
@@ -144,7 +146,7 @@ export async function reviewChanges(
   return { watch, summary, accidents: accidents.concat(scalings), deletions };
 }
 
-/** Most tombstones of Kubernetes are those of events. They matter only as the content of a namespace that is being deleted. */
+/** Drops the deletions of Kubernetes Events, which are most of all deleted keys. They are kept only if their namespace is being deleted. */
 function withoutExpiredEvents(
   { terminating, suspects = [] }: DeletionWatch,
   events: readonly KeyEvent[],
@@ -160,7 +162,10 @@ function withoutExpiredEvents(
   });
 }
 
-/** Builds a stand-in event for a mark that is encrypted or in an earlier delta. Only `isBeingDeleted` has a real value. */
+/**
+ * Builds a placeholder event for a deletionTimestamp that is encrypted or was set in an earlier delta. Only `isBeingDeleted` has a real
+ * value.
+ */
 function markOf({ key, revision }: DeletionWatch['terminating'][number]): KeyEvent {
   const lifecycle = { uid: '', ownerUids: [], hasController: false, isBeingDeleted: true };
   return { key, revision, write: { created: 0, lease: 0n, lifecycle } };
@@ -168,11 +173,14 @@ function markOf({ key, revision }: DeletionWatch['terminating'][number]): KeyEve
 
 interface Kept {
   events: KeyEvent[];
-  /** Only the live cluster showed that some removals were routine. A summary must then be stored, because the delta does not show it. */
+  /**
+   * True if only the running cluster showed that some removals were routine. A summary must then be uploaded, because the delta does not
+   * contain that information.
+   */
   needsSummary: boolean;
 }
 
-/** Chooses the events for the summary. Routine removals are dropped, unless they may be the cascade of a deletion in an earlier delta. */
+/** Chooses the events for the summary. Routine removals are dropped, unless they may be cascading deletions caused in an earlier delta. */
 function keptEvents(
   events: readonly KeyEvent[],
   deletions: readonly ListedDeletion[],
@@ -199,7 +207,7 @@ function summarize(
   { changes, bytes }: ReviewedDelta,
   { events: reviewed, needsSummary, times: all, registries }: Kept & Pick<ChangeSummary, 'times' | 'registries'>,
 ): { summary?: ChangeSummary; pending?: DeletionWatch['pending'] } {
-  // A sampled summary is incomplete and is not stored, so readers fall back to the deltas.
+  // A summary of a sampled deletion would be incomplete, so it is not uploaded, and readers scan the deltas instead.
   if (changes.omitted !== undefined) return {};
   const events = reviewed.concat(changes.queueTombstones ?? []);
   const first = earlier?.first ?? changes.first;

@@ -11,18 +11,18 @@ const NODES_MAX = 20;
 const SETTINGS_MAX = 50;
 
 interface Lost {
-  /** These removals exclude the content of deleted namespaces and CRDs. */
+  /** The removals of the deletion, without the contents of deleted namespaces and CRDs. */
   removals: readonly SummaryRemoval[];
   /** The objects that deserve an alarm by themselves, such as volumes in use. */
   vital: readonly VitalLoss[];
-  /** The objects of deleted applications. They are only searched for if nothing else is worth an alarm. */
+  /** The objects of deleted applications. They are searched for only if nothing else raises an alarm. */
   applications: readonly VitalLoss[];
 }
 
 /**
- * Rates a suspicious deletion (accident) in Kubernetes, and adds the disks and nodes that it affects. Its weight is heavy if it takes
- * disks, vital objects or workloads. In a young namespace with a generated name it is light, unless it takes disks or vital objects. A
- * `pattern` such as `ci-*` lets the repeated deletions of a CI pipeline share one alarm.
+ * Rates the severity (weight) of a suspicious deletion in Kubernetes, and adds the disks and nodes that it affects. The weight is heavy if
+ * disks, vital objects or workloads are deleted. In a recently created namespace with a generated name, the weight is light, unless disks
+ * or vital objects are deleted. A `pattern` such as `ci-*` lets the repeated deletions of a CI pipeline share one alarm.
  */
 export async function weighAccident(
   accident: Accident,
@@ -52,7 +52,8 @@ export async function weighAccident(
   const key = `${registry}/namespaces/${namespaceName}`;
   const [stored] = (isOneNamespace ? await cluster.read([{ key, revision }]) : undefined) ?? [];
   const namespace = objectOf(stored);
-  // The alarm of an encrypted claim stays open after most ways back, and a series of such alarms would swallow the next loss of a disk.
+  // The alarm for an encrypted claim usually stays open even after recovery. Grouping such alarms into a series would hide the next lost
+  // disk.
   const isRecent =
     namespace === 'unknown' ? !takesDisks && stored!.createRevision > youngAfter : isYoung(namespace, atMs);
   const { pattern, isGenerated } = patternOfName(namespaceName ?? '');
@@ -77,14 +78,17 @@ export async function weighAccident(
   };
 }
 
-/** Reads a terminating namespace's content from the cluster, because the delta with its deletionTimestamp precedes the removals. */
+/**
+ * Reads the contents of a terminating namespace from the cluster, because the delta with its deletionTimestamp does not contain their
+ * removal yet.
+ */
 async function readContent(
   cluster: ClusterReads,
   { registry, name, revision }: { registry: string; name: string; revision: number },
 ) {
   const folder = (plural: string): string => `${registry}/${plural}/${name}/`;
   const then = await cluster.firstKeys(folder('persistentvolumeclaims'), revision, DISKS_MAX);
-  // If that revision is compacted, list the current claims: those that pods still mount are not gone yet.
+  // If that revision is compacted, list the current claims instead. Claims that pods still mount have not been deleted yet.
   const claims = then ?? (await cluster.firstKeys(folder('persistentvolumeclaims'), 0, DISKS_MAX));
   const counts = await Promise.all(
     ['deployments', 'statefulsets', 'daemonsets'].map((plural) => cluster.count(folder(plural), revision)),
@@ -110,7 +114,7 @@ async function readNodes(
   return nodes.length === 0 ? {} : { nodes };
 }
 
-/** Returns the common name pattern of young claims, because a CI pipeline may create a claim for each run. */
+/** Returns the common name pattern of recently created claims, because a CI pipeline may create a claim for each run. */
 function patternOfClaims(vital: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
   const [pattern, ...others] = new Set(
     vital.map(({ isYoung: isRecent, location: { kindPrefix, namespace, name } }) =>
@@ -120,7 +124,7 @@ function patternOfClaims(vital: readonly VitalLoss[]): Pick<Accident, 'pattern'>
   return pattern === undefined || others.length > 0 ? undefined : { pattern };
 }
 
-/** Returns the common namespace of young workloads as their pattern, because a CI pipeline may apply them for each run. */
+/** Returns the common namespace of recently created workloads as their pattern, because a CI pipeline may apply them for each run. */
 function patternOfApplications(applications: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
   const [pattern, ...others] = new Set(
     applications.map((one) => (one.isYoung === true ? one.location.namespace : undefined)),
@@ -128,7 +132,9 @@ function patternOfApplications(applications: readonly VitalLoss[]): Pick<Acciden
   return pattern === undefined || others.length > 0 ? undefined : { pattern };
 }
 
-/** Returns the namespace of a young, numbered Helm release as its pattern, because --alarm-ignore cannot name releases. */
+/**
+ * Returns the namespace of a recent Helm release with a generated name as its pattern, because --alarm-ignore cannot match release names.
+ */
 async function readReleasePattern(
   { release, awaitedKeys, revision, atMs }: Accident,
   cluster: ClusterReads,

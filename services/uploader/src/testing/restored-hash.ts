@@ -20,7 +20,7 @@ export async function liveHash(etcd: TestEtcd): Promise<{ hash: number; revision
   return await member.hashKV(0);
 }
 
-/** Restores a revision from the repository alone, and hashes it in the same way as the witness. */
+/** Restores a revision from the repository alone, and hashes it in the same way as etcd does. */
 export async function restoredHash(
   fixture: Pick<UploaderFixture, 'store' | 'dir'>,
   witness: { revision: number; compactRevision: number },
