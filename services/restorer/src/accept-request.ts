@@ -17,10 +17,10 @@ import { EtcdOpsError, retry } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { scopeOfRequest } from './restore-request.ts';
 
-/** NATS does not answer while its nodes elect a new leader. Retrying saves the caller from repeating the request. */
+/** Retry settings for a NATS leader election, during which NATS does not respond. Retrying saves the client from repeating its request. */
 export const ELECTION_RETRY = { deadlineMs: 6_000, delayMsMax: 500 };
 
-/** Handles `etcdops.snapshot`: queues a full, or a delta of all events captured so far. */
+/** Handles `etcdops.snapshot`, which queues either a full snapshot or a delta of all events captured so far. */
 export async function acceptSnapshot(
   { cluster, kind, urgent, id }: SnapshotRequest,
   context: ServiceContext,
@@ -36,7 +36,7 @@ export async function acceptSnapshot(
     const { lastSequence } = await streamFacts(bus, spec.name);
     if (lastSequence < 1) {
       throw new EtcdOpsError('NOTHING_TO_DO', {
-        message: { en: `No event of ${spec.name} was captured yet`, zh: `尚未捕获 ${spec.name} 的任何事件` },
+        message: { en: `No changes of ${spec.name} have been captured yet`, zh: `尚未捕获 ${spec.name} 的任何变更` },
       });
     }
     task = { ...base, kind, cutSequence: lastSequence, cause: 'flush' };
@@ -56,7 +56,7 @@ export async function acceptVerify(
   const task: TaskInput = { ...base, kind: 'verify', cause: 'request', depth: request.depth, scope };
   const outcome = await queue(task, { bus: context.bus, ops: context.ops, signal });
   if (outcome === 'accepted') return { id: task.id };
-  throw new EtcdOpsError('BUS_FAILED', { message: `Verifying ${spec.name} was not accepted: ${outcome}` });
+  throw new EtcdOpsError('BUS_FAILED', { message: `The verification of ${spec.name} could not be queued: ${outcome}` });
 }
 
 export function specOf({ clusters }: Pick<ServiceContext, 'clusters'>, cluster: string): ClusterSpec {
@@ -67,7 +67,7 @@ export function specOf({ clusters }: Pick<ServiceContext, 'clusters'>, cluster: 
       en: `There is no managed cluster ${JSON.stringify(cluster)}`,
       zh: `没有名为 ${JSON.stringify(cluster)} 的受管集群`,
     },
-    // The console and the operator pass this text on, so it names no other cluster.
+    // The console and the Kubernetes operator show this text to their users, so it must not reveal the names of other clusters.
     remedy: {
       en: 'Check the name. `etcd-ops status` shows the managed clusters.',
       zh: '请检查名称。`etcd-ops status` 可列出受管集群。',
@@ -76,14 +76,15 @@ export function specOf({ clusters }: Pick<ServiceContext, 'clusters'>, cluster: 
 }
 
 function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = randomUUID()) {
-  // The id is also the message id: a request is never mistaken for a repetition of another one.
+  // The task id is also the NATS message id, so NATS never drops a request as a duplicate of a different request.
   const createdAt = new Date(clock.now()).toISOString();
   return { version: 1 as const, id, cluster: spec.name, createdAt };
 }
 
 /**
  * Records a job and then queues its task, so that a returned id can always be looked up. The task is the message for a worker, and the job
- * is the record that clients poll. `bus` is the NATS connection for the task, and `ops` that of the account which clients use.
+ * is the record that clients poll. `bus` is the NATS connection for the task, and `ops` is the connection to the NATS account that clients
+ * use.
  */
 export async function queue(
   task: TaskInput,
@@ -94,12 +95,12 @@ export async function queue(
   const job = { version: 1 as const, id, kind, cluster, pool, acceptedAt };
   const attempt = async (): Promise<DispatchOutcome> => {
     await known.put(jobKey(id), job);
-    // A request that was answered with a timeout must not be done later.
+    // If the client has already received a timeout error, the task must not be queued.
     signal.throwIfAborted();
     return await dispatchTask(bus, task);
   };
   const outcome = await retry(attempt, { ...ELECTION_RETRY, signal });
-  // Ids are unique: an earlier attempt queued it, and its answer was lost.
+  // Ids are unique, so a duplicate means that an earlier attempt queued this task, and that its acknowledgement was lost.
   if (outcome === 'accepted' || outcome === 'duplicate') return 'accepted';
   await known.delete(jobKey(id)).catch(() => false);
   return outcome;

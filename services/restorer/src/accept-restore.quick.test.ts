@@ -35,7 +35,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
   const plan = (fields: object) =>
     callApi(fixture.bus, 'plan', { cluster: 'test', ...fields }, { answer: planAnswerSchema });
   const requestOf = (fields: object) => restoreRequestSchema.parse({ cluster: 'test', ...fields });
-  /** Its clock stands still, so no plan runs out of time. */
+  /** Builds a restorer whose clock is frozen, so that no plan times out. */
   const hostOf = (parts: Partial<ServiceContext> = {}, restorePool = 'any') => ({
     context: { ...context, clock: new ManualClock(Date.now()), ...parts },
     settings: { restoreRoots: [fixture.root], restorePool },
@@ -76,7 +76,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
         // No watcher runs, so the state of the cluster is unknown.
         warnings: [expect.stringMatching(/^It is unknown whether the cluster test/)],
         next: expect.stringMatching(
-          /^It is unknown whether .* Next: run the command in steps .* the data of revision 3,/,
+          /^It is unknown whether .* Next: run the command from the field steps .* the data of revision 3,/,
         ),
         steps: [
           expect.stringContaining('recover cluster --cluster-name test --revision 3 --timeline 1 --ssh m1.invalid,'),
@@ -181,8 +181,8 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     test.for<[string, () => object]>([
       ['not valid', () => ({ allMembers: 'yes' })],
       ['not valid', () => ({ id: earlierId, allMember: true })],
-      ['Name the data directory', () => ({})],
-      ['Name one of revision', () => ({ id: randomUUID(), allMembers: true, revision: 2, snapshot: 'a' })],
+      ['Specify the data directory', () => ({})],
+      ['Specify only one of revision', () => ({ id: randomUUID(), allMembers: true, revision: 2, snapshot: 'a' })],
       ['belongs to another request', () => ({ id: earlierId, allMembers: true, revision: 2 })],
     ])('finds a request that is refused with "%s" (%#)', async ([message, fields]) => {
       await expect(send(fields())).rejects.toThrow(message);
@@ -283,7 +283,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
       await expect(plan(fields)).rejects.toMatchObject({ code });
     }
     await expect(plan({ dataDir: at('taken') })).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });
-    // The caller has been told of a timeout by then.
+    // The client has already received a timeout error by then.
     await expect(acceptRestore(requestOf({ dataDir: inside }), hostOf(), AbortSignal.abort())).rejects.toThrow(
       /abort|cancel/i,
     );
@@ -307,7 +307,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     await eventually(() => clock.sleeping > 0);
     await clock.advance(2_000);
     for (const { task, warnings } of await checks) {
-      expect([task.refusal, warnings]).toEqual([undefined, [expect.stringContaining('not fully checked')]]);
+      expect([task.refusal, warnings]).toEqual([undefined, [expect.stringContaining('could not be fully checked')]]);
     }
     // A restorer of 0.5 would ignore the refusal, and run a restore whose reply has said that it failed.
     const refused = await preflightRestore(request, hostOf(failing('NO_BACKUP')), signal);

@@ -22,15 +22,19 @@ import { recordRefusal, RestoreRecord } from './restore-record.ts';
 import { warnOfRunningCluster } from './running-cluster.ts';
 import { findSharedTargets } from './shared-targets.ts';
 
-/** The rights of a restorer let it answer for five minutes (`allow_responses`), and NATS drops a later reply. */
+/**
+ * Maximum time to wait for a result. The restorer's NATS permissions (`allow_responses`) allow a reply for five minutes, and NATS drops
+ * later replies.
+ */
 const WAIT_MS_MAX = 270_000;
-/** Time to queue the task or to read its job once more. */
+/** Extra time for queueing the task, or for reading the state of its job one last time. */
 const SPARE_MS = 20_000;
 const FIRST_FULL_MS_MAX = 120_000;
-const NOT_AWAITED = 'The reply could not wait for the result. Follow the job; a request without its id restores again.';
+const NOT_AWAITED =
+  'The restore did not finish before this reply was due. Follow its job to get the result. Repeating the request without the job id starts another restore.';
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 2_000;
-/** A reply without `wait` must come within the five seconds of `nats req`. */
+/** Time limit for a reply to a request without `wait`. It is below the five-second default timeout of `nats req`. */
 const VERDICT_MS_MAX = 4_000;
 
 /** Returns the reply timeout for a request that has to wait, or undefined for the service's default. */
@@ -40,11 +44,11 @@ export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
 }
 
 /**
- * Handles `etcdops.restore`: records the job, plans the restore and queues it. A restore whose plan fails is queued, too, with the failure
- * in `refusal`. Clients poll its id, and expect the failure in the job, the history and the notifications.
- * A request with the id of an earlier one gets the state of that job.
- * @param signal Aborted when the time for the answer is over.
- * @param zone The zone in which the time was typed, for the sentences of later replies.
+ * Handles `etcdops.restore`: records the job, plans the restore and queues it. If planning fails, the task is still queued, with the error
+ * in `refusal`, because clients poll the id and expect the error in the job, the task history and the notifications. A request that repeats
+ * the id of an earlier request gets the state of that job.
+ * @param signal Aborted when the time for the reply has run out.
+ * @param zone The time zone in which the user gave the time. Later replies show their times in this zone.
  */
 export async function acceptRestore(
   request: RestoreRequest,
@@ -103,7 +107,10 @@ export async function acceptRestore(
 
 type Accepted = Pick<RestoreTask, 'id' | 'to' | 'startBefore'> & { time?: string | undefined };
 
-/** @param warnings They are shown only while the job has no result. */
+/**
+ * Builds the reply from the state of the job.
+ * @param warnings The warnings from planning, which are shown only while the job has no result.
+ */
 function answerOf(
   { id, to, startBefore, time }: Accepted,
   { state, host, summary = {}, failure }: JobState,
@@ -124,7 +131,10 @@ function answerOf(
   return { ...answer, error: describeFailure(failure) };
 }
 
-/** A request right after the start of a fleet can overtake the first full snapshot, so one with `wait` waits for that, too. */
+/**
+ * Plans the restore. Right after a fleet starts, the first full snapshot may not exist yet, so a request with `wait` also waits for that
+ * snapshot.
+ */
 async function preflightAfterFirstFull(
   request: RestoreRequest,
   host: RequestHost,
@@ -144,7 +154,10 @@ async function preflightAfterFirstFull(
 
 type JobState = Pick<JobAnswer, 'state' | 'host' | 'summary' | 'failure'>;
 
-/** Returns the job when it has ended, or its last state when the time is over or the service stops: the caller still needs its id. */
+/**
+ * Waits until the job ends, and returns it. After a timeout or at shutdown, it returns the job's last state, because the client still needs
+ * the id.
+ */
 export async function awaitEnd(
   read: () => Promise<JobState>,
   { clock, untilMs, signal }: { clock: Clock; untilMs: number; signal: AbortSignal },
@@ -168,13 +181,13 @@ export async function awaitEnd(
 
 function describeFailure(failure: Failure): NonNullable<RestoreAnswer['error']> {
   const { code, message } = failure;
-  // The usual remedy of this code is for a daemon.
+  // The default advice for this error code applies to a single daemon, and not to a fleet.
   if (code === 'NO_BACKUP' && failure.remedy === undefined) {
     return {
       code,
       message,
       remedy:
-        'Repeat the request after the first full snapshot. `etcd-ops status` shows what delays it. If it shows backups in a folder, that folder is not shared with this restorer.',
+        'Repeat the request after the first full snapshot has been uploaded. Run `etcd-ops status` to see why there is none yet. If it shows backups in a local directory, that directory is not shared with this restorer.',
     };
   }
   const error = errorOfFailure(failure);

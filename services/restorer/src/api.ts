@@ -35,10 +35,10 @@ import { recordRefusal } from './restore-record.ts';
 import { warnOfRunningCluster } from './running-cluster.ts';
 import type { RestorerSettings } from './settings.ts';
 
-/** The answer must fit into one message; the newest fulls matter most. */
+/** Maximum number of full snapshots in a reply, which must fit into one NATS message. The newest snapshots are listed. */
 const FULLS_MAX = 1_000;
 
-/** The moments that a repository can be restored to. */
+/** Lists the points in time that can be restored from a repository. */
 function listRepository(inventory: Inventory): ListAnswer {
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
   return {
@@ -58,8 +58,8 @@ function listRepository(inventory: Inventory): ListAnswer {
 }
 
 /**
- * `etcdops.restore`, `.snapshot`, `.verify`, `.job`, `.list`, `.status` and `.plan`: requests are checked and answered at once, and the
- * work is queued.
+ * Creates the endpoints `etcdops.restore`, `.snapshot`, `.verify`, `.job`, `.list`, `.status` and `.plan`. They validate a request and
+ * reply immediately, and queue any long-running work.
  */
 export function createApi(context: ServiceContext, settings: ApiSettings, parts: ApiParts): ApiEndpoint[] {
   return [...taskEndpoints(context, settings, parts), ...readEndpoints(context, settings, parts)];
@@ -75,16 +75,17 @@ interface ApiParts {
 
 /** Maximum number of concurrent restore requests. Each request that waits for its result reads its job every two seconds. */
 const RESTORE_REQUESTS_MAX = 128;
-/** A plan for the moment before a deletion searches deltas and fulls for it. */
+/** Timeout for a plan. It is long, because finding the revision before a deletion requires a search of the deltas and full snapshots. */
 const PLAN_TIMEOUT_MS = 60_000;
-/** A slow disk must not hold up the status. */
+/** Timeout for listing old restores, so that a slow disk does not delay the status reply. */
 const OLD_RESTORES_TIMEOUT_MS = 2_000;
 
 function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: ApiParts): ApiEndpoint[] {
   return [
     apiEndpoint({
       name: 'restore',
-      description: 'Restores a cluster into data directories; answers the id of the task, and with wait its result',
+      description:
+        'Restores a cluster into data directories, and returns the job id. With wait, it also returns the result',
       request: restoreRequestSchema,
       answer: restoreAnswerSchema,
       timeoutOf: restoreTimeoutMs,
@@ -95,7 +96,7 @@ function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: Ap
     }),
     apiEndpoint({
       name: 'snapshot',
-      description: 'Takes a full snapshot, or stores the waiting events as a delta, now',
+      description: 'Takes a full snapshot now, or uploads the captured changes as a delta now',
       request: snapshotRequestSchema,
       answer: snapshotAnswerSchema,
       handler: async (request, { signal }) =>
@@ -105,7 +106,7 @@ function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: Ap
     }),
     apiEndpoint({
       name: 'verify',
-      description: 'Reads, or rebuilds and proves, what is stored; answers the id of the task',
+      description: 'Verifies the backups, by reading them or by a test restore, and returns the job id',
       request: verifyRequestSchema,
       answer: verifyAnswerSchema,
       handler: async (request, { signal }) =>
@@ -130,7 +131,7 @@ function readEndpoints(
   return [
     apiEndpoint({
       name: 'job',
-      description: 'What became of a restore, snapshot or verification, by its id or its cluster',
+      description: 'Shows the state of a restore, snapshot or verification, selected by its id or its cluster',
       request: jobRequestSchema,
       answer: jobAnswerSchema,
       handler: async (request, { signal }) => {
@@ -140,7 +141,7 @@ function readEndpoints(
     }),
     apiEndpoint({
       name: 'list',
-      description: 'What a cluster can be restored to',
+      description: 'Lists the revisions and times to which a cluster can be restored',
       request: listRequestSchema,
       answer: listAnswerSchema,
       handler: async ({ cluster }, { signal }) => {
@@ -150,7 +151,7 @@ function readEndpoints(
     }),
     apiEndpoint({
       name: 'plan',
-      description: 'What a restore would fetch, without doing it',
+      description: 'Shows which backups a restore would download, without restoring anything',
       request: planRequestSchema,
       answer: planAnswerSchema,
       timeoutMs: PLAN_TIMEOUT_MS,
@@ -158,7 +159,7 @@ function readEndpoints(
     }),
     apiEndpoint({
       name: 'status',
-      description: 'Whether all is well, and how far clusters are captured and durable',
+      description: 'Shows the health of the clusters, and the last captured and uploaded revision of each',
       request: statusRequestSchema,
       answer: statusAnswerSchema.partial({ clusters: true }),
       handler: async (request, { isPlain }) => {

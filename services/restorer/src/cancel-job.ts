@@ -21,7 +21,7 @@ const POLL_MS = 250;
 export function createCancelApi(context: Context, memory: ProgressMemory): ApiEndpoint {
   return apiEndpoint({
     name: 'cancel',
-    description: 'Cancels a restore, snapshot or verification by its id; answers like `job`',
+    description: 'Cancels a restore, snapshot or verification by its id, and replies like `job`',
     request: cancelRequestSchema,
     answer: jobAnswerSchema,
     handler: ({ id }, { signal }) => cancelJob(id, context, memory, signal),
@@ -47,7 +47,7 @@ async function cancelJob(
   const read = () => readJob(id, context, memory, signal);
   const timeoutMs = untilMs - monotonicMs(clock);
   job = await readUntil(read, (now) => !isPending(now), { everyMs: POLL_MS, timeoutMs, signal, clock });
-  // Its worker may have finished without seeing the request.
+  // The worker may have finished the job without seeing the cancellation request.
   if (job.state === 'done') await requests.delete(key);
   return job;
 }

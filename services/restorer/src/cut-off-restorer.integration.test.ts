@@ -23,12 +23,12 @@ import { CLUSTER, need, storeFull, RestorerFixture } from './testing/restorer-fi
 
 useRealTimeouts();
 
-/** Timeout after which a silent restorer counts as lost. */
+/** Timeout after which a restorer without a heartbeat counts as lost. */
 const SILENCE = { ETCD_OPS_TASK_ACK_WAIT_MS: '1000' } as const;
 
 interface Scene extends AsyncDisposable {
   fixture: RestorerFixture;
-  /** Restores, and cannot be heard. */
+  /** The restorer that keeps restoring, but cannot reach NATS. */
   first: GuardedProcess;
   /** Was given the task, and left it to the first one. */
   second: GuardedProcess;
@@ -40,7 +40,7 @@ interface Scene extends AsyncDisposable {
   goOn: () => void;
 }
 
-/** A restorer that was cut off from NATS in the middle of a restore, for longer than a worker may be silent. */
+/** Cuts a restorer off from NATS in the middle of a restore, for longer than the heartbeat timeout. */
 async function cutOff(ctx: TestContext, attemptsMax: string): Promise<Scene> {
   need(ctx, 'etcd', 'nats-server');
   await using stack = new AsyncDisposableStack();

@@ -12,7 +12,7 @@ const position = (revision: number, minute: number, timeline = 1): Position => (
   sequence: 7,
   updatedAt: at(minute),
 });
-/** A full that began in this minute, and took five. */
+/** Returns the record of a full snapshot that began in this minute, and took five minutes. */
 const full = (revision: number, minute: number, timeline = 1): LastDone => {
   const facts = { cluster: 'prod', timeline, revision, createdAtMs: Date.parse(at(minute)), codec: 'zstd' } as const;
   const summary = { key: fullKey(facts), timeline, revision };

@@ -4,8 +4,8 @@ import { parseObjectKey } from '@etcd-ops/core';
 type DurableState = NonNullable<ClusterReport['durable']>;
 
 /**
- * Returns the newest revision that is stored in the repository. The uploader's `position` advances only with deltas, so the last full
- * snapshot is newer if deltas are off. States are ordered by timeline first, because revisions start over when etcd is restored.
+ * Returns the newest revision that has been uploaded to the repository. The uploader's `position` advances only with deltas, so the last
+ * full snapshot is newer if deltas are off. Timelines are compared first, because revisions start over when etcd is restored.
  */
 export function durableState(position: Position | undefined, lastFull: LastDone | undefined): DurableState | undefined {
   const full = stateOfFull(lastFull);
@@ -14,19 +14,25 @@ export function durableState(position: Position | undefined, lastFull: LastDone 
   const at = capturedAt(position);
   const recorded = { timeline, revision, at };
   if (full === undefined) return recorded;
-  // After a full of the same revision, the cluster is known to have been unchanged until then.
+  // A later full snapshot at the same revision shows that the cluster was unchanged until the time of that snapshot.
   const order = full.timeline - timeline || full.revision - revision || Date.parse(full.at) - Date.parse(at);
   return order > 0 ? full : recorded;
 }
 
-/** A delta may be stored long after its capture, as after a restart, and lacks what etcd has taken in between. */
+/**
+ * Returns when the last delta was captured. Its upload may be much later, as after a restart, and it does not contain the writes in
+ * between.
+ */
 function capturedAt({ deltaKey = '', updatedAt }: Position): string {
   const delta = parseObjectKey(deltaKey);
   const observedMs = delta?.kind === 'delta' ? delta.lastObservedMs : 0;
   return observedMs > 0 && observedMs < Date.parse(updatedAt) ? new Date(observedMs).toISOString() : updatedAt;
 }
 
-/** Derives the durable state from the last full. It contains every change before its start, and its key records that time. */
+/**
+ * Derives the uploaded state from the last full snapshot, which contains every change before its start time. Its object key records that
+ * time.
+ */
 function stateOfFull(done: LastDone | undefined): DurableState | undefined {
   const { key, timeline, revision } = done?.summary ?? {};
   if (done?.ok !== true || typeof timeline !== 'number' || typeof revision !== 'number') return undefined;

@@ -15,12 +15,13 @@ interface Failed {
 
 const PAUSE_MS = 3_600_000;
 const PAUSE_MS_MAX = 24 * 3_600_000;
-/** This long after its pause, a failure is forgotten, and the next one counts as the first. */
+/** A failure is forgotten this long after its backoff has ended, and the next failure starts with the shortest backoff again. */
 const FORGOTTEN_AFTER_MS = 2 * PAUSE_MS_MAX;
 
 /**
  * Backs off from merges that have failed, so that their inputs are not downloaded again at every run. A merge joins the small deltas of one
- * time window into one object. The backoff is kept in memory only: another process finds out with one attempt.
+ * time window into one object. The backoff is kept only in memory, because another process needs just one attempt to detect the same
+ * failure.
  */
 export class FailedMerges {
   readonly #clock: Pick<Clock, 'now'>;
@@ -30,7 +31,9 @@ export class FailedMerges {
     this.#clock = clock;
   }
 
-  /** Starts or doubles a backoff: for the object key of a damaged delta if the error names one, and otherwise for the whole window. */
+  /**
+   * Starts or doubles a backoff. It applies to a single damaged delta if the error identifies one, and otherwise to the whole time window.
+   */
   note(job: MergeJob, error: unknown): void {
     const isOfInput = error instanceof DamagedObjectError && job.inputs.some(({ key }) => key === error.objectKey);
     const kind = isOfInput ? 'keys' : 'windows';
@@ -43,13 +46,13 @@ export class FailedMerges {
     known.set(name, { failures, untilMs: nowMs + backoffMs(failures, { firstMs: PAUSE_MS, maxMs: PAUSE_MS_MAX }) });
   }
 
-  /** Removes a window that was merged after all. */
+  /** Clears the backoff of a time window that has been merged successfully. */
   forget(job: MergeJob): void {
     this.#failed.windows.get(job.cluster)?.delete(windowName(job));
     for (const { key } of job.inputs) this.#failed.keys.get(job.cluster)?.delete(key);
   }
 
-  /** Returns the windows and deltas that are paused now. */
+  /** Returns the time windows and deltas that are currently in backoff. */
   of(cluster: string): MergeDoubts {
     const nowMs = monotonicMs(this.#clock);
     const namesOf = (found: Map<string, Map<string, Failed>>): Set<string> =>

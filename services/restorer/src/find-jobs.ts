@@ -6,14 +6,14 @@ import { specOf } from './accept-request.ts';
 import { isPending, readJob } from './read-job.ts';
 import { usage } from './request-errors.ts';
 
-/** Reading the state of a job takes a consumer of the history. */
+/** Maximum number of jobs to read, because reading the state of each job creates a NATS consumer on the task history. */
 const JOBS_MAX = 10;
 const REFUSALS_MAX = 3;
 const EARLIER_MS = 3_600_000;
 
 /**
- * Answers `etcdops.job`. Without an id, it takes the cluster's newest restore, one that goes on before one that has ended. A cluster
- * without restores gets its newest other job.
+ * Handles `etcdops.job`. If the request has no id, it returns the cluster's newest restore, and prefers an unfinished restore to a finished
+ * one. If the cluster has no restores, it returns the newest job of another kind.
  * @throws EtcdOpsError USAGE; STORE_NOT_FOUND if there is no such job.
  */
 export async function findJob(
@@ -25,10 +25,13 @@ export async function findJob(
   if (id !== undefined) {
     const job = await readJob(id, context, memory, signal);
     if (job.cluster === (cluster ?? job.cluster) && job.kind === (kind ?? job.kind)) return job;
-    throw usage({ en: 'The job with this id is of another cluster or kind', zh: '该 ID 的任务属于其他集群或类型' });
+    throw usage({
+      en: 'The job with this id belongs to another cluster, or is of another kind',
+      zh: '该 ID 的任务属于其他集群或类型',
+    });
   }
   if (cluster === undefined) {
-    throw usage({ en: 'Name the cluster of the job, or its id', zh: '请给出任务所属的集群或任务 ID' });
+    throw usage({ en: 'Specify the cluster or the id of the job', zh: '请给出任务所属的集群或任务 ID' });
   }
   const recorded = (await jobsOf(cluster, context))
     .filter((job) => job.kind === (kind ?? job.kind))
@@ -41,7 +44,7 @@ export async function findJob(
   return { ...chosen, ...(others.length > 0 && { others }) };
 }
 
-/** Names the last restore of the past hour that has not failed, because its caller may have given up before the reply came. */
+/** Describes the last restore of the past hour that has not failed, because its client may have timed out before the reply arrived. */
 export async function describeEarlierRestore(
   cluster: unknown,
   ownId: unknown,
@@ -55,8 +58,8 @@ export async function describeEarlierRestore(
     if (kind !== 'restore' || context.clock.now() - Date.parse(acceptedAt) > EARLIER_MS) break;
     const job = await readJob(id, context, { of: () => undefined });
     if (job.state !== 'done' && !isPending(job)) continue;
-    const state = job.state === 'done' ? 'is done' : 'goes on';
-    return `Another restore of this cluster was accepted at ${acceptedAt}, and ${state}. Before you repeat it, see \`${requestCommand('job', { id })}\`.`;
+    const state = job.state === 'done' ? 'has finished' : 'has not finished yet';
+    return `Another restore of this cluster was accepted at ${acceptedAt}, and ${state}. Before you repeat the request, check that restore with \`${requestCommand('job', { id })}\`.`;
   }
   return undefined;
 }
@@ -84,7 +87,7 @@ function noJob(cluster: string, kind: string | undefined): EtcdOpsError {
       zh: `最近一周内没有受理过 ${cluster} 的此类任务`,
     },
     remedy: {
-      en: 'If you have sent a request, no restorer has recorded it. Send it again.',
+      en: 'If you sent a request, no restorer received it. Send the request again.',
       zh: '如果您发送过请求，则没有 restorer 记录到它。请重新发送。',
     },
   });

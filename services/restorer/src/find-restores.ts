@@ -4,7 +4,10 @@ import { readReceiptIn, RECEIPT_NAME } from '@etcd-ops/core';
 import { z } from 'zod';
 import { SNAPSHOT_NAME } from './restore-plan.ts';
 
-/** A root may be a whole disk. The search goes level by level, so it leaves out the deepest directories. */
+/**
+ * Maximum number of directories to search, because a restore root may be a whole disk. The search is breadth-first, so the deepest
+ * directories are skipped.
+ */
 const DIRECTORIES_MAX = 20_000;
 
 const resultSchema = z.object({
@@ -13,25 +16,25 @@ const resultSchema = z.object({
   startFiles: z.array(z.object({ directory: z.string(), files: z.array(z.string()) })).default([]),
 });
 
-/** The data directory or snapshot file that a request has left. */
+/** A data directory or snapshot file that a restore request has created. */
 export interface FoundRestore {
   path: string;
-  /** What the restore has written, and nothing that a user has put beside it. */
+  /** The paths that the restore wrote. Files that a user has added to the same directory are not included. */
   parts: string[];
   bytes: number;
   restoredAt: Date;
   isUsed: boolean;
-  /** It is absent for a restore that must stay. */
+  /** The time after which the restore may be deleted, or undefined if it must be kept. */
   expiresAt: Date | undefined;
 }
 
-/** Finds finished restores by their receipts, except those on which an etcd runs. It follows no link. */
+/** Finds finished restores by their receipt files, and skips those on which an etcd is running. It does not follow symbolic links. */
 export async function* findRestores(roots: readonly string[]): AsyncGenerator<FoundRestore> {
   const directories = new Set(roots);
   for (const directory of directories) {
     const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
     const hasReceipt = entries.some(({ name }) => name === RECEIPT_NAME);
-    // What cannot be read whole is left alone.
+    // A restore that cannot be read completely is skipped.
     const found = hasReceipt ? await inspect(directory).catch(() => undefined) : undefined;
     if (found !== undefined && !roots.includes(found.path)) yield found;
     for (const entry of entries) {
@@ -46,14 +49,14 @@ async function inspect(folder: string): Promise<FoundRestore | undefined> {
   const isFile = basename(folder) !== 'member';
   const [path, own] = isFile ? [folder, [SNAPSHOT_NAME, RECEIPT_NAME]] : [dirname(folder), ['member']];
   const names = isFile ? own : await readdir(folder, { recursive: true });
-  // A running etcd keeps the next file of its log ready under such a name.
+  // A running etcd preallocates its next WAL file under a name that ends in `.tmp`.
   if (names.some((name) => name.endsWith('.tmp'))) return undefined;
   const files = await Promise.all(names.map((name) => lstat(join(folder, name))));
-  // A restore writes its receipt last, and etcd writes to the database and the log when it starts.
+  // A restore writes its receipt last, so a newer database or WAL file means that etcd has been started on the data.
   const receipt = await lstat(join(folder, RECEIPT_NAME));
   const isUsed = files.some(({ mtimeMs }) => mtimeMs > receipt.mtimeMs);
   const places = await Promise.all(dataDirs.map((one) => realpath(one).catch(() => undefined)));
-  // Whoever has moved or copied a restore, or given its log another disk, means to use it.
+  // If a user has moved or copied a restore, or put its WAL on another disk, the user intends to use it, so it must not expire.
   const mayExpire = !isUsed && places.includes(await realpath(path)) && (isFile || names.includes('wal'));
   const parts = (await holdsOnly(path, own)) ? [path] : own.map((name) => join(path, name));
   const start = startFiles.find(({ directory }) => directory === join(dirname(path), 'start', basename(path)));
@@ -61,7 +64,7 @@ async function inspect(folder: string): Promise<FoundRestore | undefined> {
   return {
     path,
     parts,
-    // The log is a sparse file.
+    // Count allocated blocks, because the WAL is a sparse file.
     bytes: files.reduce((sum, { size, blocks }) => sum + Math.min(size, blocks * 512), 0),
     restoredAt: receipt.mtime,
     isUsed,

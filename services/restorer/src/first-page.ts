@@ -1,7 +1,7 @@
 /** A page must fit into a message; the default limit of NATS is 1 MiB. */
 const PAGE_BYTES_MAX = 400 * 1024;
 
-/** Returns the first items that fit into an answer, and at least one. */
+/** Returns as many of the first items as fit into one reply, but always at least one item. */
 export function firstPage<Item>(items: Item[]): Item[] {
   let bytes = 0;
   const end = items.findIndex((item) => (bytes += Buffer.byteLength(JSON.stringify(item))) > PAGE_BYTES_MAX);

@@ -3,10 +3,10 @@ import { EtcdOpsError, readRecipients } from '@etcd-ops/core';
 import { createIdentityLoader } from '@etcd-ops/service-kit';
 
 /**
- * Checks that the restorer's key files open new backups of a cluster. A restorer may have no key on purpose, and a command is not run for a
- * check, because each call of a key service may be billed and audited.
+ * Checks that the restorer's key files can decrypt new backups of a cluster. A restorer may deliberately have no key. A key command is not
+ * run for this check, because each call to a key service may be billed and audited.
  * @returns false if the backups are encrypted, and no key is configured.
- * @throws EtcdOpsError IDENTITY_MISSING, and as `IdentityLoader`.
+ * @throws EtcdOpsError IDENTITY_MISSING, and the errors of `IdentityLoader`.
  */
 export async function checkIdentities(
   { name, encryption }: ClusterSpec,
@@ -18,6 +18,6 @@ export async function checkIdentities(
   const { texts } = await readRecipients(encryption);
   if (texts.some((recipient) => identities.recipients.includes(recipient))) return true;
   throw new EtcdOpsError('IDENTITY_MISSING', {
-    message: { en: 'No identity file has a key for the new backups', zh: '没有任何密钥文件能解密新的备份' },
+    message: { en: 'None of the key files can decrypt the new backups', zh: '没有任何密钥文件能解密新的备份' },
   });
 }

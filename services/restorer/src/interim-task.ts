@@ -26,9 +26,9 @@ export interface InterimTaskOptions {
 }
 
 /**
- * Shortens restores when many deltas have piled up. It merges the newest full snapshot and its deltas into a new, interim full, without
- * reading etcd. The summary has that full as `base`, or else the `reason` why none was made. The latter is no task failure: the scheduler
- * then requests a full from etcd, which is faster than a retry.
+ * Speeds up restores when many deltas have accumulated. It merges the newest full snapshot and its deltas into a new, interim full
+ * snapshot, without contacting etcd. The task's summary contains that snapshot as `base`, or the `reason` why none was created. The task
+ * succeeds in both cases. If no snapshot was created, the scheduler requests one from etcd, which is faster than a retry.
  */
 export async function runInterimTask(options: InterimTaskOptions): Promise<TaskOutcome> {
   try {
@@ -46,7 +46,7 @@ async function mergeChain(options: InterimTaskOptions): Promise<Record<string, u
   const { spec, store, scratchDir: scratch, identities, packing, logger } = options;
   const { signal, progress } = options.context;
   const cluster = spec.name;
-  // Keeping the keys away from the services is the recommended set-up, so it is no reason for a warning.
+  // The recommended set-up gives the services no decryption keys, so a missing key does not cause a warning.
   if (packing.recipients !== undefined && identities === undefined) return { reason: 'the backups are encrypted' };
   // The hold is taken before the listing, so that retention cannot remove what is about to be read.
   await using _hold = await holdObjects(store, { cluster, purpose: 'compact' });
@@ -54,7 +54,7 @@ async function mergeChain(options: InterimTaskOptions): Promise<Record<string, u
   const plan = planRestore(inventory, { kind: 'latest' });
   if (plan.deltas.length === 0) return { base: describeBase(plan.full) };
   const { compactRevision = -1 } = await readClusterFacts(store, inventory, plan, { signal });
-  // The result would be marked as compacted, which the cluster was not.
+  // The merged snapshot would be marked as compacted, although the cluster was never compacted.
   if (compactRevision < 1) return { reason: 'no compaction of the cluster is recorded' };
   const stored = await storeInterim({
     store,

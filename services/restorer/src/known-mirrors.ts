@@ -1,6 +1,6 @@
 import { mirrorsPrefix, type MirrorReport, type Stored } from '@etcd-ops/bus';
 
-/** A mirror that has been silent for longer was probably given up. */
+/** A mirror that has not reported for longer than this has probably been shut down permanently. */
 const FORGOTTEN_MS = 7 * 24 * 3_600_000;
 
 /** Returns the reports of a cluster's mirrors from the last week, sorted by name. `reports` may include those of other clusters. */

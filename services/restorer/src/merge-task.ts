@@ -27,7 +27,10 @@ export interface MergeTaskOptions {
   spec: ClusterSpec;
   store: ObjectStore;
   scratchDir: string;
-  /** Needed with the recipients to merge encrypted deltas: they are decrypted, joined and encrypted again. */
+  /**
+   * The decryption keys. Merging encrypted deltas needs both these and the recipients, because the deltas are decrypted, joined and
+   * encrypted again.
+   */
   identities?: Identities | undefined;
   recipients?: Recipients | undefined;
   logger: Logger;
@@ -38,7 +41,7 @@ export interface MergeTaskOptions {
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
-/** Failures that concern one window only. */
+/** The errors that affect only one time window, so that other windows can still be merged. */
 const WINDOW_ERROR_CODES = [
   'DELTA_DAMAGED',
   'OBJECT_DAMAGED',
@@ -46,10 +49,10 @@ const WINDOW_ERROR_CODES = [
   'IDENTITY_MISSING',
   'CONFIG_INVALID',
   'PROOF_FAILED',
-  // With another codec than its first delta, the merged one may exceed the size limit of deltas.
+  // If the merged delta uses a different compression than its first input, it may exceed the size limit for deltas.
   'LIMIT_EXCEEDED',
 ] as const;
-/** The readings of the repository usually look for a new timeline sooner than this. */
+/** Maximum age of the cached list of timelines. The periodic repository inspections usually refresh it sooner. */
 const TIMELINE_AGE_MS = 15 * 60_000;
 /** Maximum number of keys in an entry of the task history. */
 const KEYS_MAX = 8;
@@ -62,7 +65,7 @@ const KEYS_MAX = 8;
 export async function runMergeTask({ spec, store, clock, context, ...rest }: MergeTaskOptions): Promise<TaskOutcome> {
   const { signal, progress } = context;
   const { windowsMs, settleMs, bytesMax } = spec.merging;
-  // Without keys, which is the recommended set-up, encrypted deltas are not even fetched: that would be all of them, each time.
+  // Without decryption keys, which is the recommended set-up, encrypted deltas are skipped. Otherwise every run would download all of them.
   const hasKeys = rest.identities !== undefined && rest.recipients !== undefined;
   let locked = 0;
   let inventory!: Inventory;
@@ -79,10 +82,10 @@ export async function runMergeTask({ spec, store, clock, context, ...rest }: Mer
   if (due.length === 0) {
     return { changed: false, summary: { windows: 0, merged: 0, ...(locked === 0 ? {} : { locked }) } };
   }
-  // A hold keeps retention from removing what is read; only objects listed after it count.
+  // The hold prevents retention from deleting the deltas during the merge. It protects only objects that are listed after it was taken.
   await using _hold = await holdObjects(store, { cluster: spec.name, purpose: 'merge' });
   for (const [timeline, [oldest]] of Map.groupBy(due, (job) => job.timeline)) {
-    // This also shows what another restorer has merged.
+    // The new listing also shows the deltas that another restorer has merged.
     await cache.listFrom({ timeline, first: oldest!.inputs[0]!.first }, signal);
   }
   const jobs = await plan({ others: Infinity });
@@ -138,7 +141,7 @@ async function mergeOne(
     return merged;
   } catch (thrown) {
     const error = firstFailure(thrown);
-    // Other windows can still be merged; this one stays as it is and can be restored.
+    // Other windows can still be merged. This window keeps its small deltas, and remains restorable.
     if (!WINDOW_ERROR_CODES.some((code) => isEtcdOpsError(error, code))) throw error;
     failed.note(job, error);
     if (error instanceof DamagedObjectError && error.code !== 'STORE_NOT_FOUND') {

@@ -10,7 +10,10 @@ import { withPinnedTargets } from './pinned-targets.ts';
 import { restorerShell, type RestorerSettings } from './settings.ts';
 import { DEFAULT_FOLDER } from './sweep-restores.ts';
 
-/** `docker compose exec` would read the following commands of a pipe. */
+/**
+ * Closes a suggested command's input. If several commands are piped into a shell, `docker compose exec` would otherwise consume the later
+ * commands.
+ */
 const NO_INPUT = '</dev/null';
 const OLD_MS = 24 * 3_600_000;
 const LISTED_MAX = 100;
@@ -39,7 +42,10 @@ export async function listOldRestores(
   return { oldRestores: { host: hostname(), count: old.length, bytes, largest } };
 }
 
-/** Keeps removing the restores whose receipts name an expiry that has passed. Without the setting, those stay too. */
+/**
+ * Periodically deletes the restores whose receipts contain an expiry time that has passed. If `restoreExpiryHours` is 0, nothing is
+ * deleted.
+ */
 export function expireRestores({ logger, clock }: ServiceContext, settings: RestorerSettings): Disposable {
   const stop = new AbortController();
   if (settings.restoreExpiryHours > 0) {

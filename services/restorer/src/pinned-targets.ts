@@ -4,7 +4,10 @@ import { join, relative, sep } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { assertBelowRoots, refused, type PlaceBelowRoot } from './restore-roots.ts';
 
-/** Linux lists open files here by descriptor; such a path leads to that very directory, wherever its name leads meanwhile. */
+/**
+ * Linux lists open file descriptors here. A path below it always refers to the opened directory, even if the directory's name is later
+ * replaced.
+ */
 const PROC_FD_DIR = '/proc/self/fd';
 const DIRECTORY = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
@@ -14,7 +17,7 @@ export interface Target {
   walDir?: string;
 }
 
-/** The real paths that restores of this process write to. Their pinned paths, such as `/proc/self/fd/17`, would not reveal a clash. */
+/** The real paths that restores in this process are writing to. Paths such as `/proc/self/fd/17` would not reveal a conflict. */
 const inUse = new Set<string>();
 
 /**
@@ -59,14 +62,14 @@ async function openPlace({ root, path }: PlaceBelowRoot, pins: AsyncDisposableSt
   if (inUse.has(path)) {
     throw new EtcdOpsError('TARGET_OCCUPIED', {
       message: {
-        en: `${path}: another restore of this process works on it`,
-        zh: `${path}：此进程的另一个恢复任务正在使用它`,
+        en: `${path}: another restore in this process is already writing to this directory`,
+        zh: `${path}：此进程的另一个恢复任务正在写入该目录`,
       },
     });
   }
   inUse.add(path);
   pins.defer(() => void inUse.delete(path));
-  // Without /proc, the same steps and checks go by name, so a link that is placed afterwards is followed.
+  // Without /proc, the same steps use path names instead, so a symbolic link that is created after the check would be followed.
   const isPinned = await canPin();
   const enter = async (way: string, named: string): Promise<string> => {
     const { fd } = await holdOpen(open(way, DIRECTORY), named, pins);
@@ -90,7 +93,7 @@ async function createIfMissing(path: string, target: string): Promise<boolean> {
   } catch (error) {
     if (codeOf(error) === 'EEXIST') return false;
     throw new EtcdOpsError('DISK_FAILED', {
-      message: `Cannot make ${target}: ${codeOf(error) ?? 'failed'}`,
+      message: `Cannot create ${target}: ${codeOf(error) ?? 'failed'}`,
       cause: error,
     });
   }
@@ -100,7 +103,7 @@ async function holdOpen(opening: Promise<FileHandle>, path: string, pins: AsyncD
   try {
     return pins.use(await opening);
   } catch (error) {
-    if (codeOf(error) === 'ELOOP') throw refused(path, 'a link took the place of a directory on the way to it');
+    if (codeOf(error) === 'ELOOP') throw refused(path, 'a directory in its path was replaced by a symbolic link');
     if (codeOf(error) === 'ENOTDIR') {
       // With O_DIRECTORY, the error is the same for a link and a file.
       throw refused(path, 'it, or a part of its path, is not a directory');

@@ -22,10 +22,10 @@ export interface RequestHost {
 }
 
 /**
- * Builds the restore task of a request, and makes the checks that need no backups. The request's `pool` selects the restorers that may run
- * it, and `any` is the default pool. The roots are the directories below which a restorer may write. `recorded` lists the members that the
- * backups name, once those are read.
- * @throws EtcdOpsError USAGE, CONFIG_INVALID, TARGET_REFUSED; BUS_UNREACHABLE when no restorer serves the pool.
+ * Builds the restore task for a request, and runs the checks that do not need the backups. The request's `pool` selects the restorers that
+ * may run the task, and `any` is the default pool. The roots are the directories below which a restorer may write. `recorded` is the member
+ * list from the backups, once they have been read.
+ * @throws EtcdOpsError USAGE, CONFIG_INVALID, TARGET_REFUSED; BUS_UNREACHABLE if no restorer serves the pool.
  */
 export async function checkedTask(
   request: RestoreRequest,
@@ -40,7 +40,7 @@ export async function checkedTask(
   const task = taskOfRequest(request, id, context.clock.now(), { recorded, root });
   if (pool === 'any' && (task.defaultRoot === undefined || pool === restorePool)) {
     await assertTargetsAllowed(task, roots).catch(async (error: unknown) => {
-      // The paths of the task have the names of members added, so the refusal of the typed path is the clearer one.
+      // Check the path as the user gave it first. The task's paths have member names appended, which would make the error less clear.
       if (request.dataDir !== undefined) await assertBelowRoots(request.dataDir, roots);
       throw error;
     });
@@ -71,7 +71,7 @@ export async function planRequestedMoment(
 export async function answerPlan(request: RestoreRequest, host: RequestHost, signal: AbortSignal): Promise<PlanAnswer> {
   const hasTargets = request.dataDir !== undefined || request.dataDirs !== undefined || request.allMembers === true;
   let task = hasTargets ? await checkedTask(request, host) : undefined;
-  // The directories of another pool are on another host. Only those below the roots may be looked into.
+  // The directories of another pool are on another host. On this host, only directories below the restore roots may be inspected.
   const isHere = task?.pool === 'any' && host.settings.restorePool === 'any';
   if (isHere && !needsRecordedMembers(request)) await refuseTakenTargets(task!);
   await using planned = await planRequestedMoment(request, host, { signal, flushMs: READ_FLUSH_MS });

@@ -14,10 +14,15 @@ const PLAN_MS_MAX = 2_000;
  */
 export const MEMBERS_MS_MAX = 60_000;
 
-/** Each forecast may cache 32 MiB of deltas, and the loss of a site brings a request for every cluster at once. */
+/**
+ * Limits concurrent restore forecasts. Each may cache 32 MiB of deltas, and after the loss of a site, all clusters are restored at once.
+ */
 const FORECASTS = new Semaphore(2);
 
-/** These failures follow from the request and the backups. Others may be due to this host's disks, keys or credentials. */
+/**
+ * Errors that result from the request and the backups, and so occur on every host. Other errors may be due to this host's disks, keys or
+ * credentials.
+ */
 const ON_EVERY_HOST: readonly ErrorCode[] = [
   'USAGE',
   'MEMBER_ALONE',
@@ -27,15 +32,15 @@ const ON_EVERY_HOST: readonly ErrorCode[] = [
   'NEWEST_NOT_RESTORABLE',
 ];
 
-/** These come from the disks and keys of this host. Another host of the pool may get the task, so only its worker decides. */
+/** Errors that result from this host's disks and keys. Another host in the pool may get the task, so the decision is left to the worker. */
 const OF_THIS_HOST: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED', 'DISK_FAILED', 'IDENTITY_MISSING'];
 
 /**
- * Plans a restore before it is queued, so that the first reply can report mistakes. An error that the worker would certainly meet is put
- * into the task as its `refusal`. If planning cannot finish, as in an outage of the store, the task gets only a warning.
- * `mayFail` is set if this host could not run the task, so that the reply should wait briefly for the worker's verdict.
- * @param id The id of the recorded job. A trial has none.
- * @throws EtcdOpsError as `checkedTask`, and the store's failure if the members cannot be read.
+ * Plans a restore before it is queued, so that the first reply can report mistakes. An error that the worker would certainly encounter is
+ * put into the task as its `refusal`. If planning cannot finish, as during an outage of the store, the reply gets only a warning. `mayFail`
+ * is set if this host could not run the task, in which case the reply should wait briefly for the worker's result.
+ * @param id The id of the recorded job. It is absent when a suggested correction is being tested.
+ * @throws EtcdOpsError as `checkedTask` does, and the store's error if the members cannot be read.
  */
 export async function preflightRestore(
   request: RestoreRequest,
@@ -53,7 +58,7 @@ export async function preflightRestore(
   const signal = AbortSignal.any([stop, ended.signal]);
 
   const isForPeers = (error: unknown): boolean => context.peers?.isAlone === false && isLocalFailure(error);
-  // Most plans need no key, and the restorer that gets the task may have it.
+  // Most plans need no decryption key, and the restorer that runs the task may have a key that this restorer does not have.
   const identitiesAtHand: RequestHost['identitiesAtHand'] = (cluster) =>
     host.identitiesAtHand(cluster).catch((error: unknown) => {
       if (!isForPeers(error)) throw error;
@@ -66,7 +71,8 @@ export async function preflightRestore(
   };
   const plan = async (): Promise<void> => {
     if (hasMembers) await checkTargets();
-    // A revision or a deletion may exist only in NATS, and would be refused. For other moments, it is enough that the worker waits.
+    // A requested revision or deletion may so far exist only in NATS, so planning must wait for its upload. For other targets, the worker
+    // can wait instead.
     const flushMs = task.to.kind === 'latest' || task.to.kind === 'time' ? PLAN_MS_MAX / 2 : undefined;
     await using planned = await planRequestedMoment(request, { ...host, identitiesAtHand }, { signal, flushMs });
     if (!hasMembers) {
@@ -77,7 +83,8 @@ export async function preflightRestore(
     const own = (await planTask(task, planned, { isHere })).warnings;
     const ofWatches = Object.values(describeWatches(planned));
     warnings = [...settled([...planned.plan.warnings, ...own]), ...ofWatches];
-    // Skip the warnings about the objects of Kubernetes. They may need the whole full, and the restore's result has them anyway.
+    // Skip the warnings about Kubernetes objects. They may require reading the whole full snapshot, and the restore's result includes them
+    // anyway.
     const { objects: _, ...quick } = planned;
     const members = isHere ? task.dataDirs : [];
     const forecast = await FORECASTS.run(() => forecastRestore(quick, { members, signal }), signal);
@@ -90,7 +97,7 @@ export async function preflightRestore(
       waitedMs += PLAN_MS_MAX;
       if (!hasMembers && waitedMs < MEMBERS_MS_MAX) continue;
       throw new EtcdOpsError('STORE_FAILED', {
-        message: `The backups of ${task.cluster} were not read within ${stretched(waitedMs) / 1_000} s`,
+        message: `Reading the backups of ${task.cluster} did not finish within ${stretched(waitedMs) / 1_000} s`,
       });
     }
   };
@@ -101,7 +108,7 @@ export async function preflightRestore(
   } catch (error) {
     stop.throwIfAborted();
     if (isHere && hasMembers && isEtcdOpsError(error) && (OF_THIS_HOST.includes(error.code) || isForPeers(error))) {
-      return { task, warnings: [`It fails if it runs on ${hostname()}. ${error.message}`], mayFail: true };
+      return { task, warnings: [`The restore will fail if it runs on ${hostname()}. ${error.message}`], mayFail: true };
     }
     if (isEtcdOpsError(error) && !error.retriable && (isHere || ON_EVERY_HOST.includes(error.code))) {
       const refused = { ...task, refusal: failureOf(error) };
@@ -112,7 +119,7 @@ export async function preflightRestore(
       task,
       warnings: [
         ...warnings,
-        `The plan is not fully checked, so the job may still be refused. ${failureOf(error).message}`,
+        `The restore plan could not be fully checked, so the job may still be refused. ${failureOf(error).message}`,
       ],
     };
   } finally {
@@ -120,7 +127,10 @@ export async function preflightRestore(
   }
 }
 
-/** Only the worker can say that changes are missing, because it flushes again and waits longer. Its result has the note on the term. */
+/**
+ * Returns the warnings for the first reply. Missing changes are left to the worker, which waits longer for their upload. The worker's
+ * result also contains the note about the raft term.
+ */
 function settled(warnings: readonly Warning[]): string[] {
   return warnings
     .filter(({ id }) => id !== 'changesNotStored' && id !== 'raftTermFalls')

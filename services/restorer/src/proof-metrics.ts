@@ -6,34 +6,34 @@ export type ProofMetrics = ReturnType<typeof createProofMetrics>;
 const VERDICTS = ['sound', 'partial', 'failed', 'damaged'] as const;
 
 /**
- * Creates the metrics of verifications and delta merges. A chain is a full snapshot with its deltas. A proof restores a chain as a test,
- * and compares the result with hashes that etcd gave.
+ * Creates the metrics for verifications and delta merges. In their names, a chain proof is a test restore, which restores a full snapshot
+ * and its deltas, and compares the result with hashes recorded from etcd.
  */
 export function createProofMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;
   const reports = metrics.counter({
     name: 'verify_reports_total',
-    help: 'Verifications: partial means gaps or data not readable here, failed that two things that must be equal differ.',
+    help: 'Verifications, by verdict. The verdict partial means that there are gaps or that this restorer cannot read some data, and failed means that a comparison found a mismatch.',
     labels: { ...labels, verdict: VERDICTS },
   });
   const verifiedAt = metrics.gauge({
     name: 'verify_sound_timestamp_seconds',
-    help: 'Last verification without findings.',
+    help: 'Time of the last verification that found no problems.',
     labels,
   });
   const proofs = metrics.counter({
     name: 'chain_proofs_total',
-    help: 'Chains rebuilt as proof.',
+    help: 'Test restores, by verdict.',
     labels: { ...labels, verdict: PROOF_VERDICTS },
   });
   const provenAt = metrics.gauge({
     name: 'chain_proven_timestamp_seconds',
-    help: 'Last chain proven by a hash from the cluster.',
+    help: 'Time of the last test restore that matched a hash recorded from etcd.',
     labels,
   });
   const provenRevision = metrics.gauge({
     name: 'chain_proven_revision',
-    help: 'Last revision of it that the cluster confirmed.',
+    help: 'Last revision at which a test restore matched a hash recorded from etcd.',
     labels,
   });
   const restoreSeconds = metrics.gauge({
@@ -43,7 +43,7 @@ export function createProofMetrics(metrics: Metrics) {
   });
   const recoverySeconds = metrics.gauge({
     name: 'chain_recovery_seconds',
-    help: 'Time from the start of the newest test restore until an etcd on it took a write; 0 after one that took none.',
+    help: 'Time from the start of the newest test restore until an etcd that was started on it accepted a write, or 0 if no write was accepted.',
     labels,
   });
   const merged = metrics.counter({ name: 'merged_deltas_total', help: 'Merged deltas created.', labels });

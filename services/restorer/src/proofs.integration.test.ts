@@ -18,7 +18,10 @@ import { CLUSTER, need, storeFull, RestorerFixture } from './testing/restorer-fi
 
 const HOUR_MS = 3_600_000;
 
-/** The rows between two fulls, three revisions each, as if they had been captured two hours ago; the full is the fixture's last one. */
+/**
+ * Uploads the rows between two full snapshots as deltas of three revisions each, dated two hours ago. The manifest is that of the fixture's
+ * last snapshot.
+ */
 async function storeDeltas(fixture: RestorerFixture, from: number, { clusterId }: FullManifest): Promise<string[]> {
   using file = BoltFile.open(fixture.dir.file('taken.db'));
   const keys: string[] = [];

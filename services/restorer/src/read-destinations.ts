@@ -21,7 +21,7 @@ export interface DestinationsStatus {
   failures: StandingFailure[];
 }
 
-/** Reads from NATS the lag and the failures of the copies to a cluster's additional stores, for `etcdops.status`. */
+/** Reads from NATS the lag and the failures of the copies to a cluster's secondary stores, for `etcdops.status`. */
 export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stored): Promise<DestinationsStatus> {
   const found = await Promise.all(
     (spec.destinations ?? []).map(async ({ name, store }) => {
@@ -49,10 +49,13 @@ export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stor
   };
 }
 
-/** The last tasks that stored objects in the cluster's own store. */
+/** The last tasks that uploaded objects to the cluster's primary store. */
 type Stored = readonly (LastDone | undefined)[];
 
-/** Returns how much newer the last backup is than the last copy. A copy covers all that was stored before its scheduled time, `tick`. */
+/**
+ * Returns how much newer the last backup is than the last copy. A copy includes everything that was uploaded before its scheduled time,
+ * `tick`.
+ */
 function copyLagMs(copy: LastDone | undefined, stored: Stored): number | undefined {
   if (copy?.tick === undefined) return undefined;
   const newestMs = Math.max(0, ...stored.map((done) => (done?.ok === true ? Date.parse(done.finishedAt) : 0)));

@@ -25,11 +25,11 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { checkExpiry } from './start-deadline.ts';
 
-/** Returns the failure of a restore whose restorer did not finish the plan. */
+/** Returns the error for a restore whose restorer did not finish planning it. */
 export function notQueued(): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
     message: {
-      en: 'The restorer stopped or timed out before it had queued the restore; nothing was restored',
+      en: 'The restorer stopped or timed out before it queued the restore; nothing was restored',
       zh: 'restorer 在恢复任务排队之前已停止或超时；没有恢复任何内容',
     },
     remedy: { en: 'Send the request again.', zh: '请重新发送请求。' },
@@ -37,9 +37,9 @@ export function notQueued(): EtcdOpsError {
 }
 
 /**
- * Returns the state of a job, which is a client's request for a restore, snapshot or verification. It is derived from the task history, the
- * queue, the record of attempts and the progress messages. `unknown` means that the task is neither queued nor recorded as ended. Restores
- * are queued in the clients' NATS account (`ops`), and other tasks in that of the services (`bus`).
+ * Returns the state of a job, which is a client's request for a restore, snapshot or verification. The state is derived from the task
+ * history, the queue, the record of attempts and the progress messages. `unknown` means that the task is neither queued nor recorded as
+ * finished. Restores are queued in the clients' NATS account (`ops`), and other tasks in the services' account (`bus`).
  * @throws EtcdOpsError STORE_NOT_FOUND for an unknown or expired id.
  */
 export async function readJob(
@@ -88,7 +88,7 @@ async function readTask(
   ]);
   const pending = { ...base, ...known, ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }) };
   if (queued?.id !== id) {
-    // It may have ended between the two reads.
+    // The task may have finished between the two reads.
     const late = await readEnd(bus, job, kind, signal);
     return late === undefined ? { ...pending, state: 'unknown', attempts: 0 } : { ...base, ...known, ...late };
   }
@@ -101,14 +101,14 @@ async function readTask(
   return { ...pending, state: 'waiting', attempts: 0, waitingFor: waitingForWorker(acceptedAt) };
 }
 
-/** Returns the state of a job that waits in a worker, or has failed before. */
+/** Returns the state of a job that a worker has postponed, or whose previous attempt has failed. */
 function recordedState(
   { attempts: count, failure, waitingFor, updatedAt }: Attempt,
   progress: JobAnswer['progress'],
   nowMs: number,
 ): Pick<JobAnswer, 'state' | 'attempts' | 'failure' | 'waitingFor'> | undefined {
   const state = { state: count > 0 ? 'retrying' : 'waiting', attempts: count, ...(failure && { failure }) } as const;
-  // A worker of 0.5 starts a task without changing its record.
+  // A worker of etcd-ops 0.5 does not update the record when it starts a task, so a newer progress message indicates the start.
   const hasStarted = progress !== undefined && Date.parse(progress.at) > Date.parse(updatedAt);
   if (waitingFor === undefined || hasStarted) return count > 0 ? state : undefined;
   const isStale = nowMs - Date.parse(updatedAt) > 2 * WAIT_RECORD_MS;
@@ -116,10 +116,13 @@ function recordedState(
 }
 
 function waitingForWorker(since: string): NonNullable<JobAnswer['waitingFor']> {
-  return { reason: 'worker', message: 'No worker has reported on it yet.', since };
+  return { reason: 'worker', message: 'No worker has reported progress on this job yet.', since };
 }
 
-/** Whether a request with the id that its client chose is already queued or done. One that was refused without a task may be repeated. */
+/**
+ * Returns whether a request with a client-chosen id is already queued or finished. A request that was refused without a task may be
+ * repeated.
+ */
 export async function isAccepted(
   { id }: { id?: string },
   context: Pick<ServiceContext, 'bus' | 'ops' | 'clock'>,
@@ -161,7 +164,7 @@ function unknownIdError(id: string): EtcdOpsError {
       zh: `没有 ID 为 ${JSON.stringify(id)} 的请求`,
     },
     remedy: {
-      en: 'Ids are known for a week; the history (etcdops.done.>) knows older results.',
+      en: 'Job ids are kept for a week. Older results are in the task history (etcdops.done.>).',
       zh: 'ID 保留一周；更早的结果见历史记录（etcdops.done.>）。',
     },
   });

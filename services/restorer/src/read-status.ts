@@ -48,7 +48,7 @@ interface Buses {
   ops: Bus;
 }
 
-/** Answers `etcdops.status`. Without `limit`, the answer has all clusters. Only the first page names the services. */
+/** Handles `etcdops.status`. Without `limit`, the reply contains all clusters. Only the first page lists the services. */
 export async function answerStatus(
   buses: Buses,
   all: readonly ClusterSpec[],
@@ -72,7 +72,7 @@ export async function answerStatus(
   };
 }
 
-/** The state of clusters, as recorded on the bus. Unreadable parts are left out. */
+/** Reads the state of the clusters from NATS. Parts that cannot be read are omitted. */
 async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promise<ClusterStatus[]> {
   const statuses: ClusterStatus[] = [];
   const [only, ...more] = clusters;
@@ -92,7 +92,7 @@ async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promi
   return statuses;
 }
 
-/** Reads one cluster's status. `owner` is the watcher that captures its events, and `position` is how far the uploader has stored them. */
+/** Reads one cluster's status. `owner` is the watcher that captures its events, and `position` is the last uploaded revision. */
 async function readOne({ bus, ops }: Buses, spec: ClusterSpec): Promise<ClusterStatus> {
   const cluster = spec.name;
   const [owner, position, events, last, attempted, watch] = await Promise.all([
@@ -152,8 +152,8 @@ export function schedulesOf({
 }
 
 /**
- * Returns the failures that still apply, newest first. A disabled kind of task never succeeds again, so its failure expires with a restart
- * or after an hour. So does the failure of a task that ran while its cluster was removed.
+ * Returns the failures that still apply, newest first. A disabled kind of task can never succeed again, so its failure expires at a restart
+ * or after an hour. The same applies to a task that failed while its cluster was being removed.
  */
 export function standing(
   spec: ClusterSpec,
@@ -183,7 +183,7 @@ export function captureFailure(owner: Owner | undefined): StandingFailure[] {
   return capture?.failure === undefined || capture.watching ? [] : [{ of: 'capture', ...capture.failure }];
 }
 
-/** Tasks that failed and are retried; their records are removed on success. */
+/** Returns the failures of tasks that are being retried. The record of a failure is deleted when its task succeeds. */
 async function readAttempts(bus: Bus, cluster: string): Promise<StandingFailure[]> {
   const found = await Promise.all(
     COUNTED_KINDS.map(async (kind) => {
@@ -195,7 +195,9 @@ async function readAttempts(bus: Bus, cluster: string): Promise<StandingFailure[
   return found.flat();
 }
 
-/** Returns the tasks that were given up and have not succeeded since, and garbage collections in which the store refused deletions. */
+/**
+ * Returns the tasks that failed permanently and have not succeeded since, and the garbage collections in which the store refused deletions.
+ */
 export function endedFailures(last: Done): StandingFailure[] {
   return last.flatMap(([kind, done]) => {
     if (done === undefined) return [];

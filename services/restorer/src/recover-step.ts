@@ -6,7 +6,10 @@ import { flagsOfStore, type RestorePlan } from '@etcd-ops/core';
 import { restoreFlagWords, shellLine, commandPrefix, withCommandPrefix } from '@etcd-ops/texts';
 import type { TaskPlan } from './restore-plan.ts';
 
-/** From the reader's machine, such an address would lead to another etcd. ssh would take a dash for an option. */
+/**
+ * Host names that cannot be used in the command. On the user's machine, a local address would reach a different etcd, and ssh would parse a
+ * leading dash as an option.
+ */
 const UNUSABLE_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|::1?|-.*|)$/;
 const COMPOSE_SHELL = /^(.*\bcompose\b.*) exec .*\brestorer$/;
 
@@ -14,20 +17,21 @@ const COMPOSE_SHELL = /^(.*\bcompose\b.*) exec .*\brestorer$/;
 export interface RestorerAccess {
   spec: ClusterSpec;
   identityFiles: readonly string[];
-  /** What leads a user's command to the files of this restorer. */
+  /** The prefix that gives a user's command access to this restorer's files, such as `docker compose exec -T restorer`. */
   shell?: string | undefined;
   hostsWithoutSsh?: readonly string[];
 }
 
 export interface RecoverStep {
   line: string;
-  /** The sentences of the reply that explain the line. */
+  /** The text in the reply that explains the command. */
   advice: string;
 }
 
 /**
- * Returns the call of `recover cluster` that puts the state of a restore on the members' hosts, or undefined unless the restore has a whole
- * cluster with a host for each member. It is one command that reads no input, so its exit code is also that of a file or a pipe.
+ * Returns the `recover cluster` command that installs the restored state on the members' hosts. Returns undefined unless the restore covers
+ * a whole cluster and each member has a usable host. The result is a single command that reads no input, so a script or pipe that runs it
+ * gets its exit code.
  */
 export function recoverStep(
   task: RestoreTask,
@@ -52,11 +56,11 @@ export function recoverStep(
   // The container of a restorer has no SSH keys. The service `cli` has the same volumes and environment variables.
   const ownPrefix = shell === '' ? commandPrefix() : `${shell} etcd-ops`;
   const prefix = compose === undefined ? ownPrefix : `${compose} run --rm -T cli`;
-  const place = compose === undefined ? "with the restorer's environment variables" : 'in the folder of the fleet';
+  const place = compose === undefined ? "with the restorer's environment variables" : "in the fleet's directory";
   const advice = [
-    `Next: run the command in steps on ${hostname()}, ${place}.`,
-    `Without asking, it restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
-    // The bump must cover the writes up to the time of the recovery, so it cannot be known now (`planSafeBump`).
+    `Next: run the command from the field steps on ${hostname()}, ${place}.`,
+    `The command does not ask for confirmation. It restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
+    // The bump must cover all writes up to the time of the recovery, so it cannot be calculated in advance (see `planSafeBump`).
     'It calculates its own revision bump when it runs, and prints the result.',
     'To preview it, replace --yes with --plan.',
     'Manual: docs/operations/fleet.md#bring-a-restore-to-the-hosts',
@@ -66,27 +70,33 @@ export function recoverStep(
 }
 
 function stateWords(task: RestoreTask, { revision, timeline, full, deltas }: RestorePlan): string[] {
-  // Every recovery does these three.
+  // `recover cluster` always applies these three options, so they are omitted.
   const { safeBump: _, markCompacted: __, clearAlarms: ___, ...changes } = pickChanges(task);
-  // Two fulls of one revision may differ in their users and leases.
+  // Two full snapshots of the same revision may have different users and leases.
   const isFull = task.to.kind === 'snapshot' && deltas.length === 0;
   return restoreFlagWords({
     cluster: task.cluster,
     ...(isFull ? { snapshot: full.key } : { revision, timeline }),
     ...changes,
     skipHashCheck: task.skipHashCheck,
-    // Observers may read the reply, so the hashes come from the restored data.
+    // Read-only users may see the reply, so the command reads the password hashes from the restored data instead of containing them.
     keepPassword: Object.keys(task.passwordHashes ?? {}).map((user) => `${user}=${task.dataDirs[0]!.dataDir}`),
   });
 }
 
-/** The store is named, because the user of a request need not have the right to ask NATS for it. On a second machine, nobody has. */
+/**
+ * Returns the flags that select the store. They are explicit, because the user may not have permission to look up the store in NATS. On a
+ * second machine, no user has that permission.
+ */
 function backupWords({ destination }: RestoreTask, { spec, identityFiles }: RestorerAccess): string[] {
   const identityFile = [...identityFiles, spec.identityFile ?? []].flat();
   return restoreFlagWords({ ...flagsOfStore(storeOf(spec, destination)), identityFile });
 }
 
-/** The final comparison needs the role root, as full snapshots do. Without a user, the name in the certificate has it. */
+/**
+ * Returns the login flags. The final comparison needs the role root, as full snapshots do. If no user is configured, the certificate's name
+ * has that role.
+ */
 function loginWords({ auth, maintenanceAuth: user = auth, tls }: ClusterSpec): string[] {
   return restoreFlagWords(
     user === undefined

@@ -3,7 +3,10 @@ import { z } from 'zod';
 
 const MESSAGE_LENGTH_MAX = 4_096;
 
-/** The part of a collection's summary that counts refusals. `problems` has only those of that run; `count` includes earlier ones. */
+/**
+ * The part of a garbage collection's summary that counts refused deletions. `problems` covers only that run, and `count` includes earlier
+ * runs.
+ */
 const summarySchema = z.object({
   refused: z.object({ count: z.number().min(1), problems: z.array(z.object({ problem: z.string() })) }),
 });
@@ -28,7 +31,7 @@ export function refusedDeletions(of: string, summary: unknown, at: string): Stan
         MESSAGE_LENGTH_MAX,
       ),
       remedy:
-        'Give the credentials the right to delete (s3:DeleteObject), or wait until a lock ends; later runs try it again.',
+        'Grant the credentials permission to delete objects (s3:DeleteObject), or wait until the object lock expires. Later garbage collections retry the deletion.',
     },
   ];
 }

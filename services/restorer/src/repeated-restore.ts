@@ -4,7 +4,10 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { isAccepted } from './read-job.ts';
 import { usage } from './request-errors.ts';
 
-/** The value of `time` is left out, because words such as `10 minutes ago` mean another instant in each repetition. */
+/**
+ * Returns a digest that identifies a request. The value of `time` is omitted, because `10 minutes ago` is a different time in each
+ * repetition.
+ */
 export function digestOfRequest({ wait: _wait, startWithin: _startWithin, time, ...fields }: RestoreRequest): string {
   const sorted = Object.entries(fields).toSorted(([left], [right]) => (left < right ? -1 : 1));
   return createHash('sha256')
@@ -13,8 +16,8 @@ export function digestOfRequest({ wait: _wait, startWithin: _startWithin, time, 
 }
 
 /**
- * Returns the job of an earlier request with the same id, if there was one.
- * @throws EtcdOpsError USAGE if that asked for something else, whose result must not pass for this one's.
+ * Returns the job of an earlier request with the same id, if there is one.
+ * @throws EtcdOpsError USAGE if the earlier request was different, because its result must not be mistaken for the result of this request.
  */
 export async function findFirstJob(
   request: RestoreRequest,
@@ -25,7 +28,7 @@ export async function findFirstJob(
   const job = (await jobs(context.ops).get(jobKey(request.id!)))?.value;
   if (job?.request?.digest === digestOfRequest(request)) return { ...job, request: job.request };
   throw usage({
-    en: `The id ${request.id} belongs to another request: choose a new one`,
+    en: `The id ${request.id} belongs to another request: choose a new id`,
     zh: `ID ${request.id} 属于另一个请求：请换一个新的`,
   });
 }

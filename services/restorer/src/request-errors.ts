@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/core';
 
 const REMEDY = {
-  en: 'Correct that, and send the request again.',
+  en: 'Correct the request, and send it again.',
   zh: '请更正后重新发送请求。',
 };
 
@@ -25,7 +25,10 @@ export function errorOfFailure({ code, ...details }: Failure): EtcdOpsError {
   });
 }
 
-/** Writes options as the fields of a request to restore, such as `"timeline":2`. One that has no field stays a flag. */
+/**
+ * Formats suggested options as JSON fields of a restore request, such as `"timeline":2`. An option without a matching field is shown as a
+ * flag.
+ */
 export const REQUEST_SURFACE: Surface = {
   command: PLAIN_SURFACE.command,
   option(name, value) {

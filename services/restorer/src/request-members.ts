@@ -15,9 +15,9 @@ const ID_CHARACTERS = 8;
 
 /** The defaults for a request with `allMembers`. */
 export interface MemberDefaults {
-  /** The members that the backups record; absent before they are read. */
+  /** The members that are recorded in the backups. It is absent until the backups have been read. */
   recorded?: readonly RecordedMember[] | undefined;
-  /** Gets a new folder for a request without `dataDir`. */
+  /** The directory in which a new folder is created if the request has no `dataDir`. */
   root?: string | undefined;
 }
 
@@ -28,7 +28,7 @@ export function needsRecordedMembers({ allMembers, initialCluster }: RestoreRequ
 }
 
 /**
- * Settles the members of a request and their directories, so that every attempt of its task writes the same ones.
+ * Determines the members of a request and their data directories, so that every attempt of its task writes to the same directories.
  * @throws EtcdOpsError USAGE, TARGET_REFUSED
  */
 export function membersOfRequest(request: RestoreRequest, id: string, { recorded, root }: MemberDefaults): Members {
@@ -38,7 +38,7 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   if (request.allMembers !== true) {
     return { dataDirs: dataDirsOf({ ...request, initialCluster }), initialCluster, token: token ?? DEFAULT_TOKEN };
   }
-  // The ids of a client may all begin alike, as those of UUID version 7 do.
+  // Hash a client-chosen id, because such ids may share their first characters, as version 7 UUIDs do.
   const unique = request.id === undefined ? id : createHash('sha256').update(id).digest('hex');
   const shortId = unique.slice(0, ID_CHARACTERS);
   const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;
@@ -56,7 +56,8 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
     ...known,
     ...(request.dataDir === undefined && root !== undefined && { defaultRoot: root }),
     dataDirs: dataDirsOf({ ...request, ...known, dataDir }),
-    // The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster.
+    // The cluster id is derived from the token and the members. With the old id, an old member that is still running would join the
+    // restored cluster.
     token: token ?? `restored-${shortId}`,
     startFiles: request.startFiles ?? placeFor(dataDir, 'start', true),
   };
@@ -68,7 +69,7 @@ function membersFromBackups(
 ): Pick<Members, 'initialCluster' | 'clientUrls'> {
   if (recorded.length === 0) {
     throw usage({
-      en: `No members of ${request.cluster} were found in its backups: name them in initialCluster`,
+      en: `No members of ${request.cluster} were found in its backups: specify them in initialCluster`,
       zh: `在 ${request.cluster} 的备份中没有找到成员：请在 initialCluster 中给出`,
     });
   }
@@ -87,12 +88,12 @@ function refuseConflicts(request: RestoreRequest): void {
   for (const [one, others] of CONFLICTS) {
     const other = others.find(isGiven);
     if (!isGiven(one) || other === undefined) continue;
-    throw usage({ en: `Name ${other} or ${one}, not both`, zh: `${other} 与 ${one} 只能指定一个` });
+    throw usage({ en: `Specify ${other} or ${one}, not both`, zh: `${other} 与 ${one} 只能指定一个` });
   }
   const { snapshotFile, dataDirs = [] } = request;
   if (snapshotFile === true && (dataDirs.length > 1 || dataDirs[0]?.walDir !== undefined)) {
     throw usage({
-      en: 'A snapshot file needs one directory, and no walDir',
+      en: 'A restore to a snapshot file needs exactly one directory, and does not accept walDir',
       zh: '快照文件只需要一个目录，且不能有 walDir',
     });
   }
@@ -105,7 +106,7 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
     const foreign = dataDirs.find(({ member }) => !names.includes(member));
     if (foreign === undefined) return dataDirs;
     throw usage({
-      en: `dataDirs names ${foreign.member}, and initialCluster has ${names.join(', ')}`,
+      en: `dataDirs contains the member ${foreign.member}, but initialCluster has only ${names.join(', ')}`,
       zh: `dataDirs 中有 ${foreign.member}，而 initialCluster 的成员是 ${names.join('、')}`,
     });
   }
@@ -113,11 +114,11 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
   if (name === undefined && allMembers !== true) {
     if (names.length !== 1) {
       throw usage({
-        en: 'With several members, say in name or dataDirs whose directory it is, or give allMembers',
+        en: 'The cluster has several members: use name or dataDirs to specify which member to restore, or set allMembers',
         zh: '有多个成员时，请在 name 或 dataDirs 中说明目录属于哪个成员，或给出 allMembers',
       });
     }
-    // In requests of 0.5 and before, the path counts exactly as it is written.
+    // A request that uses only the fields of etcd-ops 0.5 and earlier gets its path exactly as written.
     if (walDir === undefined && peerUrls === undefined) return [{ member: names[0]!, dataDir }];
   }
   const relative = [dataDir, walDir ?? dataDir].find((path) => !isAbsolute(path));
@@ -137,7 +138,7 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
 
 function noDirectory(): Error {
   return usage({
-    en: 'Name the data directory to restore into in dataDir, or give allMembers',
+    en: 'Specify the data directory to restore into in dataDir, or set allMembers',
     zh: '请在 dataDir 中指定要恢复到的数据目录，或给出 allMembers',
   });
 }

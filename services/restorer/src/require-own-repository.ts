@@ -4,9 +4,9 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from './accept-request.ts';
 
 /**
- * Refuses to pin while another writer keeps these services out of the repository. Its revisions are then those of another cluster, so a
- * pin would keep none of this cluster's data, and would change the retention of the other. The writer records decide, because the last
- * failure of the capture changes when a restore stops etcd.
+ * Refuses to create a pin while another daemon uses the repository instead of these services. The repository's revisions then belong to
+ * another cluster, so a pin would keep none of this cluster's data, and would change the other cluster's retention. The check uses the
+ * writer records, because the last capture error changes when etcd is stopped for a restore.
  * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., BUS_..., CANCELLED.
  */
 export async function requireOwnRepository(
@@ -19,8 +19,8 @@ export async function requireOwnRepository(
   const [rival] = await otherWriters(store, { cluster, writer: await fleetId(bus), nowMs: Date.now(), signal });
   if (rival === undefined) return;
   const { capture } = (await owners(bus).get(clusterKey(cluster)))?.value ?? {};
-  // Restorers without a watcher only serve the backups of another installation. And a second daemon watches an idle cluster without a
-  // record of its own, as long as the backups have its revision.
+  // Two cases need no check. Restorers without a watcher only serve the backups of another installation. A second daemon can watch an idle
+  // cluster without a writer record of its own, as long as the backups contain the cluster's revision.
   if (capture === undefined || capture.watching) return;
   const { host } = rival.record;
   throw new EtcdOpsError('REPOSITORY_IN_USE', {
@@ -29,7 +29,7 @@ export async function requireOwnRepository(
       zh: `未创建固定点，因为仓库 ${cluster} 保存的是主机 ${host} 上另一个守护进程的备份`,
     },
     remedy: (say) => ({
-      en: `${say.command('status')} shows how to get this cluster backed up.`,
+      en: `Run ${say.command('status')} to see how to back up this cluster.`,
       zh: `${say.command('status')} 会说明如何让本集群得到备份。`,
     }),
   });

@@ -33,7 +33,7 @@ export const SNAPSHOT_NAME = 'snapshot.db';
 export interface RestoreSource {
   store: ObjectStore;
   identities?: Identities | undefined;
-  /** The NATS in which the newest changes may still wait. */
+  /** The NATS connection, through which changes that are not yet uploaded can be flushed to the store. */
   bus?: Bus;
 }
 
@@ -41,9 +41,9 @@ export interface RestoreSource {
 export interface TaskPlan {
   members: MemberPlan;
   warnings: Warning[];
-  /** It is true if the requested members differ from those that the backups record. */
+  /** True if the requested members differ from the members that are recorded in the backups. */
   hasOtherMembers: boolean;
-  /** For each member, the texts of its start files by their names; empty where none are wanted. */
+  /** For each member, the contents of its start files by file name. It is empty if no start files were requested. */
   startTexts: Record<string, string>[];
   /** Where the settings in those files come from. */
   startNotes: string[];
@@ -52,7 +52,7 @@ export interface TaskPlan {
 /** Formats the options that a warning suggests as JSON fields, such as `"allMembers":true`, and not as flags. */
 const asFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1);
 
-/** Returns the note about watching clients. As in the JSON of the command, it is a field of its own. */
+/** Returns the note about clients with stale watches. It is a separate field, as in the JSON output of `etcd-ops restore`. */
 export function describeWatches(planned: PlannedRestore): { staleWatches?: string } {
   const warning = staleWatchesWarning(planned, asFields);
   return warning === undefined ? {} : { staleWatches: warning.text };
@@ -64,9 +64,9 @@ export async function planMoment(
   { store, identities, bus }: RestoreSource,
   { flushMs, ...context }: { signal: AbortSignal; nowMs?: number; flushMs?: number | undefined },
 ): Promise<PlannedRestore> {
-  // A safe bump depends on the highest revision, whichever moment is restored.
+  // A safe bump depends on the highest revision, so all captured changes must be uploaded, whichever point in time is restored.
   const flush = { upTo: wanted.safeBump === true ? undefined : wanted.to, timeoutMs: flushMs, signal: context.signal };
-  // A further store gets new deltas only with its next copy.
+  // Flushing does not help for a secondary store, which receives new deltas only with its next copy.
   const unstored = bus && wanted.destination === undefined ? await flushEvents(bus, wanted.cluster, flush) : undefined;
   const inventory = await readInventory(store, wanted.cluster, { signal: context.signal });
   return await planClusterRestore(wanted, {
@@ -76,9 +76,9 @@ export async function planMoment(
 }
 
 /**
- * Completes the plan with the checks, warnings and start files of the command. The first reply, `etcdops.plan` and the worker all call it.
- * `isPreview` marks the dry run, which checks neither the decryption key nor the revision bump.
- * @param isHere It is true if the restore uses the directories and decryption keys of this process, so that they can be checked.
+ * Completes the plan with the same checks, warnings and start files as `etcd-ops restore`. It is used for the first reply, for
+ * `etcdops.plan` and by the worker. `isPreview` marks a dry run, which checks neither the decryption key nor the revision bump.
+ * @param isHere True if the restore uses the directories and decryption keys of this process, so that they can be checked.
  */
 export async function planTask(
   task: RestoreTask,
@@ -94,7 +94,7 @@ export async function planTask(
   });
   if (isHere) await refuseTakenTargets(task);
   const chosen = { name: task.dataDirs[0]!.member, allMembers: task.dataDirs.length > 1, startFiles: task.startFiles };
-  // A snapshot file gets its members when it is restored.
+  // A snapshot file needs no member check, because its members are set when the file itself is restored.
   const others = isFile ? [] : otherMembersWarnings(planned, members, chosen, asFields);
   const ofTerm = isFile ? [TERM_FALLS] : planTerm(planned, { ...members, dataDirs: members.members }).warnings;
   const { starts = [], notes = [] } =
@@ -124,7 +124,10 @@ export async function refuseTakenTargets(task: RestoreTask): Promise<void> {
   if (task.startFiles !== undefined) refuseTakenStartFiles(task.startFiles, membersOf(task));
 }
 
-/** @throws EtcdOpsError TARGET_REFUSED for a target outside the roots; USAGE for start files among the data. */
+/**
+ * Checks the target paths of a task.
+ * @throws EtcdOpsError TARGET_REFUSED for a target outside the restore roots; USAGE if the start files would be inside a data directory.
+ */
 export async function assertTargetsAllowed(task: RestoreTask, roots: readonly string[]): Promise<void> {
   const data = task.dataDirs.flatMap(({ dataDir, walDir }) => (walDir === undefined ? [dataDir] : [dataDir, walDir]));
   const starts = startDirectoriesOf(task);
@@ -132,7 +135,7 @@ export async function assertTargetsAllowed(task: RestoreTask, roots: readonly st
   const shared = data.find((path) => starts.some((start) => `${start}/`.startsWith(normalize(`${path}/`))));
   if (shared === undefined) return;
   throw usage({
-    en: `The start files would be inside of ${shared}: name another directory in startFiles`,
+    en: `The start files would be inside ${shared}: specify a different directory in startFiles`,
     zh: `启动文件会位于 ${shared} 之内：请在 startFiles 中指定其他目录`,
   });
 }

@@ -2,10 +2,13 @@ import type { Obstacle, TaskOf } from '@etcd-ops/bus';
 import { monotonicMs } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 
-/** Longest wait for restores. Neither one slow restore nor a series of them may stop the proofs and merges of the whole fleet. */
+/**
+ * Maximum time for which other tasks wait for restores, so that slow or repeated restores cannot block the verifications and merges of the
+ * whole fleet.
+ */
 const YIELD_MS_MAX = 60_000;
 
-/** Keeps scheduled proofs and merges from starting while a restore needs the processor and the disk. */
+/** Prevents scheduled verifications and merges from starting while a restore needs the CPU and the disk. */
 export class RestorePriority {
   readonly #clock: Clock;
   readonly #yieldsSinceMs = new WeakMap<object, number>();
@@ -15,14 +18,14 @@ export class RestorePriority {
     this.#clock = clock;
   }
 
-  /** Notes a running restore until the result is disposed of. */
+  /** Registers a running restore. Dispose of the result when the restore ends. */
   noteRestore(): Disposable {
     const restore = { startedMs: monotonicMs(this.#clock) };
     this.#restores.add(restore);
     return { [Symbol.dispose]: () => void this.#restores.delete(restore) };
   }
 
-  /** Returns why a verification or merge must wait, or undefined if it may start. One that a user requested never waits. */
+  /** Returns why a verification or merge must wait, or undefined if it may start. A task that a user requested never waits. */
   obstacleOf(task: Pick<TaskOf<'verify' | 'merge'>, 'cause'>): Obstacle | undefined {
     const nowMs = monotonicMs(this.#clock);
     const isRestoring = [...this.#restores].some(({ startedMs }) => nowMs - startedMs < YIELD_MS_MAX);
@@ -30,7 +33,7 @@ export class RestorePriority {
     const sinceMs = this.#yieldsSinceMs.get(task) ?? nowMs;
     this.#yieldsSinceMs.set(task, sinceMs);
     return nowMs - sinceMs < YIELD_MS_MAX
-      ? { reason: 'restore', message: 'A requested restore goes first.' }
+      ? { reason: 'restore', message: 'This task waits for a requested restore, which has priority.' }
       : undefined;
   }
 }

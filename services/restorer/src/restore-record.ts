@@ -19,7 +19,7 @@ import { usage } from './request-errors.ts';
 import type { Fields } from './replies/loose-fields.ts';
 import { targetOfRequest } from './restore-request.ts';
 
-/** The time for one plan, and for queueing its task. */
+/** The time allowed for planning a restore and queueing its task. */
 const PLAN_MS_MAX = MEMBERS_MS_MAX + 20_000;
 
 /**
@@ -67,7 +67,7 @@ export class RestoreRecord {
     await this.renew(signal);
   }
 
-  /** Gives the request the time for another plan. */
+  /** Extends the job's planning deadline, to allow another planning attempt. */
   async renew(signal: AbortSignal): Promise<void> {
     // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- Other restorers read this expiry date.
     this.#queueBeforeMs = this.#context.clock.now() + stretched(PLAN_MS_MAX);
@@ -75,24 +75,24 @@ export class RestoreRecord {
     await retry(() => this.#write({ queueBefore }), { ...ELECTION_RETRY, signal });
   }
 
-  /** Queues the task. Each restore has a subject of its own, so a task that is already there belongs to the same request. */
+  /** Queues the task. Each restore has its own NATS subject, so an existing task on that subject belongs to the same request. */
   async queue(task: RestoreTask, signal: AbortSignal): Promise<void> {
     const { ops, clock, logger } = this.#context;
     const dispatch = async (): Promise<unknown> => {
-      // A request that was answered with a timeout, or whose job is shown as failed, must not be done later.
+      // The task must not be queued if the client has already received a timeout error, or if the job is shown as failed.
       signal.throwIfAborted();
       if (clock.now() > this.#queueBeforeMs) throw notQueued();
       return await dispatchTask(ops, task);
     };
     await retry(dispatch, { ...ELECTION_RETRY, signal });
     const { id, startBefore } = task;
-    // The task decides the state of the job from now on, so a failure here must not turn into a refusal.
+    // The task is queued, and determines the job's state from now on. A failure to update the record must not be reported as a refusal.
     await jobs(ops)
       .put(jobKey(id), { ...this.#job, ...(startBefore && { startBefore }) })
       .catch((error: unknown) => logger.warn({ endpoint: 'restore', error }, 'A request failed'));
   }
 
-  /** Records why no task was queued. If NATS is unreachable, the job fails when its time for the plan is over. */
+  /** Records why no task was queued. If NATS is unreachable, the job fails when its planning deadline passes. */
   async refuse(error: unknown, signal?: AbortSignal): Promise<void> {
     const refusal = failureOf(signal?.aborted === true ? notQueued() : error);
     await this.#write({ refusal }).catch(() => undefined);
@@ -106,7 +106,8 @@ export class RestoreRecord {
 }
 
 /**
- * Records the refusal of a request that is not planned, if it names a managed cluster. It gets a new id if its own belongs to another job.
+ * Records a request that was refused before planning, if it refers to a managed cluster. The record gets a new id if the request's id
+ * belongs to another job.
  * @param fields The fields of the request, which may be invalid.
  */
 export async function recordRefusal(

@@ -17,7 +17,7 @@ const START_WITHIN_MS = 15 * 60_000;
 
 const { dataDirs: _, initialCluster: __, token: ___, ...taskOptionsShape } = restoreOptionsShape;
 type TaskOptions = Pick<RestoreTask, keyof typeof taskOptionsShape>;
-/** Options that a task takes over unchanged. */
+/** The options that are copied unchanged from a request to its task. */
 const OPTIONS = Object.keys(taskOptionsShape) as (keyof TaskOptions)[];
 
 type Moment = Pick<
@@ -34,8 +34,8 @@ type Moment = Pick<
 >;
 
 /**
- * Returns the point in time (moment) that a request wants restored. The default is the newest state.
- * @throws EtcdOpsError USAGE when more than one moment is named.
+ * Returns the point in time that a request wants to restore. The default is the newest state.
+ * @throws EtcdOpsError USAGE if the request specifies more than one point in time.
  */
 export function targetOfRequest(request: Moment): RestoreTarget {
   const { revision, timeline } = revisionOf(request);
@@ -44,27 +44,27 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   const key = prefix === true ? undefined : beforeDelete;
   if (request.beforeDeletePrefix !== undefined && beforeDelete !== undefined) {
     throw usage({
-      en: 'Name beforeDelete or beforeDeletePrefix, not both',
+      en: 'Specify beforeDelete or beforeDeletePrefix, not both',
       zh: 'beforeDelete 与 beforeDeletePrefix 只能指定一个',
     });
   }
   if (prefix !== undefined && beforeDelete === undefined) {
     throw usage({
-      en: 'prefix says what beforeDelete means; name it, too',
-      zh: 'prefix 用于说明 beforeDelete 的含义；请同时指定 beforeDelete',
+      en: 'prefix can be used only together with beforeDelete',
+      zh: 'prefix 只能与 beforeDelete 一同使用',
     });
   }
   const named = [revision, time, snapshot, key, below, namespace].filter((value) => value !== undefined);
   if (named.length > 1) {
     throw usage({
-      en: 'Name one of revision, time, snapshot, beforeDelete, beforeDeletePrefix and beforeDeleteNamespace',
+      en: 'Specify only one of revision, time, snapshot, beforeDelete, beforeDeletePrefix and beforeDeleteNamespace',
       zh: 'revision、time、snapshot、beforeDelete、beforeDeletePrefix 和 beforeDeleteNamespace 只能指定一个',
     });
   }
   if (named.length > 0 && allowOlder === true) {
     throw usage({
-      en: 'allowOlder applies only to the newest state: remove it, or the moment',
-      zh: 'allowOlder 只适用于最新状态：请去掉它，或去掉所指定的时刻',
+      en: 'allowOlder applies only to the newest state: remove either allowOlder or the point in time',
+      zh: 'allowOlder 只适用于最新状态：请去掉 allowOlder，或去掉所指定的时间点',
     });
   }
   const onTimeline = timeline === undefined ? {} : { timeline };
@@ -87,31 +87,34 @@ function revisionOf({ revision, timeline }: Moment): Record<'revision' | 'timeli
   if (typeof revision !== 'object') return { revision, timeline };
   if (timeline === undefined || timeline === revision.timeline) return revision;
   throw usage({
-    en: `revision names the timeline ${revision.timeline}, and timeline says ${timeline}`,
+    en: `The field revision specifies timeline ${revision.timeline}, but the field timeline is ${timeline}`,
     zh: `revision 指定的时间线是 ${revision.timeline}，而 timeline 是 ${timeline}`,
   });
 }
 
 /**
  * Returns which backups a `verify` request covers.
- * @throws EtcdOpsError USAGE when it names more than one thing.
+ * @throws EtcdOpsError USAGE if the request specifies more than one scope.
  */
 export function scopeOfRequest({ revision, snapshot, all, timeline }: VerifyRequest): VerifyTask['scope'] {
   if ([revision, snapshot, all].filter((value) => value !== undefined).length > 1) {
-    throw usage({ en: 'Name one of revision, snapshot and all', zh: 'revision、snapshot 和 all 只能指定一个' });
+    throw usage({ en: 'Specify only one of revision, snapshot and all', zh: 'revision、snapshot 和 all 只能指定一个' });
   }
   const onTimeline = timeline === undefined ? {} : { timeline };
   if (revision !== undefined) return { kind: 'revision', revision, ...onTimeline };
   if (all === true) return { kind: 'all', ...onTimeline };
   if (timeline !== undefined) {
-    throw usage({ en: 'timeline needs revision, or all', zh: 'timeline 需要与 revision 或 all 一同给出' });
+    throw usage({
+      en: 'timeline can be used only together with revision or all',
+      zh: 'timeline 需要与 revision 或 all 一同给出',
+    });
   }
   return snapshot === undefined ? { kind: 'newest' } : { kind: 'snapshot', key: snapshot };
 }
 
 /**
- * Builds the task of a request.
- * @throws EtcdOpsError USAGE naming options that exclude each other.
+ * Builds the restore task for a request.
+ * @throws EtcdOpsError USAGE if the request has mutually exclusive options.
  */
 export function taskOfRequest(
   request: RestoreRequest,
@@ -139,8 +142,8 @@ export function taskOfRequest(
 }
 
 /**
- * The moment and the options of a request, without its directories.
- * @throws EtcdOpsError USAGE naming options that exclude each other.
+ * Returns the point in time and the options of a request, without its directories.
+ * @throws EtcdOpsError USAGE if the request has mutually exclusive options.
  */
 export function settleRequest(request: RestoreRequest): { to: RestoreTarget; options: TaskOptions } {
   const to = targetOfRequest(request);

@@ -54,8 +54,8 @@ describe('assertBelowRoots', () => {
     symlinkSync(dir.file('allowed'), dir.file('link'));
     for (const root of [dir.file('allowed'), dir.file('link'), `${dir.file('allowed')}/`]) {
       await expect(assertBelowRoots(root, [dir.file('elsewhere'), dir.file('allowed')])).rejects.toMatchObject({
-        message: `${JSON.stringify(root)} is refused: it is a restore root itself, and a restore makes a directory below one`,
-        remedy: `Name a directory in it, as ${join(root, 'm1')}.`,
+        message: `${JSON.stringify(root)} is refused: it is a restore root itself, and a restore needs a subdirectory of a restore root`,
+        remedy: `Specify a subdirectory, such as ${join(root, 'm1')}.`,
       });
     }
   });

@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { basename, dirname, isAbsolute, join, normalize, sep } from 'node:path';
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** A target with links resolved. */
+/** The path of a restore target, with symbolic links resolved. */
 export interface PlaceBelowRoot {
   /** The real path of the root. */
   root: string;
@@ -14,8 +14,8 @@ export interface PlaceBelowRoot {
 }
 
 /**
- * Refuses a target outside the roots. Symbolic links are followed as far as the path exists: the real path counts. It may change after this
- * check, so writers use `withPinnedTargets`.
+ * Refuses a target outside the restore roots. The check uses the real path, and resolves symbolic links in the part of the path that
+ * exists. The real path may change after this check, so code that writes must use `withPinnedTargets`.
  * @throws EtcdOpsError TARGET_REFUSED
  */
 export async function assertBelowRoots(target: string, roots: readonly string[]): Promise<PlaceBelowRoot> {
@@ -23,7 +23,7 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
   if (target.includes('\0')) throw refused(target, 'it is not a path');
   if (roots.length === 0) {
     const remedy = {
-      en: 'Name directories for restores in ETCD_OPS_RESTORE_ROOTS of the restorers, and start them again.',
+      en: 'On the restorers, set ETCD_OPS_RESTORE_ROOTS to the directories that restores may write to, and restart the restorers.',
       zh: '请在 restorer 的 ETCD_OPS_RESTORE_ROOTS 中指定用于恢复的目录，然后重启它们。',
     };
     throw refused(target, 'this restorer has no restore roots', remedy);
@@ -38,19 +38,22 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
     }
   }
   if (isRoot) {
-    const reason = 'it is a restore root itself, and a restore makes a directory below one';
+    const reason = 'it is a restore root itself, and a restore needs a subdirectory of a restore root';
     throw refused(target, reason, {
-      en: `Name a directory in it, as ${join(target, 'm1')}.`,
+      en: `Specify a subdirectory, such as ${join(target, 'm1')}.`,
       zh: `请指定其下的一个目录，如 ${join(target, 'm1')}。`,
     });
   }
-  throw refused(target, `it lies outside of the restore roots of ${hostname()}`, {
-    en: `Name a new directory below ${roots.join(' or ')}. A request builds the data there, and not on the hosts of etcd.`,
+  throw refused(target, `it is outside the restore roots of ${hostname()}`, {
+    en: `Specify a new directory below ${roots.join(' or ')}. A restore request writes the data there, and not on the etcd hosts.`,
     zh: `请指定 ${roots.join(' 或 ')} 之下的新目录。请求在那里生成数据，而不是在 etcd 的主机上。`,
   });
 }
 
-/** Moves the default folder of a task below a root of this worker. The restorer that answered the request knew only its own roots. */
+/**
+ * Moves a task's default directory below one of this worker's restore roots. The restorer that accepted the request knew only its own
+ * roots.
+ */
 export function withOwnRoot(task: RestoreTask, roots: readonly string[]): RestoreTask {
   const { defaultRoot, dataDirs, startFiles } = task;
   const [own] = roots;
@@ -71,7 +74,7 @@ async function realPathOf(path: string): Promise<string> {
     return await realpath(path);
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
-    // A dangling link exists, and creating the target would follow it: it must not count as missing.
+    // A dangling symbolic link must not be treated as a missing path, because creating the target would follow the link.
     if (code !== 'ENOENT' || (await isLink(path))) throw refused(path, 'its real path cannot be determined');
     const parent = dirname(path);
     if (parent === path) return path;

@@ -27,14 +27,16 @@ import {
   type TaskPlan,
 } from './restore-plan.ts';
 
-/** The start files in a receipt. Other users may be able to edit a receipt, so its file names must not lead out of their folder. */
+/**
+ * The schema of the start files in a receipt. Other users may be able to edit a receipt, so its file names must not allow path traversal.
+ */
 const startTextsSchema = z.array(z.record(z.string().regex(/^etcd[\w.-]+$/), z.string()));
 
 export interface RestoreTaskOptions {
   roots: readonly string[];
-  /** Without it, or with 0, the restore never expires. */
+  /** How long the restored files are kept. If it is absent or 0, they never expire. */
   expiryMs?: number;
-  /** Opened only when a restore is necessary. Without `access`, the reply has no steps. */
+  /** Opens the backups, and is called only if the restore has not been done yet. Without `access`, the reply has no `steps`. */
   openSource: () => Promise<RestoreSource & { access?: RestorerAccess }>;
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
@@ -57,8 +59,9 @@ export async function runRestoreTask(task: RestoreTask, options: RestoreTaskOpti
 }
 
 /**
- * A restore is delivered again when its worker was killed after the directories appeared, or lost its connection and still runs. Reports a
- * finished restore, and leaves a running one alone. It returns `working` for the latter, and undefined if the restore still has to be done.
+ * Handles a redelivered restore task. A task is redelivered if its worker was killed after creating the directories, or has lost its
+ * connection but is still running. Returns the result of a finished restore, `working` for a restore that is still running, and undefined
+ * if the restore still has to be done.
  */
 export async function findUnreportedRestore(
   task: RestoreTask,
@@ -76,8 +79,8 @@ export async function findUnreportedRestore(
 }
 
 /**
- * Writes the start files, which configure each restored member. They come after the data, so a failed restore leaves none. Their texts are
- * in the receipt, from which the next worker takes them if this one is killed in between.
+ * Writes the start files, which configure each restored member. They are written after the data, so a failed restore leaves no start files.
+ * Their contents are saved in the receipt, so that the next worker can write them if this worker is killed in between.
  */
 async function finishRestore(
   task: RestoreTask,
@@ -95,27 +98,29 @@ async function finishRestore(
   return { summary };
 }
 
-/** Says how to start etcd on the restored files, for a reply without steps. */
+/** Explains how to start etcd on the restored files. It is used if the reply has no `steps`. */
 function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan): string {
   const { cluster, dataDirs, startFiles, startDataDir } = task;
   if (task.snapshotFile === true) {
-    return `Next: give ${SNAPSHOT_NAME} to \`etcdutl snapshot restore\` on each host, or to the restore procedure of your distribution.`;
+    return `Next: pass ${SNAPSHOT_NAME} to \`etcdutl snapshot restore\` on each host, or to the restore procedure of your distribution.`;
   }
   const steps = [nextStep(dataDirs, startFiles !== undefined).en];
   if (hasOtherMembers && members.initialCluster.length === 1) {
     steps.push(
-      `This is a cluster of one member: copies on several hosts would be separate clusters. "allMembers":true restores the members of ${cluster}.`,
+      `The restored data is for a single-member cluster, so copies on several hosts would form separate clusters. To restore all members of ${cluster}, set "allMembers":true.`,
     );
   } else if (!hasOtherMembers) {
     steps.push('Stop all old members first.');
   }
   if (startFiles !== undefined) {
-    const place = startDataDir ?? 'the same path as here ("startDataDir" names another)';
+    const place = startDataDir ?? 'the same path as on this host (set "startDataDir" to change it)';
     steps.push(
-      `The start files expect the data at ${place}. A host that keeps its settings needs only the folder member.`,
+      `The start files expect the data at ${place}. A host that keeps its existing etcd settings needs only the directory named member.`,
     );
   }
-  steps.push('The files must belong to the user of etcd: with User=etcd, run chown -R etcd: on the data directory.');
+  steps.push(
+    'The files must be owned by the user that runs etcd. With User=etcd, run chown -R etcd: on the data directory.',
+  );
   return steps.join(' ');
 }
 
@@ -184,7 +189,7 @@ async function restoreInto(
     return summaryOf(await applyClusterRestore(planned, { ...members, dataDirs, receipt }, context));
   }
   const { member } = dataDirs[0]!;
-  // Users know the path that they asked for, not the pinned one.
+  // Report the path that the user requested, and not the internal path below /proc/self/fd.
   const path = join(task.dataDirs[0]!.dataDir, SNAPSHOT_NAME);
   return await writeSignedSnapshot(file, {
     id: task.id,

@@ -118,8 +118,8 @@ test('contradictory options are refused at once, by plan and restore alike', asy
     [{ bumpRevision: 5, markCompacted: true, safeBump: true }, 'contradict each other'],
     [{ leases: 'drop', leaseUnknownTtl: '60s' }, 'contradict each other'],
     [{ leaseUnknownTtl: '1500ms' }, 'is not possible'],
-    [{ beforeDelete: 'a', revision: 3 }, 'Name one of'],
-    [{ prefix: true }, 'prefix says what beforeDelete means'],
+    [{ beforeDelete: 'a', revision: 3 }, 'Specify only one of'],
+    [{ prefix: true }, 'prefix can be used only together with beforeDelete'],
     [{ destination: 'elsewhere' }, 'has no destination elsewhere'],
   ] as const) {
     const request = { cluster: CLUSTER, dataDir: `${root}/x`, ...words };

@@ -16,8 +16,8 @@ const summarySchema = z.object({
 });
 
 /**
- * Judges a cluster by the report of its watcher. It is `down` only if each member refuses connections, which shows that its host is
- * reachable and runs no etcd. After a timeout or a routing error, the cluster may still serve other clients.
+ * Determines from the watcher's report whether a cluster is running. It is `down` only if every member refuses connections, which shows
+ * that the hosts are reachable and run no etcd. After a timeout or a routing error, the cluster may still be serving other clients.
  */
 export function clusterLiveness(capture: CaptureFacts | undefined, nowMs: number): 'running' | 'down' | 'unknown' {
   if (capture === undefined) return 'unknown';
@@ -31,8 +31,8 @@ export function clusterLiveness(capture: CaptureFacts | undefined, nowMs: number
 }
 
 /**
- * Puts a warning first in `next` and `warnings` of a finished restore that is meant to replace a cluster, unless that cluster is down. The
- * cluster is judged for each reply, because a job can be read for a week.
+ * Adds a warning to a finished restore that is meant to replace a cluster, unless that cluster is down. The warning goes at the start of
+ * `next` and `warnings`. The cluster's state is checked for each reply, because a job can be read for a week.
  * @returns The job, and the text of the warning if there is one.
  */
 export async function warnOfRunningCluster<Job extends Pick<JobAnswer, 'state' | 'summary'>>(

@@ -4,8 +4,8 @@ import type { Clock } from '@etcd-ops/service-kit';
 const STEP_MS = 1_000;
 
 /**
- * Serves requests, except while this restorer lacks a file that another has. NATS gives each request to a random subscriber, and unlike a
- * task, it cannot be handed back.
+ * Serves requests, except while this restorer is missing a file that another restorer has. NATS delivers each request to a random
+ * subscriber, and unlike a task, a request cannot be returned to the queue.
  */
 export async function serveWhileAble(
   { peers, clock }: { peers?: { standsBack: boolean } | undefined; clock: Clock },
@@ -22,7 +22,7 @@ export async function serveWhileAble(
     if (peers.standsBack) await leave();
     else served ??= await serve();
   };
-  // After a failure of NATS, the next step tries again.
+  // Errors from NATS are ignored, because the next iteration tries again.
   const following = repeatEvery(() => follow().catch(() => undefined), {
     everyMs: STEP_MS,
     signal: stop.signal,

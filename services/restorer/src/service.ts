@@ -58,13 +58,14 @@ import { explainSwitchedOff } from './switched-off.ts';
 import { runVerifyTask } from './verify-task.ts';
 import { verifyReplicas } from './verify-replicas.ts';
 
-/** A check that hangs must not block the proofs of other clusters. */
+/** Timeout for the user's check command, so that a hanging check does not block the verifications of other clusters. */
 const CHECK_MS_MAX = 30 * 60_000;
 
 /**
- * Returns the step of a verification that starts a real etcd on a test restore, and runs the user's check command against it. Returns
- * undefined if no etcd is installed. The command's output is discarded, because it may hold values.
- * @throws EtcdOpsError BINARY_MISSING when an etcd or a check is configured and no etcd runs: the check must not seem to pass.
+ * Returns the boot test, which starts a real etcd on a test restore and runs the user's check command against it. Returns undefined if no
+ * etcd is installed. The command's output is discarded, because it may contain values from the backups.
+ * @throws EtcdOpsError BINARY_MISSING if an etcd or a check is configured but no etcd can be run, because the check must not appear to
+ * pass.
  */
 function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehearsal | undefined {
   const etcds = proofEtcd === 'none' ? [] : findEtcds(proofEtcd);
@@ -72,15 +73,15 @@ function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehe
   if (etcds.length > 0) return rehearseRecovery({ etcds, isOpen: false, check });
   if (check === undefined) return undefined;
   throw new EtcdOpsError('BINARY_MISSING', {
-    message: 'A check of restored clusters is configured, but there is no etcd to start',
+    message: 'A check of test restores is configured, but no etcd binary was found to run it',
     remedy: {
-      en: 'Install etcd, or name it in ETCD_OPS_PROOF_ETCD.',
+      en: 'Install etcd, or set ETCD_OPS_PROOF_ETCD to the path of the binary.',
       zh: '请安装 etcd，或用 ETCD_OPS_PROOF_ETCD 指定其路径。',
     },
   });
 }
 
-/** Opened moments that are not read for this long are removed. */
+/** A cached point in time is deleted if it has not been read for this long. */
 const READ_CACHE_AGE_MS = 24 * 3_600_000;
 
 /** Answers requests over NATS, restores into directories below its roots, verifies repositories and merges deltas. */
@@ -93,7 +94,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
 function createRestorer(context: ServiceContext, settings: RestorerSettings): Service {
   const metrics = createProofMetrics(context.metrics);
   const priority = new RestorePriority(context.clock);
-  // Separate loops, so that a restore never waits for a proof.
+  // Each kind of task has its own worker loop, so that a restore never waits for a verification.
   const loops = joinServices('restorer', [
     createRestoreLoop(context, settings, priority),
     createVerifyLoop(context, settings, metrics, priority),
@@ -117,10 +118,11 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
         stop: signal,
       });
       await using _api = await serve(host, {
-        description: 'Restores, snapshots and facts of the managed clusters',
+        description: 'Restores, snapshots and status of the managed clusters',
         endpoints: createApi(context, settings, { memory, identitiesAtHand, readFleet }),
       });
-      // Subjects added in later versions get NATS services of their own. Older permissions refuse them, which ends the whole service.
+      // Subjects that later versions added are separate NATS services. Older NATS permissions deny those subjects, and one denied subject
+      // stops its whole service.
       await using _cancel = await serve(host, {
         name: 'etcdops-cancel',
         description: 'Cancels jobs',
@@ -139,13 +141,13 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
           ? undefined
           : await serve(host, {
               name: 'etcdops-deleted',
-              description: 'What was deleted in the managed clusters',
+              description: 'Deletions in the managed clusters',
               endpoints: [createDeletedApi(reads)],
             });
       await using views = reads === undefined ? undefined : new ClusterViews(viewsOptions(context, settings));
       await using _console = await serve(host, {
         name: 'etcdops-console',
-        description: 'What the console shows of the managed clusters',
+        description: 'Information about the managed clusters for the console',
         endpoints: [...ofConsole, ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views))],
       });
       await using _live = await serveLive(reads, host, settings);
@@ -168,7 +170,7 @@ function serve(host: ReplyHost, api: Omit<ServeApiOptions, 'version' | 'onError'
       version: etcdOpsVersion(),
       onError: (endpoint, error) => logger.warn({ endpoint, error }, 'A request failed'),
     });
-  // Perhaps no other restorer has credentials that may write to etcd.
+  // This may be the only restorer whose credentials allow writing to etcd.
   const writes = api.endpoints.some(({ name }) => name === 'undelete' || name === 'live');
   return writes ? start() : serveWhileAble(host.context, start);
 }
@@ -185,7 +187,7 @@ async function serveLive(
   opened.use(
     await serve(host, {
       name: 'etcdops-live',
-      description: 'What the console shows and changes in running clusters',
+      description: 'Reads and edits of running clusters for the console',
       endpoints: [createLiveApi(reads, clusters)],
     }),
   );
@@ -331,7 +333,8 @@ function createMergeLoop(
 }
 
 /**
- * Common to verifying and merging: opens the store and a scratch directory. Leftovers of a killed process are removed with the next task.
+ * Opens the store and a temporary directory for a verification or a merge. Files that a killed process left behind are deleted by the next
+ * task.
  */
 async function prepareTask<Context>(
   context: ServiceContext,
@@ -352,7 +355,7 @@ function scratchRootOf({ spoolDir }: ServiceContext, { scratchDir }: RestorerSet
 
 type TaskControl = Pick<TaskContext, 'signal' | 'progress'>;
 
-/** Runs a task in a scratch directory of its own, and aborts it when its room is gone. */
+/** Runs a task in its own temporary directory, and aborts the task if disk space runs out. */
 async function inScratch(
   { scratchRoot, context }: { scratchRoot: string; context: TaskControl },
   run: (scratch: { scratchDir: string; context: TaskControl }) => Promise<TaskOutcome>,

@@ -4,12 +4,12 @@ import { z } from 'zod';
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
 const AT_A_TIME =
-  'Restores, verifications (each may rebuild a chain in scratch space) and merges at the same time; default: see docs/operations/scheduling.md.';
+  'Maximum number of restores, of verifications and of merges that run at the same time. Each verification may need temporary disk space for a test restore. For the defaults, see docs/operations/scheduling.md.';
 
 /** The restorer's own settings. */
 export const restorerSettings = z.object({
   restoreRoots: listSetting().describe(
-    'Restores requested over NATS write only below these directories; without any, they are refused.',
+    'The directories below which restores that are requested over NATS may write. If none is set, such requests are refused.',
   ),
   restoreExpiryHours: z.coerce
     .number()
@@ -17,20 +17,20 @@ export const restorerSettings = z.object({
     .max(100_000)
     .default(0)
     .describe(
-      'Restores that are made with this setting are removed after this time, unless an etcd has used them; 0 removes none.',
+      'Restored files are deleted after this many hours, unless an etcd has been started on them. It applies only to restores made while it is set. With 0, nothing is deleted.',
     ),
   restoreShell: z
     .string()
     .max(400)
     .optional()
     .describe(
-      'Printed before the advised commands that need the restored files, such as `docker compose exec -T restorer`. Under Compose, it follows from `ETCD_OPS_COMMAND_PREFIX`.',
+      'The prefix for suggested commands that need access to the restored files, such as `docker compose exec -T restorer`. Under Compose, it is derived from `ETCD_OPS_COMMAND_PREFIX`.',
     ),
   restoreHostsWithoutSsh: listSetting().describe(
-    'Hosts of members that SSH cannot reach, such as containers. The reply to a restore of their cluster has no `summary.steps`.',
+    'Hosts of etcd members that cannot be reached with SSH, such as containers. The reply to a restore of their cluster has no `summary.steps`.',
   ),
   identityFile: listSetting().describe(
-    'Key files for encrypted backups, read anew for each task. Without them, encrypted backups are listed but not opened.',
+    'Key files for decrypting backups. They are read again for each task. Without them, encrypted backups can be listed but not read.',
   ),
   identityCommand: z
     .string()
@@ -38,28 +38,30 @@ export const restorerSettings = z.object({
     .max(4096)
     .optional()
     .describe(
-      'A program with arguments that prints such keys. It runs without a shell when a key is first needed, and again only after a failure.',
+      'A program, with its arguments, that prints decryption keys. It runs without a shell when a key is first needed, and runs again only after a failure.',
     ),
   restoreConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   restoreAttemptsMax: integerSetting({ min: 1, max: 100, default: 3 }).describe(
-    'Attempts before a restore is given up.',
+    'Maximum number of attempts for a restore.',
   ),
   restorePool: z
     .string()
     .min(1)
     .max(200)
     .default('any')
-    .describe('Which requests this process accepts: `any` for those without a pool, else those that name this pool.'),
+    .describe(
+      'The pool whose restore requests this process runs. With `any`, it runs the requests that specify no pool.',
+    ),
   verifyConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   mergeConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   taskAckWaitMs: integerSetting({ min: 1_000, max: 600_000, default: 30_000 }).describe(
-    'Time without a heartbeat after which a task goes to another restorer.',
+    'Time without a heartbeat after which a task is reassigned to another restorer.',
   ),
   readConcurrencyMax: concurrencySetting(64, { min: 0 }).describe(
-    'Moments opened at the same time for `get`, `history`, `diff` and `usage` over NATS; 0 refuses these requests; default: up to 8, of which 3 are above 16 MiB.',
+    'Maximum number of points in time that are opened at the same time for `get`, `history`, `diff` and `usage` over NATS. With 0, these requests are refused. The default is 8, of which at most 3 may be larger than 16 MiB.',
   ),
   readCacheBytesMax: integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 4_000_000_000 }).describe(
-    'Size of the opened moments that are kept in the scratch directory for later reads, readable by this user alone.',
+    "Maximum size of the cache of opened points in time. The cache is in the temporary directory, and only the restorer's user can read it.",
   ),
   undeleteAuthDir: z
     .string()
@@ -67,7 +69,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'Credentials with which `undelete` and `rollback` over NATS and the console read and change running clusters; without it, such requests are refused. docs/operations/undelete.md says who can use them.',
+      'The directory with the etcd credentials that `undelete` and `rollback` over NATS, and the console, use to read and change running clusters. If it is not set, such requests are refused. docs/operations/undelete.md explains who can use the credentials.',
     ),
   proofEtcd: z
     .string()
@@ -75,25 +77,29 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'The etcd that proofs start on a restore, as `verify --boot` does; default: the installed one, if any. `none` starts none.',
+      'The etcd binary that is started on each test restore, as with `verify --boot`. The default is the installed etcd, if there is one. With `none`, no etcd is started.',
     ),
   proofCommand: z
     .string()
     .min(1)
     .max(4_096)
     .optional()
-    .describe('Your own check of that etcd, as with `verify --then`. It has 30 minutes, and its output is discarded.'),
+    .describe(
+      'Your own command that checks the etcd of a test restore, as with `verify --then`. Its timeout is 30 minutes, and its output is discarded.',
+    ),
   scratchDir: z
     .string()
     .min(1)
     .max(4_096)
     .optional()
-    .describe('Where chains are rebuilt and deltas merged; default: the spool directory. Emptied after each task.'),
+    .describe(
+      'The temporary directory for test restores and for merging deltas. The default is the spool directory. It is emptied after each task.',
+    ),
 });
 
 export type RestorerSettings = z.output<typeof restorerSettings>;
 
-/** Returns the words that lead a user's command to the files of this restorer, or an empty string if it needs none. */
+/** Returns the prefix that gives a user's command access to this restorer's files, or an empty string if no prefix is needed. */
 export function restorerShell({ restoreShell }: Pick<RestorerSettings, 'restoreShell'>): string {
   const compose = composeCall();
   return restoreShell ?? (compose === undefined ? '' : `${compose} exec -T restorer`);

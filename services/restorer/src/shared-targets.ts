@@ -4,12 +4,13 @@ import { stretched, withTimeout } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
 const COMPARED_MAX = 64;
-/** A slow NATS must not cost the caller the id of its job. */
+/** Timeout for reading the queue, so that a slow NATS server does not prevent the client from receiving its job id. */
 const READ_MS_MAX = 1_000;
 
 /**
- * Warns of other queued restores into a folder of this one. Call it after the task is queued, so that of two simultaneous requests at least
- * one sees the other. It refuses neither, because the other may fail, or run on another host of the pool.
+ * Returns a warning for each other queued restore that writes to one of this task's directories. Call it after the task is queued, so that
+ * at least one of two simultaneous requests detects the conflict. Neither request is refused, because the other restore may fail, or may
+ * run on another host of the pool.
  */
 export async function findSharedTargets(task: RestoreTask, { ops, clock }: ServiceContext): Promise<string[]> {
   const reading = readQueuedRestores(ops, task.pool, COMPARED_MAX).catch(() => []);
@@ -22,7 +23,7 @@ export async function findSharedTargets(task: RestoreTask, { ops, clock }: Servi
       return shared === undefined
         ? []
         : [
-            `The job ${other.id} also restores into ${shared}. On one disk only one of the two can succeed, so follow both, or cancel one.`,
+            `The job ${other.id} also restores into ${shared}. If both jobs use the same disk, only one can succeed, so follow both jobs or cancel one of them.`,
           ];
     });
 }

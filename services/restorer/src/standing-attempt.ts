@@ -1,6 +1,9 @@
 import { WAIT_RECORD_MS, type Attempt, type StandingFailure } from '@etcd-ops/bus';
 
-/** The record of a waiting task is stale after this time, because workers of 0.5 do not remove it. The limit allows for clock skew. */
+/**
+ * The record of a waiting task is ignored after this time, because workers of etcd-ops 0.5 do not delete it. The limit allows for clock
+ * skew.
+ */
 const WAIT_RECORD_AGE_MS_MAX = 10 * WAIT_RECORD_MS;
 
 /** Returns the current failure of a task that is being retried or waits for its store, for status reports. */

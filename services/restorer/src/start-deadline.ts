@@ -1,14 +1,14 @@
 import { isPoolServed, type Bus, type Failure, type RestoreTask } from '@etcd-ops/bus';
 import { EtcdOpsError, pollUntil } from '@etcd-ops/core';
 
-/** A task that has begun, and failed or lost its worker, may begin again until this long after its deadline. */
+/** A task that started in time, and then failed or lost its worker, may be retried for this long after its deadline. */
 const LATER_ATTEMPT_MS = 86_400_000;
 const POLLS_MAX = 6;
 const POLL_PAUSE_MS = 500;
 
 /**
- * Refuses a restore whose `startBefore` deadline passed before this worker started, so that a forgotten request does not run days later. A
- * worker that was running all along accepts it, because the task only waited in the queue.
+ * Refuses a restore whose `startBefore` deadline passed before this worker process started, so that a forgotten request does not run days
+ * later. A worker that was already running at the deadline accepts the task, because the task was only waiting in the queue.
  * @throws EtcdOpsError REQUEST_EXPIRED
  */
 export function assertStillExpected(
@@ -45,12 +45,12 @@ export async function assertServed(bus: Bus, pool: string): Promise<void> {
       zh: `没有 restorer 服务于 pool ${JSON.stringify(pool)}：请求未排队`,
     },
     remedy: {
-      en: 'Start one there (ETCD_OPS_RESTORE_POOL), or name another pool.',
-      zh: '请在那里启动一个（ETCD_OPS_RESTORE_POOL），或指定其他 pool。',
+      en: 'Start a restorer with ETCD_OPS_RESTORE_POOL set to this pool, or specify another pool.',
+      zh: '请启动一个将 ETCD_OPS_RESTORE_POOL 设为该 pool 的 restorer，或指定其他 pool。',
     },
   });
 }
 
 function expiredMessage(pool: string, startBefore: string): string {
-  return `No restorer of the pool ${JSON.stringify(pool)} began it before ${startBefore}; nothing was restored`;
+  return `No restorer of the pool ${JSON.stringify(pool)} started the restore before ${startBefore}; nothing was restored`;
 }

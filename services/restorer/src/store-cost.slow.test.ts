@@ -35,7 +35,7 @@ const spec = clusterSpecSchema.parse({
   store: { provider: 'S3', bucket: 'backups' },
 });
 
-/** A bucket with the names of `older` deltas, a full and 100 deltas after it, and a restorer that has read it. */
+/** Creates a bucket with the names of `older` deltas, a full snapshot and 100 later deltas, and a restorer that has read the bucket. */
 async function agedSite(older: number) {
   const scratchDir = await mkdtemp(join(tmpdir(), 'etcd-ops-store-cost-'));
   vi.useFakeTimers({ toFake: ['Date', 'performance'], now: START_MS });

@@ -13,16 +13,17 @@ import { withPinnedTargets } from './pinned-targets.ts';
 import { isPending, readJob } from './read-job.ts';
 import type { RestorerSettings } from './settings.ts';
 
-/** The task of a killed worker stays in the queue for 30 s by default, so none passes between two looks. */
+/** Interval between checks of the queue. The task of a killed worker stays queued for 30 s by default, so no such task is missed. */
 const IDLE_PAUSE_MS = 15_000;
 const BUSY_PAUSE_MS = 2_000;
 const QUEUED_MAX = 64;
-/** The end of the name that `request-members.ts` gives the folder of a request without `dataDir`. */
+/** Matches the suffix of the directory name that `request-members.ts` generates for a request without `dataDir`. */
 export const DEFAULT_FOLDER = /-[0-9a-f]{8}$/;
 
 /**
- * Removes the partial restores of killed workers once their jobs have ended. No attempt follows that would do it if the job is cancelled,
- * has used up its attempts, or is finished on another host. The roots are searched at the start, and whenever a restore has left the queue.
+ * Deletes the partial restores of killed workers after their jobs have ended. A retry normally cleans up, but there is no retry if the job
+ * was cancelled, has used all its attempts, or was finished on another host. The restore roots are searched at start-up, and whenever a
+ * restore has left the queue.
  */
 export function sweepPartialRestores(
   context: ServiceContext,
@@ -33,7 +34,7 @@ export function sweepPartialRestores(
   let queued: string[] = [];
   let isDue = true;
   const sweep = async (): Promise<void> => {
-    // Without NATS, no job is known to have ended.
+    // If NATS is unreachable, it is unknown which jobs have ended, so nothing is deleted.
     const tasks = await readQueuedRestores(context.ops, restorePool, QUEUED_MAX).catch(() => undefined);
     const now = tasks?.map(({ id }) => id) ?? queued;
     isDue ||= tasks === undefined || queued.some((id) => !now.includes(id));
@@ -41,12 +42,12 @@ export function sweepPartialRestores(
     if (isDue && tasks !== undefined) isDue = !(await sweepOnce(context, roots, signal));
   };
   const everyMs = (): number => (queued.length > 0 ? BUSY_PAUSE_MS : IDLE_PAUSE_MS);
-  // It fails only when it is stopped.
+  // The loop rejects only when it is stopped.
   if (roots.length > 0) repeatEvery(sweep, { everyMs, atOnce: true, signal }).catch(() => undefined);
   return { [Symbol.dispose]: () => stop.abort() };
 }
 
-/** Returns false if something could not be removed, and must be tried again. */
+/** Deletes the partial restores of ended jobs once. Returns false if a deletion failed and must be retried. */
 export async function sweepOnce(
   context: ServiceContext,
   roots: readonly string[],

@@ -9,11 +9,14 @@ const ALLOW_READS = {
   zh: '请从某个 restorer 的设置中去掉 ETCD_OPS_READ_CONCURRENCY_MAX=0。',
 };
 const ALLOW_WRITES = {
-  en: 'Give a restorer credentials for etcd in ETCD_OPS_UNDELETE_AUTH_DIR (docs/operations/undelete.md). Under Compose, put them into keys/writers, and set ETCD_OPS_CONSOLE_WRITES=yes in .env.',
+  en: 'Give a restorer credentials for etcd in the directory ETCD_OPS_UNDELETE_AUTH_DIR (docs/operations/undelete.md). Under Compose, put the credentials into keys/writers, and set ETCD_OPS_CONSOLE_WRITES=yes in .env.',
   zh: '请用 ETCD_OPS_UNDELETE_AUTH_DIR 为某个 restorer 提供 etcd 的凭证（docs/zh/operations/undelete.md）。使用 Compose 时，请把凭证放入 keys/writers，并在 .env 中设置 ETCD_OPS_CONSOLE_WRITES=yes。',
 };
 
-/** Answers the subjects that the settings switch off, because "no responders" looks like a fleet that is down. */
+/**
+ * Replies with an explanation on the subjects that the settings disable. NATS' own "no responders" error would suggest that the fleet is
+ * down.
+ */
 export function explainSwitchedOff({ ops, secrets }: ServiceContext, settings: RestorerSettings): Disposable {
   const refusals = new DisposableStack();
   if (settings.readConcurrencyMax === 0) {

@@ -5,7 +5,10 @@ export async function readInstances(bus: Bus): Promise<Instance[]> {
   return ((await readable(instances(bus).few(instancesPrefix()))) ?? []).map(({ value }) => value);
 }
 
-/** Returns the machines that cannot do what another can, as a field of a cluster's status. What none can do shows as a failure of the work. */
+/**
+ * Returns the machines that cannot serve this cluster although another machine can, for the cluster's status. If no machine can serve it,
+ * that is reported as a failed task instead.
+ */
 export function unableMachinesOf(cluster: string, all: readonly Instance[]): { unableMachines?: UnableMachine[] } {
   const found = all
     .filter(({ service }) => all.some((other) => other.service === service && other.able.includes(cluster)))

@@ -19,7 +19,7 @@ const summarySchema = z.object({
   isUnreadable: z.boolean().optional(),
 });
 
-/** Restores the newest backups of each replica as a test, and returns the results for the summary of the cluster's own proof. */
+/** Runs a test restore from each off-site copy (replica), and returns the results for the summary of the cluster's verification. */
 export async function verifyReplicas(
   task: VerifyTask,
   options: VerifyTaskOptions,
@@ -37,7 +37,7 @@ export async function verifyReplicas(
       const target = await openStore(store);
       const { received } = await requireOwnReplica({ source, target, cluster: spec.name, destination, signal });
       const logger = options.logger.child({ destination });
-      // The metrics describe the first store.
+      // The metrics describe only the primary store.
       const there = { ...options, store: target, logger, metrics: undefined, rehearse: undefined };
       return received && (await runVerifyTask({ ...task, scope: { kind: 'newest' } }, there));
     });
@@ -53,7 +53,7 @@ export async function verifyReplicas(
 function resultOf(destination: string, found: EtcdOpsError | Record<string, unknown> | undefined): Results[string] {
   if (found === undefined) return { verdict: 'unknown' };
   if (found instanceof EtcdOpsError) {
-    // The copy reports an outage or another source, and does so only for as long as that lasts.
+    // The copy task already reports an outage or a conflicting source, and stops reporting it as soon as it is resolved.
     const isOfCopy = ['STORE_UNREACHABLE', 'STORE_CREDENTIALS', 'STORE_EXISTS'].includes(found.code);
     return { verdict: 'unknown', ...(!isOfCopy && { failure: failureOf(found) }) };
   }
@@ -66,14 +66,14 @@ function resultOf(destination: string, found: EtcdOpsError | Record<string, unkn
   const error = new EtcdOpsError(verdict === 'damaged' ? 'OBJECT_DAMAGED' : 'PROOF_FAILED', {
     message: { en: `${first.what}: ${first.why}`, zh: `${first.what} 未通过验证` },
     remedy: (say) => ({
-      en: `See ${say.command('verify', '--destination', destination)}. A damaged object that you delete there is copied again.`,
+      en: `For details, run ${say.command('verify', '--destination', destination)}. If you delete a damaged object from that store, it is copied again.`,
       zh: `请查看 ${say.command('verify', '--destination', destination)}。在副本中删除损坏的对象后，它会被重新复制。`,
     }),
   });
   return { verdict, failure: failureOf(error) };
 }
 
-/** Returns what the last proof has found in the replicas. */
+/** Returns the failures that the last verification found in the off-site copies. */
 export function failuresOfReplicas({ summary, finishedAt: at }: LastDone): StandingFailure[] {
   return Object.entries(resultsSchema.safeParse(summary['replicas']).data ?? {}).flatMap(([name, { failure }]) =>
     failure === undefined ? [] : [{ ...failure, of: `copy.${name}`, at }],

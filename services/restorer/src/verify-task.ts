@@ -20,11 +20,11 @@ import type { ProofMetrics } from './proof-metrics.ts';
 export interface VerifyTaskOptions {
   spec: ClusterSpec;
   store: ObjectStore;
-  /** Scratch space for rebuilt chains; emptied afterwards. */
+  /** The temporary directory for test restores. It is emptied afterwards. */
   scratchDir: string;
-  /** Keys for encrypted backups; without them, only the outside is checked. */
+  /** The keys for decrypting backups. Without them, only the unencrypted parts of the backups are checked. */
   identities?: Identities | undefined;
-  /** Without it, the verification starts no etcd. */
+  /** The boot test. If it is not set, the verification does not start an etcd. */
   rehearse?: Rehearsal | undefined;
   logger: Logger;
   metrics: ProofMetrics | undefined;
@@ -32,14 +32,15 @@ export interface VerifyTaskOptions {
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
-/** Maximum number of findings in an entry of the task history; the log has all. */
+/** Maximum number of findings in an entry of the task history. The log contains all findings. */
 const FINDINGS_MAX = 20;
-/** An attempt without a key is recorded at most once in this time. */
+/** A test restore that could not run for lack of a decryption key is recorded at most once in this interval. */
 const KEYLESS_RECORD_MS = 12 * 3_600_000;
 
 /**
- * Verifies a repository and stores each chain proof in it. Damage is logged as an error but does not fail the task: a retry would find the
- * same. A chain is a full snapshot with its deltas, and its proof is the result of restoring it and comparing that with etcd's hashes.
+ * Verifies a repository, and uploads the result of each test restore (a proof record) to it. A test restore restores a backup chain, and
+ * compares the result with hashes recorded from etcd. Damage is logged as an error but does not fail the task, because a retry would find
+ * the same damage.
  */
 export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions): Promise<TaskOutcome> {
   const { spec, store, scratchDir, identities, logger, metrics, clock, context } = options;
@@ -61,7 +62,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
     worker: `${hostname()}-${process.pid}`,
     onProgress: (phase, bytesDone, bytesTotal) => progress({ phase, bytesDone, bytesTotal }),
     onFinding: ({ id, kind, what, why, remedy }) => {
-      // The key may be kept elsewhere on purpose. The problem `nothing-proven` says when that matters.
+      // The decryption key may deliberately be kept elsewhere. The problem `nothing-proven` is reported if that becomes a risk.
       const isNote = kind === 'note' || (id === 'unreadable' && identities === undefined);
       if (id === 'not-rehearsed') {
         logger.warn({ cluster, why, remedy }, 'The proof skipped its test etcd for lack of memory');
@@ -90,15 +91,16 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
   });
   metrics?.noteReport(report, clock.now());
   const found = report.findings.flatMap(({ kind, what }) => (kind === 'damaged' ? what : []));
-  // A task may read only the newest chain, so what is left to restore also depends on damage that was found earlier.
+  // A task may read only the newest chain, so the restorable range also depends on damage that earlier tasks found.
   const known = (inventory.doubts ?? []).flatMap(({ key, isDamaged }) => (isDamaged === true ? key : []));
   const damage = found.length === 0 ? undefined : assessDamage(inventory, [...new Set([...found, ...known])]);
   return { summary: { ...summaryOf(report), ...(damage && { damage }) } };
 }
 
 /**
- * Decides whether to store a proof record. An attempt without the decryption key (`isUnreadable`) is stored only rarely, and never for a
- * full that has a real proof. Readers use the newest records, so it would hide the proof from a host that has the key.
+ * Decides whether to upload the record of a test restore. An attempt without the decryption key (`isUnreadable`) is recorded only rarely,
+ * and never for a full snapshot that already has a real result. Readers use the newest records, so the attempt would hide the result from a
+ * host that has the key.
  */
 async function shouldStoreProof(proof: ProofRecord, store: ObjectStore, signal: AbortSignal): Promise<boolean> {
   if (proof.isUnreadable !== true) return true;

@@ -4,17 +4,17 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { readable } from '../readable.ts';
 import { findForgotten } from './forgotten-clusters.ts';
 
-/** The records of a lost machine look alive for a minute, so the first searches follow each other closely. */
+/** Bounds for the interval between searches. It starts short, because the writer records of a lost machine appear active for a minute. */
 const PAUSE_MS = { min: 15_000, max: 3_600_000 };
 const SEARCH_TIMEOUT_MS = 60_000;
-/** The result from a slower store goes into the next report. */
+/** How long a report waits for the search. If the store is slower, the result appears in the next report. */
 const WAIT_MS = 500;
 
-/** Reports what the last `apply` has left undone, because `docker compose up` does not show its output. */
+/** Reports what the last `apply` could not do, because `docker compose up` does not show the output of `apply`. */
 export class ApplyReview {
   readonly #context: ServiceContext;
   readonly #stop: AbortSignal;
-  /** The forgotten clusters of each store. A store that fails keeps its last result. */
+  /** For each store, the clusters that have backups there but are missing from the fleet. If a store fails, its last result is kept. */
   readonly #forgotten = new Map<string, string[]>();
   #schedule = { appliedAt: '', beganMs: 0, dueMs: 0 };
 
@@ -34,7 +34,7 @@ export class ApplyReview {
     return { lastApply: { ...last, forgotten: found.filter((_, index) => !removed[index]) } };
   }
 
-  /** Returns whether to search now, and then plans the next search. The pause grows with the time since `apply`. */
+  /** Returns whether a search is due, and if so schedules the next search. The interval grows with the time since `apply`. */
   #isDue(appliedAt: string): boolean {
     const nowMs = monotonicMs();
     if (appliedAt !== this.#schedule.appliedAt) this.#schedule = { appliedAt, beganMs: nowMs, dueMs: nowMs };
@@ -43,7 +43,10 @@ export class ApplyReview {
     return true;
   }
 
-  /** Never rejects. The readings of the repositories report a store that fails. */
+  /**
+   * Searches the stores for forgotten clusters. It never rejects, because the periodic repository inspections already report a failing
+   * store.
+   */
   async #search(): Promise<void> {
     const { clusters, openStore, clock } = this.#context;
     const options = { nowMs: clock.now(), signal: AbortSignal.any([this.#stop, responseTimeout(SEARCH_TIMEOUT_MS)]) };

@@ -24,9 +24,10 @@ interface PinContext {
 }
 
 /**
- * Pins a restore point, or releases a pin. Retention never deletes what a pinned revision needs. A request's `tag` is an idempotency key:
- * if a pin with that tag exists, it is returned.
- * @throws EtcdOpsError USAGE; REPOSITORY_IN_USE; STORE_NOT_FOUND naming the existing pins; errors of planning a restore to this point.
+ * Pins a point in time, or releases a pin. Retention never deletes the backups that a pinned revision needs. The request's `tag` is an
+ * idempotency key: if a pin with that tag exists, it is returned.
+ * @throws EtcdOpsError USAGE; REPOSITORY_IN_USE; STORE_NOT_FOUND with a list of the existing pins; errors from planning a restore to this
+ * point in time.
  */
 export async function changePin(request: PinRequest, { context, identities, signal }: PinContext): Promise<PinAnswer> {
   const { cluster, release, name, revision, timeline, until, tag } = request;
@@ -57,7 +58,7 @@ export async function changePin(request: PinRequest, { context, identities, sign
     name: name && checkedName(name),
     reason,
     nowMs,
-    // A timeout would withdraw the stored pin, which a repeated request may already have found by its tag.
+    // With a tag, no signal is passed. A timeout would delete the new pin, although a repeated request may already have returned it.
     ...(tag === undefined ? { signal } : { tag }),
     target,
     plan,
@@ -84,11 +85,14 @@ function pinnedPosition(
   return record === undefined ? {} : { timeline: record.timeline, revision: record.revision };
 }
 
-/** @throws EtcdOpsError USAGE for a new pin without a reason, or whose end has passed. */
+/**
+ * Returns the reason to record for a new pin.
+ * @throws EtcdOpsError USAGE if the pin has no reason, or if its expiry time is in the past.
+ */
 export function reasonOfPin({ name, reason = name, until }: PinRequest, nowMs: number): string {
   if (reason === undefined) throw usage({ en: 'A pin needs a reason', zh: '固定需要说明原因' });
   if (until !== undefined && Date.parse(until) <= nowMs) {
-    throw usage({ en: `${until} has passed`, zh: `${until} 已经过去` });
+    throw usage({ en: `The expiry time ${until} is in the past`, zh: `过期时间 ${until} 已经过去` });
   }
   return reason;
 }
@@ -97,8 +101,8 @@ function usage(message: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message,
     remedy: {
-      en: 'Give a reason for later readers, and a time to come.',
-      zh: '请为日后查看的人写明原因，并给出未来的时间。',
+      en: 'Specify a reason that explains the pin to others. If you set an expiry time, it must be in the future.',
+      zh: '请写明固定的原因，便于他人了解。若设置过期时间，该时间必须在未来。',
     },
   });
 }

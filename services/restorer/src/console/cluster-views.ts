@@ -37,10 +37,10 @@ export interface ClusterViewsOptions {
 /** How long an opened repository is reused. Its location and its decryption keys may change while this process runs. */
 const SOURCE_TTL_MS = 60_000;
 const RECORD_TIMEOUT_MS = 5_000;
-/** The retention options require this value, but it has no effect here: the console shows the fate of full snapshots only. */
+/** The retention options require this value, but it has no effect here, because the console shows retention only for full snapshots. */
 const ORPHAN_GRACE_MS = 3_600_000;
 
-/** Reads repositories for the pages of the console, which has neither their stores nor their keys. */
+/** Reads repositories on behalf of the web console, which has no access to the stores or the decryption keys. */
 export class ClusterViews implements AsyncDisposable {
   readonly #options: ClusterViewsOptions;
   readonly #reads: LocalReads;
@@ -51,7 +51,10 @@ export class ClusterViews implements AsyncDisposable {
     this.#reads = new LocalReads([], options.cache);
   }
 
-  /** @throws EtcdOpsError USAGE, or what reading the backups throws. */
+  /**
+   * Returns the data for one view of the console.
+   * @throws EtcdOpsError USAGE, or any error from reading the backups.
+   */
   async read({ cluster, view, moment = '', query = {} }: ViewRequest): Promise<unknown> {
     await this.#refresh(cluster);
     return await VIEW_READERS[view](this.#reads, { cluster, moment, query });
@@ -67,7 +70,8 @@ export class ClusterViews implements AsyncDisposable {
     const nowMs = monotonicMs();
     if (nowMs - (this.#sourcesAtMs.get(cluster) ?? 0) < SOURCE_TTL_MS) return;
     const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand(spec.name)]);
-    // The record may hold a longer retention than the spec. While it cannot be read, the one in force is unknown.
+    // The repository's record may have a longer retention than the settings. If the record cannot be read, the effective retention is
+    // unknown.
     const inForce = await readClusterRecord(store, cluster, { signal: responseTimeout(RECORD_TIMEOUT_MS) })
       .then((record) => findRetention(record, { spec, place: spec.store }))
       .catch(() => undefined);
@@ -124,9 +128,9 @@ function parse<Value>(schema: z.ZodType<Value>, given: unknown): Value {
   const issue = parsed.error.issues[0]!;
   const [field, { en, zh }] = [issue.path.join('.'), issueText(issue)];
   throw new EtcdOpsError('USAGE', {
-    message: { en: `The request does not fit: ${field} ${en}`, zh: `请求不符合格式：${field} ${zh}` },
+    message: { en: `The request is invalid: ${field} ${en}`, zh: `请求无效：${field} ${zh}` },
     remedy: {
-      en: 'The HTTP API of the console describes the fields of each view.',
+      en: "See the documentation of the console's HTTP API for the fields of each view.",
       zh: '控制台的 HTTP API 文档说明了各视图的字段。',
     },
   });

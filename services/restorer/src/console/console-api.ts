@@ -72,11 +72,11 @@ interface ConsoleContext {
   context: ServiceContext;
   identitiesAtHand: IdentityLoader;
   restoreRoots: readonly string[];
-  /** It ends the readings and repairs of repositories. */
+  /** Stops the background inspections and repairs of repositories when it is aborted. */
   stop: AbortSignal;
 }
 
-/** `etcdops.fleet`, `.settings` and `.pin`: what a console needs besides the requests of the command line. */
+/** Creates the endpoints `etcdops.fleet`, `.settings` and `.pin`, which the console needs in addition to those of the command line. */
 export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop }: ConsoleContext): {
   endpoints: ApiEndpoint[];
   readFleet: ReadFleet;
@@ -87,7 +87,8 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     return pins.map(({ record }) => record.id);
   });
   const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);
-  // A reading records a changed retention. The warning of an idle cluster would otherwise begin or end ten minutes late.
+  // Inspect the repository now, because that records a changed retention. For an idle cluster, the retention warning would otherwise appear
+  // or disappear ten minutes late.
   const unsubscribe = context.clusters.subscribe((change) => {
     if (change.kind === 'changed' && !isSameRetention(change.spec.retention, change.previous.retention)) {
       repositories.forget(change.spec.name);
@@ -108,14 +109,14 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
   const endpoints = [
     apiEndpoint({
       name: 'fleet',
-      description: 'One line for each cluster',
+      description: 'Lists a summary of each cluster',
       request: fleetRequestSchema,
       answer: fleetAnswerSchema,
       handler: readFleet,
     }),
     apiEndpoint({
       name: 'settings',
-      description: 'The settings of a cluster, and which of them are defaults',
+      description: 'Shows the settings of a cluster, and which of them are defaults',
       request: settingsRequestSchema,
       answer: settingsAnswerSchema,
       handler: async ({ cluster }) => {
@@ -127,7 +128,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     }),
     apiEndpoint({
       name: 'pin',
-      description: 'Keeps a restore point regardless of retention, or releases a pin',
+      description: 'Pins a point in time so that retention keeps it, or releases a pin',
       request: pinRequestSchema,
       answer: pinAnswerSchema,
       timeoutOf: ({ tag }) => (tag === undefined ? undefined : TAGGED_PIN_MS),
@@ -145,13 +146,13 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
 }
 
 /**
- * Serves `etcdops.view`, through which the web console browses backups. Any restorer may answer the first request. Its reply names a
- * subject of its own, `reader`, so that further requests reach the restorer that already has that revision open.
+ * Serves `etcdops.view`, through which the web console browses backups. Any restorer may answer the first request. Its reply contains
+ * `reader`, which identifies a subject of that restorer, so that further requests reach the restorer that already has the revision open.
  */
 export function createViewsApi(sessions: ReadSessions, views: ClusterViews): ApiEndpoint[] {
   const reader = `view.${sessions.reader}`;
   const endpoint = {
-    description: 'Backups as the pages of the console show them',
+    description: 'Reads backups for the pages of the console',
     request: viewRequestSchema,
     answer: viewAnswerSchema,
     handler: async (request: ViewRequest) => await sessions.begin('view', () => partsOf(request)),
@@ -174,7 +175,7 @@ export function createLiveApi(sessions: ReadSessions, clusters: LiveClusters): A
   }
   return apiEndpoint<LiveRequest, unknown>({
     name: 'live',
-    description: 'Running clusters as the pages of the console show and change them',
+    description: 'Reads and edits running clusters for the pages of the console',
     request: liveRequestSchema,
     answer: viewAnswerSchema,
     handler: async (request) =>

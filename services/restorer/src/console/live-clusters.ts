@@ -31,7 +31,7 @@ export function isChange(call: LiveCall): boolean {
 /** Runs the web console's reads and edits on running etcd clusters. It connects on first use, and closes idle connections. */
 export class LiveClusters implements AsyncDisposable {
   readonly #options: LiveClustersOptions;
-  /** By cluster and access, so that a changed credential leads to a new connection. */
+  /** The open connections. The key includes the cluster and its credentials, so that changed credentials cause a new connection. */
   readonly #connected = new Map<string, Connected>();
   readonly #idleTimer = setInterval(() => this.#closeIdle(), IDLE_MS / 5).unref();
 
@@ -39,7 +39,10 @@ export class LiveClusters implements AsyncDisposable {
     this.#options = options;
   }
 
-  /** @throws EtcdOpsError USAGE for an unknown cluster, or what the call throws. */
+  /**
+   * Runs one call of the console on a running cluster.
+   * @throws EtcdOpsError USAGE for an unknown cluster, or any error from the call.
+   */
   async answer({ cluster, call, query = {} }: LiveRequest, signal: AbortSignal): Promise<LiveOutcome> {
     const { service, credentials } = this.#options;
     const { name } = specOf(service, cluster);
@@ -58,7 +61,7 @@ export class LiveClusters implements AsyncDisposable {
     try {
       return await (await connected.pages).answer(call, query, signal);
     } catch (error) {
-      // The password may have changed in its file.
+      // Drop the connection, because the password file may have changed.
       if (isEtcdOpsError(error, 'ETCD_AUTH')) this.#connected.delete(key);
       throw error;
     } finally {

@@ -18,11 +18,12 @@ export async function memberPools(
   );
 }
 
-/** Returns the member names whose pool a restorer serves. The result is empty if there are fewer than two. */
+/** Returns the names of the members whose pools have a running restorer. If there are fewer than two, the result is empty. */
 export async function findServedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
   if (names.length < 2) return [];
   const seen = await Promise.all(names.map((pool) => isPoolServed(ops, { kind: 'restore', pool })));
-  // A restorer can be missed between two of its pull requests, hence the slower check below. Most fleets have no such pools, and skip it.
+  // A restorer is invisible between two of its pull requests, so a slower check follows. Most fleets have no member pools, and skip that
+  // check.
   if (!seen.includes(true)) return [];
   const missing = await poolsWithoutRestorer(
     ops,

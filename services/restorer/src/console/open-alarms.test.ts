@@ -35,7 +35,7 @@ test('an alarm is open until its keys are back or its pin ends, also in a later 
     alarmOf('expired', { pinnedUntil: '2026-12-20T03:00:00.000Z' }),
   );
   using monotonic = vi.spyOn(systemClock, 'monotonic');
-  // The wall clock stands still, which must not keep an old reading.
+  // The wall clock is frozen, which must not keep an outdated result in the cache.
   const openAt = async (ms: number) => {
     monotonic.mockReturnValue(ms);
     return (await alarms.of(new Map([['prod', watch]]), NOW)).get('prod');

@@ -2,7 +2,10 @@ import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterRep
 import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/health';
 import { monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
 
-/** Minimum interval between two reads of a cluster's pins. Each lists a folder of the store, and the operator polls all day. */
+/**
+ * Minimum interval between two reads of a cluster's pins. Each read lists a folder in the store, and the Kubernetes operator polls
+ * constantly.
+ */
 const READ_EVERY_MS = 15_000;
 const CONCURRENT_READS_MAX = 8;
 /** How long a fleet report waits for the pins. The answer of a slower store is used by the next report. */
@@ -12,14 +15,14 @@ type Open = NonNullable<ClusterReport['deletions']>;
 
 interface PinReading {
   atMs: number;
-  /** Pins of alarms that the store no longer has. */
+  /** The ids of the alarm pins that no longer exist in the store. */
   released: ReadonlySet<string>;
 }
 
 /**
- * Tracks which deletion alarms are still open. The uploader raises such an alarm when a deletion of keys looks accidental, and pins the
- * revision before it against retention. The alarm ends when the keys are back, after a day, or when a user releases the pin. A release
- * shows only in the object store, so this class reads and caches the pins.
+ * Tracks which deletion alarms are still open. The uploader raises an alarm when a deletion of keys looks accidental, and pins the revision
+ * before it. The alarm ends when the keys exist again, after a day, or when a user releases the pin. A released pin is visible only in the
+ * store, so this class reads and caches the pins.
  */
 export class OpenAlarms {
   readonly #pinsOf: (cluster: string) => Promise<readonly string[]>;
@@ -31,7 +34,7 @@ export class OpenAlarms {
     this.#pinsOf = pinsOf;
   }
 
-  /** Returns the open alarms by cluster. While its store does not answer, an alarm stays open. */
+  /** Returns the open alarms of each cluster. An alarm stays open while its store is unreachable. */
   async of(watches: ReadonlyMap<string, DeletionWatch>, nowMs: number): Promise<Map<string, Open>> {
     const raised = new Map(
       [...watches]
@@ -55,7 +58,7 @@ export class OpenAlarms {
     );
   }
 
-  /** The pins of the cluster have changed, so the next list reads them again. */
+  /** Discards the cached pins of a cluster after they have changed, so that the next report reads them again. */
   forget(cluster: string): void {
     const reading = this.#readings.get(cluster);
     if (reading !== undefined) reading.atMs = 0;
@@ -66,7 +69,7 @@ export class OpenAlarms {
     return alarms.filter(({ pin }) => pin === undefined || released?.has(pin) !== true);
   }
 
-  /** Finds the alarms whose pins were released. A pin is stored before its alarm, so a missing one cannot still be on its way. */
+  /** Finds the alarms whose pins were released. A pin is uploaded before its alarm is raised, so a missing pin must have been released. */
   async #readPins(cluster: string, alarms: readonly DeletionAlarm[]): Promise<void> {
     const reading: PinReading = { atMs: monotonicMs(), released: this.#readings.get(cluster)?.released ?? new Set() };
     this.#readings.set(cluster, reading);

@@ -36,15 +36,18 @@ import { readInstances, unableMachinesOf } from '../unable-machines.ts';
 import type { OpenAlarms } from './open-alarms.ts';
 import type { RepositoryReadings } from './repository-readings.ts';
 
-/** All pages of one listing come from the same reading, and several gateways share it. */
+/** How long a listing is cached, so that all its pages are consistent and several gateways can share it. */
 const LISTING_TTL_MS = 2_000;
-/** Finding out that a service is missing takes a second, so no list waits for it. */
+/** How long the list of running services is cached. Detecting a missing service takes a second, so a listing never waits for it. */
 const SERVICES_FRESH_MS = 5_000;
 const SERVICES_USABLE_MS = 30_000;
-/** Delay before the first inspection of the repositories. It is short, because a repair rewrites lost records from memory. */
+/**
+ * Delay before the first inspection of the repositories. It is short, because a repair can rewrite a lost record only if it was read
+ * earlier.
+ */
 const FIRST_RECONCILE_MS = 15_000;
 
-/** The cluster reports without the state of their repositories, and the known deletion alarms. */
+/** The cluster reports, still without the state of their repositories, together with the known deletion alarms. */
 interface Listing {
   lines: ClusterReport[];
   alarms: Map<string, DeletionAlarm[]>;
@@ -54,7 +57,7 @@ interface Listing {
 interface ClusterRecords {
   /** The watcher that captures the cluster's events, and its last report. */
   owner?: Owner;
-  /** The newest revision that the uploader has stored. */
+  /** The newest revision that the uploader has uploaded. */
   position?: Position;
   watch?: DeletionWatch;
   /** The last finished task of each kind, such as `full` or `copy.<destination>`. */
@@ -87,7 +90,8 @@ export class FleetReader {
 
   /**
    * Returns the next page of reports, sorted by cluster name.
-   * @param confirm First checks the cached state of repositories against their stores: that of one cluster, or with `true` the stalest.
+   * @param confirm If set, the cached state of repositories is first checked against their stores. A name checks that cluster, and `true`
+   * checks the clusters with the oldest cached state.
    */
   async page(after: string | undefined, confirm?: true | string): Promise<FleetAnswer> {
     void this.#refreshServices();

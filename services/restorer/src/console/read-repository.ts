@@ -20,31 +20,33 @@ import { LASTING, type RepositorySource } from './repository-readings.ts';
 /** Timeout for inspecting one repository. The other repositories in the same store wait meanwhile. */
 const READING_TIMEOUT_MS = 120_000;
 const PROBE_TIMEOUT_MS = 15_000;
-/** While an object is damaged, everything is listed this often, so that its removal or return shows. */
+/** While an object is damaged, the whole repository is listed at this interval, to detect that the object was deleted or restored. */
 const DAMAGED_LISTING_MS = 10 * 60_000;
-/** Minimum interval between two requests for a proof of one repository. */
+/** Minimum interval between two requests for a test restore of one repository. */
 const ORDER_AGAIN_MS = 6 * 3_600_000;
-/** Tolerance for the time of a proof. A proof is dated by the clock of another host, and stored a little later. */
+/** Tolerance for the time of a test restore. Its timestamp comes from another host's clock, and its record is uploaded a little later. */
 const PROOF_DELAY_MS = 5 * 60_000;
 const WAITING = new Set(['nothing-proven', 'settings-weakened', ...LASTING]);
 
 /**
- * Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` decides when. A reading (`read`)
- * inspects the whole repository. A probe (`confirm`) checks cheaply that the last reading still holds. A proof is a test restore that is
- * compared with etcd's hashes.
+ * Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` schedules the inspections. A *reading*
+ * (`read`) inspects the whole repository. A *probe* (`confirm`) is a cheap check that the result of the last reading is still valid.
  */
 export class RepositoryReader implements RepositorySource {
   readonly #context: ServiceContext;
   readonly #loadIdentities: IdentityLoader;
   readonly #stop: AbortSignal;
-  /** When a proof was last requested, by whether the decryption key was available then. */
+  /** The time at which a test restore was last requested, tracked separately for requests with and without an available decryption key. */
   readonly #orderedMs = new Map<boolean, number>();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
-  /** It is set while the last reading has left nothing to repair. */
+  /** The state that probes compare with. It is set only if the last reading found nothing left to repair. */
   #healthy: { settings: string; probe: ChainProbe; record: unknown } | undefined;
-  /** True if repairs were not allowed at the last reading. Once they are, a new reading is forced, because a loss may be unrecorded. */
+  /**
+   * True if repairs were not allowed at the last reading. When they are allowed again, a new reading is forced, because a loss may not be
+   * recorded yet.
+   */
   #isRepairDeferred = false;
-  /** How old the whole listing may be at the next reading. */
+  /** The maximum age of the cached listing that the next reading may use. */
   #listingAgeMs = Infinity;
 
   constructor(context: ServiceContext, loadIdentities: IdentityLoader, stop: AbortSignal) {
@@ -89,7 +91,7 @@ export class RepositoryReader implements RepositorySource {
       const signal = AbortSignal.any([this.#stop, responseTimeout(PROBE_TIMEOUT_MS)]);
       return await this.#healthy.probe.confirm(await this.#context.openStore(spec.store), report.durable, signal);
     } catch {
-      // The reading that follows names the cause.
+      // The probe fails, so a complete inspection follows, which reports the cause.
       return false;
     }
   }
@@ -101,7 +103,7 @@ export class RepositoryReader implements RepositorySource {
   ): ReturnType<typeof readRepositoryProblems> {
     let keys: Promise<Identities | undefined> | undefined;
     const prover = {
-      // A key that cannot be read fails the proof, which names the cause.
+      // If a key cannot be read, the test restore fails and reports the cause.
       identities: () => (keys ??= this.#loadIdentities(cluster).catch(() => undefined)),
       orderProof: spec.proof.enabled ? (hasKey: boolean) => this.#orderProof(cluster, hasKey, signal) : undefined,
     };
@@ -120,7 +122,7 @@ export class RepositoryReader implements RepositorySource {
     };
     this.#healthy = undefined;
     let found = await read(this.#listingAgeMs);
-    // No alarm and no repair rests on names from memory.
+    // Never report or repair a problem based on a cached listing. List the store again first.
     if (!isIntact(found.reading) && listed?.isFresh === false) found = await read(0);
     this.#listingAgeMs = found.reading.problems.some(({ id }) => id === 'damaged') ? DAMAGED_LISTING_MS : Infinity;
     if (found.contents !== undefined && isIntact(found.reading)) {
@@ -131,8 +133,8 @@ export class RepositoryReader implements RepositorySource {
   }
 
   /**
-   * Returns whether the repository still waits for nothing but its first proof, or for `gc confirm`. That may last for days or months,
-   * so it must not cause a complete read each minute.
+   * Returns whether the repository is still only waiting for its first test restore, or for `gc confirm`. That state can last for days or
+   * months, so it must not cause a complete inspection every minute.
    */
   async #isStillWaiting(spec: ClusterSpec, { problems, at }: RepositoryReading, signal: AbortSignal): Promise<boolean> {
     const ids = new Set(problems.map(({ id }) => id));
@@ -152,7 +154,7 @@ export class RepositoryReader implements RepositorySource {
       () => undefined,
     );
     const sinceMs = Date.parse(at) - PROOF_DELAY_MS;
-    // An `edge` record only compares a full with the deltas before it, and is no test restore.
+    // An `edge` record is only a consistency check of a full snapshot against the deltas before it, and is not a test restore.
     return proofs?.every(({ proof, provedAtMs }) => proof === 'edge' || provedAtMs < sinceMs) === true;
   }
 

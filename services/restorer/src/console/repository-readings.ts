@@ -3,36 +3,42 @@ import { serverOf, type RepositoryReading } from '@etcd-ops/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { endsWithin, monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
 
-/** Interval between readings. Only they reveal changes that others make to a store. Each lists the ends of all folders. */
+/**
+ * Interval between inspections of a repository. Only an inspection detects outside changes to a store. It lists the newest objects in each
+ * folder.
+ */
 const PERIOD_MS = 10 * 60_000;
 /** The interval grows by this time per cluster, so that a thousand clusters are read once an hour. */
 const PERIOD_MS_PER_CLUSTER = 3_600;
 /** The shorter interval for a repository with a problem, so that a repair shows soon. */
 const TROUBLED_PERIOD_MS = 60_000;
-/** These problems end only with time, so they do not shorten the interval. */
+/** These problems are resolved only by the passing of time, so they do not shorten the interval. */
 export const LASTING = new Set(['gap', 'backups-lost']);
-/** A repository that has got new deltas is probed this many times in a period. */
+/** A repository that has received new deltas is probed this many times per inspection interval. */
 const PROBES_IN_PERIOD = 12;
-/** The heartbeat waits for the first reading of every repository, and a probe is cheap, so those follow each other closely. */
+/**
+ * Delay between two inspections. The short delay applies to probes, which are cheap, and to first inspections, for which the heartbeat
+ * waits.
+ */
 const PAUSE_MS = { usual: 250, short: 25 };
-/** Limits of `confirm`: the clusters per call, its timeout, and how long the next call may use a result that came too late. */
+/** Limits for `confirm`: the number of clusters per call, the timeout, and how long a result that missed the timeout stays usable. */
 const CONFIRM = { clusters: 20, waitMs: 2_500, usableMs: 20_000 };
-/** A reading that takes longer goes on beside those of other stores. */
+/** An inspection that takes longer than this continues in the background, while repositories in other stores are inspected. */
 const SLOW_MS = 2_000;
 const READINGS_MAX = 32;
 /** How long `refresh` waits for a reading. The result from a slower store goes into the next report. */
 const WAIT_MS = 500;
-/** The tasks after which a repository may have other problems. */
+/** The kinds of tasks that may create or resolve problems in a repository. */
 const TASKS = ['full', 'verify'];
 
-/** The repository of one cluster. Neither function may reject. */
+/** The functions that inspect the repository of one cluster. They must not reject. */
 export interface RepositorySource {
   /**
    * Inspects the whole repository. Returns undefined if that gave no result.
    * @param recent The last reading, if it is due again only because it has a problem.
    */
   read(report: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
-  /** Returns whether a probe shows that the last reading found nothing to repair, and still holds. */
+  /** Runs a cheap probe. Returns true if the last reading found nothing to repair, and is still valid. */
   confirm(report: ClusterReport): Promise<boolean>;
 }
 
@@ -42,10 +48,10 @@ interface RepositoryState {
   /** The `taskFingerprint` at the last reading. When it changes, a new reading is due. */
   tasks?: string | undefined;
   readMs: number;
-  /** When a reading or a probe last listed the store, and the revision that was stored by then. */
+  /** The time at which a reading or a probe last listed the store, and the last uploaded revision at that time. */
   checkedMs: number;
   revision?: number | undefined;
-  /** The store has not answered a confirmation in time, so the reading is no evidence until it does. */
+  /** True if the store did not respond to `confirm` in time. The cached reading is not trusted until the store responds. */
   isOverdue?: boolean;
   running?: Promise<void> | undefined;
 }
@@ -55,7 +61,7 @@ type Work = 'read' | 'repeat' | 'probe';
 
 /**
  * Schedules the inspections of all repositories, one at a time per store, and caches their results for the cluster reports. A *reading*
- * inspects a whole repository. A *probe* only checks cheaply that the last reading still holds.
+ * inspects a whole repository. A *probe* is a cheap check that the last reading is still valid.
  */
 export class RepositoryReadings {
   readonly #open: () => RepositorySource;
@@ -65,7 +71,7 @@ export class RepositoryReadings {
   readonly #busyStores = new Set<string>();
   #isReading = false;
   #periodMs = PERIOD_MS;
-  /** The confirmation that a request has stopped waiting for. */
+  /** A call of `confirm` that is still running, although its request has timed out. */
   #late: { which: true | string; beganMs: number; ended: Promise<boolean> } | undefined;
 
   constructor(open: () => RepositorySource, signal: AbortSignal) {
@@ -73,14 +79,15 @@ export class RepositoryReadings {
     this.#signal = signal;
   }
 
-  /** The interval in which `refresh` has work for a busy cluster. */
+  /** The interval at which `refresh` probes the repository of a busy cluster. */
   get probePeriodMs(): number {
     return this.#periodMs / PROBES_IN_PERIOD;
   }
 
   /**
-   * Begins the readings that are due, given the reports of all clusters.
-   * @param isShown False when only the repairs need them. A probe then takes the place of the periodic reading.
+   * Starts the readings that are due, given the reports of all clusters.
+   * @param isShown False if no client has requested the reports, and only the background repairs need them. A probe then replaces the
+   * periodic reading.
    */
   async refresh(reports: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
     const names = new Set(reports.map(({ cluster }) => cluster));
@@ -97,13 +104,16 @@ export class RepositoryReadings {
     if (isOnly) await withTimeout(read, stretched(WAIT_MS), { ref: false });
   }
 
-  /** Compares the reading of one cluster, or the oldest ones, with the stores now. Returns whether that has ended in time. */
+  /**
+   * Checks the cached reading of one cluster, or the oldest cached readings, against the stores. Returns whether the check finished in
+   * time.
+   */
   async confirm(reports: readonly ClusterReport[], which: true | string, nowMs: number): Promise<boolean> {
     const chosen = this.#oldestFirst(reports)
       .filter(({ cluster }) => which === true || cluster === which)
       .slice(0, CONFIRM.clusters);
     const probe = async (report: ClusterReport): Promise<void> => {
-      // A reading in progress may have listed the store before this request, so a new one follows it.
+      // A reading that is in progress may have listed the store before this request, so wait for it and then start a new check.
       await this.#stateOf(report).running;
       await this.#run(report, 'probe', nowMs);
     };
@@ -123,12 +133,12 @@ export class RepositoryReadings {
   addTo(report: ClusterReport): ClusterReport {
     const { reading, checkedMs = 0, isOverdue = false } = this.#known.get(report.cluster) ?? {};
     if (reading === undefined) return report;
-    // The next reading may wait for those of other clusters.
+    // Allow extra time before expiry, because the next reading may have to wait for the readings of other clusters.
     const expiresMs = checkedMs + (isOverdue ? 0 : 1.5 * this.#periodMs);
     return { ...report, repository: { ...reading, expiresAt: new Date(expiresMs).toISOString() } };
   }
 
-  /** The repository has changed, so the next list reads it again. */
+  /** Marks the cached reading as outdated after the repository has changed, so that the next report reads it again. */
   forget(cluster: string): void {
     const known = this.#known.get(cluster);
     if (known !== undefined) known.tasks = undefined;
@@ -141,7 +151,7 @@ export class RepositoryReadings {
   }
 
   #oldestFirst(reports: readonly ClusterReport[]): ClusterReport[] {
-    // A capture may continue backups of which NATS has no record.
+    // A running capture counts too, because it may continue backups of which NATS has no record.
     const stored = reports.filter(({ durable, last, capture }) => (durable ?? last['full'] ?? capture) !== undefined);
     return stored.toSorted((left, right) => this.#stateOf(left).checkedMs - this.#stateOf(right).checkedMs);
   }
@@ -149,14 +159,14 @@ export class RepositoryReadings {
   #dueWork(report: ClusterReport, nowMs: number, isShown: boolean): Work | undefined {
     const { tasks, reading, readMs, checkedMs, revision, running } = this.#stateOf(report);
     if (running !== undefined) return undefined;
-    // Periods begin at round times, so that several restorers read at about the same time, and agree.
+    // Intervals are aligned to the clock, so that all restorers read at about the same time and report the same state.
     const hasBegun = (periodMs: number): boolean => Math.floor(nowMs / periodMs) !== Math.floor(readMs / periodMs);
     if (tasks !== taskFingerprint(report) || (isShown && hasBegun(this.#periodMs))) return 'read';
     const isBroken = reading?.invariants === undefined || Object.values(reading.invariants).includes('no');
     const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
     if (isTroubled && hasBegun(TROUBLED_PERIOD_MS)) return 'repeat';
     const pauseMs = revision === report.durable?.revision ? this.#periodMs : this.probePeriodMs;
-    // A reading has an expiry date, which must be renewed when the clock is set, in either direction.
+    // A reading has an expiry time, which must be renewed if the clock jumps forwards or backwards.
     return Math.abs(nowMs - checkedMs) >= pauseMs ? 'probe' : undefined;
   }
 

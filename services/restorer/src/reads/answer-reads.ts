@@ -25,7 +25,7 @@ import type { ListedPart, ReadPart } from './read-parts.ts';
 /** An answer in pieces, which the caller packs into pages: `facts` are top-level fields, and each `entry` is appended to its `list`. */
 type Parts = AsyncGenerator<ReadPart, void, undefined>;
 
-/** Answers `etcdops.get` from the backups. A moment is the whole key space as it was at one revision. */
+/** Handles `etcdops.get`, which reads keys from the backups as they were at one point in time. */
 export async function* answerGet(request: GetRequest, context: ReadContext): Parts {
   await using opened = new AsyncDisposableStack();
   const { moment, count } = await readKeys(request, await actionContext(request, context, { opened }));
@@ -98,7 +98,7 @@ export async function* answerUsage(request: UsageRequest, context: ReadContext):
   }
 }
 
-/** Gives a read the repository of the request, and the moments that this restorer shares between reads. */
+/** Builds the context for a read, with the requested repository and this restorer's cache of opened points in time. */
 async function actionContext(
   request: Pick<GetRequest, 'cluster' | 'destination' | 'kind' | 'selector'>,
   context: ReadContext,

@@ -25,7 +25,7 @@ import { resolveWriterAccess } from './writer-access.ts';
 
 /** What a restorer needs to write to running clusters. */
 export interface WritingContext {
-  /** The directory with the credentials of each cluster. It is undefined where only tasks of the operator write. */
+  /** The directory with the credentials for each cluster. It is undefined if only tasks of the Kubernetes operator may write. */
   credentials: string | undefined;
   ops: Bus;
   logger: Logger;
@@ -56,7 +56,7 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
   return [{ facts: kubeTargets.length === 0 ? {} : { kubeTargets } }, ...answerParts(cluster, plan, acting.missing)];
 }
 
-/** Answers `etcdops.rollback` in the same way. */
+/** Handles `etcdops.rollback`. As with `answerUndelete`, a first request returns the plan, and a second request applies it. */
 export async function answerRollback(message: RollbackRequest, context: Context): Promise<ReadPart[]> {
   const { cluster, write: confirmation, user: _user, ...request } = message;
   using opened = new DisposableStack();
@@ -112,7 +112,7 @@ function actionContext(message: UndeleteRequest | RollbackRequest, context: Cont
   };
 }
 
-/** The lists of an answer that may be longer than a message, and so continue from page to page. */
+/** The lists in a reply that may exceed the size of a NATS message, and are therefore split across pages. */
 const PAGED_LISTS = new Set([
   'deletions',
   'returns',
@@ -129,7 +129,7 @@ const PAGED_LISTS = new Set([
   'remaining',
 ]);
 
-/** Returns a plan as the parts of an answer. `missing` says which captured changes the backups lack. */
+/** Returns a plan as the parts of a reply. `missing` describes the captured changes that are not in the backups yet. */
 export function answerParts(
   cluster: string,
   { moment, confirmation, result }: Omit<UndoPlan<unknown, UndeleteResult | RollbackResult>, 'request'>,

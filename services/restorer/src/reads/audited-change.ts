@@ -18,11 +18,13 @@ interface Change<Report> {
   /** The number of keys that the plan changes. */
   keys: number;
   write: () => Promise<Report>;
-  /** Returns the requested keys that did not get their earlier state back. */
+  /** Returns the requested keys that were not restored to their earlier state. */
   missing: (report: Report) => readonly string[];
 }
 
-/** Writes to a running cluster, and adds an entry to the audit trail, also after a failure. The entry has counts, never a value. */
+/**
+ * Writes to a running cluster, and adds an entry to the audit trail, even if the write fails. The entry contains counts, but never values.
+ */
 export async function audited<Report extends Outcome>(
   ops: Bus,
   { kind, message, planned, keys, write, missing }: Change<Report>,

@@ -11,7 +11,7 @@ test('a request chooses only among the kubeconfigs in the folder of its cluster'
   }
   expect(await findKubeconfig('staging', 'prod', scratch.path)).toBe(scratch.file('prod/staging.kubeconfig'));
   for (const name of ['own', '../other/own', 'endpoints']) {
-    await expect(findKubeconfig(name, 'prod', scratch.path)).rejects.toThrow('they have staging');
+    await expect(findKubeconfig(name, 'prod', scratch.path)).rejects.toThrow('Configured targets: staging');
   }
   expect((await listKubeTargets('unknown', scratch.path)).size).toBe(0);
 });

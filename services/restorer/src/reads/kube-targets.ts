@@ -20,7 +20,10 @@ export async function listKubeTargets(cluster: string, directory: string | undef
   return new Map(valid.toSorted().map((name) => [name, join(folder, name + SUFFIX)]));
 }
 
-/** @throws EtcdOpsError USAGE for a name that the operator has not given. */
+/**
+ * Returns the path of the kubeconfig with this name.
+ * @throws EtcdOpsError USAGE if no administrator has configured that name.
+ */
 export async function findKubeconfig(name: string, cluster: string, directory: string | undefined): Promise<string> {
   const targets = await listKubeTargets(cluster, directory);
   const path = targets.get(name);
@@ -29,11 +32,11 @@ export async function findKubeconfig(name: string, cluster: string, directory: s
   const wanted = join(credentialsFolder(cluster, directory ?? '$ETCD_OPS_UNDELETE_AUTH_DIR'), name + SUFFIX);
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The restorers have no Kubernetes target "${name}" for ${cluster}; they have ${known || 'none'}`,
+      en: `The restorers have no Kubernetes target "${name}" for ${cluster}. Configured targets: ${known || 'none'}`,
       zh: `restorer 没有为 ${cluster} 配置名为 "${name}" 的 Kubernetes 目标；已有：${known || '无'}`,
     },
     remedy: {
-      en: `Put its kubeconfig into ${wanted} on the restorers.`,
+      en: `Save the target's kubeconfig as ${wanted} on the restorers.`,
       zh: `请把它的 kubeconfig 放到各 restorer 的 ${wanted}。`,
     },
   });

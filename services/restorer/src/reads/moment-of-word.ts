@@ -25,12 +25,12 @@ function parseWord(typed: string): MomentWord {
 function invalidMomentError(
   typed: string,
   why = {
-    en: 'write a time, a revision, one of a timeline (184467@2), a pin, or latest',
-    zh: '请写时间、revision、某条时间线的 revision（184467@2）、固定点或 latest',
+    en: 'specify a time, a revision, a revision with its timeline (184467@2), a pin, or latest',
+    zh: '请指定时间、revision、带时间线的 revision（184467@2）、固定点或 latest',
   },
 ): Error {
   return usage({
-    en: `${JSON.stringify(typed)} is no moment: ${why.en}`,
-    zh: `${JSON.stringify(typed)} 不是时刻：${why.zh}`,
+    en: `${JSON.stringify(typed)} is not a valid point in time: ${why.en}`,
+    zh: `${JSON.stringify(typed)} 不是有效的时间点：${why.zh}`,
   });
 }

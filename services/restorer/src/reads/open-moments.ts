@@ -4,12 +4,12 @@ import type { ReadProgress } from './paged-read.ts';
 
 export type OnProgress = (progress: ReadProgress) => void;
 
-/** A moment that stays open until it is disposed. */
+/** A point in time that stays open for reading until this object is disposed of. */
 export interface UsedMoment extends Disposable {
   moment: StoredMoment;
 }
 
-/** `name` identifies a moment. The other fields decide when it gets a slot. */
+/** A request to open a point in time. `name` identifies it, and the other fields determine when it gets a concurrency slot. */
 export interface WantedMoment {
   name: string;
   cluster: string;
@@ -17,7 +17,9 @@ export interface WantedMoment {
   bytes: number;
 }
 
-/** Without a configured limit, small moments are opened beside large ones, and one slow store leaves slots to the others. */
+/**
+ * The default concurrency limits. They let small databases be opened alongside large ones, and stop one slow store from using all slots.
+ */
 const DEFAULT_SLOTS: SlotOptions = {
   concurrencyMax: 8,
   reserved: 2,
@@ -32,9 +34,9 @@ interface Opened {
 }
 
 /**
- * A reference-counted cache of open moments. A moment is etcd's key space at one past revision, rebuilt from the backups. Opening one is
- * costly, so only a few are opened at a time. Each stays open for `idleMs` after its last read, because moments of encrypted backups are
- * not cached on disk.
+ * A reference-counted cache of open points in time (moments). Each is etcd's key space at one past revision, rebuilt from the backups.
+ * Opening one is expensive, so only a few are opened at a time. Each stays open for `idleMs` after its last read, because data from
+ * encrypted backups is not cached on disk.
  */
 export class OpenMoments implements AsyncDisposable {
   readonly #opened = new Map<string, Opened>();
@@ -46,7 +48,7 @@ export class OpenMoments implements AsyncDisposable {
     this.#idleMs = idleMs;
   }
 
-  /** Returns the open moment of this name, or opens it. */
+  /** Returns the point in time with this name, and opens it first if necessary. */
   async use(
     wanted: WantedMoment,
     open: (onProgress: OnProgress) => Promise<StoredMoment>,

@@ -5,7 +5,7 @@ export interface ReadProgress {
   phase: string;
   bytesDone: number;
   bytesTotal: number;
-  /** While keys are being written. */
+  /** The number of keys written so far. It is set while an undelete or a rollback is writing. */
   keysDone?: number;
   keysTotal?: number;
 }
@@ -15,14 +15,14 @@ export interface NumberedPage {
   isLast: boolean;
 }
 
-/** Creates the pages of one answer on request. The last page stays available, because its answer may have been lost. */
+/** Creates the pages of one reply on demand. The most recent page stays available, in case the message that contained it was lost. */
 export class PagedRead implements AsyncDisposable {
   usedMs = 0;
   progress: ReadProgress = { phase: 'plan', bytesDone: 0, bytesTotal: 0 };
   readonly #pages: AsyncGenerator<PageContent, void, undefined>;
   #number = -1;
   #page: Promise<NumberedPage> | undefined;
-  /** Read ahead, to know whether the current page is the last one. */
+  /** The next page, which is read ahead to find out whether the current page is the last. */
   #following: IteratorResult<PageContent, void> | undefined;
 
   constructor(pages: AsyncGenerator<PageContent, void, undefined>) {
@@ -34,7 +34,7 @@ export class PagedRead implements AsyncDisposable {
     if (number === this.#number + 1) {
       this.#number = number;
       this.#page = this.#next(this.#page);
-      // The caller may have stopped waiting; it gets the error when it asks again.
+      // The client may have stopped waiting. It gets the error when it requests the page again.
       this.#page.catch(() => undefined);
     }
     if (number !== this.#number || this.#page === undefined) throw noSuchPage();
@@ -59,7 +59,7 @@ export function noSuchPage(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: 'This page is no longer available', zh: '该页已失效' },
     remedy: {
-      en: 'Ask for the first page again: each is kept for a minute.',
+      en: 'Request the first page again. Each page is kept for only one minute.',
       zh: '请从第一页重新请求：每页只保留一分钟。',
     },
   });

@@ -37,7 +37,9 @@ export async function openRepository(request: RequestedRepository, context: Read
   return await followRequested(request, context)(true);
 }
 
-/** As `openRepository`, once the captured changes up to the moment of the request are stored. */
+/**
+ * Opens the repository like `openRepository`, but first waits until the captured changes up to the requested point in time are uploaded.
+ */
 export async function openFlushed(
   request: RequestedRepository & ReadPoint,
   context: ReadContext,
@@ -46,7 +48,7 @@ export async function openFlushed(
   const { name } = specOf(service, request.cluster);
   const flush = { upTo: momentOf(request), timeoutMs: READ_FLUSH_MS, signal };
   return await listBackups({
-    // A further store gets new deltas only with its next copy.
+    // Waiting does not help for a secondary store, which receives new deltas only with its next copy.
     flush: () => (request.destination === undefined ? flushEvents(service.bus, name, flush) : undefined),
     list: () => openRepository(request, context),
   });
@@ -63,7 +65,7 @@ function followRequested(
   return followRepository({ cluster, reach }, signal);
 }
 
-/** Opens the moment that a request names. A moment is etcd's key space at one past revision, rebuilt from the backups. */
+/** Opens the requested point in time, which is etcd's key space at one past revision, rebuilt from the backups. */
 export async function openRequested(
   repository: BackupRepository,
   request: ReadPoint,
@@ -78,7 +80,10 @@ export async function openRequested(
   return { ...shared, moment: shared.moment.at(plan.revision, { ...facts, warnings }) };
 }
 
-/** @throws EtcdOpsError USAGE when more than one moment is named. */
+/**
+ * Returns the point in time that a request specifies.
+ * @throws EtcdOpsError USAGE if it specifies more than one.
+ */
 function momentOf(request: ReadPoint): WantedRestore['to'] {
   const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, timeline, allowOlder } =
     request;
@@ -97,15 +102,15 @@ function momentOf(request: ReadPoint): WantedRestore['to'] {
   if (target.kind !== 'latest') {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Name one moment: a revision, a time, a snapshot or one deletion',
-        zh: '只能指定一个时刻：revision、时间、快照或一次删除',
+        en: 'Specify only one point in time: a revision, a time, a snapshot or a deletion',
+        zh: '只能指定一个时间点：revision、时间、快照或一次删除',
       },
     });
   }
   return { ...target, kind: 'before-delete-objects', objects: request.beforeDeleteObjects };
 }
 
-/** Opens a planned moment, or shares it with another read. */
+/** Opens a planned point in time, or reuses it if another read already has it open. */
 export async function openPlanned(
   { store, inventory, identities }: BackupRepository,
   plan: RestorePlan,
@@ -130,8 +135,8 @@ export async function openPlanned(
 }
 
 /**
- * Gives an undelete or a rollback access to the backups of the request's cluster.
- * @param opened Closes the moments when the request has ended.
+ * Gives an undelete or a rollback access to the backups of the requested cluster.
+ * @param opened Closes the opened points in time when the request has ended.
  */
 export function requestedBackups(
   request: RequestedRepository,

@@ -17,8 +17,8 @@ export type PageContent = Record<string, unknown>;
 const BASE64_GROUP = 3;
 
 /**
- * Splits an entry whose bytes do not fit into one page: all parts have the same fields, and all but the last one say `continues`.
- * @throws EtcdOpsError LIMIT_EXCEEDED when not even the other fields fit.
+ * Splits an entry that is too large for one page. All parts have the same fields, and every part except the last has `continues` set.
+ * @throws EtcdOpsError LIMIT_EXCEEDED if the entry does not fit even without its bytes.
  */
 function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generator<object, void, undefined> {
   const fields = Object.entries(bytes).flatMap(([name, value]) =>
@@ -34,8 +34,8 @@ function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generat
   const step = Math.floor(room / 4) * BASE64_GROUP;
   if (step <= 0) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
-      message: `A key is too long for a message of ${sizeMax} bytes`,
-      remedy: { en: 'Read the repository itself: leave --nats away.', zh: '请直接读取仓库：去掉 --nats。' },
+      message: `A key is too long for a NATS message of ${sizeMax} bytes`,
+      remedy: { en: 'Omit --nats to read the repository directly.', zh: '请去掉 --nats，直接读取仓库。' },
     });
   }
   const chunks = fields.flatMap(([name, value]) =>

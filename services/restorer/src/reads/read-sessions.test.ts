@@ -3,7 +3,7 @@ import type { ReadPart } from './read-parts.ts';
 import { ReadSessions, type ReadSessionsOptions } from './read-sessions.ts';
 
 test('failed requests of consoles do not push out a read that goes on', async () => {
-  // Each page has room for one of the keys.
+  // Each page is large enough for only one of the keys.
   const ops = { maxPayloadBytes: 8 * 1024 + 200 };
   await using sessions = new ReadSessions({ ops, concurrencyMax: 1 } as unknown as ReadSessionsOptions);
   const keys = ['a', 'b'].map((letter) => letter.repeat(100));

@@ -6,7 +6,7 @@ import { noSuchPage, PagedRead } from './paged-read.ts';
 import type { ReadContext } from './read-context.ts';
 import { pagesOf, type ReadPart } from './read-parts.ts';
 
-/** The lists of each answer; a page without entries has empty ones. */
+/** The list fields of each kind of reply. On a page without entries, these lists are present but empty. */
 const LISTS = {
   get: ['kvs'],
   history: ['history'],
@@ -21,18 +21,18 @@ export type ReadName = keyof typeof LISTS;
 
 export interface ReadSessionsOptions extends Pick<ReadContext, 'service' | 'identitiesAtHand' | 'cache'> {
   ops: Bus;
-  /** Maximum number of moments that are being opened at the same time, if the user has set one. */
+  /** Maximum number of points in time that may be opened at the same time, or undefined if the user has not set a limit. */
   concurrencyMax: number | undefined;
 }
 
-/** A page that takes longer is answered with the progress: below the 5 s that `nats req` waits. */
+/** If a page takes longer than this, the reply reports progress instead. The limit is below the 5 s timeout of `nats req`. */
 const ANSWER_WITHIN_MS = 3_000;
 /** How long a read is kept for a client that does not ask for its next page. */
 const READ_IDLE_MS = 60_000;
 const MOMENT_IDLE_MS = 5 * 60_000;
 const READS_MAX = 64;
 const PAGE_BYTES_MAX = 512 * 1024;
-/** Room for headers and for the fields of every page. */
+/** Space that is reserved in each message for headers, and for the fields that every page has. */
 const PAGE_OVERHEAD_BYTES = 8 * 1024;
 
 /**
@@ -45,7 +45,10 @@ export class ReadSessions implements AsyncDisposable {
   readonly #options: ReadSessionsOptions;
   readonly #stop = new AbortController();
   readonly #moments: OpenMoments;
-  /** The sessions, least recently used first. With `isKept`, one outlives its last page, so that a lost reply can be requested again. */
+  /**
+   * The sessions, least recently used first. A session with `isKept` remains after its last page, so that a lost reply can be requested
+   * again.
+   */
   readonly #reads = new Map<string, { name: ReadName; read: PagedRead; isKept: boolean }>();
   readonly #evictionTimer = setInterval(() => this.#evict(READS_MAX), READ_IDLE_MS / 4).unref();
 
@@ -55,8 +58,8 @@ export class ReadSessions implements AsyncDisposable {
   }
 
   /**
-   * Begins a read and returns its first page.
-   * @param isChange The request changes a cluster, so a client that lost its last answer must not repeat it as a whole.
+   * Begins a read, and returns its first page.
+   * @param isChange True if the request modifies a cluster. A client that has lost the last reply must then not repeat the whole request.
    */
   async begin(
     name: ReadName,
@@ -74,7 +77,8 @@ export class ReadSessions implements AsyncDisposable {
     const sizeMax = Math.min(PAGE_BYTES_MAX, ops.maxPayloadBytes - PAGE_OVERHEAD_BYTES);
     const read = new PagedRead(pagesOf(partsOf(context), sizeMax));
     const id = randomUUID();
-    // A console asks for many small answers, and repeats a lost one as a whole: keeping them would push out the reads of others.
+    // The console sends many small requests, and simply repeats one if its reply is lost. Keeping them would evict the sessions of other
+    // clients.
     const begun = { name, read, isKept: name !== 'view' };
     this.#reads.set(id, begun);
     const first = await this.page(id, 0);
@@ -83,7 +87,10 @@ export class ReadSessions implements AsyncDisposable {
     return first;
   }
 
-  /** @throws EtcdOpsError USAGE when the read is not kept any more, or what reading the backups throws. */
+  /**
+   * Returns a further page of a read.
+   * @throws EtcdOpsError USAGE if the read has expired, or any error from reading the backups.
+   */
   async page(id: string, number: number): Promise<object> {
     const found = this.#reads.get(id);
     if (found === undefined) throw noSuchPage();
@@ -110,7 +117,7 @@ export class ReadSessions implements AsyncDisposable {
     await this.#moments[Symbol.asyncDispose]();
   }
 
-  /** Ends idle reads, and the least recently used ones above `keep`. */
+  /** Closes idle reads, and then the least recently used reads until at most `keep` are left. */
   #evict(keep: number): void {
     const idleBeforeMs = monotonicMs() - READ_IDLE_MS;
     for (const [id, { read }] of this.#reads) {

@@ -39,35 +39,35 @@ const pageAnswerSchema = z.discriminatedUnion('read', [
 ]);
 
 /**
- * `etcdops.get`, `.history`, `.diff` and `.usage`: read backups, and answer page by page. Only these answers contain values: no stream,
- * bucket or log does.
+ * Creates the endpoints `etcdops.get`, `.history`, `.diff` and `.usage`, which read backups and reply page by page. Values from the backups
+ * appear only in these replies, and are not written to any stream, bucket or log.
  */
 export function createReadsApi(sessions: ReadSessions): ApiEndpoint[] {
   return [
     readEndpoint(sessions, {
       name: 'get',
-      description: 'Keys and values as they were at any moment',
+      description: 'Reads keys and values as they were at a point in time',
       request: getRequestSchema,
       answer: getAnswerSchema,
       read: answerGet,
     }),
     readEndpoint(sessions, {
       name: 'history',
-      description: 'Every revision that changed a key',
+      description: 'Lists every revision that changed a key',
       request: historyRequestSchema,
       answer: historyAnswerSchema,
       read: answerHistory,
     }),
     readEndpoint(sessions, {
       name: 'diff',
-      description: 'What changed between two moments',
+      description: 'Shows what changed between two points in time',
       request: diffRequestSchema,
       answer: diffAnswerSchema,
       read: answerDiff,
     }),
     readEndpoint(sessions, {
       name: 'usage',
-      description: 'What takes the space of an etcd, by prefix',
+      description: "Shows which key prefixes use the space in etcd's database",
       request: usageRequestSchema,
       answer: usageAnswerSchema,
       read: answerUsage,
@@ -75,7 +75,7 @@ export function createReadsApi(sessions: ReadSessions): ApiEndpoint[] {
     apiEndpoint<object, unknown>({
       name: 'page',
       subject: `page.${sessions.reader}.>`,
-      description: 'The next page of an answer, under the subject that the answer named',
+      description: 'Returns the next page of a reply, on the subject that the previous page specified',
       request: z.strictObject({}),
       answer: pageAnswerSchema,
       handler: (_, { subject }) => {
@@ -86,11 +86,11 @@ export function createReadsApi(sessions: ReadSessions): ApiEndpoint[] {
   ];
 }
 
-/** `etcdops.deleted`: names keys, and has no values. */
+/** Creates the endpoint `etcdops.deleted`, whose replies contain keys but no values. */
 export function createDeletedApi(sessions: ReadSessions): ApiEndpoint {
   return readEndpoint(sessions, {
     name: 'deleted',
-    description: 'What was deleted, newest first',
+    description: 'Lists deletions, newest first',
     request: deletedRequestSchema,
     answer: deletedAnswerSchema,
     read: readDeleted,
@@ -112,14 +112,17 @@ export function createUndeleteApi(sessions: ReadSessions, writing: WritingContex
 export function createRollbackApi(sessions: ReadSessions, writing: WritingContext): ApiEndpoint {
   return readEndpoint(sessions, {
     name: 'rollback',
-    description: 'Makes keys of the live cluster equal to a past moment',
+    description: 'Rolls keys in the live cluster back to a point in time',
     request: rollbackRequestSchema,
     answer: rollbackAnswerSchema,
     read: (request, context) => allAtOnce(() => answerRollback(request, { ...context, ...writing }), context),
   });
 }
 
-/** A client may take a minute for each page. The whole answer is made first, so that the values of a plan are not held that long. */
+/**
+ * Builds the whole reply before yielding its first part. A client may take a minute per page, and a plan's values must not stay in memory
+ * that long.
+ */
 async function* allAtOnce(
   answer: () => Promise<ReadPart[]>,
   { signal }: ReadContext,

@@ -7,14 +7,14 @@ import type { EtcdAccess, EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import { backupOfCluster, secretPath, writerSecretOf, type ServiceContext } from '@etcd-ops/service-kit';
 
 const FILE_BYTES_MAX = 64 * 1024;
-/** Names that are directory names as they are; others are encoded as in subjects. */
+/** Cluster names that can be used as directory names unchanged. Other names are encoded in the same way as in NATS subjects. */
 const PLAIN_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 
 /**
- * Returns the access for writing to a cluster, from its own directory: `endpoints` and, where etcd needs them, `username`, `password`,
- * `ca.crt`, `tls.crt` and `tls.key`. Nothing is taken from the configuration on NATS: a compromised service could change that, and have the
- * credentials sent elsewhere.
- * @throws EtcdOpsError ETCD_AUTH when the cluster has no such directory; CONFIG_INVALID for a file that cannot be read as text.
+ * Returns the endpoints and credentials for writing to a cluster. They come from the cluster's directory, which has the file `endpoints`
+ * and, if etcd requires them, `username`, `password`, `ca.crt`, `tls.crt` and `tls.key`. The configuration in NATS is not used, because a
+ * compromised service could change it to send the credentials elsewhere.
+ * @throws EtcdOpsError ETCD_AUTH if the cluster has no such directory; CONFIG_INVALID for a file that cannot be read as text.
  */
 export async function writerAccess(cluster: string, directory: string | undefined): Promise<EtcdAccess> {
   if (directory === undefined) throw notAllowed(cluster, credentialsFolder(cluster, '$ETCD_OPS_UNDELETE_AUTH_DIR'));
@@ -26,8 +26,8 @@ export function credentialsFolder(cluster: string, directory: string): string {
 }
 
 /**
- * As `writerAccess`, but for the cluster of an EtcdBackup it first tries the Secret that the operator makes while a task runs. That has the
- * same files, and its name follows from the cluster's.
+ * Works like `writerAccess`, but for the cluster of an EtcdBackup it first tries the Secret that the Kubernetes operator creates while a
+ * task runs. That Secret contains the same files, and its name is derived from the cluster's name.
  */
 export async function resolveWriterAccess(
   spec: ClusterSpec,
@@ -85,12 +85,12 @@ async function readAccess(own: string, cluster: string): Promise<EtcdAccess> {
 function notAllowed(cluster: string, path: string): EtcdOpsError {
   return new EtcdOpsError('ETCD_AUTH', {
     message: {
-      en: `Restorers may not write to ${cluster}: they have no credential for it`,
+      en: `The restorers cannot write to ${cluster}, because they have no credentials for that cluster`,
       zh: `restorer 没有 ${cluster} 的写入凭证，因此不能写入`,
     },
     remedy: {
-      en: `Put one into ${path} on the restorers: endpoints, and where etcd needs them username, password, ca.crt, tls.crt and tls.key.`,
-      zh: `请把凭证放到各 restorer 的 ${path}：endpoints，以及 etcd 需要时的 username、password、ca.crt、tls.crt 与 tls.key。`,
+      en: `On the restorers, create the file endpoints in ${path}. If etcd requires them, add the files username, password, ca.crt, tls.crt and tls.key.`,
+      zh: `请在各 restorer 的 ${path} 中创建文件 endpoints。若 etcd 需要，再添加文件 username、password、ca.crt、tls.crt 与 tls.key。`,
     },
     facts: { path },
   });

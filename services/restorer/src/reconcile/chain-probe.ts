@@ -9,12 +9,15 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 
-/** With a heartbeat each 30 seconds, every second probe lists the newest deltas. Without one, every probe does. */
+/**
+ * Minimum interval between listings of the newest deltas. With a heartbeat every 30 seconds, every second probe lists them. Without a
+ * heartbeat, every probe does.
+ */
 const DELTAS_PAUSE_MS = 45_000;
 
 /**
- * Checks that a repository that was found healthy still is: the newest full and the records are unchanged, and new deltas continue the
- * chain, which is that full and the deltas after it. It usually takes four stats and at most one short listing.
+ * Checks cheaply that a healthy repository is still healthy: the newest full snapshot and the metadata records are unchanged, and new
+ * deltas continue the backup chain. A probe usually takes four metadata requests and at most one short listing.
  */
 export class ChainProbe {
   readonly #cluster: string;
@@ -24,8 +27,8 @@ export class ChainProbe {
   #deltasListedMs = performance.now();
 
   /**
-   * @param inventory It MUST have a full.
-   * @param state That of the cached listing from which the inventory was read.
+   * @param inventory The repository's contents, which MUST include a full snapshot.
+   * @param state The state of the cached listing from which the inventory was read.
    */
   constructor(inventory: Inventory, state: symbol) {
     const { cluster } = inventory;
@@ -37,14 +40,14 @@ export class ChainProbe {
   }
 
   /**
-   * Returns false if the caller has to inspect the repository again.
-   * @param durable What the services had stored before this call.
+   * Returns false if the caller has to inspect the whole repository again.
+   * @param durable The last revision that the services had uploaded before this call.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */
   async confirm(store: ObjectStore, durable: ClusterReport['durable'], signal: AbortSignal): Promise<boolean> {
     const cache = listingCacheOf(store, this.#cluster);
     const { timeline, first, last } = this.#chain;
-    // A whole listing may take longer than a probe is given.
+    // A complete listing may exceed the time limit of a probe, so it is left to the next inspection.
     if (cache.isWholeDue || (durable?.timeline ?? timeline) !== timeline) return false;
     const listsDeltas = cache.isCheap || performance.now() - this.#deltasListedMs >= DELTAS_PAUSE_MS;
     if (listsDeltas) this.#deltasListedMs = performance.now();

@@ -26,35 +26,44 @@ import {
 } from '@etcd-ops/core';
 import { isSameRetention, keepSpec, parseRecordedSpec, type ServiceContext } from '@etcd-ops/service-kit';
 
-/** Backoff between the full snapshots that a repair requests. It doubles while they do not help, as when the store deletes each one. */
+/**
+ * Backoff between the full snapshots that a repair requests. It doubles while they do not fix the problem, as when the store deletes each
+ * snapshot.
+ */
 const FULL_PAUSE_MS = { first: 60_000, max: 6 * 3_600_000 };
 
-/** What the repository has lost: all full snapshots, a part of the newest chain (a full and its deltas), or metadata records. */
+/** What the repository has lost: all full snapshots, part of the newest backup chain, or metadata records. */
 type Loss = 'fulls' | 'chain' | 'records';
 type Context = Pick<ServiceContext, 'bus' | 'clock' | 'logger'>;
 
 interface Observed extends RepositoryContents {
   spec: ClusterSpec;
   store: ObjectStore;
-  /** The report from before the reading. */
+  /** The cluster's report from before the repository was inspected. */
   line: ClusterReport;
   reading: RepositoryReading;
   signal: AbortSignal;
 }
 
 /**
- * Repairs a repository whose objects were deleted or damaged. It rewrites `cluster.json` and the records of timelines, each of which
- * describes one unbroken history of etcd. It queues a full snapshot if the newest state cannot be restored with the configured decryption
- * keys. Each loss is noted in `cluster.json`, so that every host still reports it after the repair.
+ * Repairs a repository whose objects were deleted or damaged. It rewrites `cluster.json` and the records of timelines. It also requests a
+ * full snapshot if the newest state cannot be restored with the configured decryption keys. Each loss is recorded in `cluster.json`, so
+ * that every host still reports the loss after the repair.
  */
 export class RepositoryRepair {
   readonly #context: Context;
-  /** The last seen `cluster.json`, kept to write it again. Without this copy, only `etcd-ops init` could recreate its shared secrets. */
+  /**
+   * The last seen `cluster.json`, which is kept so that it can be rewritten. Without this copy, only `etcd-ops init` could recreate its
+   * shared secrets.
+   */
   #record: ClusterRecord | undefined;
   #timelines = new Map<number, TimelineRecord>();
   #hadFull = false;
   #recipientsDiffer = false;
-  /** The loss of a chain is kept until `cluster.json` has it, because a later reading finds the repository repaired. */
+  /**
+   * A loss that is not yet recorded in `cluster.json`. It must be remembered, because a later inspection finds the repository already
+   * repaired.
+   */
   #unrecorded: Loss | undefined;
   #fullBackoff = { count: 0, nextMs: 0 };
 
@@ -63,7 +72,7 @@ export class RepositoryRepair {
   }
 
   /**
-   * Returns whether the store has changed since the reading.
+   * Repairs what an inspection has found. Returns whether the store has changed since that inspection.
    * @throws EtcdOpsError STORE_..., BUS_..., CANCELLED.
    */
   async reconcile(observed: Observed): Promise<boolean> {
@@ -84,7 +93,8 @@ export class RepositoryRepair {
     const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
     const isRecorded = await this.#recordRetention(observed);
     if (!this.#hadFull && last?.summary['store'] !== store.description) return isRecorded;
-    // The scheduler repeats a full that has failed, and one that has just ended may be missing from the listing.
+    // Wait if the last full snapshot failed, because the scheduler retries it. Also wait if one has just finished, because the listing may
+    // not include it.
     const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
     const chainLoss = isSettled ? await this.#orderFull(observed) : undefined;
     if (chainLoss !== undefined) this.#unrecorded = hasFull ? chainLoss : 'fulls';
@@ -98,10 +108,13 @@ export class RepositoryRepair {
     return isRecorded || isFirstRecord || loss !== undefined;
   }
 
-  /** `status` takes the retention and its warning from the record. For an idle cluster, only the collection that deletes would write it otherwise. */
+  /**
+   * Writes a changed retention policy to `cluster.json`, from which `status` reads it. For an idle cluster, it would otherwise be written
+   * only when garbage collection next deletes something.
+   */
   async #recordRetention({ spec, store, line, backups: { record }, signal }: Observed): Promise<boolean> {
     const recorded = typeof record === 'object' ? parseRecordedSpec(record.spec) : undefined;
-    // The settings of a single backup may be temporary.
+    // The settings of a one-off backup may be temporary, so they are not recorded.
     if (recorded === undefined || line.capture?.watching !== true || spec.snapshots.allowStale === true) return false;
     if (isSameRetention(spec.retention, recorded.retention)) return false;
     const { bus, clock, logger } = this.#context;
@@ -109,7 +122,10 @@ export class RepositoryRepair {
     return true;
   }
 
-  /** Queues a full if the chain or its keys are broken. It reports no loss if a full is already queued, as after a fork. */
+  /**
+   * Requests a full snapshot if the chain is broken or cannot be decrypted. No loss is reported if a snapshot is already queued, as after a
+   * new timeline.
+   */
   async #orderFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
     const { bus, clock, logger } = this.#context;
     const invariant = ['chain', 'keys'].find((id) => reading.invariants?.[id] === 'no');
@@ -117,13 +133,14 @@ export class RepositoryRepair {
     const { count, nextMs } = this.#fullBackoff;
     if (invariant === undefined || monotonicMs(clock) < nextMs) return undefined;
     const [id, createdAt] = [randomUUID(), new Date(clock.now()).toISOString()];
-    // `gap` is the nearest cause that uploaders of 0.5 accept. With `request`, they would write into the mount point of a lost disk.
+    // `gap` is the closest cause that uploaders of etcd-ops 0.5 accept. With `request`, they would write into the mount point of an
+    // unmounted disk.
     const outcome = await dispatchTask(bus, { version: 1, id, kind: 'full', cluster, cause: 'gap', createdAt });
     if (outcome !== 'accepted') return undefined;
     const pauseMs = backoffMs(count + 1, { firstMs: FULL_PAUSE_MS.first, maxMs: FULL_PAUSE_MS.max });
     this.#fullBackoff = { count: count + 1, nextMs: monotonicMs(clock) + pauseMs };
     logger.info({ cluster, invariant, task: id }, 'Requested a full snapshot to repair the backups');
-    // A failed proof is a problem of its own.
+    // A failed verification is reported as a separate problem, and not as a loss.
     const isDueToFailedProof =
       inventory.doubts !== undefined && !reading.problems.some((one) => one.id === 'newest-not-restorable');
     return invariant === 'chain' && !isDueToFailedProof ? 'chain' : undefined;
@@ -131,7 +148,7 @@ export class RepositoryRepair {
 
   async #restoreTimelines({ spec: { name }, store, line, inventory, signal }: Observed): Promise<Loss | undefined> {
     const current = line.durable?.timeline;
-    // Retention removes the record of an earlier timeline after its last full.
+    // Retention deletes the record of an earlier timeline after deleting its last full snapshot.
     const kept = inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
     const records = new Map<number, TimelineRecord>();
     let loss: Loss | undefined;
@@ -153,8 +170,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Rebuilds a missing timeline record from the backups. It waits until the uploader's position is on that timeline, because the uploader
-   * pins the state before a fork only while the record is absent.
+   * Rebuilds a missing timeline record from the backups. It waits until the uploader has reached that timeline, because the uploader pins
+   * the last state of the previous timeline only if the record does not exist yet.
    */
   async #inferTimeline(
     cluster: string,
@@ -174,8 +191,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Returns whether `cluster.json` was missing only because nobody had written it yet. An uploader writes it before each full, perhaps just
-   * after the reading. Imported backups may have none, and get it here.
+   * Returns whether `cluster.json` was missing only because it had never been written. An uploader writes it before each full snapshot,
+   * possibly just after the inspection. Imported backups may have no `cluster.json`, so this method creates it for them.
    */
   async #ensureFirstRecord(observed: Observed): Promise<boolean> {
     const { spec, store, inventory, backups, signal } = observed;
@@ -197,8 +214,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Infers what was lost if `cluster.json` is missing or new. A scheduled full may have recreated it before this reading. An emptied local
-   * folder is no loss, because only a user can begin it anew.
+   * Infers what was lost if `cluster.json` is missing or new. A scheduled full snapshot may have recreated it before this inspection. An
+   * emptied local directory does not count as a loss, because only a user can start a new repository there.
    */
   #lossOfRecord({ spec, inventory, backups: { record } }: Observed): Loss | undefined {
     if (typeof record !== 'object') return record === 'later-format' ? undefined : 'records';
@@ -225,12 +242,14 @@ export class RepositoryRepair {
   }
 }
 
-/** Allows repairs only while the capture runs, or if deltas are off. A daemon whose capture does not run may belong to a clone. */
+/** Allows repairs only while capture is running, or if deltas are off. A daemon that is not capturing may be on a cloned host. */
 export function mayRepair({ snapshots }: ClusterSpec, { capture }: ClusterReport): boolean {
   return snapshots.deltaPeriodMs === 0 || capture?.watching === true;
 }
 
-/** Returns the loss that the last full has reported. If the bucket was emptied while no daemon ran, only that uploader saw it empty. */
+/**
+ * Returns the loss that the last full snapshot task reported. If the bucket was emptied while no daemon ran, only that task saw it empty.
+ */
 function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: LastDone | undefined): Loss | undefined {
   const { emptiedAfter, store: emptied } = last?.summary ?? {};
   if (typeof emptiedAfter !== 'string' || emptied !== store.description || spec.store.provider === 'Local') {
@@ -240,7 +259,9 @@ function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: La
   return isNew ? 'fulls' : undefined;
 }
 
-/** Checks that an object of the reading still exists. The disk may have been unmounted since, and its mount point would accept writes. */
+/**
+ * Checks that an object from the inspection still exists. The disk may have been unmounted since, and its mount point would accept writes.
+ */
 async function isMounted({ store, inventory: { cluster, timelines }, backups }: Observed): Promise<boolean> {
   const recorded = timelines.findLast(({ record }) => record !== undefined);
   const key = backups.newestFull?.key ?? (recorded && timelineRecordKey(cluster, recorded.timeline));

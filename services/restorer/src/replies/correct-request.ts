@@ -9,21 +9,22 @@ import { changed, proposalsFor, type Proposal } from './proposals.ts';
 import { tryProposal, type ReplyHost } from './try-proposal.ts';
 
 const CLUSTERS_MAX = 20;
-/** Only the console sends these, and `live` may hold passwords and values. */
+/** Endpoints whose requests are never corrected. Only the console sends them, and a `live` request may contain passwords and values. */
 const OF_PROGRAMS = new Set(['live', 'view', 'view-here', 'page']);
-/** Even a late reply spends this long on its correction, which suffices for the checks that need no store. */
+/** Minimum time for testing a correction, even if the reply is already late. It is enough for the checks that do not need the store. */
 const TRIAL_MS_MIN = 300;
 const FLAGS = ['--raw', '--timeout', '5m'];
 const SHOW_CLUSTERS: Proposal = {
   endpoint: 'status',
   fields: { short: true },
-  notes: ['This only shows the clusters. Other requests name one in the field cluster.'],
+  notes: ['This command only lists the clusters. In other requests, specify one of them in the field cluster.'],
 };
 
 /**
- * Returns what a refusal gains for a person: the known clusters if the request names none of them, and the request to send next. That is
- * the first proposal that passes a trial, or else one that only shows what there is to choose from.
- * @param untilMs When the trials must end, on the monotonic clock.
+ * Returns the fields that help a user to correct a refused request. They list the known clusters if the request matches none of them, and
+ * suggest the request to send next. The suggestion is the first proposal that passes a dry run, or otherwise a request that only lists the
+ * available choices.
+ * @param untilMs The deadline for the dry runs, on the monotonic clock.
  */
 export async function correctRequest(
   error: Refusal,
@@ -31,7 +32,7 @@ export async function correctRequest(
   host: ReplyHost,
   untilMs: number,
 ): Promise<Pick<Refusal, 'clusters' | 'moreClusters' | 'correction'>> {
-  // A cancellation is corrected into the search for its job.
+  // For a refused cancellation, the suggestion is a request that looks up the job.
   const schema = endpoint.name === 'cancel' ? jobRequestSchema : endpoint.request;
   if (OF_PROGRAMS.has(endpoint.name) || !(schema instanceof z.ZodObject)) return {};
   const names = host.context.clusters
@@ -45,9 +46,9 @@ export async function correctRequest(
   const shape: Record<string, z.ZodType> = { ...schema.shape, ...(lacksPool && { pool: z.never() }) };
   const mended: MendedFields =
     given === undefined
-      ? { fields: {}, notes: ['None of your fields could be read.'], leftOut: ['cluster'] }
+      ? { fields: {}, notes: ['None of the fields in your request could be parsed.'], leftOut: ['cluster'] }
       : mendFields(withNamesInPlace(given, names), shape);
-  if (given !== undefined && !isFields(sent)) mended.notes.unshift('The request is written as JSON.');
+  if (given !== undefined && !isFields(sent)) mended.notes.unshift('The request was converted to JSON.');
   const isOfJob = schema === jobRequestSchema;
   const isOptional = ['status', 'fleet'].includes(endpoint.name) || (isOfJob && 'id' in mended.fields);
   const { cluster, ...known } = mendCluster(mended, names, isOptional);
@@ -55,7 +56,7 @@ export async function correctRequest(
     return { ...known, correction: correctionOf(SHOW_CLUSTERS) };
   }
 
-  // No other spelling brings back a state that the backups lack.
+  // If the backups do not contain the requested state, no corrected request can restore it.
   const isMomentGone = statusOf({ error }) === 404 && !isOfJob;
   const proposals = (isMomentGone ? [] : proposalsFor(endpoint.name, mended, host.settings.restoreRoots[0])).filter(
     (one) => one.endpoint !== endpoint.name || !isDeepStrictEqual(one.fields, sent),
@@ -66,18 +67,18 @@ export async function correctRequest(
     Math.max(untilMs, monotonicMs() + TRIAL_MS_MIN),
   );
   const chosen = found ?? (cluster === undefined || isOfJob ? SHOW_CLUSTERS : showMoments(cluster));
-  // A second mistake explains why the correction does less than the request.
+  // If the best proposal failed with a second error, that error explains why the suggestion does less than the original request.
   const why =
     chosen.endpoint === proposals[0]?.endpoint || obstacle === error.message ? [] : [obstacle.replace(/\.?$/, '.')];
   return { ...known, correction: correctionOf({ ...chosen, notes: [...why, ...chosen.notes] }) };
 }
 
-/** Another request does not help against an outage. */
+/** Returns whether the error is a mistake in the request. A corrected request does not help during an outage. */
 function isMistake(error: Refusal): boolean {
   return statusOf({ error }) < 500 || /^(?:TARGET_|MEMBER_ALONE|LOSS_OPEN|NOTHING_TO_DO)/.test(error.code);
 }
 
-/** People give a cluster as `name` or `id`, and the id of a job as the whole body. */
+/** Corrects two common mistakes: giving the cluster in the field `name` or `id`, and giving a job id as the whole request. */
 function withNamesInPlace(given: Fields, names: readonly unknown[]): Fields {
   const { cluster, ...rest } = given;
   if (z.uuid().safeParse(cluster).success && !names.includes(cluster)) return { id: cluster, ...rest };
@@ -85,7 +86,10 @@ function withNamesInPlace(given: Fields, names: readonly unknown[]): Fields {
   return Object.fromEntries(Object.entries(given).map(([name, value]) => [name === field ? 'cluster' : name, value]));
 }
 
-/** Puts the cluster that is meant into the fields. It returns the first known names if they had none of them. */
+/**
+ * Sets the field `cluster` to the cluster that the user most likely meant. If the request matched no cluster, it also returns the first
+ * known names.
+ */
 function mendCluster(
   { fields, notes }: MendedFields,
   names: string[],
@@ -97,7 +101,7 @@ function mendCluster(
   const cluster = typed === undefined ? only : nameMeant(typed, names);
   if (cluster !== undefined) {
     fields['cluster'] = cluster;
-    notes.push(`The cluster is taken as ${cluster}.`);
+    notes.push(`The cluster is assumed to be ${cluster}.`);
   }
   const clusters = [...new Set([cluster ?? [], names].flat())].slice(0, CLUSTERS_MAX);
   return { cluster, clusters, ...(names.length > CLUSTERS_MAX && { moreClusters: names.length - CLUSTERS_MAX }) };
@@ -114,7 +118,10 @@ async function firstPassing(
     for (const proposal of proposals) {
       const trial = await withTimeout(tryProposal(proposal, host, ended.signal), untilMs - monotonicMs());
       if (trial === undefined) {
-        return { found: changed(proposal, {}, 'There was no time to check it against the backups.'), obstacle };
+        return {
+          found: changed(proposal, {}, 'There was no time to check this command against the backups.'),
+          obstacle,
+        };
       }
       if (trial.obstacle === undefined) return { found: proposal, obstacle };
       ({ obstacle } = trial);
@@ -126,16 +133,18 @@ async function firstPassing(
 }
 
 function showMoments(cluster: string): Proposal {
-  const note = `This only shows the revisions and times that the backups of ${cluster} have.`;
+  const note = `This command only lists the revisions and times that can be restored for ${cluster}.`;
   return { endpoint: 'list', fields: { cluster }, notes: [note] };
 }
 
 function correctionOf({ endpoint, fields, notes }: Proposal): Correction {
   const request = endpoint === 'restore' ? { ...fields, wait: fields['wait'] ?? true } : fields;
-  const search = `With wait, the reply has the result. If none comes, the restore goes on, and \`${requestCommand('job', { cluster: fields['cluster'] })}\` finds it.`;
+  const search = `With wait, the reply contains the result. If no reply arrives, the restore continues, and you can find it with \`${requestCommand('job', { cluster: fields['cluster'] })}\`.`;
   return {
     command: requestCommand(endpoint, request, FLAGS),
-    note: [...notes, ...(endpoint === 'restore' ? [search] : [])].join(' ') || 'It has the same values.',
+    note:
+      [...notes, ...(endpoint === 'restore' ? [search] : [])].join(' ') ||
+      'This command has the same values as your request.',
     subject: apiSubject(endpoint),
     request,
   };

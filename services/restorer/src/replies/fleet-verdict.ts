@@ -14,7 +14,7 @@ import {
 import type { ClusterReport, FleetAnswer, Verdict } from '@etcd-ops/bus';
 import { formatTime, shellLine } from '@etcd-ops/texts';
 
-/** What is known of a fleet. A cluster without a report is unknown. */
+/** The information from which a fleet's health is judged. The health of a cluster without a report is unknown. */
 export type FleetFacts = Pick<FleetAnswer, 'clusters' | 'services' | 'lastApply' | 'degradedNodes'>;
 
 interface Finding {
@@ -26,7 +26,7 @@ const WORST_FIRST = ['critical', 'warning', 'unknown', 'well'] as const;
 const PROBLEMS_MAX = 5;
 const NAMES_LENGTH_MAX = 80;
 
-/** Sums up the judgement of health for these clusters and the services, and gives each cluster a line. */
+/** Returns the overall health verdict for these clusters and the services, and a one-line summary of each cluster. */
 export function judgeFleet(
   names: readonly string[],
   fleet: FleetFacts,

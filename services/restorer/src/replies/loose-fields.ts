@@ -2,7 +2,7 @@ import { parseRequestText } from '@etcd-ops/bus';
 
 export type Fields = Record<string, unknown>;
 
-/** Nobody types a longer request, and the work on a refused one must stay small. */
+/** Maximum length of a request to parse. Hand-typed requests are shorter, and handling a refused request must stay cheap. */
 const TEXT_LENGTH_MAX = 8_192;
 const PAIR =
   /["']?([\w-]+)["']?\s*[:=]\s*(?:"([^"\\]*)"|'([^'\\]*)'|([^\s,"'{}[\]=\\][^,"'{}[\]=\\]*))(?:,\s*|\s+|$)/gy;
@@ -12,8 +12,8 @@ export function isFields(value: unknown): value is Fields {
 }
 
 /**
- * Reads the fields of a refused request, also from `prod`, `cluster=prod`, or the `{cluster:prod}` that a shell leaves of double quotes.
- * Returns undefined unless all of the text is understood.
+ * Parses the fields of a refused request leniently. It also accepts `prod`, `cluster=prod`, and `{cluster:prod}`, which results when a
+ * shell strips the double quotes. Returns undefined unless the whole text can be parsed.
  */
 export function readLooseFields(text: string): Fields | undefined {
   if (text.length > TEXT_LENGTH_MAX) return undefined;

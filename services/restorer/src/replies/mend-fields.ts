@@ -4,12 +4,12 @@ import { z } from 'zod';
 import type { Fields } from './loose-fields.ts';
 import { typedTimeOf } from './reply-times.ts';
 
-/** A request whose fields each fit their schema. */
+/** A corrected request, in which every field is valid according to its schema. */
 export interface MendedFields {
   fields: Fields;
-  /** A sentence for each change. */
+  /** One sentence for each correction, to be shown to the user. */
   notes: string[];
-  /** The fields that are missing from it, so that it may mean something else. */
+  /** The fields that were dropped. Without them, the request may mean something other than the user intended. */
   leftOut: string[];
 }
 
@@ -28,11 +28,11 @@ const SYNONYMS = new Map(
   }).flatMap(([field, words]) => words.map((word) => [word, field] as const)),
 );
 const SECRET_NAME = /password|token/i;
-/** Matches a PEM block, a key of age, and a URL with a user. */
+/** Matches a PEM block, an age private key, and a URL that contains credentials. */
 const SECRET_VALUE = /-----BEGIN|AGE-SECRET-KEY|:\/\/[^/@]*@/i;
 const NAME_LENGTH_MAX = 40;
 
-/** Corrects the spelling of names and the types of values, and leaves out all else that does not fit, or that may be a secret. */
+/** Corrects misspelled field names and wrong value types. It drops all other invalid fields, and any field that may contain a secret. */
 export function mendFields(given: Fields, shape: Shape): MendedFields {
   const { fields, notes, leftOut }: MendedFields = { fields: {}, notes: [], leftOut: [] };
   for (const [typed, value] of Object.entries(given)) {
@@ -42,22 +42,22 @@ export function mendFields(given: Fields, shape: Shape): MendedFields {
     const fitting = isFree && !isSecret ? valueMeant(name, value, shape[name]!) : undefined;
     if (name === undefined || fitting === undefined) {
       leftOut.push(name ?? typed);
-      const why = isSecret ? ', because a reply repeats no secret' : '';
-      notes.push(`The field ${typed.slice(0, NAME_LENGTH_MAX)} is left out${why}.`);
+      const why = isSecret ? ', because replies never include secrets' : '';
+      notes.push(`The field ${typed.slice(0, NAME_LENGTH_MAX)} was removed${why}.`);
       continue;
     }
     fields[name] = fitting;
-    if (name !== typed) notes.push(`The field ${typed} is taken as ${name}.`);
+    if (name !== typed) notes.push(`The field ${typed} was renamed to ${name}.`);
     if (fitting !== value) {
       notes.push(
-        `The value of ${name} is taken as ${typeof fitting === 'string' ? fitting : JSON.stringify(fitting)}.`,
+        `The value of ${name} was changed to ${typeof fitting === 'string' ? fitting : JSON.stringify(fitting)}.`,
       );
     }
   }
   return { fields, notes, leftOut };
 }
 
-/** Returns the one name that is nearest to a mistyped one. Of two that are equally near, neither is taken. */
+/** Returns the known name that is most similar to a mistyped name. If two names are equally similar, it returns undefined. */
 export function nameMeant(typed: string, known: readonly string[]): string | undefined {
   if (known.includes(typed)) return typed;
   const words = known.map(plain);
@@ -73,7 +73,7 @@ function plain(name: string): string {
 function fieldMeant(typed: string, shape: Shape): string | undefined {
   const known = Object.keys(shape);
   const name = [typed, SYNONYMS.get(plain(typed))].find((one) => one !== undefined && known.includes(one));
-  // A word such as `noSafeBump` is near to its opposite.
+  // Do not guess for a negated name such as `noSafeBump`, because the most similar name means the opposite.
   return name ?? (/^(?:no|un(?!t))/i.test(typed) ? undefined : nameMeant(typed, known));
 }
 
@@ -86,12 +86,12 @@ function formsOf(name: string, value: unknown, schema: z.ZodType): unknown[] {
   const text = String(value);
   const time = typedTimeOf(name, text);
   if (time !== undefined) {
-    // `10 minutes ago` would be another moment by the time that the correction is sent.
+    // Use an absolute time, because `10 minutes ago` would mean a different time when the corrected request is sent.
     const instant = new Date(time.timeMs).toISOString();
     return [time.isAbsolute ? value : undefined, withShownTimes(instant, time.zone), instant];
   }
   const choices = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }).enum?.map(String) ?? [];
-  // A near number, such as the version 3.3 for 3.4, is no slip of the keys.
+  // Do not guess for numbers. A similar number, such as version 3.3 instead of 3.4, is unlikely to be a typo.
   const choice = /\d/.test(text) ? undefined : nameMeant(text, choices);
   const json = text.toLowerCase().replace(/^yes$/, 'true').replace(/^no$/, 'false');
   return [value, text, tryParseJson(json), choice, [text]];

@@ -147,7 +147,7 @@ describe('replies to a person', skipFor(missingServers()), () => {
   test('a correction names each change, and keeps the instant of a relative time', async () => {
     const beforeMs = Date.now();
     const { note, request } = (await ask('restore', { cluster: 'tset', when: 'now' })).error!.correction!;
-    expect(note).toMatch(/when is taken as time.*cluster is taken as test.*allMembers.*safeBump.*etcdops\.job/);
+    expect(note).toMatch(/when was renamed to time.*cluster is assumed to be test.*allMembers.*safeBump.*etcdops\.job/);
     expect(Date.parse(String(request['time']))).toBeGreaterThanOrEqual(beforeMs);
     expect((await ask('restore', { revison: 9_999 })).error?.correction?.note).toContain('9999 cannot be restored');
     const { message, remedy } = (await ask('restore', { allMembers: true, dataDir: '/var/lib/etcd' })).error!;
@@ -203,7 +203,7 @@ describe('replies to a person', skipFor(missingServers()), () => {
     const waiting = taskOfRequest({ cluster: 'test', dataDir: '/data', pool: 'idle' }, randomUUID(), Date.now());
     await queue(waiting, { bus: fixture.bus, ops: fixture.bus, signal });
     await eventually(async () =>
-      expect((await ask('plan', {}))['earlier']).toMatch(new RegExp(`goes on.*${waiting.id}`)),
+      expect((await ask('plan', {}))['earlier']).toMatch(new RegExp(`has not finished yet.*${waiting.id}`)),
     );
     const { id } = await ask('restore', ALL);
     const others = expect.arrayContaining([expect.objectContaining({ id, state: 'done' })]) as unknown;

@@ -1,11 +1,11 @@
 import { withCommandPrefix } from '@etcd-ops/texts';
 import { isFields, type Fields } from './loose-fields.ts';
 
-/** The fields of replies that are sentences. Others may hold times for programs, or data of users. */
+/** The reply fields that contain text for people. Other fields may contain machine-readable times or user data, and are never rewritten. */
 export const SENTENCES = ['message', 'remedy', 'advice', 'note', 'warnings', 'missing', 'earlier', 'lines'];
-/** The fields whose sentences may advise a command. */
+/** The reply fields whose text may suggest a command. */
 const WITH_COMMANDS = [...SENTENCES, 'hint', 'notes', 'startNotes', 'staleWatches'];
-/** The fields that lead to those above. */
+/** The reply fields that contain nested objects with the text fields above. */
 const PARTS = new Set(
   'error correction failure failures waitingFor summary moment list report undo verdict problems clusters'.split(' '),
 );
@@ -20,12 +20,15 @@ export function rewriteFields(reply: Fields, names: readonly string[], rewrite: 
   return Object.fromEntries(Object.entries(reply).map(([name, value]) => [name, visit(name, value)]));
 }
 
-/** Gives the commands in a reply the prefix of the deployment. */
+/** Adds the deployment's command prefix to the commands in a reply. */
 export function withPrefixedCommands(reply: Fields): Fields {
   return withPaste(rewriteFields(reply, WITH_COMMANDS, (text) => withCommandPrefix(text)));
 }
 
-/** Scripts run `command` and `follow` with a prefix of their own, so these stay as they are. The field `paste` before them has ours. */
+/**
+ * Adds the field `paste`, which has the command with the deployment's prefix. `command` and `follow` stay unchanged, because scripts add
+ * their own prefix to them.
+ */
 function withPaste(part: Fields): Fields {
   const fields = Object.entries(part).flatMap(([name, value]): [string, unknown][] => {
     if (PARTS.has(name) && isFields(value)) return [[name, withPaste(value)]];

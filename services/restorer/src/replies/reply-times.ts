@@ -6,7 +6,7 @@ import { rewriteFields, SENTENCES } from './reply-texts.ts';
 /** The fields of requests that may hold a time. */
 export const TIME_FIELDS = ['time', 'since', 'until', 'from', 'to'];
 
-/** Returns the time that a field names. A number in `from` or `to` may be a revision, so it is none. */
+/** Returns the time in a request field. A number in `from` or `to` may be a revision, so it is not treated as a time. */
 export function typedTimeOf(name: string, value: unknown): TypedTime | undefined {
   if (!TIME_FIELDS.includes(name) || typeof value !== 'string') return undefined;
   if (name !== 'time' && /^\d+$/.test(value)) return undefined;
@@ -27,7 +27,7 @@ export function typedZoneOf(body: unknown): string | undefined {
   return name === undefined || name === 'Etc/Unknown' ? formatOffset(time.zone.offsetMs(time.timeMs)) : name;
 }
 
-/** Moves the times in the sentences of a reply into a zone. */
+/** Converts the times in a reply's text fields to the given time zone. */
 export function withTimesIn(zone: Zone, reply: Fields): Fields {
   return rewriteFields(reply, SENTENCES, (text) => withShownTimes(text, zone));
 }

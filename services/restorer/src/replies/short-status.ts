@@ -11,11 +11,11 @@ import type { ReadFleet } from '../console/console-api.ts';
 import { readable } from '../readable.ts';
 import { judgeFleet, type FleetFacts } from './fleet-verdict.ts';
 
-/** What takes longer stays unknown, because `nats req` waits five seconds. */
+/** Time limit for reading the status, because `nats req` waits only five seconds. Anything that takes longer is reported as unknown. */
 const READ_MS_MAX = 4_000;
 const LINES_MAX = 50;
 
-/** Returns the verdict on all these clusters, and a page of their lines. */
+/** Returns the overall health verdict for all these clusters, and one page of their one-line summaries. */
 export async function readShortStatus(
   specs: readonly ClusterSpec[],
   { cluster, limit = LINES_MAX, after = '', short }: StatusRequest,
@@ -33,8 +33,9 @@ export async function readShortStatus(
   const { verdict, lines } = judgeFleet(names, { clusters: [], ...fleet, services: services ?? {} }, clock.now());
   const first = names.filter((name) => name <= after).length;
   const next = first + limit < names.length ? names[first + limit - 1] : undefined;
-  const shorter = short === true ? '' : `\`${requestCommand('status', { cluster, short: true })}\` is the short form. `;
-  const hint = `${shorter}etcdops.job finds a restore by the name of its cluster, also after nats has stopped waiting.`;
+  const shorter =
+    short === true ? '' : `For a short summary, run \`${requestCommand('status', { cluster, short: true })}\`. `;
+  const hint = `${shorter}To find a restore, even after nats has timed out, send the name of its cluster to etcdops.job.`;
   return { verdict, hint, lines: lines.slice(first, first + limit), ...(next !== undefined && { next }) };
 }
 

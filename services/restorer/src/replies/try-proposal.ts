@@ -7,15 +7,15 @@ import { preflightRestore } from '../preflight-restore.ts';
 import { scopeOfRequest } from '../restore-request.ts';
 import type { Proposal } from './proposals.ts';
 
-/** The restorer that words a reply, with the endpoints that it serves. */
+/** The restorer that builds a reply, and the endpoints that it serves. */
 export interface ReplyHost extends RequestHost {
   endpoints: Map<string, ApiEndpoint>;
 }
 
-/** These endpoints change nothing, the last two unless the request has `write`. */
+/** The read-only endpoints. `undelete` and `rollback` are read-only unless the request has `write`. */
 const READING = new Set('list plan job settings get history diff usage deleted undelete rollback'.split(' '));
 
-/** Returns why a request would be refused, as far as that can be seen without doing its work. */
+/** Dry-runs a proposed request. Returns the reason why it would be refused, if that can be determined without executing it. */
 export async function tryProposal(
   proposal: Proposal,
   host: ReplyHost,

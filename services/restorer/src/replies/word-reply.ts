@@ -9,13 +9,13 @@ import { withPrefixedCommands } from './reply-texts.ts';
 import { typedZoneOf, withTimesIn } from './reply-times.ts';
 import type { ReplyHost } from './try-proposal.ts';
 
-/** `nats req` waits five seconds for the whole reply, so the trials of a correction end this long after the request. */
+/** Deadline for testing suggested corrections, measured from the request's arrival. `nats req` waits only five seconds for the reply. */
 const REPLY_MS_MAX = 3_000;
 const EARLIER_MS_MAX = 500;
 
 /**
- * Writes a reply for a person: a refusal gains its correction, a restore names the one before it, sentences get the reader's zone, and
- * commands get the deployment's prefix.
+ * Prepares a reply for human readers. It adds a suggested correction to a refusal, and mentions the previous restore in the reply to a
+ * restore. It also converts times to the user's time zone, and adds the deployment's prefix to commands.
  */
 export async function wordReply(answer: Fields, asked: AnsweredRequest, host: ReplyHost): Promise<string> {
   const untilMs = monotonicMs() + stretched(REPLY_MS_MAX) - asked.elapsedMs;
@@ -31,6 +31,6 @@ export async function wordReply(answer: Fields, asked: AnsweredRequest, host: Re
   const reply = { ...answer, ...(refusal && { error: { ...refusal, message, remedy, ...corrected } }), earlier };
   const zone = typedZoneOf(given) ?? typedZoneOf(corrected?.correction?.request) ?? answer['zone'];
   const shown = withTimesIn(typeof zone === 'string' ? namedZone(zone) : LOCAL_ZONE, reply);
-  // Scripts may read the released replies line by line, so only the short status has several lines.
+  // Existing scripts may read replies line by line, so only the short status is printed on several lines.
   return JSON.stringify(withPrefixedCommands(shown), undefined, 'lines' in answer ? 2 : undefined);
 }

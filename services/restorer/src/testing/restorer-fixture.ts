@@ -31,7 +31,7 @@ export class RestorerFixture extends ServiceFixture {
   }
 }
 
-/** A full as the uploader stores it. */
+/** Uploads a full snapshot in the same form as the uploader does. */
 export async function storeFull(fixture: RestorerFixture, etcd: TestEtcd): Promise<FullManifest> {
   await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
   const member = await cluster.pickForSnapshot();
