@@ -31,7 +31,7 @@ const { values } = parseArgs({
 const CATCH_UP_SECONDS_MAX = 900;
 const POLL_MS = 10_000;
 const BLAMES_ETCD = /ETCD_(?:TIMEOUT|UNREACHABLE)|No etcd member|watch broke/;
-const BLAMES_STORE = /STORE_|store.* (?:not answer|not be reached|unreachable)/i;
+const BLAMES_STORE = /STORE_|store.* (?:not answer|not respond|not be reached|unreachable)/i;
 
 const [clusters, outageSeconds] = [Number(values.clusters), Number(values['outage-seconds'])];
 const signal = interruption();

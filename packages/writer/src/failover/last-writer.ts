@@ -89,7 +89,7 @@ export class LastWriterCheck {
       const listing = writers.list(AbortSignal.any([signal, responseTimeout(timeoutMs)]));
       const entries = await answerWithin(listing, timeoutMs + OPENING_MS);
       if (entries !== undefined) return await this.#compareRecords(entries);
-      throw new EtcdOpsError('STORE_UNREACHABLE', { message: `The store of ${cluster.name} does not answer` });
+      throw new EtcdOpsError('STORE_UNREACHABLE', { message: `The backup store of ${cluster.name} does not respond` });
     } catch (thrown) {
       const error = firstFailure(thrown);
       if (signal.aborted || !isEtcdOpsError(error)) throw error;

@@ -128,12 +128,12 @@ export class TakeoverCheck {
     const [{ host, cluster }, seconds] = [record, ORIGINAL_BOOT_MS / 1_000];
     throw new EtcdOpsError('REPOSITORY_IN_USE', {
       message: {
-        en: `This host may be a clone of ${host}, which wrote to the repository ${cluster} last`,
+        en: `This host may be a clone of ${host}, which was the last host to write to the repository ${cluster}`,
         zh: `本机可能是 ${host} 的克隆，仓库 ${cluster} 最后由该主机写入`,
       },
       remedy: {
-        en: `Unless ${host} returns, this daemon takes over ${seconds} s after its start. On a clone, stop it.`,
-        zh: `若 ${host} 没有恢复运行，本守护进程将在启动 ${seconds} 秒后接管。若本机是克隆，请停止它。`,
+        en: `Unless the daemon on ${host} resumes, this daemon becomes active ${seconds} s after it started. If this host is a clone, stop this daemon.`,
+        zh: `若 ${host} 上的守护进程没有恢复运行，本守护进程将在启动 ${seconds} 秒后成为活动守护进程。若本机是克隆，请停止本守护进程。`,
       },
       facts: { cluster, host },
     });

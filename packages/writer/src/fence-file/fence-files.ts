@@ -107,28 +107,28 @@ export class FenceFiles {
     const [cluster, path, own] = [this.#cluster, this.fencePath, hostname()];
     const why = {
       cloned: {
-        en: `the daemon on ${host} writes under the same id, so one of the two hosts is a clone`,
-        zh: `${host} 上的守护进程使用同一 id 写入，两台主机中有一台是克隆`,
+        en: `the daemon on ${host} uses the same daemon id, so one of the two hosts is a clone`,
+        zh: `${host} 上的守护进程使用相同的守护进程 ID，因此两台主机中有一台是克隆`,
       },
       diverged: {
-        en: `its etcd has another history than the one that the daemon on ${host} stores`,
-        zh: `其 etcd 的历史与 ${host} 上的守护进程所保存的不同`,
+        en: `the history of its etcd has diverged from the history that the daemon on ${host} backs up`,
+        zh: `其 etcd 的历史与 ${host} 上的守护进程所备份的历史已分叉`,
       },
     }[reason];
     return new EtcdOpsError('REPOSITORY_IN_USE', {
       message: {
-        en: `The host ${own} writes nothing to the repository ${cluster}: ${why.en}`,
-        zh: `主机 ${own} 不会向仓库 ${cluster} 写入任何内容：${why.zh}`,
+        en: `The host ${own} is fenced and writes nothing to the repository ${cluster}: ${why.en}`,
+        zh: `主机 ${own} 已被隔离，不会向仓库 ${cluster} 写入任何内容：${why.zh}`,
       },
       remedy: (say) =>
         disputes !== undefined
           ? {
-              en: `It was displaced, and backs up to the folder displaced-${disputes} meanwhile. ${say.command('status')} prints the command that settles this.`,
-              zh: `它已被取代，其间备份到目录 displaced-${disputes}。${say.command('status')} 会给出用于裁定的命令。`,
+              en: `Another host has taken over the repository. Until you choose between the two histories, ${own} backs up to the directory displaced-${disputes}. Run ${say.command('status')} to see the command for that choice.`,
+              zh: `另一台主机已接管该仓库。在您从两个历史中做出选择之前，${own} 会备份到目录 displaced-${disputes}。请运行 ${say.command('status')} 查看用于选择的命令。`,
             }
           : {
-              en: `If ${own} is a clone, stop its daemon or give it a --cluster-name of its own. If it has the real cluster, stop the daemon on ${host}, and then remove ${path}.`,
-              zh: `若 ${own} 是克隆，请停止其守护进程，或用 --cluster-name 为它另起名称。若它才是真正的集群，请先停止 ${host} 上的守护进程，再删除 ${path}。`,
+              en: `If ${own} is a clone, stop its daemon or give it a different --cluster-name. If ${own} runs the real cluster, stop the daemon on ${host}, and then delete ${path}.`,
+              zh: `若 ${own} 是克隆，请停止其守护进程，或用 --cluster-name 为它另起名称。若 ${own} 上运行的才是真正的集群，请先停止 ${host} 上的守护进程，再删除 ${path}。`,
             },
       facts: { cluster, host, ownHost: own, path, at },
       isFinal: true,

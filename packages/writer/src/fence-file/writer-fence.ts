@@ -187,7 +187,9 @@ export class WriterFence {
     try {
       return (await pollUntil(isAlive, { everyMs: WATCH_PERIOD_MS, timeoutMs, clock, signal })) === true;
     } catch (error) {
-      throw signal.aborted ? stopping('The daemon stopped while it waited for the previous writer') : error;
+      throw signal.aborted
+        ? stopping('The daemon was stopped while it waited for the previously active daemon')
+        : error;
     }
   }
 

@@ -134,7 +134,9 @@ describe('two writers', () => {
       });
       // With equal ids, another name would begin a second repository for what may be the same cluster.
       await expect(claimOf(SECOND).take(kinship)).rejects.toMatchObject({
-        remedy: expect.stringMatching(/^If both are the same cluster, .* Otherwise give the cluster .*--cluster-name/),
+        remedy: expect.stringMatching(
+          /^If both daemons back up the same cluster, .* Otherwise, give the cluster .*--cluster-name/,
+        ),
       });
       expect(await states()).toEqual({ [FIRST]: 'writes' });
       expect(second.isHeld).toBe(false);

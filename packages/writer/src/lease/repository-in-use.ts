@@ -21,13 +21,13 @@ export function repositoryInUse(
   // Equal cluster ids do not show that the clusters are the same, because clusters with default names share their ids.
   const isMaybeSame = record.clusterId === own.clusterId;
   const joining = isMaybeSame
-    ? 'If both are the same cluster, this daemon joins after the next changes that the other one stores. Otherwise give'
+    ? 'If both daemons back up the same cluster, this daemon joins in after the other daemon has uploaded its next changes. Otherwise, give'
     : 'Give';
   return new EtcdOpsError('REPOSITORY_IN_USE', {
-    message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This one is for ${describeWriter(own)}${fence ? ', and is fenced' : ''}`,
+    message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This daemon is configured for ${describeWriter(own)}${fence ? ', and is fenced' : ''}`,
     remedy: fence
       ? remedyOfFence(cluster, fence)
-      : `${joining} the cluster that does not belong here a repository of its own: --cluster-name ${cluster}-2. If that daemon is gone already, this one takes over by itself, at the latest ${minutes} min after it was last alive.`,
+      : `${joining} the cluster that does not belong in this repository a different name: --cluster-name ${cluster}-2. If the other daemon has already stopped, this daemon takes over automatically, at most ${minutes} min after the other daemon was last active.`,
     facts: {
       cluster,
       host: record.host,
@@ -45,8 +45,8 @@ function remedyOfFence(cluster: string, { id, wasDisplaced }: FenceRecord): Reme
     const order = say.command('cluster', 'edit', '--cluster-name', cluster, '--set', `takeOver=${id}`);
     return wasDisplaced
       ? {
-          en: `This cluster was backed up here first, and the other one has displaced it. If the other is a copy, stop its backups, and take the repository back: ${order}.`,
-          zh: `本集群先在此备份，后被另一个集群取代。若另一个是副本，请停止它的备份，再收回仓库：${order}。`,
+          en: `This cluster was backed up to the repository first, but the other cluster has taken the repository over. If the other cluster is a copy, stop its backups, and then take the repository back: ${order}.`,
+          zh: `本集群先备份到该仓库，但另一个集群已接管该仓库。若另一个集群是副本，请先停止它的备份，再收回仓库：${order}。`,
         }
       : {
           en: `The two clusters have diverged histories, so this cluster is not backed up, even after the other daemon stops. To back up both, give this cluster a name of its own, such as ${cluster}-2. If it replaces the other cluster, stop the other daemon, and run ${order}.`,
