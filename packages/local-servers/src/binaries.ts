@@ -28,16 +28,16 @@ export class MissingBinaryError extends Error {
 
 export interface Binary {
   path: string;
-  /** `3.5.16`: digits only. */
+  /** The version without a prefix or suffix, such as `3.5.16`. */
   version: string;
 }
 
-/** An older one, such as that of Ubuntu 22.04, counts as missing. */
+/** The oldest supported etcd. An older version, such as the one in Ubuntu 22.04, is treated as not installed. */
 const OLDEST_ETCD = '3.4.0';
 
 const found = new Map<string, Binary[]>();
 
-/** `$ETCD_OPS_TOOLS_DIR`, else `.tools` of the repository. */
+/** Returns `$ETCD_OPS_TOOLS_DIR`, or else the `.tools` directory of the source tree. */
 export function toolsDirectory(): string {
   return process.env['ETCD_OPS_TOOLS_DIR'] ?? join(import.meta.dirname, '..', '..', '..', '.tools');
 }
@@ -107,7 +107,7 @@ function searchedDirectories(name: BinaryName, withBuilt: boolean): string[] {
   ]);
   const servers = join(toolsDirectory(), 'servers');
   const path = (process.env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
-  // Whoever puts the fetched servers on PATH has chosen them over those behind them, as `bin/test` does.
+  // If the directory of downloaded servers is on PATH, as under `bin/test`, it takes precedence over the later PATH entries.
   const isChosen = path.includes(servers) && existsSync(join(servers, name));
   return [...suites, servers, ...built, ...(isChosen ? path.slice(0, path.indexOf(servers)) : path)];
 }
@@ -120,7 +120,7 @@ function listDirectory(path: string): string[] {
   }
 }
 
-/** `3.5.16`, or undefined where the program does not run. */
+/** Returns a program's version, such as `3.5.16`, or undefined if the program cannot be run. */
 export function askVersion(name: BinaryName, path: string): string | undefined {
   try {
     const output = execFileSync(path, VERSION_ARGUMENTS[name], {

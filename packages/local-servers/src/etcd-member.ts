@@ -8,7 +8,7 @@ import { eventually } from './eventually.ts';
 import { spawnGuarded, type GuardedProcess } from './guarded-process.ts';
 import { ServerStartError } from './server-start-error.ts';
 
-/** Ports and paths of a member, fixed before its start, so that a restored directory can contain its peer URLs. */
+/** The ports and paths of a member. They are chosen before it starts, so that a restored data directory can contain its peer URLs. */
 export interface EtcdMemberPlan {
   name: string;
   clientPort: number;
@@ -23,7 +23,7 @@ export interface EtcdTls {
   keyFile: string;
   /** Require client certificates signed by the CA. */
   clientCertAuth?: boolean;
-  /** The members also use these files among themselves, and require them of each other. */
+  /** The members also use these TLS files for peer connections, and require client certificates from each other. */
   betweenPeers?: boolean;
 }
 
@@ -44,7 +44,7 @@ export interface MemberSettings {
   readyTimeoutMs: number;
 }
 
-/** One running etcd, on 127.0.0.1 only. */
+/** One local etcd process, which listens only on 127.0.0.1. */
 export class LocalEtcdMember {
   readonly name: string;
   readonly dataDir: string;
@@ -65,7 +65,7 @@ export class LocalEtcdMember {
     this.#settings = settings;
   }
 
-  /** -1 when it does not run. */
+  /** The process id, or -1 if the member is not running. */
   get pid(): number {
     return this.#process?.running === true ? this.#process.pid : -1;
   }
@@ -78,16 +78,17 @@ export class LocalEtcdMember {
     return this.#process?.log() ?? '';
   }
 
-  /** Starts the process without waiting for a leader (other members may be missing yet). */
+  /** Starts the process without waiting for a leader, because other members may not have started yet. */
   async spawn(flags: readonly string[] = []): Promise<void> {
     this.#hadData = existsSync(join(this.dataDir, 'member'));
     await mkdir(this.dataDir, { recursive: true, mode: 0o700 });
-    // Remove the environment's settings for other etcds (ETCD_*, also ETCD_OPS_*), because etcd warns about each unknown one.
+    // Removes the ETCD_* environment variables, including ETCD_OPS_*. They are not meant for this etcd, which warns about each unknown
+    // variable.
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD')));
     this.#process = await spawnGuarded(this.#settings.binaryPath, [...this.#arguments(), ...flags], { env });
   }
 
-  /** Resolves when it accepts requests and has a leader. Throws with the end of its log when it exited or timed out. */
+  /** Resolves when the member accepts requests and has a leader. If it exits or times out, the error includes the end of its log. */
   async ready(): Promise<void> {
     const { readyTimeoutMs } = this.#settings;
     try {
@@ -102,7 +103,7 @@ export class LocalEtcdMember {
       });
     } catch (error) {
       const message = `etcd ${this.version} "${this.name}" is not ready:\n${this.log().slice(-4_000)}`;
-      // An etcd that does not start on existing data may show a wrong restore.
+      // If etcd does not start on existing data, the cause may be a faulty restore.
       const mayBeOfData = this.#hadData && !this.log().includes('address already in use');
       throw mayBeOfData ? new Error(message, { cause: error }) : new ServerStartError(message, { cause: error });
     }
@@ -120,7 +121,7 @@ export class LocalEtcdMember {
     this.#process?.signal(signal);
   }
 
-  /** Starts it again on the same data and ports. */
+  /** Restarts the member with the same data and ports. */
   async restart(flags: readonly string[] = []): Promise<void> {
     await this.stop();
     await this.spawn(flags);
@@ -141,7 +142,7 @@ export class LocalEtcdMember {
       '--initial-cluster-state=new',
       '--logger=zap',
       '--log-outputs=stderr',
-      // With the default of 10, each login takes a twentieth of a second of a processor.
+      // With the default cost of 10, each login takes about 50 ms of CPU time.
       '--bcrypt-cost=4',
     ];
     if (!fsync && compareVersions(version, '3.5.0') >= 0) flags.push('--unsafe-no-fsync');

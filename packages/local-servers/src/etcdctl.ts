@@ -5,7 +5,7 @@ import type { EtcdTls } from './etcd-member.ts';
 
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 const RUN_TIMEOUT_MS = 120_000;
-/** The defaults are 2 s for a login and 5 s for a call, which a busy machine may exceed. */
+/** Longer timeouts for etcdctl. Its defaults are 2 s for a login and 5 s for a call, which a busy machine may exceed. */
 const PATIENCE = ['--dial-timeout=60s', '--command-timeout=60s'];
 const run = promisify(execFile);
 

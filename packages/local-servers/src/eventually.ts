@@ -1,23 +1,23 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 const LONG_PAUSE_MS = 500;
-/** An attempt that takes less does no input or output, so it may be repeated often. */
+/** An attempt that is faster than this does no I/O, so it can be repeated often. */
 const CHEAP_ATTEMPT_MS = 0.5;
 const SHARE_OF_WAIT = 0.2;
 
 export interface EventuallyOptions {
-  /** Default 60 s. It only limits the delay of a failure report, and is long enough for a busy machine. */
+  /** The timeout, by default 60 s. That is long enough for a busy machine, and a long timeout only delays the report of a failure. */
   timeoutMs?: number;
   /**
-   * Pause between two attempts. After a long attempt it is as long as that, up to half a second. The default begins at 20 ms, and grows to
-   * half a second while attempts that do input or output keep failing.
+   * Pause between two attempts. After a slow attempt, the pause is as long as the attempt, up to half a second. The default starts at 20
+   * ms, and grows to half a second while attempts that do I/O keep failing.
    */
   intervalMs?: number;
 }
 
 /**
- * `undefined` counts as success, so that a callback may consist of assertions. One that returns a value or `undefined`
- * would thus succeed when it finds nothing, and is refused.
+ * Rejects, at compile time, a callback that returns either a value or `undefined`. `undefined` counts as success, so that a callback can
+ * consist of assertions. Such a callback would therefore succeed when it finds nothing.
  */
 type Decided<T> = [T] extends [void] ? unknown : undefined extends T ? 'return false instead of undefined' : unknown;
 
@@ -46,7 +46,7 @@ export async function eventually<T>(
       const reason = last instanceof Error ? last.message : String(last);
       throw new Error(`Not within ${timeoutMs} ms: ${reason}`, { cause: last });
     }
-    // What is waited for needs the processor more than the next attempt.
+    // Pauses longer after a slow attempt, to leave CPU time for the process that is being waited for.
     const attemptMs = performance.now() - begunMs;
     const grownMs =
       intervalMs === undefined && attemptMs > CHEAP_ATTEMPT_MS ? (begunMs - startedMs) * SHARE_OF_WAIT : 0;

@@ -4,8 +4,9 @@ import { createServer } from 'node:net';
 import { randomInt } from 'node:crypto';
 
 /**
- * Below the range from which operating systems assign ports: so no connection or other server can take a port while its server starts or
- * restarts. Above 10080, the highest port to which `fetch` and browsers refuse to connect (Fetch standard, "Port blocking").
+ * The start of the port range. The range is below the ephemeral ports of operating systems, so no other connection can take a port while
+ * its server starts or restarts. It is above 10080, the highest port to which `fetch` and browsers refuse to connect (Fetch standard, "Port
+ * blocking").
  */
 export const FIRST_PORT = 10_081;
 export const LAST_PORT = 15_999;
@@ -13,7 +14,7 @@ export const LAST_PORT = 15_999;
 /** Random start, so that processes try different ports. */
 let next = randomInt(FIRST_PORT, LAST_PORT + 1);
 
-/** Returns `count` different free ports, which this function gives to no other process while this one runs. */
+/** Returns `count` different free ports. While this process runs, this function gives them to no other process. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   for (let tries = 0; ports.length < count; tries++) {
@@ -29,8 +30,8 @@ export async function freePorts(count: number): Promise<number[]> {
 
 /**
  * Reserves a port across processes. Seconds may pass until its server listens, and an early client could reach another process's server. So
- * this binds the UDP port of the same number, which no server uses: the system grants it to one process only, and releases it however that
- * process ends.
+ * this function binds the UDP port with the same number, which no server uses. The operating system grants that port to only one process,
+ * and releases it when the process exits for any reason.
  */
 async function reserve(port: number): Promise<boolean> {
   const socket = createSocket('udp4').unref();

@@ -5,8 +5,8 @@ import { Socket } from 'node:net';
 const LOG_BYTES_MAX = 64 * 1024;
 
 /**
- * Reads lines `add PID` and `del PID`. End of input means that this process has ended, for whatever reason; then the script kills the
- * remaining processes.
+ * A watchdog script that reads the lines `add PID` and `del PID`. Its input ends when this process exits for any reason, and the script
+ * then kills the remaining processes.
  */
 const WATCHDOG_SCRIPT = `trap '' INT TERM HUP
 pids=' '

@@ -2,7 +2,7 @@ const HALF_A_DAY_MS = 12 * 3_600_000;
 const farthest = new Date(Date.now() + HALF_A_DAY_MS);
 
 /**
- * A daily schedule whose ticks are as far from now as can be. With a default schedule, a test or a demo would get a further full, a proof or
- * a defragmentation at some times of the day.
+ * A daily schedule that runs as far from the current time as possible. With a default schedule, a test or demo would get an extra full
+ * snapshot, test restore or defragmentation at certain times of day.
  */
 export const QUIET_SCHEDULE = `CRON_TZ=UTC 0 ${farthest.getUTCHours()} * * *`;

@@ -1,4 +1,4 @@
-/** A server did not start, for a reason that cannot lie in restored data. The runner of the tests recognises this error by its code. */
+/** A server failed to start for a reason that is unrelated to restored data. The test runner recognises this error by its code. */
 export class ServerStartError extends Error {
   readonly code = 'SERVER_NOT_STARTED';
 }

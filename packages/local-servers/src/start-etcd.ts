@@ -7,14 +7,20 @@ import { freePorts } from './free-port.ts';
 import { tempDir } from './temp-dir.ts';
 
 const START_TRIES_MAX = 5;
-/** A lone member waits for up to two election timeouts before it elects itself, and has no peer that could miss a heartbeat. */
+/**
+ * Short timeouts for a single-member cluster. A single member waits up to two election timeouts before it elects itself, and has no peer
+ * that could miss a heartbeat.
+ */
 const LONE_MEMBER_FLAGS = ['--heartbeat-interval=40', '--election-timeout=200'];
 
 export interface StartEtcdOptions {
   /** Path of an etcd binary; default: the newest that matches `version`. */
   binary?: string;
   version?: string;
-  /** Data directory of a single member; may exist already, such as a restored one. Default: a temporary one, removed at the end. */
+  /**
+   * The data directory of a single member. It may already exist, for example after a restore. The default is a temporary directory that is
+   * deleted at the end.
+   */
   dataDir?: string;
   /** Name of a single member, default `m1`. */
   name?: string;

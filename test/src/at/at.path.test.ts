@@ -44,7 +44,7 @@ describe('etcd-ops at', skipFor(missingServers()), () => {
     expect(answers).toMatchObject([
       { kind: 'ConfigMapList', items: [{ data: { greeting: 'Welcome' } }] },
       { code: 403, message: expect.stringMatching(/undelete.*rollback/) as string },
-      { code: 400, message: expect.stringContaining('etcd never had logs') as string },
+      { code: 400, message: expect.stringContaining('etcd does not store logs') as string },
       { code: 401 },
       { code: 401 },
     ]);

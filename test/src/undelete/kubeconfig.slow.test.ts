@@ -128,10 +128,10 @@ users:
       { command: './missing', installHint: 'Install it with krew.' },
       'cannot be started (ENOENT). Install it with krew.',
     ],
-    [{ command: 'sh', args: ['-c', 'echo sign in first >&2; exit 3'] }, 'ended with 3: sign in first'],
+    [{ command: 'sh', args: ['-c', 'echo sign in first >&2; exit 3'] }, 'exited with 3: sign in first'],
     [
       { command: 'echo', args: ['s3cret'] },
-      'printed no ExecCredential with a token, or with a certificate and its key',
+      'did not print an ExecCredential with a token, or with a certificate and its key',
     ],
     [{ interactiveMode: 'Always' }, 'needs a terminal (interactiveMode: Always)'],
   ] as const)('the failure of the plugin %j is named', async ([more, cause]) => {

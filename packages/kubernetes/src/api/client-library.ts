@@ -1,2 +1,5 @@
-/** The parts of the client library that services use. Loaded on demand, and named one by one so that the bundle leaves out the rest. */
+/**
+ * The parts of the Kubernetes client library that services use. They are loaded on demand, and exported by name so that the bundle omits
+ * the rest.
+ */
 export { KubeConfig, ListWatch, Watch } from '@kubernetes/client-node';

@@ -7,9 +7,9 @@ import type { ExecConfig, KubeContext } from './kubeconfig.ts';
 
 const OUTPUT_BYTES_MAX = 1024 * 1024;
 const STDERR_SHOWN_MAX = 500;
-/** Timeout of a plugin that runs unattended, because it could wait for a login for ever. Interactive runs have no timeout. */
+/** Timeout of a plugin that runs unattended, where it could wait for a login indefinitely. Interactive runs have no timeout. */
 const UNATTENDED_MS_MAX = 60_000;
-/** The cluster's extension of this name is meant for the plugin. */
+/** The name of the kubeconfig cluster extension whose contents are passed to the plugin. */
 const EXTENSION = 'client.authentication.k8s.io/exec';
 
 const outputSchema = z.object({
@@ -24,16 +24,16 @@ const outputSchema = z.object({
 export type PluginCredential = z.output<typeof outputSchema>['status'];
 
 export interface PluginOptions {
-  /** A person started this process: the plugin may write to its standard error, and read from its terminal. */
+  /** True if a user started this process interactively. The plugin may then write to standard error and read from the terminal. */
   isAttended: boolean;
-  /** These are the variables of this process. */
+  /** The environment variables of this process. */
   environment: NodeJS.ProcessEnv;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Runs the credential plugin of a kubeconfig as client-go does (`plugin/pkg/client/auth/exec/exec.go`). The client library gives a plugin
- * neither KUBERNETES_EXEC_INFO nor the terminal, and starts it once for each waiting request.
+ * Runs the credential plugin of a kubeconfig as client-go does (`plugin/pkg/client/auth/exec/exec.go`). The client library's own
+ * implementation passes neither KUBERNETES_EXEC_INFO nor the terminal to the plugin, and starts it once for each waiting request.
  */
 export class ExecPlugin {
   readonly #exec: ExecConfig;
@@ -56,7 +56,7 @@ export class ExecPlugin {
     return (this.#known = await this.#running);
   }
 
-  /** The API server has refused the credential, so the next request runs the plugin again. */
+  /** Drops the cached credential after the API server has rejected it, so that the next request runs the plugin again. */
   forget(): void {
     this.#known = undefined;
   }
@@ -75,7 +75,7 @@ export class ExecPlugin {
     const status = outputSchema.safeParse(tryParseJson(output)).data?.status;
     if (status?.token || (status?.clientCertificateData && status.clientKeyData)) return status;
     throw this.#failure({
-      en: 'printed no ExecCredential with a token, or with a certificate and its key',
+      en: 'did not print an ExecCredential with a token, or with a certificate and its key',
       zh: '没有输出带有 token 或证书及其私钥的 ExecCredential',
     });
   }
@@ -106,7 +106,7 @@ export class ExecPlugin {
     })) as [number | null, string | null];
     if (code === 0) return output;
     const end = `${code ?? killedBy}${said.trim() === '' ? '' : `: ${said.trim()}`}`;
-    throw this.#failure({ en: `ended with ${end}`, zh: `异常结束：${end}` });
+    throw this.#failure({ en: `exited with ${end}`, zh: `异常退出：${end}` });
   }
 
   #failure({ en, zh }: LocalizedText): EtcdOpsError {

@@ -6,7 +6,7 @@ import { KUBECONFIG_REMEDY, type KubeContext } from './kubeconfig.ts';
 
 const TOKEN_BYTES_MAX = 1024 * 1024;
 
-/** Adds to a request what client-go takes from the user of a kubeconfig, and the client library leaves out. */
+/** Applies the settings of a kubeconfig user that client-go supports but the client library ignores. */
 export class KubeUser {
   readonly #user: KubeContext['user'];
   readonly #plugin: ExecPlugin | undefined;
@@ -29,12 +29,12 @@ export class KubeUser {
     options.headers = { ...(options.headers as OutgoingHttpHeaders), ...authorization, ...this.#impersonation() };
   }
 
-  /** The API server has answered 401. */
+  /** Call this when the API server has answered 401, so that the credential is renewed. */
   refused(): void {
     this.#plugin?.forget();
   }
 
-  /** The file is read for each request, because its token is rotated. It takes precedence over `token`. */
+  /** Returns the bearer token. The token file takes precedence over `token`, and is read for each request because its token is rotated. */
   async #token(): Promise<string | undefined> {
     const { token, tokenFile } = this.#user;
     if (tokenFile === undefined) return token;
@@ -53,7 +53,10 @@ export class KubeUser {
     }
   }
 
-  /** Each group and each extra value is a header of its own. Source: "Authenticating", User impersonation. */
+  /**
+   * Returns the impersonation headers, with a separate header for each group and extra value. Source: "User impersonation" in Kubernetes'
+   * "Authenticating" page.
+   */
   #impersonation(): OutgoingHttpHeaders {
     const { as, 'as-uid': uid, 'as-groups': groups, 'as-user-extra': extra } = this.#user;
     if (as === undefined) return {};

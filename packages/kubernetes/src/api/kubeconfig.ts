@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { EtcdOpsError, type LocalizedText } from '@etcd-ops/core';
 import { z } from 'zod';
 
-// The fields are those of "kubeconfig (v1)" in the reference of Kubernetes. kubectl writes `null` for what is not set, and reads YAML 1.1.
+// The fields follow "kubeconfig (v1)" in the Kubernetes reference. kubectl writes `null` for unset fields, and reads YAML 1.1.
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 const text = scalar.nullish().transform((value) => value || undefined);
 const flag = scalar.nullish().transform((value) => /^(?:true|yes|on|y)$/i.test(value ?? ''));
@@ -43,7 +43,7 @@ const userSchema = z.object({
   'client-key-data': text,
   token: text,
   tokenFile: text,
-  /** This is the spelling of the client library, which earlier versions read. */
+  /** The client library's spelling of `tokenFile`, which earlier versions of etcd-ops accepted. */
   'token-file': text,
   username: text,
   password: text,
@@ -73,7 +73,7 @@ export interface ParsedKubeconfig {
 }
 
 export const KUBECONFIG_REMEDY = {
-  en: 'Name a file with which `kubectl --kubeconfig` works.',
+  en: 'Use a file that works with `kubectl --kubeconfig`.',
   zh: '请指定 `kubectl --kubeconfig` 可以使用的文件。',
 };
 
@@ -119,7 +119,7 @@ export function chooseContext(file: ParsedKubeconfig, wanted: string | undefined
   const server = serverOf(cluster, user);
   if (server === undefined) {
     throw invalidKubeconfig(file, {
-      en: `the cluster of the context "${name}" has no server with an address of http or https`,
+      en: `the cluster of the context "${name}" has no server with an http or https URL`,
       zh: `context "${name}" 的 cluster 没有 http 或 https 地址的 server`,
     });
   }
@@ -140,7 +140,7 @@ function checked<Schema extends z.ZodType>(
     { path: file.path, line: file.lineOf(keys) },
     field === undefined
       ? { en: 'it has no fields such as clusters and contexts', zh: '其中没有 clusters、contexts 等字段' }
-      : { en: `${field} is missing, or has a value of the wrong kind`, zh: `${field} 缺失，或其值的类型不对` },
+      : { en: `${field} is missing, or has a value of the wrong type`, zh: `${field} 缺失，或其值的类型不对` },
   );
 }
 
@@ -157,7 +157,7 @@ function noContext(
       ? { en: 'it has no current-context', zh: '其中没有 current-context' }
       : { en: `it has no context "${name}"`, zh: `其中没有 context "${name}"` },
     {
-      en: `Choose one with --context; it has ${known.join(', ')}.`,
+      en: `Choose a context with --context. The file has: ${known.join(', ')}.`,
       zh: `请用 --context 选择；现有：${known.join('、')}。`,
     },
   );
@@ -177,7 +177,9 @@ function serverOf(cluster: z.output<typeof clusterSchema>, user: KubeContext['us
   return /^https?:/.test(url) && URL.canParse(url) ? url.replace(/\/$/, '') : undefined;
 }
 
-/** Paths begin at the folder of the file, and so does a command with a slash (`ResolveLocalPaths` in client-go). */
+/**
+ * Resolves relative paths against the kubeconfig's directory, including a command that contains a slash (`ResolveLocalPaths` in client-go).
+ */
 function withAbsolutePaths({ name, cluster, user }: KubeContext, folder: string): KubeContext {
   const absolute = (path: string | undefined): string | undefined => path && resolve(folder, path);
   const { exec } = user;

@@ -13,14 +13,16 @@ import { useProxyOfEnvironment } from './use-proxy.ts';
 
 const TIMEOUT_MS = 15_000;
 const SOCKETS_MAX = 16;
-/** What the library assumes when it finds neither a kubeconfig nor a service account. */
+/** The server address that the client library assumes if it finds neither a kubeconfig nor a service account. */
 const ASSUMED_SERVER = 'http://localhost:8080';
 const FIELD_MANAGER = 'etcd-ops';
-/** client-go repeats a request as often when the server asks it to wait (`checkWait` in rest/with_retry.go). */
+/**
+ * Maximum number of retries when the server asks the client to wait. client-go uses the same number (`checkWait` in rest/with_retry.go).
+ */
 const RETRIES_MAX = 10;
 const RETRY_AFTER_MS_MAX = 30_000;
 
-/** A refusal of the API server, or with status 0 no answer. */
+/** An error response from the API server. Status 0 means that the server did not respond. */
 export class KubernetesError extends Error {
   override readonly name = 'KubernetesError';
   readonly status: number;
@@ -47,15 +49,15 @@ interface Answer {
 }
 
 /**
- * Requests to the API server, with the configuration and credentials of the client library. The library's own requests open a TLS
- * connection each (`createDispatcher` in its config.ts, 2.0), so these go through one agent that keeps them open.
- * All methods throw KubernetesError, or the EtcdOpsError of a credential that cannot be had.
+ * Sends requests to the API server, with the configuration and credentials of the client library. The library opens a new TLS connection
+ * for each of its own requests (`createDispatcher` in its config.ts, 2.0), so this class uses one keep-alive agent instead. All methods
+ * throw KubernetesError, or EtcdOpsError if a credential cannot be obtained.
  */
 export class KubernetesApi implements Disposable {
   readonly #library: Library;
   readonly #config: KubeConfig;
   readonly #agent: PlainAgent;
-  /** Set for a context of a kubeconfig. */
+  /** Set only if the client was opened from a kubeconfig context. */
   readonly #session: { user: KubeUser; signal: AbortSignal | undefined } | undefined;
 
   private constructor(
@@ -73,16 +75,19 @@ export class KubernetesApi implements Disposable {
     this.#agent = isPlain(server) ? new PlainAgent(options) : new Agent(options);
   }
 
-  /** Uses KUBECONFIG, the user's kubeconfig or the pod's service account. @throws EtcdOpsError CONFIG_INVALID without any. */
+  /**
+   * Connects with KUBECONFIG, the user's kubeconfig or the pod's service account.
+   * @throws EtcdOpsError CONFIG_INVALID if none is available.
+   */
   static async connect(): Promise<KubernetesApi> {
     const library = await import('./client-library.ts');
     const config = new library.KubeConfig();
     config.loadFromDefault();
     if ((config.getCurrentCluster()?.server ?? ASSUMED_SERVER) === ASSUMED_SERVER) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: 'No API server of Kubernetes is known', zh: '不知道 Kubernetes API 服务器的地址' },
+        message: { en: 'No Kubernetes API server is configured', zh: '未配置 Kubernetes API 服务器' },
         remedy: {
-          en: 'Mount the token of a service account into the pod, or set KUBECONFIG.',
+          en: 'Mount a service account token into the pod, or set KUBECONFIG.',
           zh: '请把 service account 的 token 挂载到 pod 中，或设置 KUBECONFIG。',
         },
       });
@@ -91,8 +96,8 @@ export class KubernetesApi implements Disposable {
   }
 
   /**
-   * Uses one context of a kubeconfig. Requests are repeated while the API server sheds load, which those of `connect` must not be, because
-   * the renewal of a lease has a deadline.
+   * Connects with one context of a kubeconfig. Requests are retried while the API server is throttling. A client from `connect` does not
+   * retry, because the renewal of a Lease has a deadline.
    */
   static async open(context: KubeContext, options: PluginOptions): Promise<KubernetesApi> {
     const library = await import('./client-library.ts');
@@ -147,7 +152,7 @@ export class KubernetesApi implements Disposable {
     return await this.#send('PATCH', path + query, object, 'application/apply-patch+yaml');
   }
 
-  /** A missing object is no error. What the object owns is deleted with it. Fails with 409 unless the preconditions hold. */
+  /** Deletes an object and its dependents. A missing object is not an error. The call fails with 409 unless the preconditions hold. */
   async delete(path: string, preconditions?: { uid: string; resourceVersion: string }): Promise<void> {
     await this.#send('DELETE', path, { propagationPolicy: 'Background', preconditions }).catch(unlessMissing);
   }
@@ -182,25 +187,28 @@ export class KubernetesApi implements Disposable {
     const { server, proxyUrl = '' } = this.#config.getCurrentCluster()!;
     const options: RequestOptions = { method, headers: { 'content-type': type, 'user-agent': FIELD_MANAGER } };
     try {
-      // Like kubectl, it sends no credential without TLS. They are asked for each time, because tokens are rotated.
+      // As in kubectl, no credentials are sent without TLS. They are fetched for each request, because tokens are rotated.
       if (!isPlain(server)) {
         await this.#config.applyToHTTPSOptions(options);
         Object.assign(options, withoutAddressAsName(options));
         await this.#session?.user.authorize(options);
       }
-      // Only the agent of the library speaks SOCKS.
+      // Only the client library's agent supports SOCKS proxies.
       if (proxyUrl === '' || isHttpProxy(proxyUrl)) options.agent = this.#agent;
       return await exchange(server + path, { ...options, signal: responseTimeout(TIMEOUT_MS) }, content);
     } catch (error) {
       if (error instanceof EtcdOpsError) throw error;
-      // A message about the proxy may have its address, with the password.
+      // An error about the proxy may contain its URL, so any password is removed.
       const cause = (error instanceof Error ? error.message : String(error)).replaceAll(/\/\/[^\s/]*@/g, '//');
       throw new KubernetesError(0, `The API server does not answer: ${cause}`);
     }
   }
 }
 
-/** `tls-server-name` may be an IP address. Go then checks the certificate against it and announces no name, while Node 26 would throw. */
+/**
+ * Handles a `tls-server-name` that is an IP address. Go checks the certificate against that address and sends no server name, whereas Node
+ * 26 would throw.
+ */
 function withoutAddressAsName({ servername = '' }: RequestOptions): RequestOptions {
   if (isIP(servername) === 0) return {};
   return { servername: '', checkServerIdentity: (_host, certificate) => checkServerIdentity(servername, certificate) };
@@ -221,7 +229,7 @@ function askedWaitMs({ status, retryAfter = '' }: Answer): number | undefined {
   return status >= 500 ? askedMs : undefined;
 }
 
-/** Stored objects have whole numbers beyond 2^53 as bigint. */
+/** A JSON replacer for integers beyond 2^53, which decoded objects represent as bigint. */
 function exactNumbers(_name: string, value: unknown): unknown {
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
   return typeof value === 'bigint' ? rawJSON(value.toString()) : value;

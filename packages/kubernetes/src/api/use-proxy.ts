@@ -1,10 +1,13 @@
 import { proxyOf } from '@etcd-ops/core';
 import type { KubeConfig } from '@kubernetes/client-node';
 
-/** The library gives this name to the API server of the pod in which it runs. */
+/** The client library's name for the cluster in which this pod runs. */
 const OWN_CLUSTER = 'inCluster';
 
-/** Applies the proxy of the environment, which the library ignores, unless the kubeconfig has its own. A pod's own API server needs none. */
+/**
+ * Applies the proxy environment variables, which the client library ignores. They do not apply if the kubeconfig has its own proxy, or to
+ * the API server of the pod's own cluster.
+ */
 export function useProxyOfEnvironment(config: KubeConfig): void {
   config.clusters = config.clusters.map((cluster) => {
     const isDecided = cluster.proxyUrl !== undefined || cluster.name === OWN_CLUSTER || !URL.canParse(cluster.server);

@@ -13,14 +13,14 @@ export interface EncryptionKey {
 interface Parameters {
   secret: Buffer;
   nonce: Uint8Array;
-  /** The key in etcd, to which aesgcm binds a value. */
+  /** The object's key in etcd, which aesgcm uses as authenticated data. */
   path: Uint8Array;
 }
 
 interface Cipher {
   nonceBytes: number;
   encrypt: (plain: Uint8Array, parameters: Parameters) => Uint8Array[];
-  /** @throws Error for a wrong secret or damage. */
+  /** @throws Error if the secret is wrong or the value is damaged. */
   decrypt: (sealed: Uint8Array, parameters: Parameters) => Uint8Array[];
 }
 
@@ -63,8 +63,8 @@ function headerOf({ provider, name }: EncryptionKey): Buffer {
 }
 
 /**
- * Encrypts a value as an API server does. The nonce is a keyed hash of path and content, as in SIV modes: it differs for different
- * values, and a plan that is made twice is the same plan.
+ * Encrypts a value as an API server does. The nonce is a keyed hash of the path and content, as in SIV modes. It therefore differs for
+ * different values, and computing a plan twice gives the same plan.
  */
 export function encryptValue(key: EncryptionKey, path: Uint8Array, plain: Uint8Array): Buffer {
   const { secret } = key;
@@ -75,7 +75,10 @@ export function encryptValue(key: EncryptionKey, path: Uint8Array, plain: Uint8A
   return Buffer.concat([headerOf(key), nonce, ...encrypt(plain, { secret, nonce, path })]);
 }
 
-/** Returns undefined when the value names another key, or the secret does not fit. A wrong secret of aescbc can give random bytes. */
+/**
+ * Decrypts a value. Returns undefined if the value names another key or the secret is wrong. With aescbc, a wrong secret can also produce
+ * random bytes.
+ */
 export function decryptValue(key: EncryptionKey, path: Uint8Array, value: Uint8Array): Buffer | undefined {
   const header = headerOf(key);
   if (!header.equals(value.subarray(0, header.length))) return undefined;

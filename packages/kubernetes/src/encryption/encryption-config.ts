@@ -5,24 +5,24 @@ import type { ObjectLocation } from '../objects/object-key.ts';
 import { resourceNamed } from '../objects/resources.ts';
 
 /**
- * How a value is stored: encrypted with a local key, `plain` (the provider identity), or by a `kms` plugin, which only the API server
- * reaches.
+ * How a value is stored: encrypted with a local key, `plain` (the `identity` provider), or encrypted by a `kms` plugin, which only the API
+ * server can call.
  */
 export type Transformer = EncryptionKey | 'plain' | 'kms';
 
-/** An entry of `resources` in an EncryptionConfiguration, with one transformer for each key. The first one writes. */
+/** An entry of `resources` in an EncryptionConfiguration, with one transformer for each key. The first transformer is used for writing. */
 export interface EncryptionRule {
   resources: readonly string[];
   transformers: readonly Transformer[];
 }
 
 export interface Decrypted {
-  /** It may still be compressed. */
+  /** The decrypted value, which may still be compressed. */
   plain: Buffer;
   key: EncryptionKey;
 }
 
-/** How protobuf and JSON of an API server begin. */
+/** The first bytes of the protobuf and JSON values that an API server writes. */
 const PLAIN_STARTS = ['k8s\0', '{"'].map((start) => Buffer.from(start));
 
 /**
@@ -30,11 +30,11 @@ const PLAIN_STARTS = ['k8s\0', '{"'].map((start) => Buffer.from(start));
  * later files only add retired keys for decryption. In all methods, `path` is the object's key in etcd.
  */
 export class EncryptionConfig {
-  /** One instance for equal keys, so that they can be compared by identity. */
+  /** Holds one instance for each distinct key, so that keys can be compared by identity. */
   readonly #keys = new Map<string, EncryptionKey>();
   /** The transformer for new writes, by `resource.group`, such as `secrets.` or `*.apps`. */
   readonly #writers = new Map<string, Transformer>();
-  /** The path of a file that was found on the host, and for which no user vouches. */
+  /** The path of the file, if it was detected on the host instead of being specified by the user. */
   readonly foundAt: string | undefined;
 
   constructor(files: readonly (readonly EncryptionRule[])[], foundAt?: string) {
@@ -49,7 +49,7 @@ export class EncryptionConfig {
     }
   }
 
-  /** It is false if the files name only `identity` and KMS plugins. */
+  /** Whether the files contain a local key. It is false if they list only `identity` and KMS plugins. */
   get hasKeys(): boolean {
     return this.#keys.size > 0;
   }
@@ -72,7 +72,7 @@ export class EncryptionConfig {
   decrypt(path: Uint8Array, value: Uint8Array): Decrypted | undefined {
     for (const key of this.#keys.values()) {
       const plain = decryptValue(key, path, value);
-      // aescbc has no checksum: one wrong secret in 256 gives valid padding.
+      // aescbc has no checksum, and one wrong secret in 256 gives valid padding, so the plaintext is checked too.
       if (plain !== undefined && looksLikeObject(plain)) return { plain, key };
     }
     return undefined;

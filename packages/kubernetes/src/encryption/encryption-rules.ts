@@ -2,9 +2,12 @@ import { z } from 'zod';
 import type { Provider } from './ciphers.ts';
 import type { EncryptionRule, Transformer } from './encryption-config.ts';
 
-/** What is wrong with an EncryptionConfiguration. It never holds a value of the file, which could be a secret. */
+/** Describes an error in an EncryptionConfiguration. It never contains a value from the file, which could be a secret. */
 export interface RulesFault {
-  /** `kind`: the file is no EncryptionConfiguration. `secret`: a key is not base64 of a valid length. `field`: any other invalid field. */
+  /**
+   * `kind` means that the file is not an EncryptionConfiguration, `secret` that a key is not base64 of a valid length, and `field` that
+   * another field is invalid.
+   */
   fault: 'kind' | 'field' | 'secret';
   path: readonly PropertyKey[];
 }
@@ -12,7 +15,7 @@ export interface RulesFault {
 const PROVIDERS = ['aescbc', 'aesgcm', 'secretbox'] as const satisfies Provider[];
 
 function keysSchema(lengths: readonly number[]) {
-  // Go's decoder of base64 skips line ends.
+  // Go's base64 decoder ignores line breaks.
   const secret = z
     .string()
     .transform((text) => text.replaceAll(/\s/g, ''))

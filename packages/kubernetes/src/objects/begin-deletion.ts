@@ -13,7 +13,10 @@ const POD_GRACE_SECONDS = 30;
 const NAMESPACE_STATUS = 3;
 const PHASE = 1;
 
-/** Lists what delays an object's deletion: its finalizers, and `kubelet` for a running pod. If empty, the key is removed at once. */
+/**
+ * Lists what delays an object's deletion: its finalizers, and `kubelet` for a running pod. If the list is empty, the key is deleted
+ * immediately.
+ */
 export function awaitedBy(object: JsonObject, kind: string | undefined): string[] {
   const finalizers = listIn(fieldAt(object, 'metadata', 'finalizers')).map(textIn);
   if (kind === 'Namespace') return [...listIn(fieldAt(object, 'spec', 'finalizers')).map(textIn), ...finalizers];
@@ -50,7 +53,7 @@ export function beginDeletion(value: Uint8Array, kind: string | undefined, nowMs
   return jsonValue(object);
 }
 
-/** Kubernetes' times have whole seconds. */
+/** Formats a time as a Kubernetes timestamp, which has whole seconds. */
 export function timestampOf(timeMs: number): string {
   return new Date(timeMs).toISOString().replace(/\.\d+Z$/, 'Z');
 }

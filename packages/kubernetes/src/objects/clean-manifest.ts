@@ -27,7 +27,7 @@ const MACHINE_ANNOTATIONS = [
   'volume.kubernetes.io/selected-node',
 ];
 const JOB_LABELS = ['batch.kubernetes.io/controller-uid', 'batch.kubernetes.io/job-name', 'controller-uid', 'job-name'];
-/** Finalizers that admission adds again by itself. */
+/** Finalizers that admission controllers add again automatically. */
 const OWN_FINALIZER = /^([a-z]+\.)?kubernetes(\.io)?(\/|$)/;
 /** Finalizers that the sidecars of a CSI driver add and remove as the policy and the attachment of a volume change. */
 const DRIVER_FINALIZER = /^external-(provisioner|attacher)[./]/;
@@ -35,8 +35,9 @@ const TOKEN_VOLUME = /^kube-api-access-/;
 export const TOKEN_SECRET = 'kubernetes.io/service-account-token';
 
 /**
- * An object as a person would write it, for `kubectl apply` or a Git repository: without status, identity and what the API server or a
- * controller assigned. Fields that data depends on stay: the volume of a claim, and a cluster IP or node port that a user chose.
+ * Returns an object as a clean manifest for `kubectl apply` or a Git repository. It removes the status, the identity, and fields that the
+ * API server or a controller assigned. It keeps fields that data depends on: the volume of a claim, and a cluster IP or node port that a
+ * user chose.
  */
 export function cleanManifest(object: JsonObject): JsonObject {
   const { status: _status, ...manifest } = toServedVersion(structuredClone(object));
@@ -45,7 +46,8 @@ export function cleanManifest(object: JsonObject): JsonObject {
   drop(metadata, SERVER_METADATA);
   dropWithin(metadata, 'annotations', MACHINE_ANNOTATIONS);
   keepWithin(metadata, 'finalizers', (finalizer) => !OWN_FINALIZER.test(textIn(finalizer)));
-  // Custom kinds can have the name of a built-in one, such as Knative's Service. The groups of these kinds have no dot.
+  // A custom kind can have the name of a built-in kind, such as Knative's Service. The built-in kinds handled here have no dot in their API
+  // group.
   const isBuiltIn = !textIn(manifest['apiVersion']).includes('.');
   const clean = isBuiltIn ? CLEANERS[textIn(manifest['kind'])] : undefined;
   const spec = objectIn(manifest['spec']);
@@ -58,7 +60,7 @@ interface Cleaning {
   manifest: JsonObject;
   metadata: JsonObject;
   spec: JsonObject;
-  /** Whether a client set the field: values that the server allocates are in no manager's fields. */
+  /** Returns whether a client set the field. Values that the server allocates have no field manager. */
   isChosen: (field: string) => boolean;
 }
 
@@ -73,12 +75,13 @@ const CLEANERS: Readonly<Record<string, ((cleaning: Cleaning) => void) | undefin
     if (!isChosen('nodePort')) for (const port of listIn(spec['ports'])) drop(objectIn(port), ['nodePort']);
   },
   Secret: ({ manifest }) => {
-    // The token names the uid of its service account. A controller issues a new one into an empty Secret.
+    // The token contains the uid of its old service account. A controller writes a new token into an empty Secret.
     if (manifest['type'] === TOKEN_SECRET) drop(manifest, ['data']);
   },
   PersistentVolume: ({ metadata, spec }) => {
     keepWithin(metadata, 'finalizers', (finalizer) => !DRIVER_FINALIZER.test(textIn(finalizer)));
-    // Empty, not absent: `kubectl apply` must clear the uid of the deleted claim in a Released volume, or it binds to no new claim.
+    // The uid is set to empty instead of being omitted, so that `kubectl apply` clears it in a Released volume. Otherwise the volume would
+    // bind to no new claim.
     const claim = objectIn(spec['claimRef']);
     if ('name' in claim) Object.assign(claim, { uid: '', resourceVersion: '' });
   },
@@ -104,7 +107,7 @@ function drop(object: JsonObject, names: readonly string[]): void {
   for (const name of names) delete object[name];
 }
 
-/** Takes entries out of a map, and the map when nothing is left. */
+/** Removes entries from a map, and removes the map itself if it becomes empty. */
 function dropWithin(object: JsonObject, field: string, names: readonly string[]): void {
   const map = objectIn(object[field]);
   drop(map, names);

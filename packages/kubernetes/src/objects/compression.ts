@@ -1,7 +1,8 @@
 /**
- * Since 1.38, an API server may compress an object before it encrypts it (`--storage-compression-config`, KEP-6264). A *frame* has the
- * magic number, the algorithm, a CRC-32C of all its other bytes, and a body. Every API server also reads values without a frame, so
- * nothing here writes one. Source: k8s.io/apiserver v0.38.0, pkg/storage/value/compression/format.go.
+ * Decompresses stored Kubernetes objects. Since 1.38, an API server may compress an object before it encrypts it
+ * (`--storage-compression-config`, KEP-6264). A compressed value is called a *frame*. It consists of a magic number, the algorithm, a
+ * CRC-32C of all its other bytes, and a body. Every API server also reads uncompressed values, so etcd-ops never writes frames. Source:
+ * k8s.io/apiserver v0.38.0, pkg/storage/value/compression/format.go.
  */
 import { inflateRawSync, type InflateRaw } from 'node:zlib';
 import { crc32c, type LocalizedText } from '@etcd-ops/core';
@@ -9,7 +10,7 @@ import { FRAME_MAGIC } from '../magic/magic-bytes.ts';
 
 const [ALGORITHM_AT, CHECKSUM_AT, BODY_AT] = [4, 5, 9];
 const [STORED, DEFLATE] = [0, 1];
-/** An API server neither compresses nor inflates more. Source: MaxPlaintextBytes in its pkg/internal/storagecompression. */
+/** The largest value that an API server compresses or decompresses. Source: MaxPlaintextBytes in its pkg/internal/storagecompression. */
 const INFLATED_BYTES_MAX = (1536 - 64) * 1024;
 const VARINT_BYTES_MAX = 10;
 /** The smallest buffer that Node's zlib accepts. */
@@ -19,7 +20,7 @@ export function isCompressed(value: Uint8Array): boolean {
   return value[0] === 0 && FRAME_MAGIC.equals(value.subarray(0, FRAME_MAGIC.length));
 }
 
-/** Returns the content of a frame, or why it cannot be read. Any other value is returned as it is. */
+/** Returns the content of a frame, or the reason why it cannot be read. An uncompressed value is returned unchanged. */
 export function decompress(value: Uint8Array): Buffer | LocalizedText {
   const frame = asBuffer(value);
   if (!isCompressed(frame)) return frame;
@@ -33,19 +34,19 @@ export function decompress(value: Uint8Array): Buffer | LocalizedText {
     return refusal({ en: `has the unknown algorithm ${algorithm}`, zh: `使用了未知的算法 ${algorithm}` });
   }
   const content = algorithm === STORED ? body : inflate(body);
-  // An API server opens only one frame, whereas a value may pass here several times.
+  // A nested frame is rejected. An API server decompresses only once, but a value may pass through this function several times.
   return Buffer.isBuffer(content) && isCompressed(content)
     ? refusal({ en: 'holds another compressed value', zh: '内又嵌套了压缩值' })
     : content;
 }
 
-/** Like {@link decompress}, but a frame that cannot be read stays as it is. `readStoredObject` names its problem. */
+/** Works like {@link decompress}, but returns an unreadable frame unchanged. `readStoredObject` then reports the problem. */
 export function withoutCompression(value: Uint8Array): Buffer {
   const content = decompress(value);
   return Buffer.isBuffer(content) ? content : asBuffer(value);
 }
 
-/** The body has the length of the content as a varint without padding, and then raw DEFLATE. */
+/** Decompresses the body of a frame, which is the content's length as an unpadded varint, followed by raw DEFLATE data. */
 function inflate(body: Buffer): Buffer | LocalizedText {
   const last = body.subarray(0, VARINT_BYTES_MAX).findIndex((byte) => byte < 0x80);
   if (last === -1 || body[last] === 0) return refusal({ en: 'declares no valid length', zh: '声明的长度无效' });
@@ -57,10 +58,10 @@ function inflate(body: Buffer): Buffer | LocalizedText {
     });
   }
   const stream = body.subarray(last + 1);
-  // The result is a view of its chunk, so the default chunk would hold 16 KiB for each object.
+  // The chunk size is set because the result is a view of its chunk, and the default chunk would retain 16 KiB for each object.
   const options = { info: true, maxOutputLength: length, chunkSize: length + CHUNK_BYTES_MIN };
   try {
-    // Node's types lack the result of `info`.
+    // Node's type definitions do not include the result of the `info` option.
     const { buffer, engine } = inflateRawSync(stream, options) as unknown as { buffer: Buffer; engine: InflateRaw };
     if (buffer.length < length) {
       return refusal({ en: `holds fewer than its declared ${length} bytes`, zh: `不足所声明的 ${length} 字节` });

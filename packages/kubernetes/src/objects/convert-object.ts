@@ -5,11 +5,11 @@ import type { JsonObject, JsonValue } from './stored-object.ts';
 
 export interface Converted {
   object: JsonObject;
-  /** False where an API server would show other fields. */
+  /** False if an API server's conversion would give different fields. */
   isExact: boolean;
 }
 
-/** The names that the group events.k8s.io has for the fields of a stored event. Source: kubernetes/pkg/apis/events/v1/conversion.go. */
+/** Maps the fields of a stored event to their names in the group events.k8s.io. Source: kubernetes/pkg/apis/events/v1/conversion.go. */
 const EVENT_FIELDS = new Map(
   Object.entries({
     involvedObject: 'regarding',
@@ -21,12 +21,12 @@ const EVENT_FIELDS = new Map(
     reportingComponent: 'reportingController',
   }),
 );
-/** Version 1 keeps further metrics, the behaviour and the conditions of an autoscaler in annotations of this prefix. */
+/** autoscaling/v1 stores an autoscaler's additional metrics, behavior and conditions in annotations with this prefix. */
 const SCALER_ANNOTATIONS = 'autoscaling.alpha.kubernetes.io/';
 
 const compatibilityCache = new Map<string, boolean>();
 
-/** Converts a built-in object to another version of its kind. It stays in its version if the fields differ in an unknown way. */
+/** Converts a built-in object to another API version of its kind. The object keeps its version if no conversion of its fields is known. */
 export function convertObject(given: JsonObject, apiVersion: string): Converted {
   if (given['apiVersion'] === apiVersion) return { object: given, isExact: true };
   const object = toServedVersion(given);
@@ -44,14 +44,14 @@ export function convertObject(given: JsonObject, apiVersion: string): Converted 
   return { object: isExact ? { ...object, apiVersion } : object, isExact };
 }
 
-/** Whether each field of one message has the same name and shape in the other. */
+/** Returns whether each field of the message type `from` has the same name and structure in the type `to`. */
 function fitsInto(from: string, to: string): boolean {
   if (from === to) return true;
   // Only message types, named like `core.v1.PodSpec`, can be compared field by field. Different scalar types never fit.
   if (![from, to].every((type) => type.split('.').length === 3)) return false;
   const pair = `${from} ${to}`;
   if (!compatibilityCache.has(pair)) {
-    // A message may contain itself.
+    // The pair is cached as compatible first, because a message type may contain itself.
     compatibilityCache.set(pair, true);
     const others = [...messageType(to).fields.values()];
     const fits = [...messageType(from).fields.values()].every(({ jsonName, shape, type }) =>

@@ -3,9 +3,9 @@ import { messageOfKind, messageType, type FieldType } from './field-types.ts';
 import { decodeSpecialType } from './special-types.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
-/** The deepest built-in type has 14 levels; only damage goes further. */
+/** Maximum nesting depth. The deepest built-in type has 14 levels, so only a damaged value exceeds this limit. */
 const DEPTH_MAX = 64;
-/** Two bytes can be a field, and an object in memory: bounds what a damaged or hostile value can take. */
+/** Maximum number of fields. It limits the memory that a damaged or malicious value can use, since every two bytes can become an object. */
 const FIELDS_MAX = 1_000_000;
 const UNKNOWN_FIELDS_NAMED_MAX = 100;
 
@@ -75,7 +75,7 @@ function readField(
   else if (shape === 'map') {
     const [name, value] = readEntry(scanner.takeBytes(), field.type, inside);
     const map = (object[jsonName] ??= {}) as JsonObject;
-    // Not an assignment: `__proto__` is a possible label.
+    // A plain assignment would not work, because `__proto__` is a valid label name.
     Object.defineProperty(map, name, { value, enumerable: true, configurable: true, writable: true });
   } else {
     const value = readValue(scanner, field.type, inside);
@@ -115,7 +115,7 @@ function readNumber(scanner: ProtoScanner, type: string): number | bigint | bool
   return Number.isSafeInteger(number) ? number : value;
 }
 
-/** An entry of a map is a message of key (1) and value (2); what is missing is empty. */
+/** Reads a map entry, which is a message with a key (field 1) and a value (field 2). A missing key or value is empty. */
 function readEntry(bytes: Uint8Array, type: string, place: Place): [name: string, value: JsonValue] {
   const scanner = new ProtoScanner(bytes);
   let name = '';
@@ -129,8 +129,9 @@ function readEntry(bytes: Uint8Array, type: string, place: Place): [name: string
 }
 
 /**
- * Keeps an unknown protobuf field under its number. Zeros of removed fields are dropped, because Kubernetes writes every field that is not
- * a pointer, such as the empty `clusterName` before 1.25. In a newer field a zero can be a setting, such as an explicit `false`.
+ * Keeps an unknown protobuf field under its number. Zero values of removed fields are dropped, because Kubernetes writes every non-pointer
+ * field, such as the empty `clusterName` before 1.25. Zero values of newer fields are kept, because they can be settings, such as an
+ * explicit `false`.
  */
 function keepUnknown(
   object: JsonObject,

@@ -23,7 +23,10 @@ export function resourcesPrefixOf({ kind, kindPrefix, name }: ObjectLocation): s
   return `${kindPrefix.slice(0, -`${DEFINITIONS_PATH}/`.length)}${name.slice(dot + 1)}/${name.slice(0, dot)}/`;
 }
 
-/** Returns the versions, such as `example.com/v1`, that an API server decodes, served or not; undefined for an encrypted definition. */
+/**
+ * Returns all versions of a CRD, such as `example.com/v1`. An API server can decode them even if it does not serve them. The result is
+ * undefined for an encrypted CRD.
+ */
 export function versionsOf(definition: StoredObject): string[] | undefined {
   if (!('object' in definition)) return undefined;
   const group = textIn(fieldAt(definition.object, 'spec', 'group'));

@@ -94,7 +94,7 @@ describe.for([
       [policy, undefined, false],
       [undefined, policy, true],
     ]);
-    // Whoever gives a kept volume an erasing policy by hand endangers it again.
+    // Manually setting an erasing policy on a retained volume puts it at risk again.
     expect(factsOf(withSpecText(kept, 'persistentVolumeReclaimPolicy', policy))).toEqual(factsOf(own));
     expect(read(withPolicies(kept, returning(policy)))).toEqual(read(own));
   });

@@ -26,15 +26,16 @@ const FIELD_NUMBERS = {
   managedFields: MANAGED_FIELDS,
 };
 
-/** An API server adds one of these with the deletion, for the garbage collector. */
+/** The finalizers that an API server adds for the garbage collector when an object is deleted. */
 const DELETION_FINALIZERS = ['foregroundDeletion', 'orphan'];
 
-/** What else {@link replaceContent} takes from the old object. `status` applies only to custom resources. */
+/** The additional parts that {@link replaceContent} can take from the old object. `status` applies only to custom resources. */
 export type OldPart = 'ownerReferences' | 'managedFields' | 'status';
 
 /**
- * The stored value without its ownerReferences, all else byte for byte (protobuf) or value for value (JSON, CBOR).
- * @returns undefined for values that cannot be opened: encrypted or of an unknown form.
+ * Returns the stored value without its ownerReferences. Everything else is preserved, byte for byte in protobuf, and value for value in
+ * JSON and CBOR.
+ * @returns undefined if the value is encrypted or has an unknown format.
  */
 export function removeOwnerReferences(value: Uint8Array): Buffer | undefined {
   const stored = readStoredObject(value);
@@ -49,9 +50,9 @@ export function removeOwnerReferences(value: Uint8Array): Buffer | undefined {
 }
 
 /**
- * Gives a live object the content, labels and annotations of an old one, as an update through the API server would: uid, owners,
- * finalizers and status stay, and the generation rises.
- * @returns undefined unless both can be opened and are stored in the same form and version.
+ * Gives a live object the content, labels and annotations of an old version, as an update through the API server would. The uid, owners,
+ * finalizers and status are kept, and the generation is incremented.
+ * @returns undefined unless both values can be decoded, and have the same format and API version.
  */
 export function replaceContent(live: Uint8Array, old: Uint8Array, parts: readonly OldPart[] = []): Buffer | undefined {
   const [current, previous] = [readStoredObject(live), readStoredObject(old)];
@@ -113,7 +114,7 @@ function replaceFields(
 }
 
 /**
- * Begins the deletion of a protobuf object: sets its deletionTimestamp and grace period, and raises its generation if it has one.
+ * Begins the deletion of a protobuf object: sets its deletionTimestamp and grace period, and increments its generation if it has one.
  * Source: markAsDeleting in k8s.io/apiserver, registry/generic/registry/store.go.
  */
 export function withDeletionFields(
@@ -133,7 +134,7 @@ export function withDeletionFields(
   );
 }
 
-/** Replaces a field of bytes at the top of a stored protobuf object, or adds it. */
+/** Replaces or adds a top-level bytes field of a stored protobuf object. */
 export function withBytesField(value: Uint8Array, field: number, content: Uint8Array): Buffer {
   return editObject(value, (message) =>
     Buffer.concat([filterFields(message, (number) => number !== field), bytesField(field, content)]),
@@ -157,7 +158,7 @@ export function withoutDeletion(value: Uint8Array): Buffer {
   });
 }
 
-/** Sets an annotation of a readable object, or without a text removes it. */
+/** Sets an annotation of a readable object, or removes the annotation if `text` is undefined. */
 export function withAnnotation(value: Uint8Array, name: string, text: string | undefined): Buffer {
   const entry = (content: string): Buffer =>
     Buffer.concat([bytesField(1, Buffer.from(name)), bytesField(2, Buffer.from(content))]);
@@ -173,7 +174,7 @@ export function withAnnotation(value: Uint8Array, name: string, text: string | u
   });
 }
 
-/** Sets a field of text in the spec of a readable object. */
+/** Sets a string field in the spec of a readable object. */
 export function withSpecText(value: Uint8Array, name: string, text: string): Buffer {
   const { object, isProtobuf } = decodeOrThrow(value);
   if (!isProtobuf) return jsonValue({ ...object, spec: { ...objectIn(object['spec']), [name]: text } });

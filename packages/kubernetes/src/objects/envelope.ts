@@ -1,9 +1,9 @@
 import { ProtoScanner } from '@etcd-ops/core';
 import { withoutCompression } from './compression.ts';
 
-/** Begins every value that an API server stores as protobuf (k8s.io/apimachinery, runtime/serializer/protobuf). */
+/** The prefix of every value that an API server stores as protobuf (k8s.io/apimachinery, runtime/serializer/protobuf). */
 const MAGIC = Buffer.from('k8s\0');
-/** Longer than any apiVersion and kind. */
+/** An upper bound for the length of an apiVersion or kind. */
 const NAME_BYTES_MAX = 1024;
 
 /** runtime.Unknown: field 1 = { apiVersion: 1, kind: 2 }, 2 = the object's own message. */
@@ -15,7 +15,7 @@ export interface Envelope {
 
 /**
  * Decodes the protobuf envelope of a Kubernetes object, or returns undefined for any other value.
- * @throws EtcdOpsError for damaged ones.
+ * @throws EtcdOpsError if the envelope is damaged.
  */
 export function readEnvelope(stored: Uint8Array): Envelope | undefined {
   const value = withoutCompression(stored);

@@ -2,7 +2,7 @@ import type { JsonObject, JsonValue } from './stored-object.ts';
 
 export interface FieldChange {
   path: string;
-  /** It is absent if the field did not exist. */
+  /** The old value, which is absent if the field did not exist. */
   before?: string;
   after?: string;
 }
@@ -12,7 +12,7 @@ const { isRawJSON } = JSON as unknown as { isRawJSON: (value: unknown) => boolea
 
 const CHANGES_MAX = 50;
 const TEXT_MAX = 200;
-/** API servers rewrite it with every change, to record which client owns which field. */
+/** The fields to ignore. API servers rewrite managedFields with every change, to record which client owns which field. */
 const NOISE = new Set(['metadata.managedFields']);
 
 /** Returns the fields that differ between two documents. List items with names, such as containers, are compared by name. */

@@ -3,19 +3,23 @@ import { tryParseJson, type HistoryEntry } from '@etcd-ops/core';
 import { fieldAt, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
-/** An entry that is this much older than the capture of a write does not stand for it. This allows for lag and for clocks that differ. */
+/**
+ * A managedFields entry that is this much older than the capture of a write is not attributed to that write. The margin allows for capture
+ * lag and clock skew.
+ */
 const CAPTURE_DELAY_MS_MAX = 300_000;
 
-/** What is known of a write apart from its object. */
+/** What is known about a write in addition to its object. */
 interface WriteFacts extends Pick<HistoryEntry, 'reachedMs' | 'isTimeClose'> {
-  /** The uid of the last earlier version of the key, also if that version was deleted. */
+  /** The uid of the previous version of the key, even if that version was deleted. */
   earlierUid: string | undefined;
 }
 
 /**
- * Returns the field managers that the API server recorded for a write, such as `kubectl-edit` or `kube-controller-manager (scale)`. Empty when the
- * records do not tell: a write that only removes fields, or sets a deletionTimestamp, may leave no trace. Undelete and rollback write old
- * `managedFields` entries back, which name earlier writers, so an entry counts only if it can be as new as the write.
+ * Returns the field managers that the API server recorded for a write, such as `kubectl-edit` or `kube-controller-manager (scale)`. The
+ * result is empty if the manager cannot be determined: a write that only removes fields, or sets a deletionTimestamp, may leave no record.
+ * Undelete and rollback write back old `managedFields` entries, which name earlier clients, so an entry is used only if it can be as recent
+ * as the write.
  * Source: k8s.io/apimachinery, pkg/util/managedfields/internal/managedfieldsupdater.go and scalehandler.go.
  * @param before Undefined for the write that created the object.
  */
@@ -30,17 +34,17 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject, wr
   }
   if (entries.some((entry) => isOlder(entry, known))) return [];
   const isNewest = (entry: JsonObject): boolean => !known.some((other) => timeOf(entry) < timeOf(other));
-  // An entry with a new time identifies the writer. A manager that only loses fields to another one keeps its old time.
+  // An entry with a new time identifies the client that wrote. A manager that only loses fields to another manager keeps its old time.
   const identities = new Set(known.map(identityOf));
   const renewed = entries.filter((entry) => !identities.has(identityOf(entry)));
   if (renewed.length > 0) return renewed.every(isNewest) ? [...new Set(renewed.map(managerName))] : [];
-  // No entry has a new time: times have whole seconds, and entries of the subresource `scale` have none. So look for the one manager that
-  // owns a changed field.
+  // No entry has a new time. That happens because times have whole seconds, and entries of the subresource `scale` have no time. So this
+  // looks for the single manager that owns a changed field.
   const owns = (entry: JsonObject): boolean => ownsChange(entry['fieldsV1'], before, after);
   const [owner, ...others] = entries.filter(owns);
   if (owner === undefined) return isScaledToZero(before, after) ? ['unknown (scale)'] : [];
   const isOwner = (entry: JsonObject): boolean => managerName(entry) === managerName(owner);
-  // A field that returns to a manager whose time stays was written back.
+  // If a field returns to a manager whose time is unchanged, an old version of the object was written back.
   const hasReturned = owner['time'] !== undefined && !known.filter(owns).every(isOwner);
   return others.every(isOwner) && isNewest(owner) && !precedes(owner, write) && !hasReturned
     ? [managerName(owner)]
@@ -86,7 +90,8 @@ function identityOf(entry: JsonObject): string {
 
 function managerName(entry: JsonObject): string {
   const [manager, subresource] = [textIn(entry['manager']), textIn(entry['subresource'])];
-  // `kubectl scale` sets no field manager, so it gets the first word of its user agent. The other commands are named like this.
+  // `kubectl scale` sets no field manager, so the API server uses the first word of its user agent. It is renamed here to match the other
+  // kubectl commands.
   if (subresource === 'scale' && /^kubectl(?:\.exe)?$/.test(manager)) return 'kubectl-scale';
   return subresource === '' || subresource === 'status' ? manager : `${manager} (${subresource})`;
 }

@@ -7,15 +7,15 @@ export interface FieldType {
   /** `s` string, `i` whole number, `b` bool, `B` bytes, else the name of a message: `core.v1.PodSpec`. */
   type: string;
   shape: 'one' | 'list' | 'map';
-  /** Its own fields belong to the parent in JSON. */
+  /** True if the field's own fields are inlined into the parent in JSON. */
   isInline: boolean;
-  /** JSON leaves the zero value out. */
+  /** True if the zero value is omitted in JSON. */
   omitsZero: boolean;
 }
 
 export interface MessageType {
   fields: ReadonlyMap<number, FieldType>;
-  /** Highest field number that any release up to the table's has used; higher ones are newer. */
+  /** The highest field number that any Kubernetes release up to the table's release has used. A higher number belongs to a newer field. */
   lastNumber: number;
   /** JSON names of the lists and maps that are null in JSON when they have no entries. */
   neverOmitted: readonly string[];
@@ -24,8 +24,9 @@ export interface MessageType {
 const GROUPS: Readonly<Record<string, string>> = table.groups;
 const MESSAGES = new Map(Object.entries(table.messages));
 /**
- * Removed fields with a higher number than all that remained in their message. API servers wrote them in every object, also when empty:
- * each NetworkPolicy stored by 1.24 to 1.27 has an empty `status`. Source: generated.proto of k8s.io/api, all releases from 1.9 on.
+ * Removed fields whose number is higher than that of every remaining field in their message. API servers wrote them in every object, even
+ * when empty. For example, each NetworkPolicy stored by 1.24 to 1.27 has an empty `status`. Source: generated.proto of k8s.io/api, all
+ * releases from 1.9 on.
  */
 const REMOVED_LAST: Readonly<Record<string, number>> = {
   'core.v1.EphemeralVolumeSource': 2,

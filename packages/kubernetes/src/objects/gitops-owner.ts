@@ -1,12 +1,12 @@
 import { fieldAt, listIn, objectIn, textIn } from './object-facts.ts';
 import type { JsonObject } from './stored-object.ts';
 
-/** What applies an object from Git, and prunes it when Git no longer has it. */
+/** The GitOps resource that applies an object from Git, and prunes the object when it is removed from Git. */
 export interface GitOpsOwner {
   controller: 'Argo CD' | 'Flux';
-  /** Of the Application, Kustomization or HelmRelease. It is empty if only a field manager shows the controller. */
+  /** The name of the Application, Kustomization or HelmRelease. It is empty if the controller was detected only from a field manager. */
   name: string;
-  /** The words of the command that pauses it. */
+  /** The command that pauses the controller, as a list of arguments. */
   pause: string[];
 }
 
@@ -17,7 +17,7 @@ const FLUX_KINDS = [
 /** Restricts the names taken from labels and annotations: any editor of the object controls them, and they end up in a printed command. */
 const NAME = /^[a-z0-9][\w.-]{0,320}$/i;
 
-/** Reads the marks of Argo CD ("Resource Tracking" in its user guide) and of Flux (the labels that its controllers add). */
+/** Finds an object's GitOps owner from the labels and annotations of Argo CD ("Resource Tracking" in its user guide) and Flux. */
 export function gitOpsOwnerOf(object: JsonObject): GitOpsOwner | undefined {
   const mark = (field: 'labels' | 'annotations', key: string): string =>
     NAME.exec(textIn(fieldAt(object, 'metadata', field, key)).split(':')[0]!)?.[0] ?? '';
@@ -25,7 +25,8 @@ export function gitOpsOwnerOf(object: JsonObject): GitOpsOwner | undefined {
   const tracked =
     mark('annotations', 'argocd.argoproj.io/tracking-id') || mark('labels', 'argocd.argoproj.io/instance');
   if (tracked !== '' || managers.some((manager) => /^argocd-(?:application-)?controller$/.test(manager))) {
-    // Charts set this label, too, so alone it proves nothing. An Application outside Argo CD's namespace is `<namespace>_<name>`.
+    // Helm charts set this label too, so it does not indicate Argo CD on its own. An Application outside Argo CD's namespace is named
+    // `<namespace>_<name>`.
     const name = (tracked || mark('labels', 'app.kubernetes.io/instance')).replace('_', '/');
     return { controller: 'Argo CD', name, pause: ['argocd', 'app', 'set', name || 'NAME', '--sync-policy', 'none'] };
   }

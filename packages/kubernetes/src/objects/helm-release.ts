@@ -17,12 +17,15 @@ export function releaseRecordOf({ kind, namespace, name }: ObjectLocation): Rele
   return release === undefined ? undefined : { release: `${namespace}/${release}`, revision: Number(revision) };
 }
 
-/** `helm uninstall` marks the newest record before it deletes anything. With that mark, Helm neither lists nor upgrades the release. */
+/**
+ * Returns whether a release record is marked as uninstalling. `helm uninstall` sets this mark before it deletes anything, and Helm then
+ * neither lists nor upgrades the release.
+ */
 export function isUninstalling(stored: StoredObject): boolean {
   return statusOf(stored) === 'uninstalling';
 }
 
-/** `helm uninstall --keep-history` leaves the record in this state instead of deleting it. */
+/** Returns whether a release record is marked as uninstalled. `helm uninstall --keep-history` does this instead of deleting the record. */
 export function isUninstalled(stored: StoredObject): boolean {
   return statusOf(stored) === 'uninstalled';
 }
@@ -37,7 +40,7 @@ export function releaseNameOf(stored: StoredObject): string {
   return annotation(stored, 'meta.helm.sh/release-name');
 }
 
-/** Whether `helm uninstall` creates the object. Hooks do not name their release. */
+/** Returns whether the object is a hook that `helm uninstall` creates. Hooks do not name their release. */
 export function isDeleteHook(stored: StoredObject): boolean {
   return /\b(pre|post)-delete\b/.test(annotation(stored, 'helm.sh/hook'));
 }

@@ -1,6 +1,6 @@
 import type { JsonValue } from './stored-object.ts';
 
-/** Deeper than any object that people write; callers walk what they are given by recursion. */
+/** Maximum nesting depth, which no real object reaches. It is needed because callers process the result recursively. */
 const DEPTH_MAX = 1_000;
 
 interface NumberContext {
@@ -11,7 +11,7 @@ interface NumberContext {
 export function parseJson(bytes: Uint8Array): JsonValue {
   checkDepth(bytes);
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
-  // A reviver costs much, and such numbers are rare.
+  // A reviver is slow, so it is used only if the text may contain such a large number.
   if (!/\d{16}/.test(text)) return JSON.parse(text) as JsonValue;
   const keepExact = (_name: string, value: unknown, context?: NumberContext): unknown => {
     if (typeof value !== 'number' || Number.isSafeInteger(value)) return value;
@@ -41,12 +41,12 @@ const BACKSLASH = 0x5c;
 const BRACKET = 0x5b;
 const BRACE = 0x7b;
 
-/** JSON text with bigint as plain digits. `indent` as in JSON.stringify. */
+/** Formats JSON, and writes a bigint as plain digits. `indent` works as in JSON.stringify. */
 export function formatJson(value: JsonValue, indent = 0): string {
   try {
     return JSON.stringify(value, undefined, indent);
   } catch {
-    // It has a bigint, which is rare. A replacer makes every value several times as slow.
+    // The value contains a bigint, which is rare. A replacer is used only in this case, because it is several times slower.
   }
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
   return JSON.stringify(

@@ -1,10 +1,13 @@
 import { pluralsOf, resourceNamed, type StoredResource } from './resources.ts';
 
-/** A kind as kubectl takes it: `deploy`, `Deployment.v1.apps`, `certificates.cert-manager.io`, also with a name: `deploy/web`. */
+/**
+ * A resource type in kubectl's syntax, such as `deploy`, `Deployment.v1.apps` or `certificates.cert-manager.io`. It may include a name, as
+ * in `deploy/web`.
+ */
 export interface KindWord {
-  /** In lower case. */
+  /** The resource name in lower case. */
   resource: string;
-  /** Without a version. `''` is the core group; undefined: none is written. */
+  /** The API group without a version. `''` is the core group, and undefined means that the user gave no group. */
   group: string | undefined;
   name: string | undefined;
 }
@@ -23,7 +26,10 @@ export const KINDS_OF_ALL: readonly string[] = [
   'jobs',
 ];
 
-/** An object is stored once, whatever version it is asked for in. Source: ParseResourceArg of k8s.io/apimachinery. */
+/**
+ * Matches an API version, which is ignored because an object is stored only once for all versions. Source: ParseResourceArg of
+ * k8s.io/apimachinery.
+ */
 const VERSION = /^v\d+(?:(?:alpha|beta)\d+)?(?:\.|$)/;
 
 export function parseKindWord(word: string): KindWord {
@@ -37,7 +43,7 @@ export function parseKindWord(word: string): KindWord {
   };
 }
 
-/** Returns whether an API group matches the one that the user wrote. kubectl also takes its beginning: `storageclass.storage`. */
+/** Returns whether an API group matches the group that the user wrote. As in kubectl, a prefix is enough: `storageclass.storage`. */
 export function isOfGroup(group: string, written: string | undefined): boolean {
   return written === undefined || group === written || (written !== '' && group.startsWith(`${written}.`));
 }

@@ -9,9 +9,9 @@ const ONE_VALUE = new RegExp(`^${VALUE}$`);
 const TEXT_LENGTH_MAX = 4_096;
 
 /**
- * Parses the argument of `kubectl -l`: `app=web,tier!=db`, `env in (a,b)`, `!canary`. As in labels.Requirement.Matches of
+ * Parses the argument of `kubectl -l`, such as `app=web,tier!=db`, `env in (a,b)` or `!canary`. As in labels.Requirement.Matches of
  * k8s.io/apimachinery, `!=` and `notin` also match objects without the label.
- * @returns undefined when it is no selector.
+ * @returns undefined if the text is not a valid selector.
  */
 export function parseLabelSelector(text: string): ((labels: Labels) => boolean) | undefined {
   if (text.length > TEXT_LENGTH_MAX) return undefined;

@@ -2,9 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { factsOf, fieldAt, listIn, objectIn, textIn } from './object-facts.ts';
 import type { JsonObject } from './stored-object.ts';
 
-/** Kubelets and cloud controllers describe the present machine with these. Source: "Well-Known Labels, Annotations and Taints". */
+/**
+ * Matches the labels with which kubelets and cloud controllers describe the current machine. Source: "Well-Known Labels, Annotations and
+ * Taints".
+ */
 const MACHINE_LABEL = /^(?:(?:beta|node|topology|failure-domain\.beta)\.)?kubernetes\.io\/(?!exclude-from)/;
-/** Controllers set these while a node starts, fails or is drained. */
+/** Matches the taints that controllers set while a node starts, fails or is drained. */
 const TRANSIENT_TAINT = /^node\.(?:(?:cloudprovider\.)?kubernetes|cilium)\.io\/|ClusterAutoscaler$|^karpenter\.sh\//;
 
 function settingsOf(node: JsonObject): { labels: JsonObject; taints: JsonObject[] } {
@@ -15,7 +18,7 @@ function settingsOf(node: JsonObject): { labels: JsonObject; taints: JsonObject[
   };
 }
 
-/** Names the labels and taints that people have given a node. */
+/** Returns the names of the labels and taints that users have set on a node. */
 export function nodeSettingNames(node: JsonObject): string[] {
   const { labels, taints } = settingsOf(node);
   return [...Object.keys(labels), ...taints.map(nameOfTaint)];

@@ -29,7 +29,7 @@ export type NotedEntry = HistoryEntry & { note?: ChangeNote | undefined };
 type Write = Pick<HistoryEntry, 'key' | 'put'>;
 
 export interface NoteOptions {
-  /** Yields the writes that lead to the state before the first entry. Read only if an object's previous value is needed. */
+  /** Yields the writes before the first entry. They are read only if an object's previous value is needed. */
   earlier?: (() => AsyncIterable<Write> | Iterable<Write>) | undefined;
   decrypt?: ((key: Buffer, value: Uint8Array) => Uint8Array) | undefined;
 }
@@ -60,7 +60,7 @@ export async function* notedHistory(
       before = earlierObjects.get(key);
       values.fallBackOn(earlierObjects);
     }
-    // The tables of all kinds are loaded with the first object, because most histories have none.
+    // The type tables are loaded only when the first Kubernetes object appears, because most histories contain none.
     const { readStoredObject } = await import('./read-stored-object.ts');
     const [old, fresh] = [before, after].map((value) => {
       const stored = value && readStoredObject(value);
@@ -115,7 +115,7 @@ class LastObjects {
     const plain = put && (this.#decrypt?.(key, put.value) ?? put.value);
     const view = plain && Buffer.from(plain.buffer, plain.byteOffset, plain.length);
     const form = view && objectFormOf(view, 0, view.length);
-    // A copy, because a view would hold its whole block.
+    // The value is copied, because a view would keep its whole block in memory.
     const value = form === undefined || form === 'encrypted' ? undefined : Buffer.from(view!);
     if (value === undefined && this.#values.size === 0) return undefined;
     const name = key.toString('latin1');

@@ -44,10 +44,10 @@ function ownerOf(value: JsonValue): OwnerReference {
   };
 }
 
-/** Addresses that only one service of a cluster can have. */
+/** The addresses that only one Service in a cluster can use at a time. */
 export interface ServiceAddresses {
   clusterIps: readonly string[];
-  /** An API server allocates a number for all protocols at once. */
+  /** The node ports, without their protocols, because an API server allocates a port for all protocols at once. */
   nodePorts: readonly number[];
 }
 

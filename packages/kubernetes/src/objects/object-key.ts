@@ -7,12 +7,12 @@ export interface ObjectLocation {
   plural: string;
   /** The API group, or `''` for the core group. For a built-in kind that has moved, it is the current group. */
   group: string;
-  /** It is known only for built-in kinds, because the key of a custom resource does not contain its kind. */
+  /** The kind, which is known only for built-in kinds, because the key of a custom resource does not contain it. */
   kind: string | undefined;
   /** Undefined for cluster-wide objects. */
   namespace: string | undefined;
   name: string;
-  /** All objects of this kind lie below it: `/registry/services/specs/`. */
+  /** The key prefix of all objects of this kind, such as `/registry/services/specs/`. */
   kindPrefix: string;
 }
 
@@ -36,7 +36,7 @@ export function locateObject(key: string, prefix: string = REGISTRY_PREFIX): Obj
   const path = isDeep ? `${first}/${second}` : first;
   const rest = names.slice(isDeep ? 2 : 1);
   const resource = resourceAt(path);
-  // Groups of custom objects always have a dot in their name; a first name without one is a built-in resource.
+  // The API group of a custom resource always contains a dot, so a first segment without a dot is a built-in resource.
   if (rest.length === 0 || rest.length > 2) return undefined;
   const [namespace, name] = rest.length === 2 ? rest : [undefined, rest[0]];
   return {

@@ -20,7 +20,10 @@ const OWNER = (13 << 3) | 2;
 const OWNER_UID = (4 << 3) | 2;
 const OWNER_IS_CONTROLLER = 6 << 3;
 
-/** Reads no more of a protobuf value than its metadata. Returns undefined for an encrypted or unreadable value. */
+/**
+ * Reads an object's owners and deletion state. Of a protobuf value, only the metadata is decoded. Returns undefined for an encrypted or
+ * unreadable value.
+ */
 export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
   try {
     const envelope = readEnvelope(value);
@@ -35,7 +38,10 @@ export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
   return { uid, ownerUids: owners.map((owner) => owner.uid), hasController, isBeingDeleted };
 }
 
-/** Quick enough for every write of a day: JSON and CBOR are decoded only if they contain the name of the field. */
+/**
+ * Returns whether an object has a deletionTimestamp. It is fast enough to run on every write of a day, because JSON and CBOR are decoded
+ * only if they contain that field name.
+ */
 export function hasDeletionTimestamp(value: Uint8Array): boolean {
   const bytes = withoutCompression(value);
   // Protobuf values begin with `k8s\0` and contain no field names, so they are always scanned.
@@ -43,7 +49,7 @@ export function hasDeletionTimestamp(value: Uint8Array): boolean {
   return mayHave && readLifecycle(bytes)?.isBeingDeleted === true;
 }
 
-/** Returns the owners of an object for people: `Deployment web`. */
+/** Returns the owners of an object for display, such as `Deployment web`. */
 export function ownersOf(value: Uint8Array): string[] {
   const stored = readStoredObject(value);
   return 'object' in stored ? factsOf(stored.object).owners.map(({ kind, name }) => `${kind} ${name}`) : [];

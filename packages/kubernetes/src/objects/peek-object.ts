@@ -1,6 +1,6 @@
 /**
- * Tests of stored values that run for every captured row, and so allocate only for compressed values. Values are `bytes` from `start` to
- * `end`.
+ * Fast checks of stored values. They run for every captured change, so they allocate memory only for compressed values. Each function reads
+ * `bytes` from `start` to `end`.
  */
 import { CBOR_MAGIC, FRAME_MAGIC, PROTOBUF_MAGIC } from '../magic/magic-bytes.ts';
 import { withoutCompression } from './compression.ts';
@@ -8,7 +8,10 @@ import { withoutCompression } from './compression.ts';
 export type ObjectForm = 'protobuf' | 'encrypted' | 'compressed' | 'text';
 
 const ENCRYPTED = Buffer.from('k8s:enc:');
-/** Custom objects have their fields in alphabetical order, built-in ones in that of their Go types. */
+/**
+ * The first bytes of JSON objects. Custom resources have their fields in alphabetical order, and built-in objects in the order of their Go
+ * types.
+ */
 const [CUSTOM_JSON, BUILT_IN_JSON] = [Buffer.from('{"apiVersion"'), Buffer.from('{"kind"')];
 const FIELD_NAME = Buffer.from('deletionTimestamp');
 const RECORD_NAME = Buffer.from('sh.helm.release.v1.');
@@ -21,7 +24,7 @@ const SLASH = 0x2f;
 /** Field numbers: runtime.Unknown.raw, an object's metadata, and ObjectMeta.deletionTimestamp. */
 const DELETION_TIMESTAMP_PATH = [2, 1, 9];
 
-/** Returns how an API server would have stored the value; `text` is JSON or CBOR. Undefined for any other value. */
+/** Returns the storage format of a Kubernetes object, where `text` means JSON or CBOR. Returns undefined for any other value. */
 export function objectFormOf(bytes: Buffer, start: number, end: number): ObjectForm | undefined {
   const first = bytes[start];
   if (first === PROTOBUF_MAGIC[0]) {

@@ -7,20 +7,23 @@ import { parseJson } from './json-text.ts';
 import { objectIn } from './object-facts.ts';
 import type { EncryptionAtRest, StoredObject } from './stored-object.ts';
 
-/** An API server refuses requests above 3 MiB, and etcd those above --max-request-bytes (1.5 MiB unless raised). */
+/**
+ * A generous size limit for a value. An API server refuses requests above 3 MiB, and etcd those above --max-request-bytes (1.5 MiB by
+ * default).
+ */
 const VALUE_BYTES_MAX = 16 * 1024 * 1024;
 const OPENING_BRACE = 0x7b;
 const ENCRYPTED = /^k8s:enc:([^:]+):([^:]+):([^:]*):/;
-/** Longer than provider, version and key name can be. */
+/** An upper bound for the combined length of the provider, version and key name. */
 const ENCRYPTION_HEADER_MAX = 1024;
 const [SPACE, COLON, TILDE] = [0x20, 0x3a, 0x7e];
 const AES_BLOCK_BYTES = 16;
 /** k3s and RKE2 end the name of a rotated key with its time, as in `aescbckey-2026-12-10T22:54:38Z`. */
 const REST_OF_TIME = /^\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
-/** EncryptedObject.keyID, in clear text (k8s.io/apiserver, kmsv2/v2/api.proto). */
+/** The tag of EncryptedObject.keyID, which is stored unencrypted (k8s.io/apiserver, kmsv2/v2/api.proto). */
 const KEY_ID_TAG = (2 << 3) | 2;
 
-/** Reads the value of a key below the registry. Never throws: what cannot be read is named as such. */
+/** Decodes the value of a key under the registry prefix. It never throws: a value that cannot be decoded is returned as `unreadable`. */
 export function readStoredObject(value: Uint8Array): StoredObject {
   const encryption = readEncryption(value);
   if (encryption !== undefined) return { form: 'encrypted', encryption };
@@ -42,7 +45,7 @@ function readPlainObject(value: Uint8Array): StoredObject {
   } catch (error) {
     return {
       form: 'unreadable',
-      // The message of `JSON.parse` quotes the text around the fault, which may be the value of a Secret.
+      // The message of `JSON.parse` quotes the text around the error, which may be the value of a Secret.
       problem: error instanceof SyntaxError ? 'it is not valid JSON' : describeError(error),
       apiVersion: envelope?.apiVersion,
       kind: envelope?.kind,
@@ -63,13 +66,14 @@ export function readEncryption(value: Uint8Array): EncryptionAtRest | undefined 
 }
 
 /**
- * Returns what a key's name has from its first colon on. A colon also ends the name, and the random bytes behind it may look like more of
- * it, so each provider needs another sign. Source of the layouts: k8s.io/apiserver, pkg/storage/value/encrypt.
+ * Returns the rest of an encryption key's name, from its first colon on. A colon also terminates the name, and the random bytes after it
+ * may look like more of the name, so each provider needs its own heuristic. Source of the layouts: k8s.io/apiserver,
+ * pkg/storage/value/encrypt.
  */
 function restOfKeyName(provider: string, rest: Uint8Array): string {
   const isEnd = (colon: number): boolean => {
     if (provider === 'aescbc') return (rest.length - colon - 1) % AES_BLOCK_BYTES === 0;
-    // KMS v1 goes on with the high byte of a short length, which is no text.
+    // In KMS v1, the name is followed by the high byte of a short length, which is not a printable character.
     return provider === 'kms' || REST_OF_TIME.test(String.fromCodePoint(...rest.subarray(0, colon)));
   };
   let end: number | undefined;
@@ -95,7 +99,7 @@ function readKeyId(message: Uint8Array): string | undefined {
 function readJsonObject(value: Uint8Array): StoredObject {
   const form = isCbor(value) ? 'cbor' : 'json';
   if (form === 'json' && value[0] !== OPENING_BRACE) {
-    return { form: 'unreadable', problem: 'it is neither protobuf nor JSON of an API server' };
+    return { form: 'unreadable', problem: 'it is neither protobuf nor JSON as an API server writes them' };
   }
   const object = objectIn(form === 'cbor' ? parseCbor(value) : parseJson(value));
   const { apiVersion, kind } = object;

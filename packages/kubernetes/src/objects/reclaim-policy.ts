@@ -1,6 +1,6 @@
 /**
- * The policies with which Kubernetes erases data. A VolumeSnapshotContent is to its VolumeSnapshot what a volume is to its claim, so
- * "volume" and "claim" mean those, too.
+ * Reads and changes the reclaim policies under which Kubernetes erases data. A VolumeSnapshotContent relates to its VolumeSnapshot as a
+ * volume does to its claim, so in this file "volume" and "claim" also cover those two kinds.
  */
 import { factsOf, fieldAt, objectIn, textIn } from './object-facts.ts';
 import type { ObjectLocation } from './object-key.ts';
@@ -11,10 +11,12 @@ import type { JsonObject } from './stored-object.ts';
  * records the original policy, so that any later run can restore it.
  */
 export const FORMER_POLICY = 'etcd-ops.io/reclaim-policy';
-/** Annotates a volume that was already Released when it was switched to Retain. It stays until a person has checked the disk. */
+/**
+ * Annotates a volume that was already Released when it was switched to Retain. The annotation stays until an operator has checked the disk.
+ */
 export const WAS_RELEASED = 'etcd-ops.io/released-before-kept';
 const RETAIN = 'Retain';
-/** With these policies, the data goes when the claim does. */
+/** The policies under which the data is erased when the claim is deleted. */
 const ERASING = ['Delete', 'Recycle'];
 
 const SNAPSHOTS = 'snapshot.storage.k8s.io';
@@ -42,7 +44,7 @@ export function isVolume({ kind, kindPrefix }: ObjectLocation): boolean {
   return kind === 'PersistentVolume' || kindPrefix.endsWith(`/${SNAPSHOT_NAMES.path}`);
 }
 
-/** The reclaim policy of a PersistentVolume, and the one that it is to get back. */
+/** The reclaim policy to set on a PersistentVolume, and the original policy to restore later. */
 export interface Policies {
   policy: string;
   former: string | undefined;
@@ -50,13 +52,13 @@ export interface Policies {
   wasReleased?: boolean | undefined;
 }
 
-/** Returns the policy of a volume whose data goes with its claim. */
+/** Returns the reclaim policy of a volume if that policy erases the data when the claim is deleted. */
 export function erasingPolicyOf(volume: JsonObject): string | undefined {
   const policy = textIn(fieldAt(volume, 'spec', namesIn(volume).policy));
   return ERASING.includes(policy) ? policy : undefined;
 }
 
-/** Returns the policy that a volume had before it was kept. */
+/** Returns the policy that a volume had before it was switched to Retain. */
 export function formerPolicyOf(volume: JsonObject): string | undefined {
   const former = textIn(fieldAt(volume, 'metadata', 'annotations', FORMER_POLICY));
   return ERASING.includes(former) && erasingPolicyOf(volume) === undefined ? former : undefined;
@@ -73,8 +75,8 @@ export function returning(policy: string): Policies {
 }
 
 /**
- * True if a provisioner may be deleting the disk of a kept volume: once it has begun, it never looks at the policy again. Source:
- * `deleteVolumeOperation` in sig-storage-lib-external-provisioner.
+ * Returns true if the volume was switched to Retain too late, so a provisioner may already be deleting its disk. Once a provisioner has
+ * begun, it never checks the policy again. Source: `deleteVolumeOperation` in sig-storage-lib-external-provisioner.
  */
 export function wasKeptLate(volume: JsonObject): boolean {
   return formerPolicyOf(volume) !== undefined && fieldAt(volume, 'metadata', 'annotations', WAS_RELEASED) === 'true';
@@ -92,12 +94,15 @@ export function policyPatch(
   };
 }
 
-/** Returns the words of the commands that keep these volumes by hand, one for each policy. */
+/**
+ * Returns the kubectl commands, as argument lists, that switch these volumes to Retain manually. There is one command for each original
+ * policy.
+ */
 export function keepCommands(volumes: readonly NamedVolume[]): string[][] {
   return patchCommands(volumes, ({ policy, wasReleased }) => keeping(policy, wasReleased));
 }
 
-/** Returns the words of the commands that give kept volumes their own policies. */
+/** Returns the kubectl commands, as argument lists, that restore the original policies of these volumes. */
 export function returnCommands(volumes: readonly NamedVolume[]): string[][] {
   return patchCommands(volumes, ({ policy, wasReleased }) => ({
     ...returning(policy),
@@ -105,7 +110,7 @@ export function returnCommands(volumes: readonly NamedVolume[]): string[][] {
   }));
 }
 
-/** Only its key tells a VolumeSnapshotContent from a volume. */
+/** A volume with its policies. Only `key` distinguishes a VolumeSnapshotContent from a PersistentVolume. */
 type NamedVolume = { name: string; key?: string } & Omit<Policies, 'former'>;
 
 function patchCommands(volumes: readonly NamedVolume[], policiesOf: (one: NamedVolume) => Policies): string[][] {
@@ -114,7 +119,7 @@ function patchCommands(volumes: readonly NamedVolume[], policiesOf: (one: NamedV
   const byPatch = Map.groupBy(volumes, (one) => JSON.stringify(policyPatch(policiesOf(one), kindOf(one))));
   return [...byPatch].map(([patch, own]) => {
     const names = namesIn(kindOf(own[0]!));
-    // Custom resources do not take kubectl's default type of patch.
+    // Custom resources do not support kubectl's default patch type.
     const type = names === VOLUME_NAMES ? [] : ['--type', 'merge'];
     return ['kubectl', 'patch', names.word, ...own.map(({ name }) => name), ...type, '-p', patch];
   });

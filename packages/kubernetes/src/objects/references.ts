@@ -14,23 +14,26 @@ export interface Reference {
 interface NamedReference {
   plural: string;
   name: JsonValue | undefined;
-  /** The default is the namespace of the object that names it. */
+  /** The default is the namespace of the referring object. */
   namespace?: JsonValue | undefined;
   isOptional?: boolean;
 }
 
 const CLUSTER_WIDE = new Set(['priorityclasses', 'runtimeclasses', 'storageclasses', 'ingressclasses', 'clusterroles']);
-/** Controllers put these into every namespace. */
+/** The objects that controllers create in every namespace. */
 const STANDARD = new Set(['serviceaccounts/default', 'configmaps/kube-root-ca.crt']);
 const inTemplate = (object: JsonObject): NamedReference[] => inPod(fieldAt(object, 'spec', 'template', 'spec'));
 
-/** By kind. The fields are those of https://kubernetes.io/docs/reference/kubernetes-api/. */
+/**
+ * The functions that read an object's references, by kind. The fields are documented at
+ * https://kubernetes.io/docs/reference/kubernetes-api/.
+ */
 const READERS: Readonly<Record<string, ((object: JsonObject) => NamedReference[]) | undefined>> = {
   Pod: (pod) => inPod(pod['spec']),
   Deployment: inTemplate,
   DaemonSet: inTemplate,
   ReplicationController: inTemplate,
-  // The ReplicaSets of a Deployment are its history, and name what it needed long ago.
+  // ReplicaSets without replicas are the history of a Deployment, and their references may be long obsolete.
   ReplicaSet: (set) => (fieldAt(set, 'spec', 'replicas') === 0 ? [] : inTemplate(set)),
   Job: inTemplate,
   CronJob: (job) => inTemplate(objectIn(fieldAt(job, 'spec', 'jobTemplate'))),

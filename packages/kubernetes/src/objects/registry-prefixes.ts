@@ -3,15 +3,18 @@ import { isCompressed } from './compression.ts';
 /** Default of kube-apiserver's `--etcd-prefix`. */
 export const REGISTRY_PREFIX = '/registry';
 
-/** OpenShift stores the kinds of Kubernetes below the first, and its own below the second, which has no namespaces. */
+/**
+ * OpenShift stores Kubernetes kinds under the first prefix, and its own kinds under the second. Namespace objects exist only under the
+ * first.
+ */
 export const OPENSHIFT_PREFIXES: readonly string[] = ['/kubernetes.io', '/openshift.io'];
 
-/** Returns all prefixes of the cluster whose namespaces lie below this one. */
+/** Returns all key prefixes of the cluster whose Namespace objects are under this prefix. */
 export function prefixesOfCluster(prefix: string): readonly string[] {
   return prefix === OPENSHIFT_PREFIXES[0] ? OPENSHIFT_PREFIXES : [prefix];
 }
 
-/** Every API server creates this namespace and refuses to delete it, so its key shows the prefix. */
+/** Every API server creates this namespace and refuses to delete it, so its key reveals the server's prefix. */
 export const REGISTRY_WITNESS = '/namespaces/default';
 
 /** The key of a namespace: its registry prefix, and its name. */
@@ -20,7 +23,7 @@ export const NAMESPACE_KEY = /^(.*)\/namespaces\/([^/]+)$/s;
 /** The start of a namespace as protobuf, encrypted, as CBOR (its self-describing tag), or as JSON. */
 const STORED_NAMESPACE = /^k8s\W|^\u00D9\u00D9\u00F7|^\{.*"kind":\s*"Namespace"/s;
 
-/** Spares most other values the conversion to text. */
+/** The possible first bytes of a stored namespace. Checking them avoids converting most other values to text. */
 const FIRST_BYTES: ReadonlySet<number | undefined> = new Set([0x6b, 0xd9, 0x7b]);
 
 /** Whether the value of a {@link NAMESPACE_KEY} was written by an API server. */

@@ -2,12 +2,12 @@ import table from './types.json' with { type: 'json' };
 
 /** A kind as an API server stores it: `/registry/<path>/...`. */
 export interface StoredResource {
-  /** Below the registry's prefix: `pods`, `services/specs`. */
+  /** The path under the registry prefix, such as `pods` or `services/specs`. */
   path: string;
   /** As in `kubectl get`: `pods`, `services`. */
   plural: string;
   kind: string;
-  /** `''` for the core group; several for kinds that moved, the current one last. */
+  /** The API groups, where `''` is the core group. A kind that has moved has several, with the current group last. */
   groups: readonly string[];
 }
 
@@ -20,7 +20,7 @@ const SPECIAL_PATHS: Readonly<Record<string, string>> = {
   ingresses: 'ingress',
 };
 
-/** Kinds of the API server itself that are stored as JSON, below their group like custom objects. */
+/** Built-in kinds that are stored like custom resources: as JSON, under their API group. */
 const OWN_JSON_KINDS: readonly StoredResource[] = [
   {
     path: 'apiextensions.k8s.io/customresourcedefinitions',
@@ -99,12 +99,15 @@ export function builtInKinds(): [apiVersion: string, kinds: string[]][] {
   ];
 }
 
-/** Returns every word for a built-in kind, to find the one nearest to a misspelt word. */
+/** Returns every accepted name of the built-in kinds, for suggesting a correction of a misspelled kind. */
 export function builtInSpellings(): string[] {
   return [...RESOURCES.flatMap(({ plural, kind }) => [kind.toLowerCase(), plural]), ...Object.keys(SHORT_NAMES)];
 }
 
-/** `Deployment`, `deployments` and `deploy` -> `deployments`; the plural of an unknown kind is formed as Kubernetes forms it. */
+/**
+ * Returns the plural for a kind, such as `deployments` for `Deployment`, `deployments` or `deploy`. An unknown kind is pluralized as
+ * Kubernetes does it.
+ */
 export function pluralsOf(word: string): readonly string[] {
   const name = word.toLowerCase();
   const short = Object.hasOwn(SHORT_NAMES, name) ? SHORT_NAMES[name] : undefined;

@@ -3,7 +3,7 @@ import { locateIn, normalPrefix, type ObjectLocation } from './object-key.ts';
 import { REGISTRY_PREFIX } from './registry-prefixes.ts';
 import { pluralsOf, type StoredResource } from './resources.ts';
 
-/** `--namespace`, `--kind` and `--name`; what is not given does not restrict. */
+/** The values of `--namespace`, `--kind` and `--name`. An omitted field matches everything. */
 export interface ObjectSelection {
   namespaces?: readonly string[] | undefined;
   /** As `parseKindWord` reads them: `Deployment`, `svc`, `certificates.cert-manager.io`, `deploy/web`. */
@@ -18,7 +18,7 @@ export interface ObjectSelection {
 }
 
 export interface ObjectSelector {
-  /** Keys with one of these prefixes may be selected, no others; in order, none inside of another. */
+  /** Only keys with one of these prefixes can be selected. The prefixes are sorted and do not overlap. */
   readonly prefixes: readonly string[];
   /** Undefined when the key is not selected. */
   select(key: string): ObjectLocation | undefined;
@@ -60,7 +60,7 @@ function matcherOf(written: string): KindMatcher {
 
 function isOfKind(object: ObjectLocation, { plurals, builtIn, group, name }: KindMatcher): boolean {
   if (name !== undefined && name !== object.name) return false;
-  // `services` alone are never those of another group, as with kubectl.
+  // As in kubectl, a built-in name such as `services` without a group never matches a custom resource.
   if (builtIn !== undefined) return object.kind !== undefined && object.plural === builtIn.plural;
   return object.kind === undefined && plurals.includes(object.plural) && (group ?? object.group) === object.group;
 }

@@ -1,7 +1,7 @@
 import { listIn, objectIn, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
-/** Versions that API servers store but do not serve, with the served version. Apart from definitions, the fields are the same. */
+/** Maps versions that API servers store but do not serve to the served version. Except for CRDs, both versions have the same fields. */
 const SERVED: Readonly<Record<string, string | undefined>> = {
   'apiextensions.k8s.io/v1beta1': 'apiextensions.k8s.io/v1',
   'apiregistration.k8s.io/v1beta1': 'apiregistration.k8s.io/v1',
@@ -18,7 +18,10 @@ export function toServedVersion(object: JsonObject): JsonObject {
   return object;
 }
 
-/** v1beta1 holds at the top what all versions share; v1 repeats it in each. Source: k8s.io/apiextensions-apiserver, v1/conversion.go. */
+/**
+ * Converts a CRD from v1beta1 to v1. v1beta1 has the settings that all versions share at the top level, and v1 repeats them in each
+ * version. Source: k8s.io/apiextensions-apiserver, v1/conversion.go.
+ */
 function convertDefinition(spec: JsonObject): void {
   const shared = {
     schema: take(spec, 'validation'),

@@ -2,7 +2,7 @@ import { ProtoScanner } from '@etcd-ops/core';
 import { parseJson } from './json-text.ts';
 import type { JsonValue } from './stored-object.ts';
 
-/** Types of k8s.io/apimachinery with a JSON form of their own. Undefined: an ordinary message. */
+/** Decodes the types of k8s.io/apimachinery that have a custom JSON form. Returns undefined for an ordinary message. */
 export function decodeSpecialType(type: string, bytes: Uint8Array): JsonValue | undefined {
   return Object.hasOwn(SPECIAL_TYPES, type) ? SPECIAL_TYPES[type]!(bytes) : undefined;
 }
@@ -21,7 +21,7 @@ const SPECIAL_TYPES: Readonly<Record<string, (bytes: Uint8Array) => JsonValue>> 
   'certificates.v1beta1.ExtraValue': textsOf,
 };
 
-/** Seconds (1) and nanoseconds (2) since 1970; an empty message is no time at all. */
+/** Decodes a timestamp of seconds (field 1) and nanoseconds (field 2) since 1970. An empty message means that the time is not set. */
 function timeOf(bytes: Uint8Array, decimals: 0 | 6): JsonValue {
   if (bytes.length === 0) return null;
   const fields = scalarsOf(bytes);

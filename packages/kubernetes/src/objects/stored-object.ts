@@ -12,23 +12,25 @@ export type StoredObject =
       form: 'protobuf' | 'json' | 'cbor';
       apiVersion: string;
       kind: string;
-      /** With apiVersion and kind. Without `resourceVersion`: that is the key's mod revision and is never stored. */
+      /**
+       * The object, including apiVersion and kind. It has no `resourceVersion`, because that is the key's mod revision and is never stored.
+       */
       object: JsonObject;
       /** Paths of fields that this version does not know; in `object` they are named `?<number>`. */
       unknownFields: readonly string[];
     }
   | { form: 'encrypted'; encryption: EncryptionAtRest }
-  /** Neither; or damaged, or beyond a limit. */
+  /** The value has an unknown format, is damaged, or exceeds a limit. */
   | {
       form: 'unreadable';
       problem: string;
       apiVersion?: string | undefined;
       kind?: string | undefined;
-      /** It is set if the problem lies in the compression, so that nothing is known of the object. */
+      /** Set if the value cannot be decompressed, so that nothing is known about the object. */
       frameProblem?: LocalizedText;
     };
 
-/** What an API server writes before a ciphertext. Only its own configuration opens it. */
+/** The header that an API server writes before a ciphertext. Decrypting the value requires that server's EncryptionConfiguration. */
 export interface EncryptionAtRest {
   /** `aescbc`, `aesgcm`, `secretbox`, `kms`. */
   provider: string;

@@ -3,12 +3,12 @@ import type { ObjectLocation } from './object-key.ts';
 import { referencesOf } from './references.ts';
 import type { JsonObject } from './stored-object.ts';
 
-/** A damaged number of replicas must not exhaust the memory. */
+/** Limits the replica count, so that a damaged value cannot exhaust memory. */
 const REPLICAS_MAX = 10_000;
 
 /**
- * Returns the keys of the claims that a pod or the pods of a workload mount. A StatefulSet names its own `<template>-<set>-<ordinal>`.
- * Source: kubernetes/pkg/controller/statefulset/stateful_set_utils.go.
+ * Returns the keys of the claims that a pod or the pods of a workload mount. The claims of a StatefulSet are named
+ * `<template>-<set>-<ordinal>`. Source: kubernetes/pkg/controller/statefulset/stateful_set_utils.go.
  */
 export function claimKeysOf(location: ObjectLocation, object: JsonObject): string[] {
   const folder = location.kindPrefix.replace(/(?<=\/)[^/]+\/$/, `persistentvolumeclaims/${location.namespace}/`);

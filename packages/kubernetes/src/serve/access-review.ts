@@ -6,11 +6,11 @@ import { StatusError } from './refusals.ts';
 
 const READ_VERBS = ['get', 'list', 'watch'];
 
-/** These reach a container or a node instead of etcd. */
+/** The subresources that are served by a container or a node instead of from etcd. */
 export const LIVE_SUBRESOURCES: ReadonlySet<string> = new Set(['log', 'exec', 'attach', 'portforward', 'proxy']);
 
 /**
- * Answers what `kubectl auth` and k9s post to learn their rights. Returns undefined for other paths.
+ * Answers the access reviews that `kubectl auth` and k9s send to find out their permissions. Returns undefined for other paths.
  * @param reason Why a write is denied.
  * @throws StatusError
  */
@@ -40,7 +40,10 @@ export async function answerReview(
   }
 }
 
-/** Newer clients send protobuf. The numbers of its fields are those of k8s.io/api, authorization/v1/generated.proto. */
+/**
+ * Reads the attributes of an access review. Newer clients send protobuf, whose field numbers are in k8s.io/api,
+ * authorization/v1/generated.proto.
+ */
 function readAttributes(body: Buffer): { verb: string; subresource: string } {
   try {
     const message = readEnvelope(body)?.message;
@@ -54,7 +57,7 @@ function readAttributes(body: Buffer): { verb: string; subresource: string } {
     const textAt = (...numbers: number[]): string => Buffer.from(numbers.reduce(fieldOf, message)).toString();
     return { verb: textAt(2, 1, 2) || textAt(2, 2, 2), subresource: textAt(2, 1, 6) };
   } catch {
-    throw new StatusError('BadRequest', 'the body of the request is no SelfSubjectAccessReview');
+    throw new StatusError('BadRequest', 'the request body is not a SelfSubjectAccessReview');
   }
 }
 

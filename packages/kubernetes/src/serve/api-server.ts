@@ -7,29 +7,30 @@ import { describeError, type LocalizedText } from '@etcd-ops/core';
 import { MomentApi, type ApiAnswer, type ServedMoment } from './moment-api.ts';
 import { NO_RIGHTS, StatusError } from './refusals.ts';
 
-/** Only reviews of access have a body, of a few hundred bytes. */
+/** Maximum size of a request body. Only access reviews have a body, of a few hundred bytes. */
 const BODY_BYTES_MAX = 64 * 1024;
-/** Timers of Node overflow at about 25 days. */
+/** Maximum duration of a watch. A limit is needed because Node's timers overflow at about 25 days. */
 const WATCH_SECONDS_MAX = 86_400;
 
 export interface ApiServerOptions {
-  /** In PEM, and valid for 127.0.0.1. */
+  /** The server's certificate and key in PEM format. The certificate must be valid for 127.0.0.1. */
   tls: { certificate: string; key: string };
   language: keyof LocalizedText;
-  /** Gets the warnings of watches, which programs such as k9s do not show. */
+  /** Receives the warnings for watch requests, because programs such as k9s do not show them. */
   onWatchWarning?: (warning: LocalizedText) => void;
 }
 
 export interface ApiServer extends AsyncDisposable {
   readonly url: string;
-  /** Every request needs it as a bearer token. */
+  /** The bearer token that every request must send. */
   readonly token: string;
 }
 
 /**
- * Serves a moment (the state of a cluster at one revision of its backups) as a read-only Kubernetes API, on a free port of 127.0.0.1. It
- * opens no outgoing connection.
- * @param moment The state to serve, or a message that says why there is none. Authenticated requests then get that message with 403.
+ * Serves a cluster's backed-up state at one point in time as a read-only Kubernetes API, on a free port of 127.0.0.1. It opens no outgoing
+ * connections.
+ * @param moment The state to serve, or a message that explains why there is none. Authenticated requests then get that message with status
+ * 403.
  */
 export async function serveMoment(moment: ServedMoment | LocalizedText, options: ApiServerOptions): Promise<ApiServer> {
   const { tls, language, onWatchWarning } = options;
@@ -64,7 +65,7 @@ export async function serveMoment(moment: ServedMoment | LocalizedText, options:
       else send(response, statusOf(error, language), language);
     });
   });
-  // Includes connections that have not finished their handshake, which `closeAllConnections` does not know.
+  // Sockets are tracked here, because `closeAllConnections` misses connections that have not finished their handshake.
   const sockets = new Set<{ destroy(): void }>();
   server.on('connection', (socket) => {
     sockets.add(socket);
@@ -95,7 +96,10 @@ function send(response: ServerResponse, answer: ApiAnswer, language: keyof Local
   else response.end(body);
 }
 
-/** Clients print the warnings of code 299 (RFC 7234) and read them as UTF-8, whereas Node writes a byte for each character. */
+/**
+ * Formats a Warning header. Clients print warnings with code 299 (RFC 7234) and read them as UTF-8, whereas Node writes one byte for each
+ * character.
+ */
 function warningHeader(text: string): string {
   return Buffer.from(`299 - ${JSON.stringify(text.replaceAll(/\p{Cc}/gu, ' '))}`).toString('latin1');
 }

@@ -6,7 +6,7 @@ import { builtInTable } from '../tables/object-table.ts';
 import { builtInFields } from './field-selector.ts';
 import type { ServedResource } from './served-resource.ts';
 
-/** These are the bodies of subresources, computed answers, and the records of allocators. */
+/** The kinds that are not served as resources: bodies of subresources, computed responses, and allocator records. */
 const NOT_LISTED = new Set(['Binding', 'ComponentStatus', 'Eviction', 'RangeAllocation', 'Scale']);
 const CLUSTER_WIDE = new Set(
   `APIService CSIDriver CSINode CertificateSigningRequest ClusterRole ClusterRoleBinding ClusterTrustBundle CustomResourceDefinition
@@ -19,8 +19,8 @@ const EXTENSION_GROUPS = new Set(['admissionregistration.k8s.io', 'apiextensions
 
 /**
  * Returns the built-in resources of a cluster.
- * @param apiServices The names of its APIServices, such as `v1.apps`. An API server keeps one for each version that it serves. Data without
- * them gets all stable versions.
+ * @param apiServices The names of the cluster's APIServices, such as `v1.apps`. An API server keeps one for each version that it serves. If
+ * the backup has none, all stable versions are served.
  */
 export function builtInResources(apiServices: readonly string[]): ServedResource[] {
   return builtInKinds().flatMap(([apiVersion, kinds]) => {

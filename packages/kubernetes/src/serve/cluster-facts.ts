@@ -1,10 +1,10 @@
 import { Fields } from '../tables/fields.ts';
 import type { StoredObjects } from './stored-objects.ts';
 
-/** Enough to find a node that has reported its version, without reading thousands. */
+/** Maximum number of nodes to read. It is enough to find one that has reported its version. */
 const NODES_MAX = 10;
 
-/** Returns the answer to `/version`. An API server does not store its own version, so a kubelet's stands in for it. */
+/** Returns the response to `/version`. An API server does not store its own version in etcd, so a kubelet's version is used instead. */
 export async function readVersion(objects: StoredObjects): Promise<object> {
   let count = 0;
   for await (const entry of objects.list('minions/')) {
@@ -16,7 +16,10 @@ export async function readVersion(objects: StoredObjects): Promise<object> {
   return { major: '0', minor: '0', gitVersion: 'v0.0.0-unknown' };
 }
 
-/** Estimates the time of a snapshot file, which records none. API servers and controllers renew their leases every few seconds. */
+/**
+ * Estimates when a snapshot file was taken, since the file records no time. It uses the newest Lease renewal, because API servers and
+ * controllers renew their Leases every few seconds.
+ */
 export async function newestRenewalMs(objects: StoredObjects): Promise<number | undefined> {
   let newestMs: number | undefined;
   for await (const entry of objects.list('leases/kube-system/')) {

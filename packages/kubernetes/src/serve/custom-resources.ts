@@ -13,7 +13,7 @@ export function customResources(stored: JsonObject): ServedResource[] {
   const spec = new Fields(definition['spec']);
   const versions = spec.list('versions').filter((version) => version.isTrue('served'));
   const needsWebhook = spec.text('conversion.strategy') === 'Webhook';
-  // Clients choose the newest version that is announced. Where only a webhook could produce it, they get the stored one.
+  // Clients choose the newest version in discovery. If converting to that version needs a webhook, only the storage version is listed.
   const isStoredOnly = needsWebhook && versions.some((version) => version.isTrue('storage'));
   const [group, plural, kind] = [spec.text('group'), spec.text('names.plural'), spec.text('names.kind')];
   const defaults = new Map(

@@ -1,7 +1,10 @@
 import type { ServedResource } from './served-resource.ts';
 
 const VERBS = ['get', 'list', 'watch'];
-/** kubectl takes the first group that has a name, and prints `get all` in this order. Source: apiVersionPriorities of kube-apiserver. */
+/**
+ * The groups that are listed first. kubectl uses the first group that has a resource name, and prints `get all` in this order. Source:
+ * apiVersionPriorities of kube-apiserver.
+ */
 const FIRST_GROUPS = ['', 'apiregistration.k8s.io', 'extensions', 'apps', 'events.k8s.io', 'autoscaling', 'batch'];
 const VERSION = /^v(\d+)(?:(alpha|beta)(\d+))?$/;
 
@@ -9,7 +12,7 @@ export const AGGREGATED_TYPE = 'application/json;g=apidiscovery.k8s.io;v=v2;as=A
 
 interface Group {
   name: string;
-  /** The preferred one comes first. */
+  /** The versions of the group, with the preferred version first. */
   versions: { version: string; resources: ServedResource[] }[];
 }
 
@@ -41,7 +44,10 @@ function compareVersions(left: string, right: string): number {
   return ofRight.map((weight, index) => weight - ofLeft[index]!).find(Boolean) ?? (left < right ? -1 : 1);
 }
 
-/** Describes groups with all their resources in one answer, as clients since 1.30 ask for it. */
+/**
+ * Builds the aggregated discovery document, which describes all groups and their resources in one response. Clients since 1.30 request this
+ * format.
+ */
 export function aggregatedDiscovery(groups: readonly Group[]): object {
   const describe = ({
     group,

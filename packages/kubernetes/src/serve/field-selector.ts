@@ -19,14 +19,14 @@ const reference = (name: string): Field[] =>
   );
 const REPLICAS = [field('status.replicas', 'status.replicas', '0')];
 
-/** By `<plural>.<group>`. Source: the functions ToSelectableFields in kubernetes/pkg/registry. */
+/** The selectable fields of built-in kinds, by `<plural>.<group>`. Source: the functions ToSelectableFields in kubernetes/pkg/registry. */
 const BUILT_IN: Readonly<Record<string, readonly Field[]>> = {
   'pods.': [
     ...plain('spec.nodeName', 'spec.restartPolicy', 'spec.schedulerName', 'spec.serviceAccountName'),
     ...plain('status.phase', 'status.podIP', 'status.nominatedNodeName'),
     field('spec.hostNetwork', 'spec.hostNetwork', 'false'),
     field('spec.host', 'spec.nodeName'),
-    // An API server accepts this field, and compares it with the empty text.
+    // An API server accepts this field, but always treats its value as an empty string.
     ['status.podIPs', () => ''],
   ],
   'events.': [

@@ -10,13 +10,13 @@ import { ResourceCatalog } from './resource-catalog.ts';
 import { continueToken, selectEntries, type Collection } from './select-entries.ts';
 import type { StoredObjects } from './stored-objects.ts';
 
-/** A moment is the state of a cluster at one revision of its backups. */
+/** The state to serve: a cluster at one point in time in its backups. */
 export interface ServedMoment {
   objects: StoredObjects;
   revision: number;
-  /** Ages count from this time. They are unknown without it. */
+  /** The time from which the ages of objects are calculated. Without it, ages are unknown. */
   timeMs: number | undefined;
-  /** Names the moment in refusals. */
+  /** Describes the point in time in error messages. */
   name: string;
 }
 
@@ -34,14 +34,14 @@ export interface ApiAnswer {
   /** Default: JSON. */
   contentType?: string;
   warnings?: readonly LocalizedText[];
-  /** The answer stays open. Nothing follows, because a moment does not change. */
+  /** True if the response stays open, as for a watch. No further events follow, because a past state does not change. */
   isWatch?: boolean;
 }
 
 const json = (value: object): ApiAnswer => ({ body: JSON.stringify(value) });
 const isSet = (flag: string | null): boolean => flag !== null && !/^(?:0|false)$/i.test(flag);
 
-/** Answers the read requests of the Kubernetes API from one moment of the backups. */
+/** Answers the read requests of the Kubernetes API from one point in time in the backups. */
 export class MomentApi {
   readonly #moment: ServedMoment;
   readonly #language: keyof LocalizedText;
@@ -53,7 +53,7 @@ export class MomentApi {
     this.#catalog = new ResourceCatalog(moment.objects);
   }
 
-  /** @throws StatusError; EtcdOpsError of the backups. */
+  /** @throws StatusError, or EtcdOpsError if the backups cannot be read. */
   async answer(request: ApiRequest): Promise<ApiAnswer> {
     const [root = '', ...rest] = segmentsOf(request.url);
     const isApi = root === 'api' || root === 'apis';
@@ -158,7 +158,7 @@ export class MomentApi {
     return form.list(items, { resourceVersion });
   }
 
-  /** Returns the first events. Source: "Semantics for watch" and "Streaming lists" in the API concepts of Kubernetes. */
+  /** Returns the initial events of a watch. Source: "Semantics for watch" and "Streaming lists" in Kubernetes' "API Concepts". */
   async #watch(collection: Collection, form: ObjectForm, omissions: Omissions): Promise<string> {
     const { query, resource } = collection;
     const asked = query.get('sendInitialEvents');

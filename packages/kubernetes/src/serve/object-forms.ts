@@ -56,7 +56,7 @@ export function chooseForm(resource: ServedResource, request: FormRequest): Obje
     item: (entry) => {
       const cells = table.cells(withDefaults(entry.object), nowMs);
       if (includeObject === 'Object') return formatJson({ cells, object: convert(entry) });
-      // No table shows the managers of fields, and they are half of a row.
+      // managedFields is dropped, because no table shows it and it makes up half of a row's size.
       const { managedFields: _, ...metadata } = objectIn(entry.object['metadata']);
       return formatJson({ cells, object: includeObject === 'None' ? null : partial(metadata) });
     },

@@ -11,7 +11,7 @@ export class Omissions {
 
   noteUnconverted(path: string, { stored, wanted }: { stored: string; wanted: string }): void {
     this.#unconverted ??= {
-      en: `${path} is stored as ${stored}, and only the running cluster can convert all of it to ${wanted}`,
+      en: `${path} is stored as ${stored}, and only the running cluster can fully convert it to ${wanted}`,
       zh: `${path} 以 ${stored} 存储，只有运行中的集群才能将其完整转换为 ${wanted}`,
     };
   }

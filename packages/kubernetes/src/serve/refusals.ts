@@ -10,7 +10,10 @@ const CODES = {
   InternalError: 500,
 };
 
-/** A failure that the client gets as a `Status`. Clients decide by its reason. Messages that imitate Kubernetes have only English. */
+/**
+ * An error that is sent to the client as a Kubernetes `Status`. Clients act on its reason. Messages that copy those of Kubernetes exist
+ * only in English.
+ */
 export class StatusError extends Error {
   readonly reason: keyof typeof CODES;
   readonly code: number;
@@ -27,24 +30,24 @@ export class StatusError extends Error {
   }
 }
 
-/** Returns the message for an attempt to write. `moment` names the point of the backups that the API serves. */
+/** Returns the error message for a write request. `moment` describes the point in time that the API serves. */
 export function readOnly(moment: string): LocalizedText {
   return {
-    en: `this is the past (${moment}), which is read-only. To change the running cluster, leave it, and run etcd-ops undelete or etcd-ops rollback`,
-    zh: `这是过去的时刻（${moment}），只能读取。要修改运行中的集群，请先退出，再运行 etcd-ops undelete 或 etcd-ops rollback`,
+    en: `this is a read-only view of a past state (${moment}). To change the running cluster, leave this view, and run etcd-ops undelete or etcd-ops rollback`,
+    zh: `这是过去某个时间点（${moment}）的只读视图。要修改运行中的集群，请先退出，再运行 etcd-ops undelete 或 etcd-ops rollback`,
   };
 }
 
 export function neverStored(what: string): StatusError {
   return new StatusError('BadRequest', {
-    en: `${what} is not available for the past: etcd never had logs, metrics or running containers, so its backups have none`,
-    zh: `过去的时刻不提供 ${what}：etcd 从不保存日志、指标或运行中的容器，因此备份中也没有`,
+    en: `${what} is not available for a past state: etcd does not store logs, metrics or running containers, so they are not in the backups`,
+    zh: `过去的时间点不提供 ${what}：etcd 不保存日志、指标或运行中的容器，因此备份中也没有`,
   });
 }
 
 /**
- * Returns the refusal of a request for the OpenAPI schema. kubectl and Helm ask for the schema before most writes, so this is where
- * they learn that writes are refused.
+ * Returns the error message for a request for the OpenAPI schema. kubectl and Helm request the schema before most writes, so this message
+ * also explains that writes are rejected.
  */
 export function noSchema(moment: string): LocalizedText {
   const { en, zh } = readOnly(moment);
@@ -56,6 +59,6 @@ export function unknownPath(): StatusError {
 }
 
 export const NO_RIGHTS: LocalizedText = {
-  en: 'RBAC is not evaluated for the past, so --as cannot tell what a user could do. To see the rights of that time, run kubectl get rolebindings,clusterrolebindings -A -o wide, and describe their roles',
-  zh: '过去的时刻不评估 RBAC，因此 --as 无法说明某个用户当时能做什么。要查看当时的权限，请运行 kubectl get rolebindings,clusterrolebindings -A -o wide，再查看其中的角色',
+  en: 'RBAC is not evaluated for a past state, so --as cannot show what a user was allowed to do. To see the permissions at that time, run kubectl get rolebindings,clusterrolebindings -A -o wide, and describe their roles',
+  zh: '过去的时间点不评估 RBAC，因此 --as 无法说明某个用户当时能做什么。要查看当时的权限，请运行 kubectl get rolebindings,clusterrolebindings -A -o wide，再查看其中的角色',
 };

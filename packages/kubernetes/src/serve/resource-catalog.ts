@@ -30,7 +30,7 @@ export class ResourceCatalog {
     return (this.#builtIn ??= builtInResources(await this.#objects.names('apiregistration.k8s.io/apiservices/')));
   }
 
-  /** Only a result is kept, so that the next request repeats a read that has failed. */
+  /** Reads the custom resources from the CRDs. Only a successful result is cached, so that the next request retries a failed read. */
   async #readCustom(): Promise<{ resources: ServedResource[]; omissions: Omissions }> {
     if (this.#custom !== undefined) return this.#custom;
     const custom = { resources: [] as ServedResource[], omissions: new Omissions() };

@@ -19,7 +19,7 @@ export interface ServedResource {
   isNamespaced: boolean;
   /** Whether discovery lists it. */
   isAnnounced: boolean;
-  /** The folder of its objects below the registry: `services/specs`. */
+  /** The path of the objects under the registry prefix, such as `services/specs`. */
   path: string;
   /** The fields that a selector may name besides the name and the namespace. They are read from the stored object. */
   fields: SelectableFields;

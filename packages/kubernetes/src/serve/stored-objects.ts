@@ -5,13 +5,16 @@ import { readEncryption, readStoredObject } from '../objects/read-stored-object.
 import type { JsonObject } from '../objects/stored-object.ts';
 import { fillPhase } from './read-defaults.ts';
 
-/** Read access to a moment: the keys of a cluster at one revision of its backups. */
+/** Read access to the keys of a cluster at one point in time in its backups. */
 export type MomentKeys = Pick<Moment, 'get' | 'keys' | 'range'>;
 
 /** A key below the registry, with its object or the reason why it cannot be read. */
 export type Entry = { path: string } & ({ object: JsonObject } | { problem: LocalizedText });
 
-/** The objects of one cluster at a moment. Paths begin below its registry prefix: `pods/shop/web`. Nothing is kept between calls. */
+/**
+ * Reads the objects of one cluster at a point in time. Paths are relative to the registry prefix, such as `pods/shop/web`. Nothing is
+ * cached between calls.
+ */
 export class StoredObjects {
   readonly #moment: MomentKeys;
   readonly #root: Buffer;
@@ -63,7 +66,7 @@ export class StoredObjects {
     if (stored.form === 'encrypted') return { path, problem: this.#describeEncryption(stored.encryption) };
     const { object } = stored;
     const metadata = objectIn(object['metadata']);
-    // An API server adds the revision of the key. It also drops the link that versions before 1.21 stored.
+    // Like an API server, this sets resourceVersion from the key's revision, and drops the selfLink that versions before 1.21 stored.
     metadata['resourceVersion'] = String(modRevision);
     if ('selfLink' in metadata) delete metadata['selfLink'];
     object['metadata'] = metadata;
@@ -76,18 +79,18 @@ export class StoredObjects {
     const remedy =
       provider === 'kms'
         ? {
-            en: 'only the API server can decrypt it, but etcd-ops undelete and rollback can bring it back',
+            en: 'only the API server can decrypt it, but etcd-ops undelete and rollback can restore it',
             zh: '只有 API server 能解密，但 etcd-ops undelete 与 rollback 可以将其找回',
           }
         : this.#encryption === undefined
           ? {
-              en: 'give etcd-ops the key with --encryption-config',
+              en: 'pass the encryption key to etcd-ops with --encryption-config',
               zh: '请用 --encryption-config 向 etcd-ops 提供密钥',
             }
           : file === undefined
             ? { en: 'no key of --encryption-config decrypts it', zh: '--encryption-config 中没有能解密它的密钥' }
             : {
-                en: `no key of ${file} decrypts it, so give the file of that time with --encryption-config`,
+                en: `no key of ${file} decrypts it, so pass the configuration file that was in use at that time with --encryption-config`,
                 zh: `${file} 中没有能解密它的密钥，请用 --encryption-config 提供当时的文件`,
               };
     return {

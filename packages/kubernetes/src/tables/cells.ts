@@ -3,7 +3,7 @@ import type { Fields } from './fields.ts';
 
 export type Cell = string | number | boolean | null;
 
-/** Computes a cell. Ages count from `nowMs`. */
+/** Computes a table cell. Ages are calculated from `nowMs`. */
 export type CellOf = (object: Fields, nowMs: number | undefined) => Cell;
 
 export interface ColumnSpec {
@@ -12,7 +12,7 @@ export interface ColumnSpec {
   type?: string;
   format?: string;
   description?: string;
-  /** kubectl shows a column above 0 only with `-o wide`. */
+  /** kubectl shows a column with a priority above 0 only with `-o wide`. */
   priority?: number;
 }
 

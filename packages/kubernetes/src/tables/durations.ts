@@ -18,7 +18,7 @@ const STEPS: readonly (readonly [belowSeconds: number, unit: Unit, restUnit?: Un
 /** Formats a duration as kubectl does: `95s`, `3m20s`, `26h`. */
 export function humanDuration(ms: number): string {
   if (Number.isNaN(ms)) return '<unknown>';
-  // Up to two seconds in the future count as a difference between clocks.
+  // A time up to two seconds in the future is tolerated as clock skew.
   if (ms <= -2_000) return '<invalid>';
   const seconds = Math.max(0, Math.floor(ms / 1_000));
   const [, unit, restUnit] = STEPS.find(([limit]) => seconds < limit)!;
@@ -28,7 +28,7 @@ export function humanDuration(ms: number): string {
 
 /**
  * Formats the age of a timestamp as kubectl does.
- * @param nowMs Undefined where the time of the moment is not known.
+ * @param nowMs The time to measure from, or undefined if the time of the served state is unknown.
  */
 export function timeSince(timestamp: string, nowMs: number | undefined): string {
   return humanDuration((nowMs ?? Number.NaN) - Date.parse(timestamp));

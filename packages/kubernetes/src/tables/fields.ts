@@ -9,7 +9,7 @@ export class Fields {
     this.#value = value;
   }
 
-  /** Returns undefined for null, too. */
+  /** Returns the value at a path, or undefined if it is missing or null. */
   value(path = ''): JsonValue | undefined {
     let value = this.#value;
     if (path !== '') for (const name of path.split('.')) value = objectIn(value)[name];
@@ -24,7 +24,10 @@ export class Fields {
     return this.value(path) !== undefined;
   }
 
-  /** Numbers and booleans become text, because a field such as `maxUnavailable` can be either. */
+  /**
+   * Returns the value at a path as a string. Numbers and booleans are converted, because a field such as `maxUnavailable` can be a number
+   * or a string.
+   */
   text(path = ''): string {
     const value = this.value(path);
     return value === undefined || typeof value === 'object' ? '' : String(value);
@@ -48,7 +51,7 @@ export class Fields {
     return this.list(path).map((item) => item.text(field));
   }
 
-  /** Returns the entries of a map of texts, sorted by name. */
+  /** Returns the entries of a string map, sorted by name. */
   entries(path: string): [name: string, value: string][] {
     const map = objectIn(this.value(path));
     return Object.keys(map)

@@ -10,8 +10,8 @@ const COMPARISON = /^([^!<>=]+)(==|!=|<=?|>=?)(.+)$/;
 const QUOTED = /^(["'])(.*)\1$/s;
 
 /**
- * Compiles the JSONPath of a printer column. Kubernetes has its own dialect (k8s.io/client-go/util/jsonpath), with escaped dots in names,
- * and the usual libraries run filters as scripts. A path that is not understood selects nothing.
+ * Compiles the JSONPath of a printer column. No library is used, because Kubernetes has its own dialect (k8s.io/client-go/util/jsonpath)
+ * with escaped dots in names, and the usual libraries evaluate filters as scripts. An unsupported path selects nothing.
  */
 export function compileJsonPath(path: string): JsonPath {
   const steps: JsonPath[] = [];

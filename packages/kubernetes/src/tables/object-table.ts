@@ -11,23 +11,26 @@ import { WORKLOAD_COLUMNS } from './workload-columns.ts';
 /** The columns of one kind, as an API server sends them to kubectl. */
 export interface ObjectTable {
   columns: readonly { name: string; type: string; format: string; description: string; priority: number }[];
-  /** @param nowMs Ages count from this time. They are unknown without it. */
+  /** @param nowMs The time from which ages are calculated. Without it, ages are unknown. */
   cells: (object: JsonObject, nowMs: number | undefined) => Cell[];
 }
 
 /** These are the tables of Kubernetes 1.34. Source: kubernetes/pkg/printers/internalversion. */
 const BUILT_IN = { ...WORKLOAD_COLUMNS, ...NETWORK_COLUMNS, ...STORAGE_COLUMNS, ...CLUSTER_COLUMNS };
-/** The table of kinds without one of their own, such as roles. */
+/** The default table for kinds that have no columns of their own, such as roles. */
 const PLAIN: Columns = { 'Created At': { cell: text('metadata.creationTimestamp'), type: 'date' } };
 
 export function builtInTable(kind: string): ObjectTable {
   const table = tableOf(Object.entries(BUILT_IN[kind] ?? PLAIN).map(([name, column]) => [name, specOf(column)]));
   if (kind !== 'HorizontalPodAutoscaler') return table;
-  // Older clusters store version 1, which has no list of metrics.
+  // Older clusters store autoscaling/v1, which has no list of metrics.
   return { ...table, cells: (object, nowMs) => table.cells(convertObject(object, 'autoscaling/v2').object, nowMs) };
 }
 
-/** Returns the table of a version of a custom kind, by default the stored one. Without its CustomResourceDefinition, it has names and ages. */
+/**
+ * Returns the table for a version of a custom kind, by default the storage version. Without the CustomResourceDefinition, the table has
+ * only names and ages.
+ */
 export function customTable(definition: JsonObject | undefined, version?: string): ObjectTable {
   const root = new Fields(definition);
   const declared = root

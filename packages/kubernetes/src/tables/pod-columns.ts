@@ -46,7 +46,7 @@ function summarize(pod: Fields): PodState {
   const hasSucceeded = (container: Fields): boolean =>
     container.has('state.terminated') && container.number('state.terminated.exitCode') === 0;
 
-  // Init containers start in order, so those behind the first unfinished one do not count.
+  // Init containers start in order, so those after the first unfinished container are ignored.
   const inits = pod.list('status.initContainerStatuses');
   const blocking = inits.findIndex((one) => !hasSucceeded(one) && !(isSidecar(one) && one.isTrue('started')));
   const reached = blocking === -1 ? inits : inits.slice(0, blocking + 1);

@@ -48,7 +48,7 @@ export const STORAGE_COLUMNS: Readonly<Record<string, Columns>> = {
   },
   VolumeAttributesClass: { DriverName: text('driverName'), Age: age },
   VolumeAttachment: {
-    // kubectl prefixes each column of this format with the kind, and the API server gives it to this one, too.
+    // The API server gives this column the format `name` too, so kubectl prefixes its values with the kind.
     Attacher: { cell: text('spec.attacher'), format: 'name' },
     PV: text('spec.source.persistentVolumeName'),
     Node: text('spec.nodeName'),
