@@ -7,30 +7,39 @@ export const REQUEST_TIMEOUT_DEFAULT_MS = 10_000;
 
 /** Connection settings of a cluster. Contains a secret only when `auth.password` is used. */
 export interface EtcdAccess {
-  /** `host:port`, or with `http://` or `https://`. Without a scheme: https when TLS files are given, else http. */
+  /**
+   * Each endpoint is `host:port`, optionally with `http://` or `https://`. Without a scheme, https is used if TLS files are given, and http
+   * otherwise.
+   */
   endpoints: string[];
-  /** The members recorded in the backups. They are the fallback when the endpoints do not lead to the cluster. */
+  /** The members recorded in the backups. They are the fallback if the cluster cannot be reached through `endpoints`. */
   recorded?: RecordedCluster | undefined;
   tls?: EtcdTlsAccess;
-  /** Credential for capture: read access to the whole key space. Also used for maintenance calls when `maintenanceAuth` is not set. */
+  /**
+   * The etcd user for capture, which needs read permission on all keys. It is also used for maintenance calls if `maintenanceAuth` is not
+   * set.
+   */
   auth?: EtcdAuth;
   /**
-   * Credential for snapshots, HashKV, defragmentation and auth status: a user with the role `root`. If it is the only one, it is used for
-   * every call.
+   * The etcd user for snapshots, HashKV, defragmentation and auth status, which needs the role `root`. If `auth` is not set, this user
+   * makes every call.
    */
   maintenanceAuth?: EtcdAuth;
   /** Timeout for the first connection to a member; default 5 s. */
   connectTimeoutMs?: number;
   /** Timeout for calls that etcd answers at once; default 10 s. */
   requestTimeoutMs?: number;
-  /** Called for problems that do not stop a call but need attention: new TLS files that cannot be used, an endpoint of another cluster. */
+  /**
+   * Called for problems that need attention but do not fail a call, such as new TLS files that cannot be used, or an endpoint that belongs
+   * to another cluster.
+   */
   onWarning?: ((error: EtcdOpsError) => void) | undefined;
 }
 
 export interface EtcdTlsAccess {
-  /** PEM; default: the CAs that Node.js trusts. */
+  /** Path of the CA certificates in PEM format. The default is the CAs that Node.js trusts. */
   caFile?: string;
-  /** PEM; with `keyFile`. */
+  /** Path of the client certificate in PEM format. It requires `keyFile`. */
   certFile?: string;
   keyFile?: string;
   /** Accepts any server certificate. Default false. */
@@ -40,12 +49,12 @@ export interface EtcdTlsAccess {
 export interface EtcdAuth {
   username: string;
   password?: string;
-  /** Read again at each login. A byte-order mark and one final line end are not part of the password. */
+  /** Path of a file with the password, which is read again at each login. A byte-order mark and one trailing newline are ignored. */
   passwordFile?: string;
 }
 
 export interface EtcdAddress {
-  /** As the user wrote it, for messages. */
+  /** The endpoint as the user wrote it, for use in messages. */
   endpoint: string;
   /** `host:port`. */
   target: string;
@@ -71,13 +80,13 @@ export function parseEndpoint(endpoint: string, tls: EtcdTlsAccess | undefined):
   if (url.username !== '' || url.password !== '') {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: 'The etcd endpoint with a password in it is refused; use the auth settings',
+        en: 'An etcd endpoint must not contain a password; use the auth settings instead',
         zh: 'etcd 的 endpoint 中不能带密码；请使用认证设置',
       },
     });
   }
   if (url.pathname !== '/' || url.search !== '' || url.hash !== '') {
-    throw invalid(endpoint, { en: 'must end after the port', zh: '在端口之后不能再有内容' });
+    throw invalid(endpoint, { en: 'must not have anything after the port', zh: '在端口之后不能再有内容' });
   }
   // The URL parser drops the scheme's default port, even when it was written out.
   const port = url.port === '' ? (url.protocol === 'https:' ? '443' : '80') : url.port;

@@ -1,7 +1,7 @@
 import { answerWithin } from '@etcd-ops/core';
 
 export interface AskInTurnOptions {
-  /** Time each candidate has to itself. After that the next one is asked as well, and the first answer counts. */
+  /** How long to wait for a candidate before the next candidate is asked as well. The first answer is used. */
   patienceMs: number;
   signal?: AbortSignal | undefined;
   /** Called for each failure. An error thrown here ends the whole request. */
@@ -9,15 +9,17 @@ export interface AskInTurnOptions {
 }
 
 /**
- * Asks one candidate after the other until one answers: the next one starts when the previous one has failed or stays silent. Candidates
- * not reached are never asked, and requests still open after the answer are cancelled. Returns undefined when all have failed.
+ * Asks one candidate after another until one answers. The next candidate is asked when the previous one has failed or has not responded
+ * within `patienceMs`. After an answer, open requests are cancelled and no further candidate is asked. Returns undefined if all candidates
+ * have failed.
  */
 export async function askInTurn<Asked, Answer>(
   all: readonly Asked[],
   ask: (one: Asked, signal: AbortSignal) => Promise<Answer>,
   { patienceMs, signal, onFailure }: AskInTurnOptions,
 ): Promise<{ answer: Answer } | undefined> {
-  // `AbortSignal.any` leaves weak references that only a full collection frees, and a fleet asks a hundred times a second.
+  // `AbortSignal.any` is avoided, because it leaves weak references that only a full garbage collection frees, and a fleet calls this a
+  // hundred times a second.
   const asking = new AbortController();
   const cancel = (): void => asking.abort(signal?.reason);
   if (signal?.aborted === true) cancel();

@@ -13,19 +13,21 @@ const CODES_BY_PRIORITY: readonly ErrorCode[] = [
   'ETCD_LEARNER',
 ];
 
-/** Maximum wait for a silent member when another one may answer. */
+/** Maximum wait for an unresponsive member when another member may answer. */
 export const OTHERS_MS_MAX = 1_000;
 
 export interface ConnectOptions {
   signal?: AbortSignal | undefined;
   /**
-   * Maximum wait for the other members after the first answer; default 1 s. Callers that must know whether all are of one cluster wait
-   * longer.
+   * Maximum wait for the other members after the first answer; default 1 s. Callers that must check that all members belong to one cluster
+   * wait longer.
    */
   othersMsMax?: number;
 }
 
-/** Asks all members at once. After the first answer the others get `othersMsMax` more, so that a dead host delays nothing. */
+/**
+ * Asks all members in parallel. After the first answer, the others have `othersMsMax` to respond, so that a dead host causes no long delay.
+ */
 export async function askAll<Member extends { readonly endpoint: string }, Answer>(
   members: readonly Member[],
   { signal, othersMsMax = OTHERS_MS_MAX, ...options }: CallOptions & ConnectOptions,
@@ -41,7 +43,7 @@ export async function askAll<Member extends { readonly endpoint: string }, Answe
       return answer;
     } catch (error) {
       if (!late.signal.aborted || signal?.aborted === true) throw error;
-      const message = `${member.endpoint}: no answer within ${othersMsMax / 1_000} s after that of another member`;
+      const message = `${member.endpoint}: no answer within ${othersMsMax / 1_000} s after another member answered`;
       throw new EtcdOpsError('ETCD_UNREACHABLE', { message, cause: error, facts: { endpoint: member.endpoint } });
     }
   });

@@ -8,11 +8,11 @@ import type { CallOptions } from './grpc/connection.ts';
 const AUTH_REVISION = /^etcd_debugging_auth_revision (\S+)$/m;
 
 export interface AuthAnswer extends AuthState {
-  /** True when the query was a raft proposal. Otherwise it has read the member's metrics, which are large. */
+  /** True if the query caused a raft proposal. Otherwise the answer was read from the member's metrics, which are a large response. */
   isProposal: boolean;
 }
 
-/** Reads whether authentication is on, and the revision of users and roles, on each version of etcd. */
+/** Reads whether authentication is enabled, and the auth revision, which changes with users and roles. It works with every etcd version. */
 export class AuthReader {
   readonly #access: EtcdAccess;
 
@@ -20,7 +20,7 @@ export class AuthReader {
     this.#access = access;
   }
 
-  /** @throws EtcdOpsError ETCD_AUTH without the role `root`, which shows that authentication is on. */
+  /** @throws EtcdOpsError ETCD_AUTH if the user does not have the role `root`. That error shows that authentication is enabled. */
   async read(member: EtcdMember, options: CallOptions): Promise<AuthAnswer> {
     const status = await member.authStatus(options);
     if (status !== undefined) {
@@ -34,7 +34,10 @@ export class AuthReader {
     };
   }
 
-  /** Detects whether auth is on by reading without a login. A success proves nothing (undefined) if a client certificate was sent. */
+  /**
+   * Detects whether authentication is enabled by reading without a login. If a client certificate was sent, a successful read is
+   * inconclusive and the result is undefined.
+   */
   async #refusesAnonymous({ endpoint }: EtcdMember, options: CallOptions): Promise<boolean | undefined> {
     const { auth: _, maintenanceAuth: __, ...access } = this.#access;
     using anonymous = new EtcdMember(endpoint, access);

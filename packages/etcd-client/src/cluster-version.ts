@@ -9,7 +9,7 @@ interface Member extends Disposable {
   memberList(options: CallOptions): Promise<{ id: bigint }[]>;
 }
 
-/** `etcdcluster` is the version of the oldest member. A new cluster says `not_decided` or `3.0.0` for some seconds. */
+/** `etcdcluster` is the version of the oldest member. A new cluster reports `not_decided` or `3.0.0` for a few seconds. */
 const CLUSTER_VERSION = /"etcdcluster":"([^"]+)"/;
 const SERVER_VERSION = /"etcdserver":"([^"]+)"/;
 
@@ -19,7 +19,7 @@ function minorOf(version: string | undefined): number {
 }
 
 /**
- * Returns true only if every member is known to run etcd 3.5 or newer, also those that are stopped.
+ * Returns true only if every member, including any stopped member, is known to run etcd 3.5 or newer.
  * @param open Connects to another endpoint of `access`.
  */
 export async function hasNoMemberBefore35(
@@ -29,7 +29,7 @@ export async function hasNoMemberBefore35(
   options: CallOptions,
 ): Promise<boolean> {
   const get = { endpoint: member.endpoint, tls, path: '/version', signal: options.signal };
-  // With `--listen-client-http-urls`, or through a gRPC proxy, the endpoint does not have this page.
+  // The endpoint does not serve this HTTP path if etcd runs with `--listen-client-http-urls`, or is reached through a gRPC proxy.
   const page = await getFromEtcd(get, bodyOf).catch(() => '');
   if (minorOf(CLUSTER_VERSION.exec(page)?.[1]) >= 5) return true;
   const own = minorOf(SERVER_VERSION.exec(page)?.[1] ?? (await member.status(options)).version);

@@ -5,10 +5,9 @@ import { encodeRange, LOWEST_KEY } from './wire/requests.ts';
 import { decodeResponseHeader } from './wire/responses.ts';
 
 /**
- * Finds a member's compact revision, and its current revision at that instant. No call of etcd returns this cheaply: HashKV reads all rows,
- * and so does a watch from a revision that is not compacted. But a read below the compact revision fails (`rangeKeys` in
- * mvcc/kvstore_txn.go), so reads of one key find it by bisection. Needs one read when nothing has changed since `known`, and about 20 for a
- * million revisions.
+ * Finds a member's compact revision, and its current revision at that time. etcd has no cheap call for this: HashKV reads all rows, and so
+ * does a watch from an uncompacted revision. But a read below the compact revision fails (`rangeKeys` in mvcc/kvstore_txn.go), so a binary
+ * search with single-key reads finds it. That takes one read if nothing has changed since `known`, and about 20 for a million revisions.
  * @returns -1 for a member that was never compacted, or only at revision 1, which removes nothing.
  */
 export async function findCompactRevision(
@@ -26,7 +25,7 @@ export async function findCompactRevision(
       throw error;
     }
   };
-  // Repeats only when another compaction came during the search.
+  // The loop repeats only if another compaction happened during the search.
   for (let lowest = Math.max(1, known); ;) {
     const revision = await readAt(lowest);
     if (revision !== undefined) return { compactRevision: lowest === 1 ? -1 : lowest, revision };

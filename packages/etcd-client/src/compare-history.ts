@@ -4,20 +4,25 @@ import type { EtcdMember } from './etcd-member.ts';
 /** A captured revision and the digest of its rows. */
 export interface HistoryPoint {
   revision: number;
-  /** `RevisionDigest` of the revision's rows (its puts and deletions), in plain or sealed form; null when unknown. */
+  /**
+   * The `RevisionDigest` of the revision's puts and deletions, or null if it is unknown. For encrypted backups it is a salted hash of that
+   * digest.
+   */
   digest: string | null;
 }
 
 /**
- * - `same`: the member holds the recorded rows
- * - `other`: it holds others, or does not know the revision yet: it was restored in the meantime, or lags
- * - `unknown`: nothing was recorded, the revision is compacted, or no answer came in time
+ * The result of comparing a member's history with the backups:
+ * - `same`: the member has the recorded changes.
+ * - `other`: the member has different changes or has not reached the revision, because it was restored or is lagging.
+ * - `unknown`: no digest was recorded, the revision is compacted, or the member did not answer in time.
  */
 export type HistoryOutcome = 'same' | 'other' | 'unknown';
 
 /**
- * Checks whether a member has the history that was backed up. The cluster id cannot tell, because a restore with the same token keeps it.
- * So this watches from the captured revision, hashes that revision's events, and compares the result with the recorded digest.
+ * Checks whether a member has the history that was backed up. The cluster id does not show this, because a restore with the same cluster
+ * token keeps the id. So this function watches from the captured revision, hashes that revision's events, and compares the result with the
+ * recorded digest.
  */
 export async function compareHistory(
   member: EtcdMember,
@@ -50,7 +55,7 @@ export async function compareHistory(
     },
   });
   void watch.closed.then(() => {
-    // If a later revision came first, a compaction may have removed all rows of this one.
+    // If the watch began with a later revision, a compaction may have removed all events of the requested revision.
     if (!isWhole || digest.rowCount === 0) settled.resolve('unknown');
     else settled.resolve(digestFits(recorded, digest.hex()) ? 'same' : 'other');
   });

@@ -70,13 +70,15 @@ describe.each(etcdVersions())('credentials at etcd %s', (version) => {
     }
     const reader = await missing({ auth: READER });
     expect(reader.calls).toEqual(['Snapshot,HashKV,Defragment', ...(isOld ? [] : ['AuthStatus'])]);
-    expect(reader.said).toContain('the user reader may not do this: it needs the role root');
+    expect(reader.said).toContain('the user reader is missing a permission: it needs the role root');
     const nobody = await missing({ auth: NOBODY, maintenanceAuth: ROOT });
     expect(nobody.calls).toEqual(['Range', 'Watch']);
-    expect(nobody.said).toContain('the user nobody may not do this: it needs read on the whole key space');
-    expect((await missing({})).said).toContain('etcd asks for a login, and no credentials are given');
+    expect(nobody.said).toContain(
+      'the user nobody is missing a permission: it needs read permission on the whole key space',
+    );
+    expect((await missing({})).said).toContain('etcd requires a login, but no credentials were given');
     const wrong = { username: 'reader', password: 'falsch' };
-    const unknown = 'etcd does not know the user reader with this password';
+    const unknown = 'etcd rejected the user name reader or its password';
     await expect(missing({ auth: wrong })).rejects.toThrow(unknown);
     const half = await missing({ auth: wrong, maintenanceAuth: ROOT });
     expect(half.calls).toEqual(['Range', 'Watch', 'LeaseTimeToLive']);
@@ -102,7 +104,7 @@ describe.each(etcdVersions())('credentials at etcd %s', (version) => {
     });
     // Changing the reader's role shows that capture does not run as root.
     await asRoot('user', 'revoke-role', 'reader', 'reader');
-    await expect(member.linearizableRead()).rejects.toThrow('the user reader may not do this');
+    await expect(member.linearizableRead()).rejects.toThrow('the user reader is missing a permission');
     await asRoot('user', 'grant-role', 'reader', 'reader');
     await member.linearizableRead();
 
@@ -112,7 +114,7 @@ describe.each(etcdVersions())('credentials at etcd %s', (version) => {
     await (await watcher.pickForWatch()).status();
     await expect(watcher.members()[0]!.hashKV()).rejects.toThrow(
       new RegExp(
-        `the user reader may not do this: it needs the role root. The password file ${maintenance}.*cannot be read`,
+        `the user reader is missing a permission: it needs the role root. The password file ${maintenance}.*cannot be read`,
       ),
     );
     await writeFile(maintenance, 'geheim');
@@ -202,7 +204,7 @@ describe.each(etcdVersions())('credentials at etcd %s', (version) => {
     await member.linearizableRead();
     await asRoot('user', 'delete', 'reader');
     await goesOn(asRoot);
-    await expect(member.linearizableRead()).rejects.toThrow('etcd does not know the user reader with this password');
+    await expect(member.linearizableRead()).rejects.toThrow('etcd rejected the user name reader or its password');
     expect(await member.watch({ startRevision: 1, sink: new WatchRows() }).closed).toMatchObject({
       kind: 'error',
       error: { code: 'ETCD_AUTH', message: expect.stringContaining('reader') },

@@ -91,7 +91,7 @@ test('a host that never answers delays no call', async (context) => {
   await using etcd = await startEtcd();
   await using silent = await faultProxy(etcd.endpoint);
   silent.faults.blackHole = true;
-  // The client would wait for the silent endpoint until the end of the test.
+  // The client would wait for the unresponsive endpoint until the end of the test.
   const endpoints = [silent.url, etcd.endpoint];
   await using cluster = await EtcdCluster.connect({ endpoints, connectTimeoutMs: 3_600_000 });
   expect((await cluster.pickForWatch()).endpoint).toBe(etcd.endpoint);

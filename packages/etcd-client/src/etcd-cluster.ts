@@ -18,7 +18,7 @@ import {
 } from './snapshot-choice.ts';
 import type { EtcdAlarm, MemberInfo, ResponseHeader } from './wire/responses.ts';
 
-/** Not retriable at the same member, but another member may answer. */
+/** Errors for which retrying the same member is pointless, but another member may answer. */
 const OF_ONE_MEMBER: readonly ErrorCode[] = ['ETCD_WRONG_CLUSTER', 'ETCD_TLS'];
 
 export interface ChoiceOptions extends CallOptions {
@@ -27,13 +27,13 @@ export interface ChoiceOptions extends CallOptions {
 }
 
 export interface PickOptions extends ChoiceOptions {
-  /** Accepts a member that cannot prove that it is up to date: for the last backup of a cluster without a quorum. */
+  /** Accepts a member that cannot confirm that it is up to date. This allows a last backup of a cluster without quorum. */
   allowStale?: boolean;
 }
 
 export interface WatchChoice {
   member: EtcdMember;
-  /** Header of its answer: the cluster's head at some moment after the request. */
+  /** The header of the member's response. It has the cluster's newest revision at some time after the request was sent. */
   head: ResponseHeader;
 }
 
@@ -53,8 +53,9 @@ export class EtcdCluster implements AsyncDisposable {
   }
 
   /**
-   * Connects to at least one member and checks that all reachable members belong to one cluster; the others are checked when they answer.
-   * @throws EtcdOpsError ETCD_WRONG_CLUSTER, or the most specific failure when no endpoint can be used.
+   * Connects to at least one member, and checks that all reachable members belong to one cluster. The other members are checked when they
+   * first answer.
+   * @throws EtcdOpsError ETCD_WRONG_CLUSTER, or the most specific failure if no endpoint can be used.
    */
   static async connect(access: EtcdAccess, options: ConnectOptions = {}): Promise<EtcdCluster> {
     const { endpoints, connectTimeoutMs = CONNECT_TIMEOUT_DEFAULT_MS } = access;
@@ -100,15 +101,15 @@ export class EtcdCluster implements AsyncDisposable {
     return this.#firstOf((member, callOptions) => member.alarmList(callOptions), options);
   }
 
-  /** Returns only the member of `chooseForSnapshot`. */
+  /** Works like `chooseForSnapshot`, but returns only the member. */
   async pickForSnapshot(options: PickOptions = {}): Promise<EtcdMember> {
     return (await this.chooseForSnapshot(options)).member;
   }
 
   /**
-   * Chooses the member on which a snapshot causes the least load: a healthy follower, else the leader; never a learner or a member that may
-   * be corrupt. A linearizable read on it proves that it is up to date (a lagging follower does not know that it lags). Without a quorum,
-   * `allowStale` takes the member with the highest revision.
+   * Chooses the member on which a snapshot disturbs the cluster least: a healthy follower, or else the leader. It never chooses a learner
+   * or a member that may be corrupt. A linearizable read confirms that the member is up to date, because a lagging follower does not know
+   * that it lags. Without quorum, `allowStale` selects the member with the highest revision.
    * @throws EtcdOpsError ETCD_CORRUPT, ETCD_LEARNER, or the most specific failure of the members.
    */
   async chooseForSnapshot({ allowStale = false, among, ...options }: PickOptions = {}): Promise<SnapshotChoice> {
@@ -144,8 +145,8 @@ export class EtcdCluster implements AsyncDisposable {
   }
 
   /**
-   * Every member sends an alarm list request through raft, so the list is requested only when a Status answer names an alarm. Where the
-   * request is refused or there is no quorum, the error texts of the Status answers are used instead.
+   * Returns the active alarms. Listing alarms goes through raft, so the list is requested only if a Status response mentions an alarm. If
+   * that request is refused or there is no quorum, the alarms are parsed from the error texts of the Status responses.
    */
   async #alarmsAmong(reached: readonly SnapshotCandidate[], options: CallOptions): Promise<EtcdAlarm[]> {
     const named = alarmsInStatus(reached.map(({ status }) => status));
@@ -158,7 +159,7 @@ export class EtcdCluster implements AsyncDisposable {
     return members?.filter(({ isLearner }) => !isLearner).length ?? this.#members.length;
   }
 
-  /** Returns only the member of `chooseForWatch`. */
+  /** Works like `chooseForWatch`, but returns only the member. */
   async pickForWatch(options: CallOptions = {}): Promise<EtcdMember> {
     return (await this.chooseForWatch(options)).member;
   }
@@ -183,16 +184,16 @@ export class EtcdCluster implements AsyncDisposable {
   }
 
   /**
-   * Returns the rights that the credentials lack; each is tried once on one member.
-   * @throws EtcdOpsError when no member answers.
+   * Returns the permissions that the etcd users are missing. Each permission is tested once, on one member.
+   * @throws EtcdOpsError if no member answers.
    */
   async checkRights(options: CallOptions = {}): Promise<MissingRight[]> {
     return await checkRights(await this.#anyMember(options), this.#withTimeout(options));
   }
 
   /**
-   * Reads the state of users and roles, which a backup contains only as of its last full.
-   * @throws EtcdOpsError ETCD_AUTH without the role `root`.
+   * Reads the state of users and roles. Backups contain users and roles only as of the last full snapshot.
+   * @throws EtcdOpsError ETCD_AUTH if the user does not have the role `root`.
    */
   async authState(options: CallOptions = {}): Promise<AuthAnswer> {
     const reader = new AuthReader(this.access);
@@ -201,7 +202,7 @@ export class EtcdCluster implements AsyncDisposable {
 
   async #anyMember(options: CallOptions): Promise<EtcdMember> {
     return await this.#firstOf(async (member, callOptions) => {
-      // MemberList needs no more than a login on any version; a refusal also shows that the member is reachable.
+      // MemberList is the cheapest test, because it needs only a login. Even a refusal shows that the member is reachable.
       await member.memberList(callOptions).catch((error: unknown) => {
         if (!isEtcdOpsError(error, 'ETCD_AUTH')) throw error;
       });
@@ -209,7 +210,10 @@ export class EtcdCluster implements AsyncDisposable {
     }, options);
   }
 
-  /** The other members stay in use: one endpoint that now belongs to another cluster must not stop the backup of this one. */
+  /**
+   * Warns about an endpoint that belongs to another cluster. The other members stay in use, because one reassigned endpoint must not stop
+   * the backup.
+   */
   #warnOfForeignCluster(error: unknown): void {
     if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) this.access.onWarning?.(error);
   }
@@ -239,8 +243,8 @@ export class EtcdCluster implements AsyncDisposable {
 }
 
 /**
- * Status needs no quorum, but newer versions require rights for it. A read needs a quorum and different rights. Either one identifies the
- * cluster.
+ * Reads a member's cluster id, with a Status call or with a read. Status needs no quorum, but newer etcd versions require a permission for
+ * it. A read needs quorum and a different permission.
  */
 async function identifyCluster(member: EtcdMember, options: CallOptions): Promise<Pick<ResponseHeader, 'clusterId'>> {
   try {
@@ -270,7 +274,7 @@ function oneCluster(
   }
   if (reached.some(({ clusterId }) => clusterId !== first.clusterId)) {
     const found = reached
-      .map(({ endpoint, clusterId }) => `${endpoint} is of cluster ${clusterId.toString(16)}`)
+      .map(({ endpoint, clusterId }) => `${endpoint} belongs to cluster ${clusterId.toString(16)}`)
       .join(', ');
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
       message: `The endpoints belong to different clusters: ${found}`,

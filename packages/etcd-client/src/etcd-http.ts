@@ -6,7 +6,7 @@ import { parseEndpoint, type EtcdTlsAccess } from './access.ts';
 import { serverNameOf } from './grpc/open-socket.ts';
 
 const TIMEOUT_MS = 5_000;
-/** Response limit. etcd's metrics take some 100 kB. */
+/** Maximum size of a response. etcd's metrics are about 100 kB. */
 const BODY_BYTES_MAX = 8 * 1024 * 1024;
 
 export interface EtcdGet {
@@ -19,8 +19,7 @@ export interface EtcdGet {
 }
 
 /**
- * Sends a GET request to the HTTP side of a member, which needs no password. `read` receives the response, which is closed when `read`
- * returns.
+ * Sends a GET request to a member's HTTP API, which needs no password. `read` receives the response, which is closed when `read` returns.
  */
 export async function getFromEtcd<Answer>(
   { endpoint, tls, path, body, timeoutMs = TIMEOUT_MS, signal }: EtcdGet,

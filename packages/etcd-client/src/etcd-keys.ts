@@ -29,13 +29,16 @@ import {
 } from './wire/requests.ts';
 import { decodeAlarms, decodeKeysOfLease, decodeLeaseTimeToLive, type EtcdAlarm } from './wire/responses.ts';
 
-/** Keys per request, below etcd's default `--max-txn-ops` of 128. Halved while an answer is too large. */
+/** Number of keys per request, below etcd's default `--max-txn-ops` of 128. It is halved while a response is too large. */
 const KEYS_PER_REQUEST = 100;
-/** Approximate size of a page, derived from the one before: values further on can be much larger. The limits below apply to `scan`. */
+/**
+ * Target size of a page for `scan`. The key limit is estimated from the previous page, because values later in the range can be much
+ * larger.
+ */
 const PAGE_BYTES = 1024 * 1024;
 const PAGE_KEYS_MAX = 1_000;
 const PAGE_NAMES_MAX = 10_000;
-/** When etcd counted more keys for a page, the next pages ask for a smaller range. */
+/** If etcd had to count more keys than this for one page, the next pages request a smaller range. */
 const COUNTED_KEYS_MAX = 50_000;
 /** etcd's error texts (api/v3rpc/rpctypes/error.go) after which the same request can succeed in smaller parts. */
 const TOO_LARGE = /too many operations|request is too large/;
@@ -43,8 +46,10 @@ const LEASE_GONE = /requested lease not found/;
 const NO_SPACE = /database space exceeded/;
 
 /**
- * `conflict`: a key is no longer at its expected revision; `too-large`: above a limit of the server; `no-lease`: a lease expired. In all
- * three cases nothing was written.
+ * The result of a conditional write. Nothing was written unless it is `done`:
+ * - `conflict`: a key is not at its expected revision.
+ * - `too-large`: the request exceeds a limit of the server.
+ * - `no-lease`: a lease has expired.
  */
 export type GuardedPutOutcome = 'done' | 'conflict' | 'too-large' | 'no-lease';
 
@@ -67,14 +72,14 @@ export class EtcdKeys implements Disposable {
     for (const connection of this.#connections) connection[Symbol.dispose]();
   }
 
-  /** Returns those of the keys that exist, now or at a revision. */
+  /** Reads the given keys, now or at a revision, and returns those that exist. */
   async read(keys: readonly Uint8Array[], revision = 0): Promise<FoundKey[]> {
     const found: FoundKey[] = [];
     for await (const page of this.readPages(keys, revision)) found.push(...page);
     return found;
   }
 
-  /** As `read`, one request at a time. */
+  /** Works like `read`, but yields the result of each request separately. */
   async *readPages(keys: readonly Uint8Array[], revision = 0): AsyncGenerator<FoundKey[], void, undefined> {
     let sizeMax = KEYS_PER_REQUEST;
     for (let start = 0, size = sizeMax; start < keys.length;) {
@@ -98,8 +103,8 @@ export class EtcdKeys implements Disposable {
   }
 
   /**
-   * Returns all keys with a prefix in key order, page by page. Without a `revision`, a change between two pages is visible in the later
-   * one. `from`: begins with this key. `valuesMax`: pages grow up to this many values.
+   * Yields all keys with a prefix in key order, page by page. Without a `revision`, later pages show changes that happen during the scan.
+   * `from` is the first key to read, and `valuesMax` limits the number of values in a page.
    */
   async *scan(
     prefix: Uint8Array,
@@ -136,8 +141,8 @@ export class EtcdKeys implements Disposable {
   }
 
   /**
-   * Makes all writes in one transaction, on the condition that every guard holds. Returns the store's revision after it, which is that of
-   * the writes if there were any.
+   * Makes all writes in one transaction, on the condition that every guard holds. Returns etcd's revision after the transaction, which is
+   * the revision of the writes if there were any.
    */
   async write(
     guards: readonly KeyGuard[],
@@ -166,7 +171,7 @@ export class EtcdKeys implements Disposable {
     }
   }
 
-  /** Ends a lease, and deletes its keys. `options` replace those of this client. */
+  /** Revokes a lease, which deletes its keys. `options` replace the options of this client. */
   async revokeLease(id: bigint, options?: CallOptions): Promise<void> {
     await this.#call('Lease', 'LeaseRevoke', encodeLeaseRevoke(id), options);
   }
@@ -176,26 +181,26 @@ export class EtcdKeys implements Disposable {
   }
 
   /**
-   * Renews a lease; returns its TTL in seconds, 0 when it does not exist (any more). LeaseKeepAlive is a stream, which etcd also serves for
-   * a single message (api/v3rpc/lease.go).
+   * Renews a lease. Returns its TTL in seconds, or 0 if the lease does not exist. LeaseKeepAlive is a streaming call, but etcd also serves
+   * it for a single message (api/v3rpc/lease.go).
    */
   async renewLease(id: bigint): Promise<number> {
     return decodeKeepAlive(await this.#call('Lease', 'LeaseKeepAlive', encodeLeaseRevoke(id))).ttlSeconds;
   }
 
-  /** Number of keys attached to a lease: needs the right to read them. */
+  /** Returns the number of keys attached to a lease. The user needs read permission on those keys. */
   async countKeysOfLease(id: bigint): Promise<number> {
     const request = encodeLeaseTimeToLive(id, { keys: true });
     return decodeLeaseTimeToLive(await this.#call('Lease', 'LeaseTimeToLive', request)).keyCount;
   }
 
-  /** TTL that a lease was granted with, in seconds; 0 when it does not exist (any more). */
+  /** Returns the TTL in seconds with which a lease was granted, or 0 if the lease does not exist. */
   async grantedTtl(id: bigint): Promise<number> {
     const request = encodeLeaseTimeToLive(id);
     return decodeLeaseTimeToLive(await this.#call('Lease', 'LeaseTimeToLive', request)).grantedTtlSeconds;
   }
 
-  /** Returns the keys attached to a lease: needs the right to read them. */
+  /** Returns the keys attached to a lease. The user needs read permission on those keys. */
   async keysOfLease(id: bigint): Promise<Buffer[]> {
     const request = encodeLeaseTimeToLive(id, { keys: true });
     return decodeKeysOfLease(await this.#call('Lease', 'LeaseTimeToLive', request));
@@ -211,7 +216,7 @@ export class EtcdKeys implements Disposable {
     return answer === undefined ? undefined : decodeRange(answer);
   }
 
-  /** Returns undefined when the answer was too large and a smaller part can be requested. */
+  /** Sends a request. Returns undefined if the response was too large, so that the caller can request a smaller part. */
   async #smaller(ask: () => Promise<Buffer>, size: number): Promise<Buffer | undefined> {
     try {
       return await ask();
@@ -233,13 +238,15 @@ export class EtcdKeys implements Disposable {
   }
 }
 
-/** A full database needs a person, so its failure must not be one that is retried. Returns others unchanged. */
+/**
+ * Converts a NOSPACE error to an error that is not retried, because an operator must free space first. Other errors are returned unchanged.
+ */
 function explainFull(error: unknown): unknown {
   if (!isEtcdOpsError(error) || !NO_SPACE.test(error.message)) return error;
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: 'etcd takes no writes: its database is full (alarm NOSPACE)',
+    message: 'etcd rejects writes because its database is full (alarm NOSPACE)',
     remedy: (say) => ({
-      en: `Make room with ${say.command('recover', 'space')}, and run the same command again.`,
+      en: `Free up space with ${say.command('recover', 'space')}, and then run the same command again.`,
       zh: `请用 ${say.command('recover', 'space')} 腾出空间，然后再次执行同一命令。`,
     }),
     cause: error,

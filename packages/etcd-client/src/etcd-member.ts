@@ -35,7 +35,7 @@ import {
   type StatusAnswer,
 } from './wire/responses.ts';
 
-/** HashKV and Defragment read the whole database: minutes for a large one on a slow disk. */
+/** Timeout of HashKV and Defragment. They read the whole database, which takes minutes for a large database on a slow disk. */
 export const LONG_REQUEST_TIMEOUT_MS = 10 * 60_000;
 
 export interface MemberStatus extends Omit<StatusAnswer, 'header'> {
@@ -57,13 +57,13 @@ export interface HashKv {
 export interface LeaseFacts {
   id: bigint;
   grantedTtlSeconds: number;
-  /** -1: the lease does not exist (any more). */
+  /** The TTL in seconds, or -1 if the lease does not exist. */
   ttlSeconds: number;
-  /** The store's revision when etcd answered. */
+  /** The revision of etcd when it answered. */
   revision: number;
 }
 
-/** One member, connected to directly. Calls throw EtcdOpsError with the endpoint in the message; nothing is retried here. */
+/** A client for one etcd member, connected directly. Failed calls throw an EtcdOpsError that names the endpoint, and are not retried. */
 export class EtcdMember implements Disposable {
   readonly endpoint: string;
   readonly #connection: EtcdConnection;
@@ -82,7 +82,7 @@ export class EtcdMember implements Disposable {
     this.#connection[Symbol.dispose]();
   }
 
-  /** From now on, an answer of another cluster (a reassigned endpoint) fails with ETCD_WRONG_CLUSTER. */
+  /** Makes all later calls fail with ETCD_WRONG_CLUSTER if another cluster answers, as happens when an endpoint is reassigned. */
   expectCluster(clusterId: bigint, knownFrom = ''): void {
     this.#clusterId = clusterId;
     this.#clusterKnownFrom = knownFrom;
@@ -100,7 +100,10 @@ export class EtcdMember implements Disposable {
     };
   }
 
-  /** Makes a linearizable read through this member: it answers only when it has applied everything committed before. */
+  /**
+   * Makes a linearizable read through this member. The member answers only after it has applied everything that was committed before the
+   * read.
+   */
   async linearizableRead(options: CallOptions = {}): Promise<ResponseHeader> {
     const request = encodeRange({ key: LOWEST_KEY, countOnly: true });
     const answer = await this.#call('KV', 'Range', request, { ...options, ...REQUIRE_LEADER });
@@ -108,10 +111,10 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Refuses a gRPC proxy with `--namespace`, which strips its prefix from watches and passes snapshots unchanged. etcd rejects a comparison
-   * without a key (v3rpc/key.go, checkTxnRequest); such a proxy makes its prefix the key (client/v3/namespace/kv.go), and gets an answer.
-   * Writes nothing, and works on an empty cluster.
-   * @throws EtcdOpsError ETCD_NAMESPACED; ETCD_UNREACHABLE and the like when there is no verdict.
+   * Rejects an endpoint that is a gRPC proxy with `--namespace`. Such a proxy strips its prefix from watch events, but passes snapshots
+   * through unchanged. The check sends a comparison without a key, which etcd rejects (v3rpc/key.go, checkTxnRequest). The proxy uses its
+   * prefix as the key (client/v3/namespace/kv.go), so there the request succeeds. The check writes nothing, and works on an empty cluster.
+   * @throws EtcdOpsError ETCD_NAMESPACED, or an error such as ETCD_UNREACHABLE if the check could not be made.
    */
   async requireWholeKeySpace(options: CallOptions = {}): Promise<void> {
     try {
@@ -121,7 +124,7 @@ export class EtcdMember implements Disposable {
       throw error;
     }
     throw new EtcdOpsError('ETCD_NAMESPACED', {
-      message: `${this.endpoint} is a gRPC proxy with --namespace: its watches lose the prefix that the keys have in its snapshots, so a restore would mix two key spaces`,
+      message: `${this.endpoint} is a gRPC proxy with --namespace: it strips the prefix from watched keys but not from snapshots, so a restore would mix two key spaces`,
       facts: { endpoint: this.endpoint },
     });
   }
@@ -142,8 +145,9 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Checks whether the cluster still has the state at `revision`: `ok` proves that the compact revision is not above it. The read is
-   * linearizable, so the result holds for every member, even when one address leads to several members and a watch ends at another one.
+   * Checks whether the cluster still has the state at `revision`. `ok` means that the compact revision is not above `revision`. The read is
+   * linearizable, so the result holds for every member. That matters if one address leads to several members, and a watch reaches a
+   * different member than this read.
    */
   async readAt(revision: number, options: CallOptions = {}): Promise<'ok' | 'compacted'> {
     const request = encodeRange({ key: LOWEST_KEY, countOnly: true, revision });
@@ -162,14 +166,14 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Returns etcd's hash of the rows up to `revision` (0 = now). It blocks this member's reads and writes while it runs, unless `revision`
-   * is a compact revision whose hash etcd has kept (3.5.5 and newer).
+   * Returns etcd's hash of all key versions up to `revision`, where 0 means the current revision. The call blocks this member's reads and
+   * writes while it runs, unless `revision` is a compact revision whose hash etcd has cached (3.5.5 and newer).
    */
   async hashKV(revision = 0, options: CallOptions = {}): Promise<HashKv> {
     try {
       return await this.#hashKV(revision, options);
     } catch (error) {
-      // etcd 3.4 refuses the compact revision, even when it is the newest one; with revision 0 it does hash it.
+      // etcd 3.4 refuses to hash at the compact revision, even if that is the newest revision. It does hash it when asked for revision 0.
       const isNewest = isEtcdOpsError(error, 'ETCD_COMPACTED') && (await this.status(options)).revision === revision;
       const newest = isNewest ? await this.#hashKV(0, options) : undefined;
       if (newest?.revision !== revision) throw error;
@@ -187,8 +191,8 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Tests the rights for HashKV, Snapshot and Defragment without their cost: etcd checks the rights first, alike for all three, and then
-   * refuses a revision that does not exist yet (mvcc/hash.go).
+   * Tests the permission for HashKV, Snapshot and Defragment without the cost of these calls. It requests the hash of a future revision:
+   * etcd first checks the permission, which is the same for all three calls, and then rejects the revision (mvcc/hash.go).
    * @throws EtcdOpsError ETCD_AUTH.
    */
   async tryMaintenanceRight(options: CallOptions = {}): Promise<void> {
@@ -199,17 +203,17 @@ export class EtcdMember implements Disposable {
     }
   }
 
-  /** Blocks the member until it has finished. */
+  /** Defragments the member, which serves no requests until it has finished. */
   async defragment(options: CallOptions = {}): Promise<void> {
     await this.#call('Maintenance', 'Defragment', EMPTY_REQUEST, long(options));
   }
 
-  /** This member must be the leader. */
+  /** Transfers leadership to another member. This member must be the leader. */
   async moveLeader(targetId: bigint, options: CallOptions = {}): Promise<void> {
     await this.#call('Maintenance', 'MoveLeader', encodeMoveLeader(targetId), options);
   }
 
-  /** Causes a raft proposal on all members: do not poll it. */
+  /** Lists the active alarms. The call causes a raft proposal on all members, so do not poll it. */
   async alarmList(options: CallOptions = {}): Promise<EtcdAlarm[]> {
     const answer = await this.#call('Maintenance', 'Alarm', ALARM_LIST_REQUEST, { ...options, ...REQUIRE_LEADER });
     this.#header(answer);
@@ -238,7 +242,7 @@ export class EtcdMember implements Disposable {
     return { id, grantedTtlSeconds, ttlSeconds, revision: header.revision };
   }
 
-  /** Number of keys attached to a lease: needs the right to read them. */
+  /** Returns the number of keys attached to a lease. The user needs read permission on those keys. */
   async countKeysOfLease(id: bigint, options: CallOptions = {}): Promise<number> {
     const request = encodeLeaseTimeToLive(id, { keys: true });
     const { header, keyCount } = decodeLeaseTimeToLive(await this.#call('Lease', 'LeaseTimeToLive', request, options));
@@ -246,14 +250,14 @@ export class EtcdMember implements Disposable {
     return keyCount;
   }
 
-  /** Returns all lease ids that this member knows. etcd holds its lessor lock meanwhile: call it at most once per delta. */
+  /** Returns all lease ids that this member knows. etcd holds its lessor lock during the call, so call it at most once per delta. */
   async leases(options: CallOptions = {}): Promise<bigint[]> {
     const answer = await this.#call('Lease', 'LeaseLeases', EMPTY_REQUEST, options);
     this.#header(answer);
     return decodeLeases(answer);
   }
 
-  /** Compacts the history of the whole cluster: only for tests, and for tools whose user asked for it. */
+  /** Compacts the history of the whole cluster. Use it only in tests, or when the user has asked for a compaction. */
   async compact(
     revision: number,
     { physical = false, ...options }: CallOptions & { physical?: boolean } = {},
@@ -262,13 +266,13 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Causes a raft proposal on all members: poll it rarely. Needs the role `root` before 3.7.
-   * Returns undefined while a member may run etcd 3.4, which lacks the call. During an upgrade, such a member panics when it applies the
-   * proposal of a newer one (etcdserver/apply.go), and again at each start.
+   * Reads the auth status. The call causes a raft proposal on all members, so poll it rarely. Before etcd 3.7 it needs the role `root`.
+   * Returns undefined if any member may run etcd 3.4, which does not have this call. During an upgrade, a 3.4 member panics when it applies
+   * this proposal from a newer member (etcdserver/apply.go), and again at every restart.
    */
   async authStatus(options: CallOptions = {}): Promise<AuthStatusAnswer | undefined> {
     const open = (endpoint: string): EtcdMember => new EtcdMember(endpoint, this.#access);
-    // The versions are read for each call, because the same address may lead to a cluster that was restored for 3.4 since the last one.
+    // The versions are read for each call, because the cluster at this address may since have been restored as etcd 3.4.
     if (!(await hasNoMemberBefore35(this, this.#access, open, options))) return undefined;
     try {
       return decodeAuthStatus(await this.#call('Auth', 'AuthStatus', EMPTY_REQUEST, options));

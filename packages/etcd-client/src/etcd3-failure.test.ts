@@ -13,5 +13,5 @@ test.each([
 
 test('names the right that a user lacks', () =>
   expect(etcd3Failure(place, new Error('7 PERMISSION_DENIED: etcdserver: permission denied')).message).toBe(
-    'Txn at 10.0.0.1:2379: the user reader may not do this: it needs write access to these keys (etcd: etcdserver: permission denied)',
+    'Txn at 10.0.0.1:2379: the user reader is missing a permission: it needs write access to these keys (etcd: etcdserver: permission denied)',
   ));

@@ -10,7 +10,7 @@ export function etcd3Failure(place: CallPlace, error: unknown): EtcdOpsError {
   if (isEtcdOpsError(error)) return error;
   const errorText = error instanceof Error ? error.message : String(error);
   const [, name = 'UNKNOWN', details = errorText] = GRPC_MESSAGE.exec(errorText) ?? [];
-  // After three failures the client waits some seconds before it tries an address again.
+  // After three failures, the client's circuit breaker waits a few seconds before it tries the address again.
   const isWaiting = errorText.includes('circuit breaker is open');
   if (isWaiting) return etcdFailure(place, { code: status.UNAVAILABLE, details: 'no answer to the last three calls' });
   return etcdFailure(place, { code: status[name as keyof typeof status], details });

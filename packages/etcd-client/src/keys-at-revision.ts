@@ -7,8 +7,8 @@ import { encodeRange, LOWEST_KEY } from './wire/requests.ts';
 import { decodeRangeCount } from './wire/responses.ts';
 
 /**
- * Reads each key at a revision of its own, with one request; undefined for a key that did not exist then.
- * @throws EtcdOpsError ETCD_COMPACTED when any of the revisions is.
+ * Reads several keys in one request, each at its own revision. The result is undefined for a key that did not exist at its revision.
+ * @throws EtcdOpsError ETCD_COMPACTED if any of the revisions is compacted.
  */
 export async function readKeysAtRevisions(
   member: EtcdMember,

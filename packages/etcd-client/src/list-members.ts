@@ -4,8 +4,9 @@ import type { CallOptions } from './grpc/connection.ts';
 import type { MemberInfo } from './wire/responses.ts';
 
 /**
- * Returns the members of the cluster that an endpoint leads to.
- * @throws EtcdOpsError ETCD_FAILED at etcd's gRPC proxy, which lists itself, without an id (server/proxy/grpcproxy/cluster.go).
+ * Returns the members of the cluster behind an endpoint.
+ * @throws EtcdOpsError ETCD_FAILED if the endpoint is etcd's gRPC proxy, which lists only itself, without an id
+ * (server/proxy/grpcproxy/cluster.go).
  */
 export async function listMembers(
   client: Pick<EtcdMember, 'endpoint' | 'memberList'>,

@@ -5,9 +5,12 @@ import type { FoundKey } from './wire/key-responses.ts';
 
 type LiveKeys = Awaited<ReturnType<TargetStore['read']>>;
 
-/** Maximum pause between two reads, as between the transactions of undelete. Requests to a distant etcd are far enough apart anyway. */
+/**
+ * Maximum pause between two reads, the same as between the transactions of an undelete. With a distant etcd, network latency already spaces
+ * out the requests.
+ */
 const REST_MS_MAX = 5;
-/** On two cores, a page of 1,000 values of 1 kB held other writers up for about 10 ms. */
+/** Maximum number of values per page. On two cores, a page of 1,000 values of 1 kB delayed other clients' writes by about 10 ms. */
 const PAGE_VALUES_MAX = 250;
 
 /**

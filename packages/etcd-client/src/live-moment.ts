@@ -18,18 +18,19 @@ import { PageScope } from './page-scope.ts';
 const PAGE_BYTES = 2 * 1024 * 1024;
 const PAGE_KEYS_FIRST = 16;
 const PAGE_KEYS_MAX = 5_000;
-/** When etcd counted more keys for a page, the next pages ask for a smaller range. */
+/** If etcd had to count more keys than this for one page, the next pages request a smaller range. */
 const COUNTED_KEYS_MAX = 50_000;
 const ZERO = Buffer.alloc(1);
 
 export interface LiveMomentOptions {
-  /** Longest time for one call; default: none. */
+  /** Timeout of one call. By default there is none. */
   callTimeoutMs?: number;
 }
 
 /**
  * Implements `Moment`, the read-only view of all keys at one revision, with paginated Range requests to a live cluster. Backups offer the
- * same interface. What a Range response does not tell is left empty: `storedBytes` and `sub` are 0, and lease TTLs are undefined.
+ * same interface. Values that a Range response does not contain are left empty: `storedBytes` and `sub` are 0, and lease TTLs are
+ * undefined.
  */
 export class LiveMoment implements Moment {
   readonly facts: MomentFacts;
@@ -89,7 +90,7 @@ export class LiveMoment implements Moment {
 
   async *#pages(range: KeyRange, keysOnly: boolean): AsyncGenerator<KeyValue, void, undefined> {
     if (range.descending !== true) return yield* this.#ascending(range, keysOnly);
-    // etcd reads the whole range for each page in descending order, so the keys are turned round here.
+    // In descending order, etcd reads the whole range for each page. So the keys are read in ascending order and reversed here.
     const keys: Buffer[] = [];
     const found: KeyValue[] = [];
     for await (const pair of this.#ascending(range, true)) {

@@ -10,23 +10,23 @@ export const DEFAULT_CLIENT_PORT = '2379';
 type ReadSetting = (name: string) => string | undefined;
 
 export interface EtcdProcess {
-  /** Its folder in /proc. */
+  /** The directory of the process in /proc. */
   folder: string;
-  /** The member's name, which is not known for an etcd inside another program. */
+  /** The member's name. It is unknown for an etcd that is embedded in another program. */
   name: string | undefined;
   setting: ReadSetting;
-  /** Turns a path of its settings into one that this process can open. */
+  /** Converts a path in the member's settings to a path that this process can open. */
   locate: (path: string) => string;
 }
 
 interface LocalMember {
   port: string;
   loopbacks: string[];
-  /** It may be empty, because our systemd units hide the processes of other users. */
+  /** The etcd processes that were found. The list may be empty, because our systemd units hide the processes of other users. */
   processes: EtcdProcess[];
 }
 
-/** Returns what this host shows of the member at an address, or undefined if that is another host's. */
+/** Returns what this host reveals about the member at an address, or undefined if the address belongs to another host. */
 export async function findLocalMember(
   { target, socketPath }: EtcdAddress,
   proc = '/proc',
@@ -38,7 +38,7 @@ export async function findLocalMember(
   return { port, loopbacks, processes };
 }
 
-/** Returns a loopback address for each address of that name that this host has. */
+/** Resolves a host name, and returns a loopback address for each resulting address that belongs to this host. */
 async function resolveLoopbacks(host: string): Promise<string[]> {
   const loopbacks: string[] = [];
   for (const { address, family } of await lookup(host, { all: true }).catch(() => [])) {
@@ -50,7 +50,10 @@ async function resolveLoopbacks(host: string): Promise<string[]> {
   return loopbacks;
 }
 
-/** `networkInterfaces` needs a netlink socket, which our systemd units may not open. */
+/**
+ * Checks whether an address belongs to this host by binding to it. `networkInterfaces` cannot be used, because our systemd units forbid the
+ * netlink socket that it needs.
+ */
 async function canBind(address: string, family: number): Promise<boolean> {
   await using socket = createSocket(family === 6 ? 'udp6' : 'udp4');
   return await once(socket.bind(0, address), 'listening').then(
@@ -72,7 +75,7 @@ export async function readEtcdProcesses(proc: string): Promise<EtcdProcess[]> {
   return found;
 }
 
-/** With a configuration file, etcd ignores its flags and variables. */
+/** Reads the settings of an etcd process. If etcd has a configuration file, it ignores its flags and environment variables. */
 async function readSettings(folder: string): Promise<ReadSetting> {
   const [words, variables] = await Promise.all([readText(`${folder}/cmdline`), readText(`${folder}/environ`)]);
   const given: ReadSetting = (name) =>
@@ -84,7 +87,7 @@ async function readSettings(folder: string): Promise<ReadSetting> {
   return (name) => new RegExp(`^[^#\\n]*\\b${name}["']?\\s*:\\s*["']?([^"'#\\n]+)`, 'm').exec(text)?.[1];
 }
 
-/** These links also lead into a container. */
+/** Resolves a path as another process sees it, through that process's links in /proc. This also works for a process in a container. */
 function pathSeenBy(folder: string, path: string): string {
   return `${folder}/${path.startsWith('/') ? 'root' : 'cwd'}/${path}`;
 }
@@ -98,7 +101,7 @@ export function urlsIn(list = ''): string[] {
   return list.match(/https?:\/\/[^\s,/]+:\d+/g) ?? [];
 }
 
-/** A process may end meanwhile, or belong to another user. */
+/** Reads a file in /proc and tolerates errors, because the process may have exited or belong to another user. */
 function readText(path: string): Promise<string> {
   return readFile(path, 'utf8').catch(() => '');
 }

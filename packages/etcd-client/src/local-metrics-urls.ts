@@ -1,15 +1,15 @@
 /**
- * Finds where a member on this host serves its metrics, when its client port does not. That is so under `--listen-client-http-urls`, which
- * k3s and RKE2 set. Only this host is searched, because metrics mostly have no TLS.
+ * Finds the metrics URL of a member on this host, if its client port does not serve metrics. That is the case with
+ * `--listen-client-http-urls`, which k3s and RKE2 set. Only this host is searched, because metrics are usually served without TLS.
  */
 import type { EtcdAddress } from './access.ts';
 import { DEFAULT_CLIENT_PORT, findLocalMember, urlsIn } from './local-member.ts';
 
-/** k3s and RKE2 always listen there, on loopback. Source: `listenMetricsURLs` in pkg/etcd/etcd.go of k3s. */
+/** The port on which k3s and RKE2 always serve metrics, on loopback. Source: `listenMetricsURLs` in pkg/etcd/etcd.go of k3s. */
 const USUAL_METRICS_PORT = '2381';
 const URLS_MAX = 8;
 
-/** Returns candidate metrics URLs, the likeliest first. The caller must check whose metrics they serve. */
+/** Returns candidate metrics URLs, the most likely first. The caller must check which member's metrics they serve. */
 export async function findLocalMetricsUrls(address: EtcdAddress, proc = '/proc'): Promise<string[]> {
   const local = await findLocalMember(address, proc);
   if (local === undefined) return [];

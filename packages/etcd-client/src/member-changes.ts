@@ -19,8 +19,8 @@ export async function changeMembers(
 }
 
 /**
- * Ends the alarms of one kind, through `member`. etcd raises NOSPACE again if a database is still too large, but CORRUPT only if it checks the
- * members regularly.
+ * Disarms all alarms of one kind, through `member`. etcd raises NOSPACE again if a database is still too large. It raises CORRUPT again
+ * only if its periodic corruption check is enabled.
  */
 export async function disarm(
   member: EtcdMember,
@@ -34,9 +34,9 @@ export async function disarm(
 }
 
 /**
- * Proves that the cluster takes writes, without a key or a revision: a lease is granted only where a put would be (quota.go,
- * apply_auth.go and applierV3Capped in etcd's server), and it is revoked at once.
- * @throws EtcdOpsError ETCD_FAILED while etcd refuses writes, and others of etcd.
+ * Checks that the cluster accepts writes, without writing a key or creating a revision. It grants a lease and revokes it immediately. etcd
+ * grants a lease only if it would also accept a put (quota.go, apply_auth.go and applierV3Capped in etcd's server).
+ * @throws EtcdOpsError ETCD_FAILED while etcd rejects writes, or another ETCD_* error.
  */
 export async function proveWrite(member: EtcdMember, options: CallOptions = {}): Promise<void> {
   const answer = await member.request({ service: 'Lease', name: 'LeaseGrant' }, encodeLeaseGrant(60), options);

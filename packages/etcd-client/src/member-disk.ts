@@ -25,16 +25,16 @@ interface FolderRoom {
 }
 
 export type MemberDisk =
-  /** `wal` is set if the WAL has a file system of its own. */
+  /** The disk was measured. `wal` is set if the WAL is on a separate file system. */
   | { kind: 'measured'; data: FolderRoom; wal?: { path: string; freeBytes: number | undefined } }
-  /** The disk of the data directory, or one that seems to hold a WAL, lies below a closed folder or reports no size. */
+  /** The disk of the data directory, or a disk that seems to hold the WAL, is under an inaccessible directory or reports no size. */
   | { kind: 'unmeasurable'; path: string; guess?: FolderRoom | undefined }
-  /** `guess` is the fullest disk on which the data may lie. */
+  /** The data directory was not found. `guess` is the fullest disk that may hold the data. */
   | { kind: 'not-found'; guess: FolderRoom | undefined };
 
 /**
- * Reads the disk of a member that runs on this host. etcd does not report it, so it is undefined for other hosts.
- * `otherwise` is the last guess for a data directory that is not found.
+ * Reads the free disk space of a member that runs on this host. etcd does not report disk space, so the result is undefined for members on
+ * other hosts. `otherwise` is the last resort if the data directory is not found.
  */
 export async function readMemberDisk(
   endpoint: string,
@@ -51,7 +51,8 @@ export async function readMemberDisk(
     (member) => (member.name ?? name) === name && member.clientPorts.includes(local.port),
   );
   const [ofFlags, locks] = [foldersOfFlags(await readMemberFlags(endpoint, tls)), readEtcdLocks()];
-  // Flags are never outdated, but they may name the paths of a container. Below a closed folder, they may lead through an unseen link.
+  // Flags are never outdated, but they may be paths inside a container. A path under an inaccessible directory may also contain a symlink
+  // that this process cannot see.
   const isVisible = ofFlags.some(({ dataDir }) => existsSync(dataDir));
   const named = (isVisible ? [...ofFlags, ...recorded] : [...recorded, ...ofFlags]).find((folders) =>
     isInUse(folders, mounts, locks),
@@ -94,11 +95,14 @@ async function readRooms(paths: readonly string[], mounts: Mount[]): Promise<Fol
   return rooms.filter((room): room is FolderRoom => room.freeBytes !== undefined);
 }
 
-/** A data directory often lies below a closed folder. Any other folder of the same file system then stands for it. */
+/**
+ * Returns the free space for a directory. A data directory is often inaccessible to this user, so any other directory on the same file
+ * system may be measured instead.
+ */
 async function readFreeBytes(directory: string, mounts: Mount[]): Promise<number | undefined> {
   const device = mountAt(resolveLinks(directory), mounts)?.device;
   const parents = parentsOf(resolveLinks(directory)).filter((path) => mountAt(path, mounts)?.device === device);
-  // A path through another process says nothing about the folders above it.
+  // The parent directories of a path through /proc are unrelated to the real location, so they are not tried.
   const others = isWithin(directory, '/proc') ? [] : [...parents, ...pointsOf(device, mounts)];
   for (const path of [directory, ...others]) {
     try {
@@ -115,7 +119,7 @@ function parentsOf(path: string): string[] {
   return path === dirname(path) ? [] : [dirname(path), ...parentsOf(dirname(path))];
 }
 
-/** Returns the places at which a file system is mounted and not hidden. */
+/** Returns the mount points of a file system that are not hidden by another mount. */
 function pointsOf(device: string | undefined, mounts: Mount[]): string[] {
   return mounts.filter((one) => one.device === device && mountAt(one.point, mounts) === one).map(({ point }) => point);
 }

@@ -1,5 +1,5 @@
-// Finds the folders of a running etcd by its open files. They are right whether its settings come from flags, variables or
-// a file, and through any link. Only root and etcd's own user may see them (proc_pid_fd(5)).
+// Finds the directories of a running etcd from its open files. This works whether its settings come from flags, environment variables or a
+// file, and through any symlink. Only root and etcd's own user may see these files (proc_pid_fd(5)).
 import { readdir, readlink, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import {
@@ -16,20 +16,25 @@ import { clientPortsOf, readEtcdProcesses, type EtcdProcess } from './local-memb
 const DATABASE = /\/snap\/db$/;
 const WAL_FILE = /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal$/;
 
-/** Lists those of a cluster's members that run on this host. Returns undefined if none is found, but one may run unseen. */
+/**
+ * Lists the members of a cluster that run on this host. Returns undefined if none is found, but a member may be hidden from this process.
+ */
 export async function findLocalMembers(names: readonly string[]): Promise<MemberFolders[] | undefined> {
   const all = await readEtcdProcesses(hostPath('/proc'));
   const members: MemberFolders[] = [];
   for (const process of await processesNamed(names, all)) {
     const folders = await readFolders(process);
-    // A gateway, a proxy and the helpers of k3s have no data.
+    // An etcd gateway, a proxy and the helper processes of k3s have no data directory.
     if (folders === undefined) continue;
     members.push({ name: process.name, clientPorts: clientPortsOf(process.setting), ...folders });
   }
   return members.length > 0 || (all.length === 0 && seesAllProcesses()) ? members : undefined;
 }
 
-/** A container may have an etcd with the same name and port, so those in our own network come first. */
+/**
+ * Returns the etcd processes with these member names. Processes in our own network namespace come first, because a container may run an
+ * etcd with the same name and port.
+ */
 export async function processesNamed(names: readonly string[], all: readonly EtcdProcess[]): Promise<EtcdProcess[]> {
   const named = all.filter(({ name }) => name === undefined || names.includes(name));
   const folders = ['/proc/self', ...named.map(({ folder }) => folder)];
@@ -49,13 +54,18 @@ export async function readFolders({ folder }: EtcdProcess): Promise<EtcdFolders 
   return undefined;
 }
 
-/** A disk may also be mounted inside the data directory, and then that one counts. */
+/**
+ * Returns the data directory of a database file. If the file is on a separate mount, the file's own directory is returned.
+ */
 function dataDirOf(database: string): string {
   const [dataDir, mounts] = [dirname(database).replace(/(?<=.)\/member\/snap$/, ''), readMounts()];
   return mountAt(dataDir, mounts) === mountAt(database, mounts) ? dataDir : dirname(database);
 }
 
-/** A container has its own path for a file, so each of our mounts of that file system is tried, too. */
+/**
+ * Finds the path by which this process can reach another process's open file. Paths differ inside a container, so each of our mounts of
+ * that file system is tried too.
+ */
 async function findFromHere(link: string, path: string, pid: string): Promise<string | undefined> {
   const theirs = mountAt(path, readMounts(pid));
   const inFileSystem = theirs === undefined ? path : join(theirs.root, relative(theirs.point, path));

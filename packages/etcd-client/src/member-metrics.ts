@@ -5,7 +5,10 @@ import { findLocalMetricsUrls } from './local-metrics-urls.ts';
 /** Every version has the quota among its metrics; only 3.6 and newer include it in the response of Status. */
 const QUOTA = /^etcd_server_quota_backend_bytes (\S+)$/m;
 const SERVER_ID = /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m;
-/** A member that has never been connected has no line. Source: server/etcdserver/api/rafthttp/peer_status.go. */
+/**
+ * Matches the metric of a connected peer. A peer that has never connected has no line. Source:
+ * server/etcdserver/api/rafthttp/peer_status.go.
+ */
 const ACTIVE_PEER = /^etcd_network_active_peers\{Local="[0-9a-f]+",Remote="([0-9a-f]+)"\} [1-9]/gm;
 
 /** Reads the quota from the metrics of a member; undefined when they are not found. */

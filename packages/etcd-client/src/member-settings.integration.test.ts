@@ -19,7 +19,7 @@ test.each(distinctEtcdVersions())('etcd %s reveals its settings and its compact 
   }
 
   await etcd.stop();
-  // With this flag, which Debian's 3.4 lacks, the client port has no metrics, as on k3s.
+  // With this flag the client port serves no metrics, as on k3s. Debian's etcd 3.4 does not have the flag.
   const apart = version.startsWith('3.4')
     ? []
     : [`--listen-client-http-urls=http://127.0.0.1:${(await freePorts(1))[0]}`];

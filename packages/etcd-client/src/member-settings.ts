@@ -4,7 +4,7 @@ import { bodyOf, getFromEtcd } from './etcd-http.ts';
 import type { MemberStatus } from './etcd-member.ts';
 import { readQuotaMetric } from './member-metrics.ts';
 
-/** Flags that are true without a value, so that the next word is not theirs. */
+/** Boolean flags, which take no value, so the next argument does not belong to them. */
 const SWITCHES = [
   'pre-vote',
   'strict-reconfig-check',
@@ -53,10 +53,10 @@ const TUNING_FLAGS: ReadonlySet<string> = new Set([
   ...GRADUATED.flatMap((name) => [name, `experimental-${name}`]),
 ]);
 
-/** Numbers, durations, words and lists of feature gates: safe in any file that a value is written to. */
+/** Matches numbers, durations, words and lists of feature gates. These values are safe to write into any generated file. */
 const VALUE = /^[\w.,=+-]{1,1024}$/;
 
-/** Reads a member's quota: from its status (3.6 and newer), else from its metrics. Empty when neither has it. */
+/** Reads a member's quota from its status (etcd 3.6 and newer), or else from its metrics. The result is empty if neither has it. */
 export async function readMemberQuota(
   endpoint: string,
   access: { tls?: EtcdTlsAccess | undefined },
@@ -68,8 +68,9 @@ export async function readMemberQuota(
 }
 
 /**
- * Reads what a running member reveals of its configuration. Its command line is in `/debug/vars` (Go's expvar, served by etcd's
- * `etcdhttp.HandleDebug`); settings from variables or a file are not, so an absent flag is unknown. Never fails.
+ * Reads the configuration that a running member exposes, and never throws. The member's command line is in `/debug/vars` (Go's expvar,
+ * served by etcd's `etcdhttp.HandleDebug`). Settings from environment variables or a file are not exposed, so the value of an absent flag
+ * is unknown.
  */
 export async function readMemberSettings(
   endpoint: string,
@@ -91,12 +92,12 @@ export function tuningFlags(words: readonly string[]): Record<string, string> {
   return Object.fromEntries([...flagsOf(words)].filter(([name, value]) => TUNING_FLAGS.has(name) && VALUE.test(value)));
 }
 
-/** Reads the flags on a running member's command line. It is empty where that is not served. Values may be secret. */
+/** Reads the flags on a running member's command line. The result is empty if the member does not expose them. Values may be secret. */
 export async function readMemberFlags(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<Map<string, string>> {
   return flagsOf(await readCommandLine(endpoint, tls));
 }
 
-/** Go's `flag` accepts one or two dashes, and a value after `=` or as a second word. */
+/** Parses arguments as Go's `flag` package does: with one or two dashes, and with the value after `=` or as the next argument. */
 function flagsOf(words: readonly string[]): Map<string, string> {
   const flags = new Map<string, string>();
   for (const [index, word] of words.entries()) {
@@ -114,7 +115,7 @@ function flagsOf(words: readonly string[]): Map<string, string> {
 async function readCommandLine(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<string[]> {
   try {
     const body = await getFromEtcd({ endpoint, tls, path: '/debug/vars' }, bodyOf);
-    // Only this line is parsed: etcd publishes other variables that are not always valid JSON.
+    // Only this line is parsed, because etcd's other expvar values are not always valid JSON.
     const words: unknown = JSON.parse(/^"cmdline": (\[.*\]),?$/m.exec(body)?.[1] ?? '[]');
     return Array.isArray(words) ? words.slice(1).map(String) : [];
   } catch {

@@ -1,8 +1,9 @@
 import type { MemberInfo } from './wire/responses.ts';
 
 /**
- * Returns a word for each member that people can also use in commands: its name, or its hexadecimal id where it has no name (before its first
- * start) or shares it. etcd accepts equal names: members with data that are restarted without `--name` are all called `default`.
+ * Returns a label for each member that users can also pass to commands. It is the member's name, or its hexadecimal id if the member has no
+ * name yet (before its first start) or shares its name. etcd allows duplicate names: members that are restarted on existing data without
+ * `--name` are all called `default`.
  */
 export function memberWords(members: readonly Pick<MemberInfo, 'id' | 'name'>[]): (id: bigint) => string {
   const counts = new Map<string, number>();

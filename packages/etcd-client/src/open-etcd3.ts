@@ -18,12 +18,12 @@ export async function openEtcd3(access: EtcdAccess): Promise<Etcd3> {
   const login = auth === undefined && maintenanceAuth === undefined ? undefined : new ClientLogin(access);
   // Passed on to the constructors of grpc-js clients, which also take interceptors.
   const grpcOptions = {
-    // Same limit as etcd's own client: a few values of the maximum request size exceed gRPC's default of 4 MiB. Source:
-    // client/v3/options.go.
+    // This is the limit of etcd's own client (client/v3/options.go). A few values of the maximum request size would exceed gRPC's default
+    // of 4 MiB.
     'grpc.max_receive_message_length': RECEIVED_BYTES_MAX,
     // etcd publishes no configuration in the TXT records of DNS.
     'grpc.service_config_disable_resolution': 1,
-    // The client has one set of options for all its hosts.
+    // The client has one set of options for all hosts, so options for a single host are added here.
     channelFactoryOverride: (target: string, credentials: ChannelCredentials, given: ChannelOptions) =>
       new Channel(target, credentials, { ...given, ...serverNameOption(target) }),
     ...(login === undefined ? {} : { interceptors: [login.interceptor] }),

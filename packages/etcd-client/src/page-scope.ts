@@ -9,7 +9,7 @@ export class PageScope {
   to: Uint8Array | undefined;
   readonly #whole: Uint8Array | undefined;
   #last: Uint8Array = new Uint8Array(0);
-  /** Number of bytes that all keys of the scope share with the last key; 0: the whole range. */
+  /** Number of leading bytes that all keys in the scope share with the last key. 0 means the whole range. */
   #depth = 0;
   #step = 1;
 
@@ -24,7 +24,7 @@ export class PageScope {
     this.#set(commonLength(first, last) + 1);
   }
 
-  /** Moves on to the keys behind the scope. Returns false at the end of the range. */
+  /** Moves on to the keys after the current scope. Returns false at the end of the range. */
   widen({ wasEmpty }: { wasEmpty: boolean }): boolean {
     if (this.#depth === 0) return false;
     // Long names share many bytes, so the steps grow while nothing is found.

@@ -7,13 +7,13 @@ import { LONG_REQUEST_TIMEOUT_MS, type HashKv } from './etcd-member.ts';
 export interface PeerHashOptions {
   peerUrl: string;
   clusterId: bigint;
-  /** 0: the newest. */
+  /** The revision to hash. 0 means the newest. */
   revision: number;
   tls: EtcdTlsAccess | undefined;
   signal: AbortSignal | undefined;
 }
 
-/** Go omits fields that are 0. */
+/** The JSON response of the peer API. Go omits fields that are 0. */
 interface HashAnswer {
   header?: { revision?: number };
   hash?: number;
@@ -21,14 +21,15 @@ interface HashAnswer {
 }
 
 /**
- * Asks for HashKV on a peer URL, as etcd's own corruption check does (server/etcdserver/corrupt.go). Only there does a learner give it.
- * @throws EtcdOpsError ETCD_UNREACHABLE, also where the peer URL accepts only the certificates of members; ETCD_FAILED, CANCELLED.
+ * Requests HashKV on a peer URL, as etcd's own corruption check does (server/etcdserver/corrupt.go). A learner answers HashKV only on its
+ * peer URL.
+ * @throws EtcdOpsError ETCD_UNREACHABLE, including when the peer URL accepts only member certificates; ETCD_FAILED, CANCELLED.
  */
 export async function hashOfPeer(options: PeerHashOptions): Promise<Omit<HashKv, 'memberId'>> {
   const { peerUrl: endpoint, clusterId, revision, tls, signal } = options;
   let code: SpecificCode = 'ETCD_UNREACHABLE';
   try {
-    // A member that hangs must not get the time that a large database needs.
+    // A quick request comes first, so that a hung member fails early instead of using the long timeout for hashing.
     await getFromEtcd({ endpoint, tls, path: '/version', signal }, bodyOf);
     code = 'ETCD_FAILED';
     const body = JSON.stringify({ revision });
@@ -36,7 +37,8 @@ export async function hashOfPeer(options: PeerHashOptions): Promise<Omit<HashKv,
     return await getFromEtcd(request, async (answer) => {
       const text = await bodyOf(answer);
       if (answer.statusCode !== 200) throw new Error(text.trim());
-      if (answer.headers['x-etcd-cluster-id'] !== clusterId.toString(16)) throw new Error('it is of another cluster');
+      if (answer.headers['x-etcd-cluster-id'] !== clusterId.toString(16))
+        throw new Error('it belongs to another cluster');
       const { header, hash = 0, compact_revision: compactRevision = 0 } = JSON.parse(text) as HashAnswer;
       return { hash, revision: revision > 0 ? revision : (header?.revision ?? 0), compactRevision };
     });

@@ -3,7 +3,7 @@ import type { EtcdMember } from './etcd-member.ts';
 import type { CallOptions } from './grpc/connection.ts';
 import type { CredentialName } from './grpc/call-rights.ts';
 
-/** Calls that the credential has no right to, and one sentence about them. */
+/** The calls for which an etcd user has no permission, with a sentence that explains the consequence. */
 export interface MissingRight {
   credential: CredentialName;
   calls: readonly string[];
@@ -13,26 +13,26 @@ export interface MissingRight {
 interface Trial {
   credential: CredentialName;
   calls: readonly string[];
-  /** The purpose that fails without them. */
+  /** What does not work without these calls. */
   purpose: string;
   attempt: (member: EtcdMember, options: CallOptions) => Promise<unknown>;
 }
 
 /**
- * One cheap call per right. LeaseLeases is not tried: it locks the lessor, and needs no more than the watch does (read on the leased keys,
- * 3.5.30). A lease of id 1 need not exist.
+ * One cheap test call for each permission. LeaseLeases is not tested, because it locks the lessor and needs no more than the watch does
+ * (read permission on the leased keys, as of 3.5.30). The lease with id 1 does not have to exist.
  */
 const TRIALS: readonly Trial[] = [
   {
     credential: 'capture',
     calls: ['Range'],
-    purpose: 'nothing can be captured',
+    purpose: 'changes cannot be captured',
     attempt: (member, options) => member.linearizableRead(options),
   },
   {
     credential: 'capture',
     calls: ['Watch'],
-    purpose: 'nothing can be captured',
+    purpose: 'changes cannot be captured',
     attempt: (member, options) => tryWatch(member, options),
   },
   {
@@ -56,14 +56,14 @@ const TRIALS: readonly Trial[] = [
   {
     credential: 'maintenance',
     calls: ['AuthStatus'],
-    purpose: 'a change of users and roles is in the backup only with the next full snapshot',
+    purpose: 'changes to users and roles are backed up only with the next full snapshot',
     attempt: (member, options) => member.authStatus(options),
   },
 ];
 
 /**
- * Tries each right once and returns the missing ones.
- * @throws EtcdOpsError for failures that are not about rights.
+ * Tests each permission once, and returns the missing permissions.
+ * @throws EtcdOpsError for failures that are not caused by permissions.
  */
 export async function checkRights(member: EtcdMember, options: CallOptions = {}): Promise<MissingRight[]> {
   const missing: MissingRight[] = [];
@@ -93,7 +93,7 @@ async function tryWatch(member: EtcdMember, { signal }: CallOptions): Promise<vo
     sink: {
       created: () => {
         created = true;
-        // Not cancelled within its own callback, because the watch is still processing the response.
+        // The watch is cancelled outside its own callback, because it is still processing the response.
         queueMicrotask(() => watch.cancel());
       },
       row: () => {},
@@ -107,5 +107,5 @@ async function tryWatch(member: EtcdMember, { signal }: CallOptions): Promise<vo
   if (end.kind === 'canceled') {
     throw new EtcdOpsError('ETCD_FAILED', { message: `The watch was refused: ${end.reason}` });
   }
-  throw new EtcdOpsError('CANCELLED', { message: `The check of rights at ${member.endpoint} was cancelled` });
+  throw new EtcdOpsError('CANCELLED', { message: `The permission check at ${member.endpoint} was cancelled` });
 }

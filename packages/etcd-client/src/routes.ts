@@ -2,12 +2,13 @@
 export interface Route {
   socketPath: string;
   /**
-   * Tests the remote address: it accepts connections, refuses them, or does not answer. The local socket cannot tell, as it accepts all.
+   * Tests whether the remote address accepts connections, refuses them, or does not respond. The local socket cannot show this, because it
+   * accepts every connection.
    */
   probe: () => Promise<'listens' | 'refuses' | 'silent'>;
 }
 
-/** Like a proxy, routes hold for the whole process, because clients follow the addresses that members advertise. */
+/** The routes apply to the whole process, like a proxy setting, because clients also connect to the addresses that members advertise. */
 const routes = new Map<string, Route>();
 
 /** Sends all connections to this URL through the route, until the result is disposed of. */

@@ -8,11 +8,16 @@ import { EMPTY_REQUEST } from './wire/requests.ts';
 import { SnapshotScanner } from './wire/snapshot-scanner.ts';
 
 export const SNAPSHOT_METHOD: RpcMethod = { service: 'Maintenance', name: 'Snapshot' };
-/** Size of the blocks in which etcd's messages of 32 KiB are combined. Each costs its writer two switches between threads. */
+/**
+ * Size of the blocks into which etcd's 32 KiB messages are combined. Blocks are large, because writing each block costs two thread
+ * switches.
+ */
 const BLOCK_BYTES = 1024 * 1024;
 /** The first block is small and delivered at once, so that the caller knows when the snapshot began. */
 const FIRST_BLOCK_BYTES = 32 * 1024;
-/** Maximum number of queued blocks: reading continues while the consumer writes. Beyond it etcd is held back. */
+/**
+ * Maximum number of queued blocks. The queue lets reading continue while the consumer writes. When it is full, flow control pauses etcd.
+ */
 const QUEUE_BLOCKS_MAX = 3;
 const TRAILER_BYTES = 32;
 
@@ -64,7 +69,7 @@ export class SnapshotBlocks {
     signal?.addEventListener('abort', this.#abort, { once: true });
   }
 
-  /** etcd reports the total length only at the end. */
+  /** Number of bytes received so far. etcd reports the total length only at the end. */
   get receivedBytes(): number {
     return this.#scanner.blobBytes;
   }
@@ -78,8 +83,8 @@ export class SnapshotBlocks {
   }
 
   /**
-   * Returns the next block; undefined at the end, with the final status in `outcome`.
-   * @throws EtcdOpsError ETCD_FAILED or LIMIT_EXCEEDED when the data is no snapshot.
+   * Returns the next block, or undefined at the end. The final status is then in `outcome`.
+   * @throws EtcdOpsError ETCD_FAILED or LIMIT_EXCEEDED if the data is not a valid snapshot stream.
    */
   async next(): Promise<Buffer | undefined> {
     if (this.#recycle && this.#given?.length === BLOCK_BYTES) this.#free.push(this.#given);

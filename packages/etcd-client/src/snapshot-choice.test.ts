@@ -67,7 +67,7 @@ test("an alarm without a member excludes members whose rows differ from the majo
   const majority = async (candidates: SnapshotCandidate[], voters: number): Promise<bigint[]> =>
     idsOf(await membersInMajority(candidates, voters, {}));
   expect(await majority([damaged, ...sound], 3)).toEqual([1n, 2n]);
-  // Two of five are no majority, a single member cannot be compared, and a silent member does not count.
+  // Two of five are not a majority, a single member cannot be compared, and an unresponsive member does not count.
   expect(await majority([damaged, ...sound], 5)).toEqual([]);
   expect(await majority([candidate(1n, {}, {})], 1)).toEqual([]);
   expect(await majority([candidate(1n, {}, {}), candidate(2n)], 3)).toEqual([]);

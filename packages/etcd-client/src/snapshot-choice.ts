@@ -10,19 +10,20 @@ export interface SnapshotCandidate {
 
 /** The member from which to take a snapshot. */
 export interface SnapshotChoice extends SnapshotCandidate {
-  /** The snapshot has at least this revision: that of a linearizable read, or the one that a stale member reports. */
+  /** The snapshot has at least this revision. It comes from a linearizable read, or from the status of a stale member. */
   headRevision: number;
-  /** The member could not prove that it is up to date: the cluster may have newer revisions. */
+  /** True if the member could not confirm that it is up to date, so the cluster may have newer revisions. */
   stale: boolean;
 }
 
 /**
- * An alarm in the errors of a Status answer: `memberID:8211 alarm:CORRUPT `. Protobuf omits a member id of 0, and its Go library puts one
- * or two spaces between fields, by build (etcd 3.7). Source: server/etcdserver/api/v3rpc/maintenance.go; google.golang.org/protobuf/internal/encoding/text.
+ * Matches an alarm in the errors of a Status response, such as `memberID:8211 alarm:CORRUPT `. Protobuf omits a member id of 0. In etcd
+ * 3.7, its Go library puts one or two spaces between fields, depending on the build. Sources: server/etcdserver/api/v3rpc/maintenance.go
+ * and google.golang.org/protobuf/internal/encoding/text.
  */
 const ALARM_TEXT = /(?:memberID:\s*(\d+)\s+)?alarm:\s*(NOSPACE|CORRUPT)/;
 
-/** Returns the alarms that the members' Status answers name, each once: every member reports the alarms of all. */
+/** Returns the alarms in the members' Status responses, without duplicates. Every member reports the alarms of all members. */
 export function alarmsInStatus(statuses: readonly MemberStatus[]): EtcdAlarm[] {
   const alarms = new Map<string, EtcdAlarm>();
   for (const error of statuses.flatMap(({ errors }) => errors)) {
@@ -60,8 +61,8 @@ function newestFirst(left: MemberStatus, right: MemberStatus): number {
 }
 
 /**
- * Returns the candidates whose rows match those of a majority of the cluster, according to HashKV. Nothing is written while a CORRUPT alarm
- * is raised, so members at the same revision must agree. A single member proves nothing: at least two have to agree.
+ * Returns the candidates whose data matches a majority of the cluster, according to HashKV. etcd accepts no writes during a CORRUPT alarm,
+ * so members at the same revision must have the same hash. A single member is not enough: at least two must agree.
  */
 export async function membersInMajority(
   candidates: readonly SnapshotCandidate[],
@@ -69,7 +70,7 @@ export async function membersInMajority(
   options: CallOptions,
 ): Promise<SnapshotCandidate[]> {
   const byHash = new Map<string, SnapshotCandidate[]>();
-  // One after another, because a member answers no reads while it hashes.
+  // Members are hashed one after another, because a member serves no reads while it hashes.
   for (const candidate of candidates) {
     const answer = await candidate.member.hashKV(0, options).catch(() => undefined);
     if (answer === undefined) continue;
@@ -95,7 +96,7 @@ export function whyNoneMayServe(
   }
   if (voters.length === 0 || !alarms.some(({ kind }) => kind === 'CORRUPT')) return undefined;
   const which = isAnyoneCorrupt(alarms)
-    ? 'the alarm CORRUPT names no member, and no majority of members with equal rows can be reached'
+    ? 'the alarm CORRUPT names no member, and no majority of members with identical data is reachable'
     : 'each member that can be reached has the alarm CORRUPT';
   return new EtcdOpsError('ETCD_CORRUPT', {
     message: `etcd: no member can serve a snapshot (${endpoint}: ${which})`,

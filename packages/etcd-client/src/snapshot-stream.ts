@@ -3,7 +3,10 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { EtcdConnection } from './grpc/connection.ts';
 import { SNAPSHOT_METHOD, SnapshotBlocks } from './snapshot-blocks.ts';
 
-/** etcd sends the first part as soon as it has opened its read transaction. If nothing arrives within this time, it hangs. */
+/**
+ * The default timeout for snapshot data. etcd sends the first part as soon as it has opened its read transaction, so a longer wait means
+ * that etcd hangs.
+ */
 const SNAPSHOT_SILENCE_DEFAULT_MS = 60_000;
 
 export interface SnapshotOptions {
@@ -11,16 +14,16 @@ export interface SnapshotOptions {
   /** Maximum time without data from etcd while the caller waits for it. */
   silenceTimeoutMs?: number;
   /**
-   * Reuses the buffers: a block is valid only until the next one is requested. Avoiding garbage halves the CPU time of reading. Default
-   * false.
+   * Reuses the buffers, so a block is valid only until the next block is requested. This avoids garbage collection and halves the CPU time
+   * of reading. The default is false.
    */
   recycle?: boolean;
 }
 
 /**
- * Returns the bytes of etcd's database file followed by their SHA-256 (32 bytes), in blocks that belong to the caller (but see `recycle`).
- * The hash is not checked here. The call has its own connection. Leaving the loop early ends both.
- * @throws EtcdOpsError SNAPSHOT_INCOMPLETE when the stream ended before the hash; other codes as for any call.
+ * Yields the bytes of etcd's database file, followed by their SHA-256 (32 bytes). The blocks belong to the caller, unless `recycle` is set.
+ * The hash is not checked here. The call has its own connection, and leaving the loop early closes both.
+ * @throws EtcdOpsError SNAPSHOT_INCOMPLETE if the stream ended before the hash; other codes as for any call.
  */
 export async function* snapshotStream(
   connection: EtcdConnection,

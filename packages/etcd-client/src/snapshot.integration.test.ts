@@ -52,7 +52,7 @@ describe('a snapshot', () => {
     const open = (options = {}) => member.snapshot(options)[Symbol.asyncIterator]();
     const closed = () => eventually(() => proxy.connectionCount === 0);
 
-    // When the consumer does not read, etcd is held back, and no data is lost.
+    // When the consumer does not read, flow control pauses etcd, and no data is lost.
     const slow = open();
     const first = (await slow.next()).value as Buffer;
     await whenHeldBack(() => proxy.bytesDown);
@@ -85,7 +85,7 @@ describe('a snapshot', () => {
     proxy.halfClose();
     await expect(rest(half)).rejects.toThrow(code('ETCD_UNREACHABLE'));
     await closed();
-    // Repeated when etcd itself is silent for that long on a busy machine.
+    // This is retried if etcd itself does not respond for that long on a busy machine.
     const silent = await eventually(async () => {
       const opened = open({ silenceTimeoutMs: 2_000 });
       await opened.next();
@@ -129,7 +129,7 @@ describe('a snapshot', () => {
     assertWhole(await snapshotOf(etcd.endpoint, { certFile, keyFile, insecureSkipVerify: true }));
     const plain = etcd.endpoint.replace('https', 'http');
     for (const [endpoint, tls, text] of [
-      [etcd.endpoint, { certFile, keyFile }, 'give the CA file'],
+      [etcd.endpoint, { certFile, keyFile }, 'specify the CA file'],
       [etcd.endpoint, { ...good, caFile: foreign.caFile }, `is not signed by a CA in ${foreign.caFile}`],
       [etcd.endpoint, { caFile }, 'the server asks for a client certificate'],
       [etcd.endpoint, { ...foreign, caFile }, foreign.certFile],

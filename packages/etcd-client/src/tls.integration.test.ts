@@ -69,7 +69,7 @@ describe.each(etcdVersions())('TLS of etcd %s', (version) => {
     await using unverified = await connect({ certFile, keyFile, insecureSkipVerify: true });
     expect(unverified.clusterId).toBe(cluster.clusterId);
 
-    await expect(connect({ certFile, keyFile })).rejects.toThrow(says('ETCD_TLS', 'give the CA file'));
+    await expect(connect({ certFile, keyFile })).rejects.toThrow(says('ETCD_TLS', 'specify the CA file'));
     await expect(connect({ ...good, caFile: foreign.caFile })).rejects.toThrow(
       says('ETCD_TLS', `is not signed by a CA in ${foreign.caFile}`),
     );

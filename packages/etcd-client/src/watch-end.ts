@@ -5,31 +5,36 @@ import type { CallStatus } from './grpc/etcd-failure.ts';
 
 export const WATCH_METHOD: RpcMethod = { service: 'Watch', name: 'Watch' };
 
-/** These are the texts of grpc-go above the server's limit (`SendMsg` in stream.go), and above 4 GiB (`encode` in rpc_util.go). */
+/**
+ * Matches the errors of grpc-go for a message above the server's limit (`SendMsg` in stream.go), and above 4 GiB (`encode` in rpc_util.go).
+ */
 const TOO_LARGE_TO_SEND = /trying to send message larger than max|grpc: message too large/;
 
 export type WatchEnd =
-  /** etcd refused or ended the watch. `compactRevision`: the history below it is compacted. */
+  /** etcd refused or cancelled the watch. If `compactRevision` is set, the history below that revision is compacted. */
   | { kind: 'canceled'; compactRevision?: number; reason: string }
   | { kind: 'error'; error: EtcdOpsError }
-  /** By `cancel`, or by the signal. */
+  /** The watch was ended by `cancel` or by the abort signal. */
   | { kind: 'aborted' };
 
 /**
- * Returns true when etcd ended the watch because one response exceeds the 2 GiB that it sends in a message (`maxSendBytes` in
- * v3rpc/grpc.go). Only a watch with `fragment` gets past that response.
+ * Returns true if etcd ended the watch because one response exceeds its message limit of 2 GiB (`maxSendBytes` in v3rpc/grpc.go). Only a
+ * watch with `fragment` can receive that response.
  */
 export function isTooLargeToSend(end: WatchEnd): boolean {
   return end.kind === 'error' && TOO_LARGE_TO_SEND.test(end.error.message);
 }
 
-/** Returns the end for a stream that the server ended. etcd never ends a watch with OK by itself, so OK means that it stopped. */
+/**
+ * Returns the `WatchEnd` for a stream that the server closed. etcd never ends a watch with status OK by itself, so OK means that etcd has
+ * stopped.
+ */
 export function endOfStream(connection: EtcdConnection, outcome: CallStatus): WatchEnd {
   const failure = outcome.code === status.OK ? { code: status.UNAVAILABLE, details: 'the stream ended' } : outcome;
   return { kind: 'error', error: connection.failure(WATCH_METHOD, failure) };
 }
 
-/** Returns the end for a watch in which an error was thrown, or whose owner aborted it. */
+/** Returns the `WatchEnd` for a watch in which an error was thrown, or which the caller aborted. */
 export function endOfFailure(connection: EtcdConnection, error: unknown, signal: AbortSignal | undefined): WatchEnd {
   if (signal?.aborted === true) return { kind: 'aborted' };
   if (isEtcdOpsError(error)) return { kind: 'error', error };
@@ -38,8 +43,8 @@ export function endOfFailure(connection: EtcdConnection, error: unknown, signal:
 }
 
 /**
- * Reports the end to the owner. On a closed connection everything fails within one turn of the event loop: an owner that opens the next
- * watch at once would starve all timers and sockets. An error is therefore reported in a later turn.
+ * Reports the end of a watch to the caller. An error is reported in a later turn of the event loop. On a closed connection everything fails
+ * within one turn, so a caller that reopens the watch immediately would otherwise starve all timers and sockets.
  */
 export function reportEnd(end: WatchEnd, resolve: (end: WatchEnd) => void): void {
   if (end.kind === 'error') setImmediate(() => resolve(end));

@@ -1,7 +1,7 @@
 import { ByteReader } from './wire/byte-reader.ts';
 import { emptyFacts, readFact, RESPONSE_EVENT, WatchScanner, type WatchResponseFacts } from './wire/watch-scanner.ts';
 
-/** The facts of a WatchResponse without its rows: enough to know its watch and its last revision. */
+/** The metadata of a WatchResponse without its events. It identifies the watch and the last revision in the response. */
 export interface WatchPeek extends WatchResponseFacts {
   /** The main revision of its last event; 0 when it has none. */
   lastMain: number;
@@ -9,9 +9,9 @@ export interface WatchPeek extends WatchResponseFacts {
 
 /**
  * Reads the metadata and the last revision of a WatchResponse, so that `SegmentedWatch` can order responses. It skips the events by their
- * lengths, and decodes only the last one.
- * @param begun The facts of the earlier parts of the same response.
- * @throws EtcdOpsError ETCD_FAILED when the bytes are malformed.
+ * lengths, and decodes only the last event.
+ * @param begun The metadata from the earlier parts of the same response.
+ * @throws EtcdOpsError ETCD_FAILED if the bytes are malformed.
  */
 export function peekWatchResponse(message: Buffer, begun = emptyFacts()): WatchPeek {
   const facts = { ...begun, eventCount: 0 };

@@ -4,9 +4,9 @@ import type { WatchPeek } from './watch-segments-peek.ts';
 export interface Segment {
   readonly watchId: number;
   readonly first: number;
-  /** Infinity for the tail, which stays open. */
+  /** The last revision of the segment. It is Infinity for the tail, the final segment that stays open for live events. */
   readonly last: number;
-  /** Its last revision has arrived completely, or etcd ended it. */
+  /** True once the segment's last revision has arrived completely, or etcd has cancelled the segment. */
   arrived: boolean;
   canceled?: { compactRevision: number; reason: string };
 }
@@ -84,7 +84,7 @@ export class SegmentQueue {
     return segment;
   }
 
-  /** Accepts a response. Returns the ids that are no longer needed: the completed one, and those that were dropped. */
+  /** Accepts a response. Returns the watch ids that can be cancelled, because their segments are complete or were dropped. */
   receive(message: Buffer, peek: WatchPeek): number[] {
     const entry = this.#segments.find(({ segment }) => segment.watchId === peek.watchId && !segment.arrived);
     if (entry === undefined) return [];
@@ -130,7 +130,7 @@ export class SegmentQueue {
       const { segment, bytes } = this.#segments.pop()!;
       this.#waitingBytes -= bytes;
       this.#nextRevision = segment.first;
-      // This many do not fit into memory, so fewer are opened from now on.
+      // This many segments did not fit into memory, so fewer are opened in future.
       this.#segmentsMax = Math.max(1, this.#segments.length);
       if (!segment.arrived) ended.push(segment.watchId);
     }

@@ -12,7 +12,7 @@ import type { ResponseHeader } from './wire/responses.ts';
 import { WatchScanner } from './wire/watch-scanner.ts';
 
 export interface SegmentedWatchOptions extends Omit<WatchOptions, 'fragment' | 'range'> {
-  /** The store's revision as last known; responses contain newer ones. */
+  /** The last known revision of etcd. Responses may report newer revisions. */
   headRevision: number;
   segments: SegmentLimits;
 }
@@ -20,10 +20,13 @@ export interface SegmentedWatchOptions extends Omit<WatchOptions, 'fragment' | '
 const NOTHING = Buffer.alloc(0);
 
 /**
- * A watch that starts far behind. etcd serves one watch id 1,000 revisions per tick (100 ms) and reads the whole backlog again for each
- * tick, under its store lock. So the backlog is requested as many short segments, each with its own id on ONE stream (which rules out a
- * fork inside it). They arrive in few ticks, are put in order here, and the last id stays open as the tail. The sink receives what a plain
- * watch from the same revision would deliver. All ids are created at once: the more of them one tick serves, the fewer ticks are needed.
+ * A watch that catches up quickly from a revision far in the past. etcd sends each watch id 1,000 revisions per 100 ms cycle, and in each
+ * cycle it reads all outstanding revisions again under its store lock. So this class requests them as many short segments, each with its
+ * own watch id. All ids are created at once, because the more of them one cycle serves, the fewer cycles are needed. They share ONE stream,
+ * so they cannot come from diverged histories.
+ *
+ * The responses are put in order here, and the last id stays open for live events (the tail). The sink receives exactly what a plain watch
+ * from the same revision would deliver.
  */
 export class SegmentedWatch {
   /** Settles when the watch has ended, for whatever reason; never rejects. */
@@ -41,7 +44,7 @@ export class SegmentedWatch {
   #silenceTimer: ResponseTimer | undefined;
   readonly #creating = new Set<number>();
   #created = false;
-  /** The sink waits for the rest of a revision. */
+  /** True while the sink is waiting for the rest of a revision. */
   #isSplit = false;
   #paused = false;
   #reading = false;
@@ -65,7 +68,7 @@ export class SegmentedWatch {
     return this.#queue.isTailOpen;
   }
 
-  /** From the next response on, nothing is delivered or requested, and no segment is opened. */
+  /** Pauses the watch from the next response on. While paused, it delivers nothing, requests nothing and opens no segment. */
   pause(): void {
     this.#paused = true;
   }
@@ -113,8 +116,9 @@ export class SegmentedWatch {
   }
 
   /**
-   * Ids are confirmed between the rows of other segments, which may take etcd long, and nothing is read during a pause. So the limit
-   * applies not to the confirmation but to the time in which data is requested and no byte arrives.
+   * Fails the call if requested data does not arrive in time. The timeout does not apply to the confirmation of a watch id, because etcd
+   * may send it late, between the events of other segments, and nothing is read during a pause. It applies only while data is requested and
+   * no byte arrives.
    */
   #limitSilence(call: MessageCall): void {
     const { createTimeoutMs = this.#connection.requestTimeoutMs } = this.#options;
@@ -139,7 +143,7 @@ export class SegmentedWatch {
     }
   }
 
-  /** Before the stream is open, it accepts only one message. */
+  /** Returns whether another watch id can be created. Until the stream is open, it accepts only one message. */
   #mayCreate(): boolean {
     return this.#creating.size === 0 || this.#created;
   }
@@ -154,7 +158,7 @@ export class SegmentedWatch {
       this.#begun = isPart ? peek : undefined;
       this.#note(peek);
       if (this.#ended) return;
-      // Copied, because it may have to wait for its turn.
+      // The message is copied, because it may have to wait until the earlier segments are delivered.
       const kept = peek.eventCount > 0 ? copyOf(message) : NOTHING;
       for (const watchId of this.#queue.receive(kept, peek)) this.#call?.send(encodeWatchCancel(watchId));
       this.#deliver();
@@ -163,7 +167,7 @@ export class SegmentedWatch {
     }
   }
 
-  /** Stores the facts of a response other than its rows. */
+  /** Stores the metadata of a response. */
   #note(peek: WatchPeek): void {
     const { header, created, canceled, watchId, eventCount, compactRevision, cancelReason, fragment } = peek;
     const revision = header?.revision ?? 0;
@@ -185,7 +189,7 @@ export class SegmentedWatch {
     this.#end({ kind: 'error', error: this.#connection.failure(WATCH_METHOD, failure) });
   }
 
-  /** Delivers one response whose turn has come, and the next one in a later turn of the event loop. */
+  /** Delivers the next response in revision order, and schedules the following response for a later turn of the event loop. */
   #deliver(): void {
     if (this.#ended || this.#paused || this.#delivering) return;
     try {
@@ -214,7 +218,7 @@ export class SegmentedWatch {
     clip.rows = 0;
     this.#scanner.scan(message);
     freeBuffer(message);
-    // A revision after the segment's last one proves that the segment is complete.
+    // A revision after the segment's last revision shows that the segment is complete.
     const complete = !peek.fragment || peek.lastMain > segment.last;
     const endsSplit = complete && this.#isSplit;
     if ((clip.rows === 0 && !endsSplit) || this.#ended) return;
@@ -255,7 +259,7 @@ function copyOf(message: Buffer): Buffer {
   return copy;
 }
 
-/** Passes on the rows of one segment; those beyond it arrive again with the next segment. */
+/** Passes on only the rows of one segment. Rows beyond its end arrive again with the next segment. */
 function clipped(sink: WatchSink, clip: { first: number; last: number; rows: number }): Pick<WatchSink, 'row'> {
   return {
     row(main, tombstone, value, lease) {

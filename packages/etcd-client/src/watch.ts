@@ -11,29 +11,38 @@ import { WatchScanner, type RowSink, type WatchResponseFacts } from './wire/watc
 
 /** Receives the events of a watch: called synchronously per response and in order. An error thrown here ends the watch. */
 export interface WatchSink extends RowSink {
-  /** etcd accepted the watch. `headerRevision` is the store's revision at that time. */
+  /** Called when etcd has accepted the watch. `headerRevision` is etcd's revision at that time. */
   created(headerRevision: number, clusterId: bigint, memberId: bigint): void;
-  /** The end of one response; `complete` is false when the last revision continues in the next response (`fragment`, `partBytes`). */
+  /**
+   * Called at the end of each response. `complete` is false if the last revision continues in the next response (see `fragment` and
+   * `partBytes`).
+   */
   batch(complete: boolean, headerRevision: number): void;
-  /** etcd reports the store's revision, without events. */
+  /** Called when etcd sends a progress notification, which has its current revision and no events. */
   progress(headerRevision: number): void;
 }
 
-/** A response has up to a thousand revisions of any size. In parts of this size it takes little memory, and a pause takes effect inside it. */
+/**
+ * The size of the parts in which a large response is processed. A response can have a thousand revisions of any size. Parts limit memory
+ * use, and let a pause take effect within a response.
+ */
 export const WATCH_PART_BYTES = 512 * 1024;
 
 export interface WatchOptions extends Pick<MessageCallOptions, 'windowBytes' | 'admit'> {
-  /** The first revision to deliver, at least 1. etcd also accepts one above the store's revision, without an error. */
+  /** The first revision to deliver, at least 1. etcd also accepts a future revision without an error. */
   startRevision: number;
   /** Default: all keys. */
   range?: WatchRange | undefined;
   /**
-   * Lets etcd split large responses: see WatchSink.batch. It is meant only for a response that etcd has refused to send (`isTooLargeToSend`).
-   * etcd measures the whole fragment again for each event that it adds (`sendFragments` in v3rpc/watch.go), which takes it a minute for
-   * 2 MB of small rows.
+   * Lets etcd split large responses (see `WatchSink.batch`). Use it only for a response that etcd has refused to send (`isTooLargeToSend`),
+   * because it is slow. etcd recalculates the size of the whole fragment for each event that it adds (`sendFragments` in v3rpc/watch.go),
+   * which takes a minute for 2 MB of small events.
    */
   fragment?: boolean | undefined;
-  /** Splits larger responses on this side while they arrive, with the same effect on the sink. It costs etcd nothing. */
+  /**
+   * Splits larger responses in this client while they arrive. For the sink this has the same effect as `fragment`, but it puts no load on
+   * etcd.
+   */
   partBytes?: number | undefined;
   signal?: AbortSignal | undefined;
   /** Timeout for etcd to accept the watch; default `requestTimeoutMs`. */
@@ -42,9 +51,9 @@ export interface WatchOptions extends Pick<MessageCallOptions, 'windowBytes' | '
 }
 
 /**
- * One watch, by default over all keys, on its own stream, with require-leader. At most one response waits in memory: the next is requested when the
- * sink has processed it. `pause` stops these requests, so HTTP/2 flow control holds back etcd. During a long pause etcd keeps events in memory:
- * cancel the watch instead and resume from the last complete revision.
+ * One watch, by default over all keys, on its own stream, with require-leader. At most one response is held in memory, because the next is
+ * requested only after the sink has processed it. `pause` stops these requests, so HTTP/2 flow control pauses etcd. etcd keeps the events
+ * in memory during a pause. So instead of a long pause, cancel the watch and resume from the last complete revision.
  */
 export class Watch {
   /** Settles when the watch has ended, for whatever reason; never rejects. */
@@ -80,7 +89,7 @@ export class Watch {
     return this.#paused;
   }
 
-  /** From the next response on, nothing is delivered. */
+  /** Pauses the watch, so that nothing is delivered from the next response on. */
   pause(): void {
     this.#paused = true;
   }
@@ -157,7 +166,7 @@ export class Watch {
     if (!this.#ended && call === this.#call) this.#readNext();
   }
 
-  /** etcd writes the fields of a response in the order of their numbers, so the header comes before the events. */
+  /** Delivers one part of a response. etcd writes the fields in the order of their numbers, so the header arrives before the events. */
   #deliverPart({ header, eventCount }: WatchResponseFacts): void {
     if (header !== undefined) this.#onHeader(header);
     if (eventCount > 0) this.#options.sink.batch(false, header?.revision ?? 0);
@@ -186,7 +195,7 @@ export class Watch {
     if (this.#loginAgain(failure)) return;
     const isRefusal = compactRevision === 0 && cancelReason !== '' && !this.#created;
     const error = this.#connection.failure(WATCH_METHOD, failure);
-    // Missing rights and a missing leader have their own error codes; they are no end of the watch's history.
+    // A missing permission or leader is reported as an error with its own code, because it does not mean that history was lost.
     if (isRefusal && isEtcdOpsError(error) && error.code !== 'ETCD_FAILED') this.#end({ kind: 'error', error });
     else if (error.code === 'ETCD_NO_LEADER') this.#end({ kind: 'error', error });
     else this.#end({ kind: 'canceled', ...(compactRevision > 0 && { compactRevision }), reason: cancelReason });

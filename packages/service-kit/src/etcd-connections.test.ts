@@ -151,7 +151,7 @@ describe('EtcdConnections', () => {
   it('reports missing rights, and warnings of a connection', async () => {
     const lines: string[] = [];
     const stream = { write: (line: string) => void lines.push(line) };
-    const error = new EtcdOpsError('ETCD_AUTH', { message: 'the user reader may not do this' });
+    const error = new EtcdOpsError('ETCD_AUTH', { message: 'the user reader is missing a permission' });
     let warn: EtcdAccess['onWarning'];
     await using connections = new EtcdConnections({
       logger: createLogger({ level: 'info', name: 'test', stream }),
@@ -168,7 +168,7 @@ describe('EtcdConnections', () => {
     warn!(new EtcdOpsError('ETCD_TLS', { message: 'The new TLS files are not used' }));
     warn!(new EtcdOpsError('ETCD_TLS', { message: 'The new TLS files are not used' }));
     await vi.waitFor(() => expect(lines).toHaveLength(2), 60_000);
-    expect(lines.join('')).toContain('the user reader may not do this');
+    expect(lines.join('')).toContain('the user reader is missing a permission');
     expect(lines.join('')).toContain('The new TLS files are not used');
   });
 

@@ -148,7 +148,7 @@ describe('snapshot', skipFor(reason), () => {
       args: () => ['--endpoints', guarded.endpoint, '--etcd-username', 'root', '--etcd-password', 'guess'],
       code: 'ETCD_AUTH',
       exitCode: 8,
-      says: /user root with this password/,
+      says: /user name root or its password/,
     },
     {
       what: 'a user that may only read',

@@ -94,7 +94,7 @@ describe('a mirror in trouble', () => {
     const flags = ['mirror', '--from-cluster', '--endpoints', source.endpoint, '--to-endpoints', target.endpoint];
     await put(source, '/registry/configmaps/shop/a', 'k8s\0plain');
     await put(source, '/registry/secrets/shop/a', 'k8s:enc:kms:v2:vault:bytes');
-    const refused = { code: 'USAGE', exitCode: 2, says: /no pattern/, remedy: /Write --prefix \/registry\/\./ };
+    const refused = { code: 'USAGE', exitCode: 2, says: /not a pattern/, remedy: /Write --prefix \/registry\/\./ };
     expectFailure(await runCli([...flags, '--prefix', '/registry/*']), refused);
     expectChineseFailure(await runCli([...flags, '--prefix', '/registry/*'], { env: CHINESE }), refused);
     await using mirror = startCli([...flags, '--prefix', '/registry/', '--to-prefix', '/copy/']);

@@ -131,7 +131,11 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
   test('only the role root changes members', async () => {
     const reader = ['--endpoints', etcd.endpoint, ...certificate, '--etcd-username', 'reader:reader'];
     const refused = await runCli(['members', 'remove', 'm3', '--yes', '--no-backup', ...reader]);
-    expectFailure(refused, { code: 'ETCD_AUTH', exitCode: 8, says: /reader may not do this: it needs the role root/ });
+    expectFailure(refused, {
+      code: 'ETCD_AUTH',
+      exitCode: 8,
+      says: /reader is missing a permission: it needs the role root/,
+    });
   });
 
   test('a member with other data than the majority is replaced, although the command is killed after each step', async () => {

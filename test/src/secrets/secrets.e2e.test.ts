@@ -41,7 +41,7 @@ test.for(['password', 'nkey'] as const)(
 
       const installPasswords = await fleet.rotateEtcdPasswords();
       // Reported by the next query to etcd: for changes of its users every 30 s, for a full every 10 s.
-      await isTold('etcd does not know the user');
+      await isTold('etcd rejected the user name');
       installPasswords();
       await isStored('with new passwords of etcd');
     }

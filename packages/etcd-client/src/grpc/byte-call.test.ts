@@ -76,7 +76,12 @@ test.each<[string, (stream: ServerHttp2Stream, session: ServerHttp2Session) => v
     status.UNAVAILABLE,
     '100% wrong',
   ],
-  ['a status that is none', (stream) => respond(stream, { 'grpc-status': '17' }), status.UNKNOWN, '17 is not a status'],
+  [
+    'a status that is none',
+    (stream) => respond(stream, { 'grpc-status': '17' }),
+    status.UNKNOWN,
+    '17 is not a gRPC status code',
+  ],
   [
     'headers that are all there is',
     (stream) => stream.respond({ ...GRPC, 'grpc-status': '16', 'grpc-message': 'go' }, { endStream: true }),
@@ -111,7 +116,7 @@ test.each<[string, (stream: ServerHttp2Stream, session: ServerHttp2Session) => v
     status.UNKNOWN,
     'text/plain',
   ],
-  ['a refusal', (stream) => stream.close(constants.NGHTTP2_REFUSED_STREAM), status.UNAVAILABLE, 'takes no further'],
+  ['a refusal', (stream) => stream.close(constants.NGHTTP2_REFUSED_STREAM), status.UNAVAILABLE, 'accepts no further'],
   [
     'a reset in the middle',
     (stream) => {

@@ -19,19 +19,22 @@ export interface ByteCallOptions extends CallHead {
   tls: TlsSocketOptions;
   /** Timeout for TCP and TLS together. */
   connectTimeoutMs: number;
-  /** The only message of the call, without gRPC's prefix; undefined: messages follow by `send`. */
+  /** The only request message, without gRPC's length prefix. If it is undefined, messages are sent later with `send`. */
   request: Buffer | undefined;
-  /** Returns how much the server may send ahead of a reader that pauses. It is asked again with each ping. */
+  /** Returns the flow-control window: how many bytes the server may send while the reader is paused. It is called again at each ping. */
   windowBytes?: (() => number) | undefined;
-  /** Receives the bytes of the answer, including gRPC's prefixes, split at any position. They are valid until the next call. */
+  /**
+   * Receives the bytes of the response, including gRPC's length prefixes, split at arbitrary positions. A chunk is valid only until the
+   * next call.
+   */
   onData(chunk: Buffer): void;
   /** Called once, after the last byte; code 0 is success. */
   onEnd(outcome: CallStatus): void;
 }
 
 /**
- * One gRPC call that passes on its answer as the bytes arrive. It has its own connection, which is closed when the call ends for any
- * reason. `pause` holds back the server by HTTP/2 flow control.
+ * One gRPC call that delivers the raw bytes of its response as they arrive. It has its own connection, which is closed when the call ends
+ * for any reason. `pause` slows down the server through HTTP/2 flow control.
  */
 export class ByteCall {
   readonly #options: ByteCallOptions;
@@ -65,7 +68,7 @@ export class ByteCall {
     if (request !== undefined) this.#stream.end(prefixed(request));
   }
 
-  /** Sends one more message; only in a call without `request`. */
+  /** Sends another message. This is allowed only in a call that was opened without `request`. */
   send(message: Buffer): void {
     if (!this.#ended) this.#stream.write(prefixed(message));
   }
@@ -136,16 +139,16 @@ export class ByteCall {
       this.#endWhenAllRead();
     });
     stream.on('error', (error) => {
-      // An error for a stream reset contains less than the reset code.
+      // For a stream reset, the reset code is more informative than the error.
       if (!('code' in error) || error.code !== 'ERR_HTTP2_STREAM_ERROR') this.#error ??= error.cause ?? error;
     });
     stream.once('close', () => this.#closed());
   }
 
   /**
-   * Each read of the socket has its own buffer of up to 64 KiB, and its DATA frames are views of it, passed on in order. The first chunk of
-   * another buffer shows that the previous one is no longer needed, so it is freed at once. Left to the garbage collector, these buffers
-   * took a third of the CPU time of a watch, and tens of megabytes.
+   * Frees the previous read buffer. Each socket read has its own buffer of up to 64 KiB, and its DATA frames are views of that buffer,
+   * delivered in order. So when a chunk of a new buffer arrives, the previous buffer is not needed any more. Leaving these buffers to the
+   * garbage collector costs a third of the CPU time of a watch, and tens of megabytes.
    */
   #freeBefore({ buffer }: Buffer): void {
     const before = this.#readInto;
@@ -159,8 +162,8 @@ export class ByteCall {
   }
 
   /**
-   * The stream or its connection has closed. Node.js reports CANCEL for a stream whose connection closed, so the connection is checked
-   * first.
+   * Handles the closing of the stream or its connection. Node.js reports CANCEL for a stream whose connection closed, so the connection is
+   * checked first.
    */
   #closed(): void {
     if (this.#ended) return;
@@ -185,7 +188,7 @@ export class ByteCall {
     }, KEEPALIVE_TIME_MS);
   }
 
-  /** A new initial window size also applies to streams that are open (RFC 9113, section 6.9.2). */
+  /** Updates the flow-control window. A new initial window size also applies to open streams (RFC 9113, section 6.9.2). */
   #resizeWindow(): void {
     const initialWindowSize = this.#options.windowBytes?.() ?? this.#windowBytes;
     if (initialWindowSize !== this.#windowBytes) this.#session.settings({ initialWindowSize });

@@ -20,7 +20,7 @@ const BY_HTTP_STATUS: Readonly<Record<number, status>> = {
 const BY_RESET: Readonly<Record<number, Outcome>> = {
   [constants.NGHTTP2_NO_ERROR]: [status.INTERNAL, 'the call ended without a status'],
   [constants.NGHTTP2_INTERNAL_ERROR]: [status.INTERNAL, 'the server reports an internal error'],
-  [constants.NGHTTP2_REFUSED_STREAM]: [status.UNAVAILABLE, 'the server takes no further call'],
+  [constants.NGHTTP2_REFUSED_STREAM]: [status.UNAVAILABLE, 'the server accepts no further calls'],
   [constants.NGHTTP2_CANCEL]: [status.CANCELLED, 'the server cancelled the call'],
   [constants.NGHTTP2_ENHANCE_YOUR_CALM]: [status.RESOURCE_EXHAUSTED, 'the server asks for fewer calls'],
   [constants.NGHTTP2_INADEQUATE_SECURITY]: [status.PERMISSION_DENIED, 'the server asks for stronger TLS'],
@@ -33,7 +33,7 @@ export function outcomeOfHeaders(headers: IncomingHttpHeaders): CallStatus | und
   const details = percentDecoded(String(message ?? ''));
   const known = Object.values(status).find((value) => String(value) === code);
   if (typeof known === 'number') return { code: known, details };
-  return { code: status.UNKNOWN, details: `${String(code)} is not a status of gRPC. ${details}` };
+  return { code: status.UNKNOWN, details: `${String(code)} is not a gRPC status code. ${details}` };
 }
 
 /** Returns the status for a response that is not gRPC, such as a proxy's; undefined when it is gRPC. */
@@ -41,15 +41,15 @@ export function outcomeOfResponse(headers: IncomingHttpHeaders): CallStatus | un
   const { ':status': httpStatus, 'content-type': type } = headers;
   if (Number(httpStatus) !== constants.HTTP_STATUS_OK) {
     const code = BY_HTTP_STATUS[Number(httpStatus)] ?? status.UNKNOWN;
-    return { code, details: `HTTP status ${String(httpStatus)} instead of an answer of etcd` };
+    return { code, details: `HTTP status ${String(httpStatus)} instead of a response from etcd` };
   }
   if (type?.startsWith('application/grpc') === true) return undefined;
-  return { code: status.UNKNOWN, details: `an answer of type ${type ?? 'unknown'} instead of one of etcd` };
+  return { code: status.UNKNOWN, details: `a response of type ${type ?? 'unknown'} instead of a response from etcd` };
 }
 
 /** Returns the status for a stream that was closed before its gRPC status arrived. */
 export function outcomeOfReset(rstCode: number): CallStatus {
-  const [code, details] = BY_RESET[rstCode] ?? [status.INTERNAL, 'the server broke off the call'];
+  const [code, details] = BY_RESET[rstCode] ?? [status.INTERNAL, 'the server aborted the call'];
   return { code, details: rstCode === constants.NGHTTP2_NO_ERROR ? details : `${details} (HTTP/2 code ${rstCode})` };
 }
 
@@ -59,7 +59,7 @@ export function outcomeOfLoss(error: unknown): CallStatus {
 }
 
 function textOf(error: unknown): string {
-  // A host name with several addresses fails once for each.
+  // A host name with several addresses has one error for each address.
   if (error instanceof AggregateError && error.message === '') return error.errors.map(textOf).join('; ');
   if (!(error instanceof Error)) return String(error);
   const { code } = error as NodeJS.ErrnoException;

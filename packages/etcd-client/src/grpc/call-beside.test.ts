@@ -89,14 +89,14 @@ test.each<[string, (stream: ServerHttp2Stream) => void, status, string]>([
     status.UNAUTHENTICATED,
     'who?',
   ],
-  ['no message', (stream) => respond(stream, OK, ''), status.INTERNAL, 'not one message'],
+  ['no message', (stream) => respond(stream, OK, ''), status.INTERNAL, 'not exactly one message'],
   [
     'half a message',
     (stream) => respond(stream, OK, prefixed(ANSWER).subarray(0, 7)),
     status.INTERNAL,
-    'not one message',
+    'not exactly one message',
   ],
-  ['a reset', (stream) => stream.close(constants.NGHTTP2_REFUSED_STREAM), status.UNAVAILABLE, 'takes no further'],
+  ['a reset', (stream) => stream.close(constants.NGHTTP2_REFUSED_STREAM), status.UNAVAILABLE, 'accepts no further'],
 ])('%s', async (_, answer, code, details) => {
   await using world = await scene(answer);
   const failure = { code, details: expect.stringContaining(details) };

@@ -45,9 +45,9 @@ export function callBeside(
     stream.on('trailers', (trailers) => {
       serverStatus ??= outcomeOfHeaders(trailers);
     });
-    // Copied, because the long call frees the socket's read buffer as soon as it has read on.
+    // The chunk is copied, because the streaming call frees the socket's read buffer as soon as it reads the next one.
     stream.on('data', (chunk: Buffer) => void chunks.push(Buffer.from(chunk)));
-    // `close` follows.
+    // The error can be ignored, because a `close` event follows.
     stream.on('error', () => undefined);
     stream.once('close', () => {
       if (serverStatus?.code === status.OK) end(answerIn(Buffer.concat(chunks)));
@@ -64,5 +64,5 @@ export function callBeside(
 function answerIn(bytes: Buffer): UnaryOutcome {
   const isOne = bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
   if (isOne) return { ok: true, message: bytes.subarray(PREFIX_BYTES) };
-  return { ok: false, failure: { code: status.INTERNAL, details: 'an answer that is not one message' } };
+  return { ok: false, failure: { code: status.INTERNAL, details: 'the response is not exactly one message' } };
 }

@@ -4,8 +4,8 @@ import type { EtcdAccess, EtcdAuth } from '../access.ts';
 export type CredentialName = 'capture' | 'maintenance';
 
 /**
- * Calls that need the role `root`, on some versions at least: Status does in 3.4.42 and newer, 3.5.28 to 3.5.31, and 3.6.0 to 3.6.11.
- * Source: server/etcdserver/api/v3rpc/maintenance.go of these tags.
+ * The calls that need the role `root` on at least some etcd versions. Status needs it in 3.4.42 and newer, 3.5.28 to 3.5.31, and 3.6.0 to
+ * 3.6.11. Source: server/etcdserver/api/v3rpc/maintenance.go of these tags.
  */
 const MAINTENANCE_CALLS: ReadonlySet<string> = new Set([
   'Snapshot',
@@ -21,27 +21,32 @@ const MAINTENANCE_CALLS: ReadonlySet<string> = new Set([
 ]);
 /** Calls that need only a login. */
 const OPEN_CALLS: ReadonlySet<string> = new Set(['MemberList', 'Alarm', 'LeaseTimeToLive']);
-/** Needed the role `root` in 3.4.42, 3.5.28 and 3.6.9; the next release of each line reverted that (etcd pull request 21549). */
+/**
+ * The calls that need the role `root` only in 3.4.42, 3.5.28 and 3.6.9. The next release of each series reverted that (etcd pull request
+ * 21549).
+ */
 const ONCE_ROOT_CALLS: ReadonlySet<string> = new Set(['MemberList', 'Alarm']);
 
 export function credentialFor(call: string): CredentialName {
   return MAINTENANCE_CALLS.has(call) ? 'maintenance' : 'capture';
 }
 
-/** Returns true when the maintenance credential may succeed after the capture credential was denied the call. */
+/** Returns whether the maintenance user may be allowed a call that etcd denied to the capture user. */
 export function mayNeedRoot(call: string): boolean {
   return ONCE_ROOT_CALLS.has(call);
 }
 
-/** Returns the right to grant for the call, worded as the end of a sentence. */
+/** Returns the permission that the call needs, as a phrase for an error message. */
 export function rightNeeded(call: string): string {
   if (MAINTENANCE_CALLS.has(call)) return 'the role root';
-  if (call === 'Txn') return 'read and write on these keys';
+  if (call === 'Txn') return 'read and write permission on these keys';
   if (ONCE_ROOT_CALLS.has(call)) return 'a login, and the role root on etcd 3.4.42, 3.5.28 and 3.6.9';
-  return OPEN_CALLS.has(call) ? 'a login' : 'read on the whole key space';
+  return OPEN_CALLS.has(call) ? 'a login' : 'read permission on the whole key space';
 }
 
-/** Returns the credentials in the order to try; the second is for hosts without the password of the first. */
+/**
+ * Returns the credentials in the order in which to try them. The second is a fallback for hosts that do not have the password of the first.
+ */
 export function credentialsOf(access: EtcdAccess, name: CredentialName): EtcdAuth[] {
   const { auth, maintenanceAuth } = access;
   const ordered = name === 'maintenance' ? [maintenanceAuth, auth] : [auth, maintenanceAuth];

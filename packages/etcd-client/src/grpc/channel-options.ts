@@ -5,14 +5,17 @@ import type { EtcdAddress, EtcdTlsAccess } from '../access.ts';
 import { serverNameOf } from './open-socket.ts';
 import type { TlsMaterial } from './tls-files.ts';
 
-/** HTTP/2 stream and session window: 64 KiB (the default) costs a third of the throughput. */
+/** The HTTP/2 flow-control window of streams and sessions. The default of 64 KiB would reduce throughput by a third. */
 export const FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
-/** Maximum message size accepted. A larger watch response ends in LIMIT_EXCEEDED: a watch with `partBytes` has no such limit. */
+/** Maximum size of a received message. A larger watch response fails with LIMIT_EXCEEDED, unless the watch uses `partBytes`. */
 export const RECEIVE_MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
-/** etcd refuses pings more often than every 5 s (--grpc-keepalive-min-time). */
+/** Interval between keepalive pings. etcd rejects pings that come more often than every 5 s (--grpc-keepalive-min-time). */
 export const KEEPALIVE_TIME_MS = 10_000;
 export const KEEPALIVE_TIMEOUT_MS = 10_000;
-/** While a watch is open, small calls use its connection. An idle channel connection would cost some 100 KB per cluster for nothing. */
+/**
+ * An idle channel is closed after this time. While a watch is open, small calls use the watch's connection, and an unused channel would
+ * waste about 100 KB per cluster.
+ */
 const IDLE_TIMEOUT_MS = 15_000;
 const RECONNECT_BACKOFF_MIN_MS = 100;
 const RECONNECT_BACKOFF_MAX_MS = 2_000;
@@ -54,9 +57,9 @@ export function channelCredentials(
 }
 
 /**
- * Wraps credentials so that closing the channel also ends pending handshakes. grpc-js does not do that (`Http2SubchannelConnector.shutdown`
- * knows only sessions). The host of a frozen member accepts the connection and never answers, so the socket would keep the process alive
- * for ever.
+ * Wraps credentials so that closing the channel also aborts pending TLS handshakes. grpc-js does not abort them, because
+ * `Http2SubchannelConnector.shutdown` closes only established sessions. The host of a frozen member accepts the connection and never
+ * answers, so that socket would keep this process alive indefinitely.
  */
 function endingHandshakes(secure: ChannelCredentials): ChannelCredentials {
   const create = secure['_createSecureConnector'].bind(secure);

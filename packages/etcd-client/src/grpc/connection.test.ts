@@ -12,7 +12,7 @@ const READER = { username: 'reader', password: 'p' };
 const OK = { 'grpc-status': '0' };
 const DENIED = { 'grpc-status': '7', 'grpc-message': 'etcdserver: permission denied' };
 
-/** Starts an imitation etcd that answers all calls except logins only for root, as 3.4.42, 3.5.28 and 3.6.9 do for MemberList and Alarm. */
+/** Starts a mock etcd that answers all calls except logins only for root, as 3.4.42, 3.5.28 and 3.6.9 do for MemberList and Alarm. */
 async function strictEtcd() {
   const watch = Promise.withResolvers<void>();
   const server = createServer();
@@ -48,7 +48,7 @@ test('a call that normally needs only a login is made as root after a refusal, a
   await connection.unary(MEMBER_LIST, Buffer.alloc(0));
   expect(etcd.calls).toEqual(['MemberList reader', 'MemberList root', 'MemberList root']);
   // Reads are not retried as root: a capture credential without its right would go unnoticed.
-  await expect(connection.unary(RANGE, Buffer.alloc(0))).rejects.toThrow('the user reader may not do this');
+  await expect(connection.unary(RANGE, Buffer.alloc(0))).rejects.toThrow('the user reader is missing a permission');
   expect(etcd.calls.at(-1)).toBe('Range reader');
 });
 
@@ -56,7 +56,7 @@ test('without a maintenance credential the refusal names the versions that requi
   await using etcd = await strictEtcd();
   using connection = new EtcdConnection(etcd.endpoint, { endpoints: [etcd.endpoint], auth: READER });
   await expect(connection.unary(MEMBER_LIST, Buffer.alloc(0))).rejects.toThrow(
-    'the user reader may not do this: it needs a login, and the role root on etcd 3.4.42, 3.5.28 and 3.6.9',
+    'the user reader is missing a permission: it needs a login, and the role root on etcd 3.4.42, 3.5.28 and 3.6.9',
   );
 });
 

@@ -22,12 +22,12 @@ import { unaryCall, type UnaryOutcome } from './unary-call.ts';
 
 export interface CallOptions {
   signal?: AbortSignal | undefined;
-  /** Default: `requestTimeoutMs` of the access. */
+  /** The default is `requestTimeoutMs` of the connection settings. */
   timeoutMs?: number | undefined;
 }
 
 export interface RpcMethod {
-  /** `KV`, `Maintenance`, ... */
+  /** The gRPC service, such as `KV` or `Maintenance`. */
   service: string;
   name: string;
 }
@@ -37,7 +37,10 @@ const NETWORK_TEXT = /ECONNREFUSED|ENOTFOUND|EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|
 const CLOSED_HERE: CallStatus = { code: status.UNAVAILABLE, details: 'the connection was closed here' };
 const WATCH: RpcMethod = { service: 'Watch', name: 'Watch' };
 const AUTHENTICATE: RpcMethod = { service: 'Auth', name: 'Authenticate' };
-/** Small calls without side effects: they use the connection of a watch where there is one, and are repeated once if it closes. */
+/**
+ * Small calls without side effects. They use the connection of an open watch if there is one, and are retried once if that connection
+ * closes.
+ */
 const SMALL_READS: readonly string[] = [
   'AuthStatus',
   'LeaseLeases',
@@ -51,7 +54,9 @@ export const REQUIRE_LEADER = { requireLeader: true } as const;
 /** Maximum time a login waits for a leader: an election takes one to two seconds with etcd's defaults. */
 const ELECTION_MS_MAX = 3_000;
 const ELECTION_PAUSE_MS = 250;
-/** Maximum time of a second login after one without an answer: a member without a leader refuses it before doing any work. */
+/**
+ * Timeout of a second login after the first got no answer. It is short, because a member without a leader refuses the login immediately.
+ */
 const LEADER_ANSWER_MS_MAX = 2_000;
 
 interface UnaryOptions extends CallOptions {
@@ -69,7 +74,8 @@ export function openTlsFiles(endpoints: readonly string[], { tls }: EtcdAccess):
 }
 
 /**
- * The connection to one member: gRPC channel, logins, and errors with our codes. The only retry is one new login after a token has expired.
+ * The connection to one member. It manages the gRPC channel and logins, and converts errors to our error codes. Its only retry is one new
+ * login after a token has expired.
  */
 export class EtcdConnection implements Disposable {
   readonly endpoint: string;
@@ -83,7 +89,7 @@ export class EtcdConnection implements Disposable {
   #closed = false;
 
   /**
-   * Does not connect yet.
+   * Prepares the connection, but does not connect yet.
    * @throws EtcdOpsError CONFIG_INVALID or ETCD_TLS.
    */
   constructor(endpoint: string, access: EtcdAccess, files: TlsFiles | undefined = openTlsFiles([endpoint], access)) {
@@ -119,7 +125,7 @@ export class EtcdConnection implements Disposable {
     throw await this.explained(method, second.failure, options.signal);
   }
 
-  /** Logs in again, once, when etcd no longer accepts the token. */
+  /** Makes a call. If etcd rejects the token, it logs in again and retries once. */
   async #callWithLogin(method: RpcMethod, request: Buffer, options: UnaryOptions): Promise<UnaryOutcome> {
     const token = await this.token(options.signal, method);
     const first = await this.#attempt(method, request, token, options);
@@ -129,8 +135,8 @@ export class EtcdConnection implements Disposable {
   }
 
   /**
-   * Opens a stream with an existing token (see `token`), on a separate connection from the channel. It ends at the latest when this
-   * connection is closed.
+   * Opens a stream with an existing token (see `token`). The stream has its own network connection, separate from the channel, and ends at
+   * the latest when this object is closed.
    */
   stream(method: RpcMethod, token: CallToken, options: StreamOptions): MessageCall {
     const callSettings = this.#callSettings(method, token);
@@ -180,7 +186,7 @@ export class EtcdConnection implements Disposable {
     return signal?.aborted === true ? abortedCall(place, signal) : etcdFailure(place, outcome);
   }
 
-  /** Returns `failure` with the reason why the connection cannot be made, where TLS is the reason. */
+  /** Converts a failed call to an error. If the connection failed because of TLS, the error explains the TLS problem. */
   async explained(method: RpcMethod, outcome: CallStatus, signal?: AbortSignal): Promise<EtcdOpsError> {
     const error = this.failure(method, outcome, signal);
     const isUnknown =
@@ -200,7 +206,10 @@ export class EtcdConnection implements Disposable {
     };
   }
 
-  /** Skips streams with older TLS files: those only stay in use until they end. */
+  /**
+   * Returns an open stream whose connection a small call can share. Streams that were opened with older TLS files are skipped, because they
+   * are only kept until they end.
+   */
   #streamToShare(): MessageCall | undefined {
     const { material } = this.#channel;
     for (const [stream, opened] of this.#streams) if (opened === material) return stream;
@@ -211,11 +220,12 @@ export class EtcdConnection implements Disposable {
     const request = encodeAuthenticate(auth.username, await readPassword(auth));
     const deadline = performance.now() + ELECTION_MS_MAX;
     let answer = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, REQUIRE_LEADER);
-    // etcd may not have noticed the loss of its leader before; by now it reports it.
+    // At the first attempt, the member may not yet have noticed that it lost its leader. A second attempt reports that.
     if (!answer.ok && answer.failure.details.includes('request timed out')) {
       answer = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, REQUIRE_LEADER);
     } else if (!answer.ok && answer.failure.code === status.DEADLINE_EXCEEDED) {
-      // Behind a read that waits for the lost leader (etcd's linearizableReadLoop), a login waits up to twice etcd's timeout of 7 s.
+      // A login that is queued behind a read waiting for the lost leader (etcd's linearizableReadLoop) can take twice etcd's timeout of 7
+      // s.
       const options = { ...REQUIRE_LEADER, timeoutMs: LEADER_ANSWER_MS_MAX };
       const again = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, options);
       if (again.ok || again.failure.code !== status.DEADLINE_EXCEEDED) answer = again;
@@ -224,12 +234,12 @@ export class EtcdConnection implements Disposable {
       await delay(ELECTION_PAUSE_MS);
       answer = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, REQUIRE_LEADER);
     }
-    // The end of an election fails the logins that waited for the old leader; the new one answers.
+    // When an election ends, the logins that were waiting for the old leader fail. A retry reaches the new leader.
     if (!answer.ok && answer.failure.details.includes('leader changed')) {
       answer = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, REQUIRE_LEADER);
     }
     if (answer.ok) return decodeToken(answer.message);
-    // Credentials for a cluster whose auth is (still) off are no failure.
+    // It is not an error to have credentials for a cluster whose authentication is not enabled yet.
     if (answer.failure.details.includes('authentication is not enabled')) return undefined;
     const { username: user, passwordFile } = auth;
     const error = etcdFailure({ ...this.#place(AUTHENTICATE), user, passwordFile }, answer.failure);

@@ -57,7 +57,11 @@ test('only token failures cause a new login', () => {
 
 test.each([
   ['authentication failed, invalid user ID or password', '/etc/password', /password in \/etc\/password/],
-  ['authentication failed, invalid user ID or password', '/tmp/etcd-ops-secret-a1B2c3/password', /its password\.$/],
+  [
+    'authentication failed, invalid user ID or password',
+    '/tmp/etcd-ops-secret-a1B2c3/password',
+    /name and the password\.$/,
+  ],
   ['permission denied', '/etc/password', /role root/],
 ])('"%s" with the file %s gets the advice %s', (text, passwordFile, advice) => {
   const login = { ...place, user: 'backup', passwordFile };

@@ -9,26 +9,27 @@ export interface CallStatus {
   isUnanswered?: boolean;
 }
 
-/** The end of a call that etcd did not answer in time. */
+/** Returns the status for a call that etcd did not answer in time. */
 export function unanswered(details: string): CallStatus {
   return { code: status.DEADLINE_EXCEEDED, details, isUnanswered: true };
 }
 
 export interface CallPlace {
-  /** As the user wrote it. */
+  /** The endpoint as the user wrote it. */
   endpoint: string;
-  /** `Snapshot`, `Watch`, ... */
+  /** The name of the call, such as `Snapshot` or `Watch`. */
   call: string;
   /** The user of the call; undefined without a credential. */
   user?: string;
   passwordFile?: string | undefined;
-  /** The right that etcd requires, such as `the role root`. */
+  /** The permission that etcd requires, such as `the role root`. */
   needs?: string;
 }
 
 /**
- * etcd's error texts, most specific first. etcd answers many auth failures with code 2 or 14, and an expired token with 16, 2 or (watch)
- * inside a response, so the text is checked before the code. Source: etcd's api/v3rpc/rpctypes/error.go and server/auth/store.go.
+ * Maps etcd's error texts to our error codes, most specific first. The text is checked before the gRPC code, because the code is
+ * unreliable: etcd reports many auth failures with code 2 or 14, and an expired token with 16, with 2, or inside a watch response. Source:
+ * etcd's api/v3rpc/rpctypes/error.go and server/auth/store.go.
  */
 const TEXTS: readonly (readonly [RegExp, SpecificCode])[] = [
   [/required revision has been compacted/, 'ETCD_COMPACTED'],
@@ -37,7 +38,7 @@ const TEXTS: readonly (readonly [RegExp, SpecificCode])[] = [
     'ETCD_AUTH',
   ],
   [/^(etcdserver: |auth: )?auth(entication)?: |user name not found|password was given/, 'ETCD_AUTH'],
-  // Before the code is looked at: `unhealthy cluster` comes with that of an unreachable server.
+  // These texts must be matched before the gRPC code, because `unhealthy cluster` has the same code as an unreachable server.
   [
     /not enough started members|unhealthy cluster|learner member|Peer URLs already exists|member not found|bad leader transferee/,
     'MEMBER_CHANGE_REFUSED',
@@ -51,8 +52,8 @@ const TEXTS: readonly (readonly [RegExp, SpecificCode])[] = [
 const TLS_TEXT =
   /certificate|self.signed|\bssl\b|\btls\b|EPROTO|ERR_SSL|ERR_TLS|handshake|altname|unable to (verify|get)|wrong version number|CERT_/i;
 /**
- * A JWT names the auth revision it was issued at, and any change of users or roles makes it stale. The server's own text (`in header`) is
- * translated to `of auth store` on the wire.
+ * Matches the errors for an invalid token. A JWT contains the auth revision at which it was issued, so any change of users or roles makes
+ * it stale. The server's internal text (`in header`) becomes `of auth store` on the wire.
  */
 const TOKEN_TEXT = /invalid auth token|revision (in header|of auth store) is old|user name is empty/;
 const WRONG_PASSWORD = /authentication failed|user name not found/;
@@ -78,32 +79,34 @@ export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError
 function passwordRemedy({ passwordFile }: CallPlace): LocalizedText {
   // A typed password lies in a temporary file, where the user cannot correct it.
   if (passwordFile === undefined || isInSecretFolder(passwordFile)) {
-    return { en: 'Check the name of the user, and its password.', zh: '请检查用户名及其密码。' };
+    return { en: 'Check the user name and the password.', zh: '请检查用户名及其密码。' };
   }
   return {
-    en: `Check the name of the user, and its password in ${passwordFile}; a changed file is picked up without a restart.`,
+    en: `Check the user name, and the password in ${passwordFile}. A changed file is picked up without a restart.`,
     zh: `请检查用户名，以及 ${passwordFile} 中的密码；文件更新后无需重启。`,
   };
 }
 
-/** Removes the timing of grpc-js's own components, which it appends to the message. */
+/** Removes the internal timing details that grpc-js appends to a timeout message. */
 function withoutJargon(details: string): string {
   return details.replace(/^Deadline exceeded after ([\d.]+)s\b.*$/s, 'no answer within $1 s');
 }
 
-/** Explains a refusal: etcd's texts for one cause differ by call and version. */
+/**
+ * Explains an authentication or permission error in consistent words, because etcd's own texts for one cause differ by call and version.
+ */
 function refusal({ user, needs }: CallPlace, serverText: string): string | undefined {
   if (/user name is empty/.test(serverText) && user === undefined) {
-    return 'etcd asks for a login, and no credentials are given';
+    return 'etcd requires a login, but no credentials were given';
   }
   if (WRONG_PASSWORD.test(serverText)) {
-    return `etcd does not know the user ${user ?? ''} with this password`;
+    return `etcd rejected the user name ${user ?? ''} or its password`;
   }
   if (/permission denied/.test(serverText) && user !== undefined) {
-    return `the user ${user} may not do this: it needs ${needs ?? 'another right'}`;
+    return `the user ${user} is missing a permission: it needs ${needs ?? 'further permissions'}`;
   }
   if (/invalid auth token|revision (in header|of auth store) is old/.test(serverText)) {
-    return 'the login was refused again right after it was made';
+    return 'etcd rejected the auth token immediately after a new login';
   }
   return undefined;
 }
@@ -120,7 +123,10 @@ export function isDenied({ details }: CallStatus): boolean {
   return details.includes('permission denied');
 }
 
-/** Returns the error of a call that its signal has ended. After a deadline, that is a failure of the member. */
+/**
+ * Returns the error for a call that was aborted by its signal. If the signal was a timeout, the error is reported as a failure of the
+ * member.
+ */
 export function abortedCall(place: CallPlace, signal: AbortSignal | undefined): EtcdOpsError {
   if (isTimedOut(signal)) return etcdFailure(place, unanswered('no answer in time'));
   return new EtcdOpsError('CANCELLED', {
@@ -136,7 +142,7 @@ function codeOf({ code, details, isUnanswered }: CallStatus): SpecificCode {
     case status.PERMISSION_DENIED:
       return 'ETCD_AUTH';
     case status.DEADLINE_EXCEEDED:
-      // A deadline without a connection (grpc-js names the peer once it has one) points to the network, not to etcd.
+      // A timeout without a connection points to the network, not to etcd. grpc-js names the remote address only once it is connected.
       return isUnanswered === true || details.includes('remote_addr=') ? 'ETCD_TIMEOUT' : 'ETCD_UNREACHABLE';
     case status.UNAVAILABLE:
       // A server that is stopping, or does not speak TLS, causes the same text.
@@ -144,7 +150,7 @@ function codeOf({ code, details, isUnanswered }: CallStatus): SpecificCode {
       return TLS_TEXT.test(details) ? 'ETCD_TLS' : 'ETCD_UNREACHABLE';
     case status.CANCELLED:
     case status.INTERNAL:
-      // A stream that ended without a status: etcd stopped, or a device on the way closed the connection.
+      // The stream ended without a status, so etcd stopped or a network device closed the connection.
       return 'ETCD_UNREACHABLE';
     default:
       return 'ETCD_FAILED';

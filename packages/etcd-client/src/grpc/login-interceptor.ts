@@ -4,12 +4,15 @@ import type { EtcdAccess } from '../access.ts';
 import { EtcdConnection, openTlsFiles } from './connection.ts';
 import type { CallToken } from './member-logins.ts';
 
-/** The only text after which the `etcd3` client repeats a call (its lib/errors.js). */
+/** The only error text after which the `etcd3` client retries a call (see its lib/errors.js). */
 const EXPIRED = 'etcdserver: invalid auth token';
 /** Tokens are chosen by RPC method. Range selects the user that reads and writes keys, instead of the maintenance user. */
 const RANGE = { service: 'KV', name: 'Range' };
 
-/** Logs the `etcd3` client in. Its own login fails while etcd's auth is off, and never reads a changed password. */
+/**
+ * Handles the login for the `etcd3` client. That client's own login fails while etcd's authentication is disabled, and never rereads a
+ * changed password.
+ */
 export class ClientLogin implements Disposable {
   readonly #connections: readonly EtcdConnection[];
   /** The member that answered last. */
@@ -31,7 +34,7 @@ export class ClientLogin implements Disposable {
           const found = await this.#token().catch(refusalOf);
           if (Array.isArray(found)) return end(...found);
           const { connection, token } = found;
-          // grpc-js has ended such a call already, and would never report it.
+          // If the deadline has passed, grpc-js has already ended the call and would never report its status.
           if (Number(options.deadline ?? Infinity) <= Date.now()) {
             return end(status.DEADLINE_EXCEEDED, 'the login took too long');
           }

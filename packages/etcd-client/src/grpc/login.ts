@@ -3,7 +3,7 @@ import type { EtcdAuth } from '../access.ts';
 
 const PASSWORD_BYTES_MAX = 64 * 1024;
 
-/** One user's login at one member. All calls share its token; the connection reports when etcd no longer accepts it. */
+/** One user's login at one member. All calls share its token, and the connection calls `forget` when etcd rejects that token. */
 export class Login {
   readonly auth: EtcdAuth;
   readonly #authenticate: (auth: EtcdAuth) => Promise<string | undefined>;
@@ -22,7 +22,10 @@ export class Login {
     return this.#pending !== undefined && this.#settled;
   }
 
-  /** Shared by all waiting calls, so no single caller's signal ends it. A failed login is tried again by the next call. */
+  /**
+   * Returns the token, and logs in if necessary. All waiting calls share one login, so no single caller can abort it. After a failed login,
+   * the next call tries again.
+   */
   token(): Promise<string | undefined> {
     if (this.#pending !== undefined) return this.#pending;
     this.#settled = false;
@@ -41,7 +44,7 @@ export class Login {
     return pending;
   }
 
-  /** Drops a token that etcd refused. A newer one is kept: several calls may report the same old token one after another. */
+  /** Drops a token that etcd rejected. A newer token is kept, because several calls may report the same old token one after another. */
   forget(token: string | undefined): void {
     if (this.#settled && this.#token === token) this.#pending = undefined;
   }
@@ -57,7 +60,7 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
   if (auth.passwordFile === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: `The etcd user ${auth.username} has neither password nor password file`,
+        en: `The etcd user ${auth.username} has neither a password nor a password file`,
         zh: `etcd 用户 ${auth.username} 既没有密码，也没有密码文件`,
       },
     });
@@ -79,7 +82,7 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
         en: `The password file ${auth.passwordFile} of the etcd user ${auth.username} cannot be read`,
         zh: `无法读取 etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile}`,
       },
-      remedy: { en: 'Check the path and its rights.', zh: '请检查路径及其权限。' },
+      remedy: { en: 'Check the path and the file permissions.', zh: '请检查路径和文件权限。' },
       cause: error,
     });
   }

@@ -30,7 +30,7 @@ export class MemberLogins {
   readonly #authenticate: (auth: EtcdAuth) => Promise<string | undefined>;
   /** One login per credential. */
   readonly #logins = new Map<EtcdAuth, Login>();
-  /** The user that replaces a credential whose password is not on this host. */
+  /** The user to log in as instead, for each credential whose password is not available on this host. */
   readonly #fallbackUsers = new Map<CredentialName, FallbackUser>();
   /** Calls that this member denied to the capture credential. */
   readonly #rootCalls = new Set<string>();
@@ -41,8 +41,8 @@ export class MemberLogins {
   }
 
   /**
-   * Returns the token of the credential for this call; logs in first where needed. On a host without that credential's password, the other
-   * credential is used if its password is there.
+   * Returns the token for this call, and logs in first if necessary. If the password of the matching user is not available on this host,
+   * the other user is tried.
    */
   async token(call: string): Promise<CallToken> {
     const name = this.#credentialFor(call);
@@ -65,30 +65,31 @@ export class MemberLogins {
   }
 
   /**
-   * True when etcd no longer accepts the token: it is dropped, and the next `token` logs in again. Without a token, all logins are dropped.
+   * Returns true if etcd has rejected the token. The token is then dropped, so the next `token` call logs in again. If no token is passed,
+   * all logins are dropped.
    */
   needsLogin(failure: CallStatus, token?: CallToken): boolean {
     return isTokenFailure(failure) && this.#forget(token);
   }
 
   /**
-   * Drops an older token after a call with it got no answer. etcd holds a call until its raft index has reached the one in the token
-   * (`isValidSimpleToken` in server/auth/simple_token.go), and after a restore the index begins anew.
+   * Drops a reused token after a call with it timed out. etcd blocks a call until its raft index reaches the index in the token
+   * (`isValidSimpleToken` in server/auth/simple_token.go), and a restore resets the raft index.
    */
   noteFailure(failure: CallStatus, token: CallToken): void {
     if (failure.code === status.DEADLINE_EXCEEDED && token.isReused) this.#forget(token);
   }
 
   /**
-   * As `needsLogin`, for a watch that was refused: up to 3.4.21 and 3.5.5 etcd answers an outdated token with `permission denied`.
-   * Source: server/etcdserver/api/v3rpc/watch.go.
+   * Works like `needsLogin`, for a watch that was refused. Up to 3.4.21 and 3.5.5, etcd answers a watch with an outdated token with
+   * `permission denied`. Source: server/etcdserver/api/v3rpc/watch.go.
    */
   watchNeedsLogin(failure: CallStatus, token?: CallToken): boolean {
     const mayBeOutdated = isDenied(failure) && token?.isReused !== false;
     return (mayBeOutdated || isTokenFailure(failure)) && this.#forget(token);
   }
 
-  /** True when the call is worth another try with the maintenance credential, which this call then uses from now on. */
+  /** Returns true if the call should be retried as the maintenance user. All later calls of this kind then use that user. */
   needsRoot(call: string, failure: CallStatus): boolean {
     const { auth, maintenanceAuth } = this.#access;
     const hasBoth = auth !== undefined && maintenanceAuth !== undefined;
@@ -97,7 +98,7 @@ export class MemberLogins {
     return true;
   }
 
-  /** Returns the user of the call, and the right that it needs. */
+  /** Returns the user that makes the call, and the permission that the call needs. */
   describe(call: string): Pick<CallPlace, 'user' | 'needs'> {
     const name = this.#credentialFor(call);
     const fallback = this.#fallbackUsers.get(name);

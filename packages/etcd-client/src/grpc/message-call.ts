@@ -12,8 +12,8 @@ export interface MessageCallOptions extends Omit<ByteCallOptions, 'request' | 'o
   /** Receives one message, which is valid only during the call. The next one comes only after `readNext`. */
   onMessage(message: Buffer, isPart: boolean): void;
   /**
-   * Passes on a larger message in parts of about this size while it arrives, each of whole protobuf fields. `isPart` is false for the last
-   * one. The size limit then applies to a field, not to the message.
+   * If set, a larger message is delivered in parts of about this size while it arrives. Each part consists of whole protobuf fields, and
+   * `isPart` is false for the last part. The size limit then applies to each field instead of the message.
    */
   partBytes?: number | undefined;
   /** Is called with the size of each message before any of it is buffered. If it returns a promise, reading waits for that. */
@@ -27,9 +27,9 @@ const BUFFER_BYTES_STEP = 256 * 1024;
 const NOTHING = Buffer.alloc(0);
 
 /**
- * One gRPC stream of messages to and from a server. Each message has to be requested, so a reader that pauses holds back the server (HTTP/2
- * flow control). A message is a view of the socket's read buffer. If it arrives in pieces, it is assembled in one buffer, which is reused
- * for all messages and freed when no more data is on its way.
+ * One bidirectional gRPC stream of messages. The reader must request each message, so a paused reader slows down the server through HTTP/2
+ * flow control. A message is a view of the socket's read buffer. A message that arrives in pieces is assembled in one buffer, which is
+ * reused for all messages and freed when no more data is arriving.
  */
 export class MessageCall {
   readonly #options: MessageCallOptions;
@@ -66,12 +66,12 @@ export class MessageCall {
     });
   }
 
-  /** Grows while a large message is arriving. */
+  /** Number of bytes received. It also increases while a large message is still incomplete. */
   get receivedBytes(): number {
     return this.#receivedBytes;
   }
 
-  /** True while `admit` holds back a message, so that the server is not to blame for the silence. */
+  /** True while `admit` is delaying a message. The pause then does not mean that the server is unresponsive. */
   get awaitsAdmission(): boolean {
     return this.#awaitsAdmission;
   }
@@ -80,12 +80,12 @@ export class MessageCall {
     this.#call.send(message);
   }
 
-  /** See `ByteCall`. A reader that pauses does not delay it. */
+  /** Works like `ByteCall.callBeside`. A paused reader does not delay the call. */
   async callBeside(options: CallBesideOptions): Promise<UnaryOutcome | undefined> {
     return await this.#call.callBeside(options);
   }
 
-  /** Requests the next message. Never delivers it before returning. */
+  /** Requests the next message, which is never delivered synchronously. */
   readNext(): void {
     this.#wanted = true;
     if (!this.#paused || this.#reading) return;
@@ -130,7 +130,7 @@ export class MessageCall {
     this.#call.pause();
   }
 
-  /** Parses on in the chunk; returns a message or a part when one is complete. */
+  /** Continues parsing the current chunk, and returns a message or a part once it is complete. */
   #next(): Buffer | undefined {
     if (this.#prefixBytes < PREFIX_BYTES) {
       if (!this.#prefix(this.#chunk[this.#position++]!) || !this.#isAdmitted()) return undefined;
@@ -186,7 +186,8 @@ export class MessageCall {
   #prefix(byte: number): boolean {
     if (this.#prefixBytes++ === 0) {
       this.#length = 0;
-      if (byte !== 0) this.fail({ code: status.INTERNAL, details: 'a message is compressed, or is none of gRPC' });
+      if (byte !== 0)
+        this.fail({ code: status.INTERNAL, details: 'a message is compressed, or is not a gRPC message' });
       return false;
     }
     this.#length = this.#length * 0x100 + byte;
@@ -201,7 +202,7 @@ export class MessageCall {
     this.fail({ code: status.RESOURCE_EXHAUSTED, details });
   }
 
-  /** Makes room for the whole message, or for a part: that grows until it has a whole field. */
+  /** Allocates a buffer for the whole message, or for one part. The buffer of a part grows until it holds a complete field. */
   #reserve(needed: number): void {
     if (needed <= this.#buffer.length) return;
     const bytes = Math.min(this.#length, 2 * Math.max(needed, this.#options.partBytes ?? Infinity));

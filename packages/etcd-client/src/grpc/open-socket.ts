@@ -5,13 +5,13 @@ import type { EtcdAddress } from '../access.ts';
 import type { TlsMaterial } from './tls-files.ts';
 
 /**
- * Timeout per address for a host name with several, which are tried one after another. Node.js's default of 250 ms is too short for another
- * continent.
+ * Connection timeout for each address of a host name, since the addresses are tried one after another. Node.js's default of 250 ms is too
+ * short for a server on another continent.
  */
 const ATTEMPT_TIMEOUT_MS = 1_500;
 
 export interface TlsSocketOptions {
-  /** Undefined: Node.js's TLS defaults. */
+  /** The TLS files. If undefined, the TLS defaults of Node.js apply. */
   material: TlsMaterial | undefined;
   verify: boolean;
 }
@@ -44,8 +44,8 @@ export function openTls(address: EtcdAddress, { material, verify }: TlsSocketOpt
 }
 
 /**
- * Returns the name that a handshake announces and expects in the certificate. It is neither an address nor has it a final dot (RFC 6066
- * part 3): Go, and so etcd, refuses a handshake with that dot.
+ * Returns the server name for the TLS handshake, which is also expected in the certificate. It must not be an IP address or end with a dot
+ * (RFC 6066, section 3). Go, and therefore etcd, rejects a handshake whose server name ends with a dot.
  */
 export function serverNameOf(address: Pick<EtcdAddress, 'target'>): { servername?: string } {
   const { host } = hostAndPort(address);

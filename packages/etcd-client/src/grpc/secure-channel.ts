@@ -11,15 +11,15 @@ const PROBE_TIMEOUT_MS = 3_000;
 /** The first bytes of an HTTP/2 client (RFC 9113 part 3.4): connection preface and an empty SETTINGS frame. */
 const CLIENT_PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0', 'latin1');
 
-/** Retry interval for new files that the server does not accept: its own files may be replaced shortly after. */
+/** Retry interval for new TLS files that the server does not accept. The server's own files may be replaced shortly afterwards. */
 const RETRY_PERIOD_MS = 5_000;
 /** Minimum interval between two diagnoses of a failed handshake. */
 const DIAGNOSIS_PERIOD_MS = 2_000;
 /** Node.js's text for a server that closes the connection instead of answering the handshake. */
 const CUT_TEXT = /disconnected before secure TLS/;
 /**
- * Delay before a replaced channel is closed. Closing it ends the calls that still wait for its connection; no call waits longer than this
- * for a connection that can be made.
+ * Delay before a replaced channel is closed. Closing it fails the calls that are still waiting for its connection, and a working connection
+ * never takes this long.
  */
 const CLOSED_AFTER_MS = 20_000;
 
@@ -32,8 +32,8 @@ export interface SecureChannelOptions {
 }
 
 /**
- * The gRPC channel to one member. When the TLS files change, the new ones are tested on a separate connection; only if the server accepts
- * them do new calls use a new channel. Open calls end on the old one.
+ * The gRPC channel to one member. When the TLS files change, the new files are tested on a separate connection. New calls switch to a new
+ * channel only if the server accepts the files. Calls in progress finish on the old channel.
  */
 export class SecureChannel implements Disposable {
   readonly #options: SecureChannelOptions;
@@ -68,15 +68,15 @@ export class SecureChannel implements Disposable {
     return this.#channel;
   }
 
-  /** The TLS files for the next connection beside the channel. */
+  /** The TLS files for the next connection that is opened outside the channel. */
   get material(): TlsMaterial | undefined {
     this.#checkForNewTlsFiles();
     return this.#material;
   }
 
   /**
-   * Returns the reason why no connection can be made, if it is TLS: grpc-js drops what the server reports after the handshake. `failure` is
-   * the text that grpc-js gave instead.
+   * Returns an explanation if TLS is the reason why no connection can be made. This needs a separate test, because grpc-js discards errors
+   * that the server reports after the handshake. `failure` is the error text from grpc-js.
    */
   async diagnose(failure: string): Promise<EtcdOpsError | undefined> {
     if (performance.now() - this.#diagnosedMs > DIAGNOSIS_PERIOD_MS || this.#diagnosis === undefined) {
@@ -84,7 +84,7 @@ export class SecureChannel implements Disposable {
       this.#diagnosis = this.#probe();
     }
     const found = await this.#diagnosis;
-    // The server may be too busy for a second handshake, but it did close the first one.
+    // The test may have found nothing because the server was too busy, but the server did close the first handshake.
     return found ?? (this.#options.address.secure && CUT_TEXT.test(failure) ? this.#handshakeCut(failure) : undefined);
   }
 
@@ -102,7 +102,7 @@ export class SecureChannel implements Disposable {
     if (address.secure) return undefined;
     return new EtcdOpsError('ETCD_TLS', {
       message: {
-        en: `${address.endpoint}: the server speaks TLS on this port; use https:// and give its CA file`,
+        en: `${address.endpoint}: the server uses TLS on this port; use https:// and specify the CA file`,
         zh: `${address.endpoint}：服务器在该端口使用 TLS；请写 https:// 并给出其 CA 文件`,
       },
       facts: { endpoint: address.endpoint, speaks: 'tls' },
@@ -139,7 +139,7 @@ export class SecureChannel implements Disposable {
     try {
       await probeTls(address, { material, verify: tls?.insecureSkipVerify !== true });
     } catch (error) {
-      // An unreachable server has not refused the files.
+      // Only TLS errors are reported, because an unreachable server has not rejected the files.
       if (isTlsText(error) && this.#reportedFingerprint !== material.fingerprint) {
         this.#reportedFingerprint = material.fingerprint;
         const { message } = tlsFailure(address.endpoint, error, tls);

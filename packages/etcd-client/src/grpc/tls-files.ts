@@ -20,7 +20,7 @@ const READ_FAILURES: Readonly<Record<string, LocalizedText>> = {
   EISDIR: { en: 'it is a directory', zh: '它是一个目录' },
 };
 
-/** Contents of the TLS files at one moment. */
+/** One version of the contents of the TLS files. */
 export interface TlsMaterial {
   context: SecureContext;
   /** Hash of the contents. */
@@ -96,7 +96,7 @@ export class TlsFiles {
     const { caFile, certFile, keyFile } = this.#tls;
     const facts = [caFile, certFile, keyFile].map((path) => {
       if (path === undefined) return '';
-      // `statSync` alone throws for a folder that may not be entered, which `load` reports better.
+      // `statSync` alone would throw for an inaccessible directory, and `load` reports that with a better message.
       const stat = existsSync(path) ? statSync(path, { throwIfNoEntry: false }) : undefined;
       return stat === undefined ? 'none' : `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}`;
     });
@@ -153,7 +153,7 @@ function readFile(path: string | undefined, use: PemUse): string | undefined {
         zh: `无法读取 TLS 文件 ${path}：${reason.zh}`,
       },
       remedy: {
-        en: `Check the path, and that the user ${process.getuid?.()} may read the file and enter its folders.`,
+        en: `Check the path, and that the user ${process.getuid?.()} has permission to read the file and to access its parent directories.`,
         zh: `请检查路径，并确认用户 ${process.getuid?.()} 可以读取该文件并进入其所在目录。`,
       },
       facts: { path },

@@ -43,7 +43,7 @@ test.each([
 });
 
 test('without files the remedy is different', () => {
-  expect(tlsFailure('a', failure('SELF_SIGNED_CERT_IN_CHAIN', 'x')).message).toContain('give the CA file');
+  expect(tlsFailure('a', failure('SELF_SIGNED_CERT_IN_CHAIN', 'x')).message).toContain('specify the CA file');
   expect(tlsFailure('a', failure('ERR_SSL_SSL/TLS_ALERT_BAD_CERTIFICATE', 'alert bad certificate')).message).toContain(
     'asks for a client certificate, and none is given',
   );

@@ -17,7 +17,7 @@ const SENTENCES: readonly (readonly [RegExp, Explain])[] = [
     (tls) =>
       tls.certFile === undefined
         ? 'the server asks for a client certificate, and none is given'
-        : `the server refuses ${ownCertificate(tls)}: it is not signed by a CA that the server trusts, has expired, or is not for clients`,
+        : `the server refuses ${ownCertificate(tls)}: it is not signed by a CA that the server trusts, has expired, or is not valid for client authentication`,
   ],
   [/alert unknown ca|ALERT_UNKNOWN_CA/i, (tls) => `the server does not know the CA that signed ${ownCertificate(tls)}`],
   [
@@ -35,7 +35,7 @@ const SENTENCES: readonly (readonly [RegExp, Explain])[] = [
     /SELF_SIGNED|self-signed|UNABLE_TO_(GET_ISSUER|VERIFY)|unable to (get|verify)|CERT_SIGNATURE_FAILURE|certificate signature failure|CERT_UNTRUSTED/i,
     ({ caFile }) =>
       caFile === undefined
-        ? 'the server certificate is signed by a CA that is not known here; give the CA file'
+        ? 'the server certificate is signed by an unknown CA; specify the CA file'
         : `the server certificate is not signed by a CA in ${caFile}`,
   ],
   [
@@ -73,7 +73,7 @@ function textOf(error: unknown): string {
   return `${code ?? ''} ${error.message}`;
 }
 
-/** OpenSSL's errors contain addresses and source files; only the reason is useful. */
+/** Returns a short text for a TLS error. OpenSSL's messages include memory addresses and source files, so only the reason is kept. */
 function shortTextOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { code, reason } = error as NodeJS.ErrnoException & { reason?: string };

@@ -25,7 +25,8 @@ export function unaryCall({
   signal,
 }: UnaryCallOptions): Promise<UnaryOutcome> {
   return new Promise((resolve) => {
-    // A deadline of gRPC would count the delay of this process, too. Cancelling ends the call at the server just as well.
+    // No gRPC deadline is set, because it would also count the time in which this process is starved of CPU. Cancelling ends the call on
+    // the server just as well.
     const call = channel.createCall(path, Infinity, null, null, null);
     const timer = new ResponseTimer(() => {
       const isUnanswered = channel.getConnectivityState(false) === connectivityState.READY;

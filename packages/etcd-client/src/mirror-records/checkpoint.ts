@@ -20,25 +20,34 @@ const checkpointSchema = z.object({
    * written again.
    */
   part: revision.exactOptional(),
-  /** Set during a full copy of the source at `revision`. Until it ends, the target has a mix of new and old keys. */
+  /** Set while all keys of the source are being copied at `revision`. Until the copy ends, the target has a mix of new and old keys. */
   copying: z.literal(true).exactOptional(),
-  /** While copying: the state that the target had before, apart from skipped changes, which the copy keeps out. */
+  /**
+   * While copying: the source position that the target had reached before. The copy continues to exclude the changes that were skipped up
+   * to there.
+   */
   skippedUpTo: z.object({ timeline, revision }).exactOptional(),
-  /** The whole range has to be compared with the source before it changes further: leases ran out, or another client wrote to it. */
+  /**
+   * Set if the whole range must be compared with the source before mirroring continues, because leases expired or another client wrote to
+   * the range.
+   */
   mustCompare: z.literal(true).exactOptional(),
   /** When the source had reached `revision`, in milliseconds since the epoch. */
   observedMs: z.number().int().min(0).exactOptional(),
-  /** A key of the range that another client wrote. Set when the mirror refuses to go on. */
+  /** A mirrored key that another client wrote at the target. It is set when the mirror stops for that reason. */
   changedKey: z.string().exactOptional(),
   /** The value of `Orders.repair` that was last carried out. */
   repaired: z.string().exactOptional(),
-  /** The id of the mirror at this target, fixed at its first checkpoint. A source that holds the same id is the target itself. */
+  /**
+   * The id of the mirror at this target, assigned at its first checkpoint. If the source has the same id, source and target are the same
+   * cluster.
+   */
   id: z.string().exactOptional(),
-  /** Revision of the target at which a restore wrote the first checkpoint. Older records of mirrors are those of the source. */
+  /** The revision of the target at which a restore wrote the first checkpoint. Any older mirror records were restored from the source. */
   restoredAt: revision.exactOptional(),
   /** Set if the writing process keeps a heartbeat key while it runs. Version 0.2 does not, so its liveness is unknown. */
   givesSigns: z.literal(true).exactOptional(),
-  /** The process that wrote it: distinguishes its own transactions from those of another mirror. */
+  /** The process that wrote this checkpoint. It lets a process distinguish its own transactions from those of another mirror process. */
   writer: z.string(),
 });
 
@@ -51,11 +60,14 @@ export type Checkpoint = z.infer<typeof checkpointSchema>;
 const skipSchema = z.union([
   /** Skips one revision. Without a `timeline`, it applies to whichever timeline the mirror follows. */
   z.object({ revision, timeline: timeline.exactOptional() }),
-  /** Skips the deletions below this prefix that the source made before the order. */
+  /** Skips the deletions under this prefix that happened at the source before the skip was requested. */
   z.object({
     deletionsBelow: z.string(),
     beforeMs: z.number().int().min(0),
-    /** Head of the source at the order. Times do not suffice: a change can be observed long after it was made. */
+    /**
+     * The source's newest revision when the skip was requested. A time would not be enough, because a change can be captured long after it
+     * was made.
+     */
     upTo: z.object({ timeline, revision }).exactOptional(),
   }),
 ]);
@@ -67,13 +79,13 @@ const ordersSchema = z.object({
   version: z.literal(1),
   paused: z.boolean().exactOptional(),
   skips: z.array(skipSchema).max(SKIPS_MAX).exactOptional(),
-  /** Asks for a comparison of the whole range, which writes the differences. A new value asks again. */
+  /** Requests a comparison of the whole range that also fixes the differences. Each new value requests another comparison. */
   repair: z.string().exactOptional(),
-  /** The mirror ends at this revision, or at the newest one. */
+  /** The mirror stops at this revision, or at the newest revision. */
   promoteAt: z.union([revision, z.literal('latest')]).exactOptional(),
-  /** Timeline of that revision; absent: that of the mirror. */
+  /** The timeline of `promoteAt`. The default is the timeline that the mirror follows. */
   promoteTimeline: timeline.exactOptional(),
-  /** The mirror has ended: from now on the target belongs to its clients. */
+  /** When the mirror was promoted. Since then it has stopped, and clients may write to the target. */
   promotedMs: z.number().int().min(0).exactOptional(),
 });
 
@@ -85,7 +97,7 @@ export type Orders = z.infer<typeof ordersSchema>;
 
 export const NO_ORDERS: Orders = { version: 1 };
 
-/** Whether an operator asked for a comparison that writes, and it is not done yet. */
+/** Returns whether an operator has requested a repair that has not been done yet. */
 export function isRepairOrdered({
   orders,
   checkpoint,
@@ -133,11 +145,11 @@ function decode<Schema extends z.ZodType>(schema: Schema, key: Buffer, value: Bu
   if (result.success) return result.data;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `The key ${key.toString()} at the target is not one that this version of etcd-ops wrote`,
-      zh: `目标中的 key ${key.toString()} 不是本版本的 etcd-ops 写入的`,
+      en: `The key ${key.toString()} at the target is not in a format that this version of etcd-ops can read`,
+      zh: `本版本的 etcd-ops 无法识别目标中 key ${key.toString()} 的格式`,
     },
     remedy: {
-      en: 'Upgrade etcd-ops if a newer one wrote it; otherwise delete the key, and begin with --replace.',
+      en: 'If a newer version wrote the key, upgrade etcd-ops. Otherwise delete the key, and start the mirror again with --replace.',
       zh: '若它由更新的版本写入，请升级 etcd-ops；否则请删除该 key，并用 --replace 重新开始。',
     },
   });

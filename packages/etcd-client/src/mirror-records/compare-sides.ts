@@ -23,9 +23,9 @@ export interface CompareOptions {
   /** The client of the target cluster. */
   keys: EtcdKeys;
   mapping: KeyMapping;
-  /** Whether a lease of the target belongs to that of the source. Default: leases are not compared. */
+  /** Returns whether a lease at the target corresponds to a lease at the source. By default, leases are not compared. */
   isSameLease?: ((source: bigint, target: bigint) => boolean) | undefined;
-  /** Compares with the target at this revision; default: as it is now, page by page. */
+  /** The revision of the target to compare with. By default, each page reads the target's current state. */
   targetRevision?: number | undefined;
   onKey?: (() => void) | undefined;
   signal: AbortSignal;
@@ -37,7 +37,8 @@ export async function* compareSides(options: CompareOptions): AsyncGenerator<Dif
 }
 
 /**
- * Yields the differences of `compareSides` page by page: a promise for each of millions of keys takes longer than the comparison itself.
+ * Yields the differences of `compareSides` page by page. With millions of keys, a promise per key would cost more than the comparison
+ * itself.
  */
 export async function* comparePages(options: CompareOptions): AsyncGenerator<Difference[], void, undefined> {
   const { isSameLease = () => true, onKey } = options;
@@ -61,7 +62,7 @@ export async function* comparePages(options: CompareOptions): AsyncGenerator<Dif
   }
 }
 
-/** A place in a sequence of pages. */
+/** A position in a sequence of pages. */
 class PageCursor<Item> {
   readonly #pages: AsyncIterator<Item[]>;
   #page: Item[] = [];
@@ -72,12 +73,12 @@ class PageCursor<Item> {
     this.#pages = pages[Symbol.asyncIterator]();
   }
 
-  /** Undefined at the end of the page, and of the sequence. */
+  /** The current item, or undefined at the end of the page or of the sequence. */
   get current(): Item | undefined {
     return this.#page[this.#at];
   }
 
-  /** Whether `current` can be trusted: false at the end of a page that others may follow. */
+  /** Whether `current` is valid. It is false at the end of a page if more pages may follow. */
   get isKnown(): boolean {
     return this.#hasEnded || this.#at < this.#page.length;
   }
@@ -100,7 +101,7 @@ class PageCursor<Item> {
 
 type SourceKey = Pick<Difference, 'key' | 'lease'> & { value: Buffer };
 
-/** A page ends with whichever comes first: values can be as large as a request. */
+/** A page is limited both in keys and in bytes, because a single value can be as large as a request. */
 const PAGE_KEYS = 512;
 const PAGE_BYTES = 1024 * 1024;
 

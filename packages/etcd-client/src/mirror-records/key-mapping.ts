@@ -1,13 +1,15 @@
 import { EtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/texts';
 
-/** Everything below it belongs to mirrors: their checkpoints, orders and lease records. It is never copied, nor compared. */
+/**
+ * The prefix of the keys in which mirrors keep their checkpoints, instructions and lease records. These keys are never copied or compared.
+ */
 export const MIRRORS_PREFIX = '/etcd-ops/mirror/';
 const RESERVED = Buffer.from(MIRRORS_PREFIX);
 
 /** Maps the keys of a mirror from their prefix at the source to their prefix at the target, preserving their order. */
 export class KeyMapping {
-  /** Empty: every key. */
+  /** The prefix at the source. An empty prefix selects every key. */
   readonly prefix: Buffer;
   readonly toPrefix: Buffer;
 
@@ -24,7 +26,7 @@ export class KeyMapping {
     return isReserved(mapped) || mapped.length === 0 ? undefined : mapped;
   }
 
-  /** Returns the source's key for one of the mirrored range. */
+  /** Returns the source key for a mirrored key of the target. */
   toSource(key: Uint8Array): Buffer {
     return Buffer.concat([this.prefix, key.subarray(this.toPrefix.length)]);
   }
@@ -38,7 +40,7 @@ export class KeyMapping {
     return this.prefix.equals(other.prefix) && this.toPrefix.equals(other.toPrefix);
   }
 
-  /** Whether both write to common keys of a target. */
+  /** Returns whether the two mappings write to any of the same keys at a target. */
   overlaps(other: KeyMapping): boolean {
     return startsWith(this.toPrefix, other.toPrefix) || startsWith(other.toPrefix, this.toPrefix);
   }
@@ -54,7 +56,7 @@ export class KeyMapping {
 }
 
 /**
- * Refuses a prefix with a wildcard. Call it only if no key has that prefix, which shows that it was meant as a pattern.
+ * Rejects a prefix that contains a wildcard. Call it only if no key has that prefix, which indicates that the user meant a pattern.
  * @throws EtcdOpsError USAGE
  */
 export function refusePattern(prefix: string, flag: string): void {
@@ -62,7 +64,7 @@ export function refusePattern(prefix: string, flag: string): void {
   if (wildcard < 0) return;
   const plain = shellWord(prefix.slice(0, wildcard).replace(/^\^/, ''));
   throw new EtcdOpsError('USAGE', {
-    message: `No key begins with "${prefix}": ${flag} takes the beginning of keys, and no pattern`,
+    message: `No key begins with "${prefix}": ${flag} takes a literal key prefix, not a pattern`,
     facts: { ofMirror: 'pattern', prefix, flag, plain },
     remedy: `Write ${flag} ${plain}.`,
   });
@@ -78,10 +80,10 @@ export function startsWith(key: Uint8Array, prefix: Uint8Array): boolean {
   return true;
 }
 
-/** etcd's `\0`: as a key the lowest one, as an end no end. */
+/** In etcd, `\0` as a key is the lowest key, and as a range end it means that the range has no end. */
 const ZERO = Buffer.of(0);
 
-/** The keys with a prefix, as a watch names them. */
+/** Returns the key range that a watch needs for a prefix. */
 export function watchedRange(prefix: Uint8Array): { key: Uint8Array; rangeEnd: Uint8Array } {
   return { key: prefix.length === 0 ? ZERO : prefix, rangeEnd: prefixRange(prefix).to ?? ZERO };
 }

@@ -15,7 +15,7 @@ export interface TargetLease {
 /** Maps a lease of the source cluster to its counterpart at the target. */
 export interface LeaseRecord extends TargetLease {
   source: bigint;
-  /** The previous counterpart from before the TTL changed, kept while keys are still attached to it. */
+  /** The target lease that was used before the TTL changed. It is kept while keys are still attached to it. */
   before?: TargetLease | undefined;
 }
 

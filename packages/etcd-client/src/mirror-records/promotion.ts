@@ -16,9 +16,9 @@ export function hasReachedEnd({ promoteAt, promoteTimeline }: Orders, { revision
 }
 
 /**
- * A large revision is mirrored in several transactions, and `part` is set while it is incomplete. Returns whether that partial revision
- * must be rolled back, because the mirror is to end before it or to skip it. Returns false after earlier skips: the rollback resynchronises
- * with the source, which would apply the skipped changes too.
+ * Returns whether a partly written revision must be rolled back, because the mirror is to stop before that revision or to skip it. A large
+ * revision is mirrored in several transactions, and `part` is set while it is incomplete. The result is false after earlier skips, because
+ * the rollback resynchronises with the source, which would also apply the skipped changes.
  */
 export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoint, 'part'>): boolean {
   const { revision, source, part } = position;
@@ -36,17 +36,20 @@ export function endsOnLaterTimeline({ promoteTimeline = 0 }: Orders, { source }:
   return promoteTimeline > source.timeline;
 }
 
-/** Builds the error for a single run of a mirror whose backups do not reach the state to promote. */
+/** Builds the error for a one-time mirror run whose backups do not reach the revision at which it is to be promoted. */
 export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: `The mirror is ordered to end at ${typeof promoteAt === 'number' ? `revision ${promoteAt}` : 'the newest state'}, and the backups do not lead there`,
+    message: `The mirror is set to be promoted at ${typeof promoteAt === 'number' ? `revision ${promoteAt}` : 'the newest state'}, but the backups do not reach that state`,
     facts: { ofMirror: 'end-not-stored' },
     remedy:
-      'Run it again after the next backup, promote at another revision, or withdraw the order with `etcd-ops mirror resume`.',
+      'Run the mirror again after the next backup, promote it at another revision, or cancel the promotion with `etcd-ops mirror resume`.',
   });
 }
 
-/** Returns the promotion revision as a restore target. It is undefined without a promotion, and for one at the newest state. */
+/**
+ * Returns the promotion revision as a restore target. The result is undefined if no promotion was requested, or if it was requested for the
+ * newest state.
+ */
 export function orderedState({ promoteAt, promoteTimeline }: Orders): RestoreTarget | undefined {
   if (typeof promoteAt !== 'number') return undefined;
   return {

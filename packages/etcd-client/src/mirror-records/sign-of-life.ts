@@ -11,8 +11,8 @@ const signSchema = z.object({
 });
 
 /**
- * The heartbeat of a mirror process: a key at the target with a lease that the process renews. It needs no synchronised clocks and no
- * revisions, and it also vanishes from a target that takes no more writes.
+ * The heartbeat of a mirror process: a key at the target with a lease that the process renews. A lease needs no synchronised clocks, and
+ * renewing it creates no revisions. The key also expires at a target that rejects writes.
  */
 export type SignOfLife = z.infer<typeof signSchema>;
 
@@ -29,7 +29,7 @@ export async function readSignsOfLife(keys: EtcdKeys, name: string): Promise<Sig
   return signs;
 }
 
-/** Decodes a heartbeat. One that this version cannot read still shows that its process runs. */
+/** Decodes a heartbeat. Even a heartbeat that this version cannot parse shows that its process is running. */
 function decode(value: Buffer): SignOfLife {
   return signSchema.safeParse(tryParseJson(value.toString())).data ?? { version: 1, isStalled: false };
 }

@@ -3,8 +3,8 @@ import type { Orders, Skip } from './checkpoint.ts';
 import { startsWith, type KeyMapping } from './key-mapping.ts';
 
 /**
- * Returns the skips that apply to a timeline. A skip is an operator's order that a mirror leave out one revision, or the deletions below a
- * prefix. Revision numbers repeat after a fork, so a skip names its timeline; older orders name none.
+ * Returns the skips that apply to a timeline. A skip is an operator's instruction to a mirror to omit one revision, or the deletions under
+ * a prefix. Revision numbers repeat on a new timeline, so a skip names its timeline. Skips from older versions name none.
  */
 export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
   return skips.flatMap((skip): Skip[] => {
@@ -14,7 +14,10 @@ export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
   });
 }
 
-/** Returns whether a skip of deletions lacks the source's head revision, because the command that ordered it could not read that. */
+/**
+ * Returns whether a skip of deletions is missing the source's newest revision, because the command that requested the skip could not read
+ * it.
+ */
 export function lacksHead(skip: Skip): boolean {
   return !('revision' in skip) && skip.upTo === undefined;
 }

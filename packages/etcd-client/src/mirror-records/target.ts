@@ -17,12 +17,12 @@ export interface TargetOptions {
   /** Name of the mirror at the target. */
   name: string;
   signal?: AbortSignal | undefined;
-  /** Ends retries this long after the first failure; default: never. */
+  /** Stops retrying this long after the first failure. By default, retries never stop. */
   deadlineMs?: number | undefined;
   onRetry?: ((failure: RetryFailure) => void) | undefined;
   /**
-   * Called with the revision of each transaction that wrote keys. `repeated`: the keys, if an earlier attempt may have written them, too,
-   * because its answer was lost.
+   * Called with the revision of each transaction that wrote keys. `repeated` lists the keys that an earlier attempt, whose response was
+   * lost, may also have written.
    */
   onWritten?: ((revision: number, repeated?: readonly Uint8Array[]) => void) | undefined;
 }
@@ -30,16 +30,17 @@ export interface TargetOptions {
 export type NewCheckpoint = Omit<Checkpoint, 'version' | 'id' | 'writer'>;
 
 /**
- * - `changed`: the orders or the checkpoint were written by another process; `load` shows them. Nothing was written.
- * - `too-large`: the server's limits are lower.
- * - `no-lease`: a lease ran out.
+ * The result of a write to the target:
+ * - `changed`: nothing was written, because another process has changed the instructions or the checkpoint. `load` reads the new values.
+ * - `too-large`: the transaction exceeds a limit of the server.
+ * - `no-lease`: a lease has expired.
  */
 export type WriteOutcome = 'done' | 'changed' | 'too-large' | 'no-lease';
 
 /**
- * Writes to the etcd into which a mirror replicates. Two keys there control the mirror: the checkpoint (its position in the source) and the
- * orders (the operator's pause, skip, repair or promote). Each transaction requires that both are unchanged since they were read, so a
- * paused or second mirror cannot write, and a repeated transaction has no effect.
+ * Writes to the etcd into which a mirror replicates. Two keys there control the mirror: the checkpoint, which is its position in the
+ * source, and `Orders`, which are the operator's instructions to pause, skip, repair or promote. Each transaction requires that both keys
+ * are unchanged since they were read. So a paused or duplicate mirror cannot write, and a repeated transaction has no effect.
  */
 export class MirrorTarget {
   readonly #keys: EtcdKeys;
@@ -52,7 +53,7 @@ export class MirrorTarget {
   #checkpointRevision = 0;
   #ordersRevision = 0;
   #othersRevision = 0;
-  /** Keys of transactions of which an earlier attempt may have succeeded, until the next success reports them. */
+  /** The keys of transactions whose outcome is unknown. They are kept until the next successful write reports them. */
   readonly #unsure: Uint8Array[] = [];
 
   constructor(keys: EtcdKeys, options: TargetOptions) {
@@ -80,8 +81,8 @@ export class MirrorTarget {
   }
 
   /**
-   * Returns the last revision between two of the mirror's checkpoints, or 0 if there is none. It may be another client's write to the
-   * range.
+   * Returns the last target revision that lies between two of the mirror's checkpoints, or 0 if there is none. Another client may have
+   * written to the mirrored range in that revision.
    */
   get othersRevision(): number {
     return this.#othersRevision;
@@ -92,12 +93,12 @@ export class MirrorTarget {
     return (await this.#retry(() => this.#keys.readTogether([checkpointKey(this.#options.name)]))).revision;
   }
 
-  /** Whether the checkpoint, as last read, is of this process. */
+  /** Whether this process wrote the checkpoint that was last read. */
   get isOwn(): boolean {
     return this.#checkpoint?.writer === this.#writer;
   }
 
-  /** Reads checkpoint and orders. Returns the target's revision. */
+  /** Reads the checkpoint and the instructions, and returns the target's revision. */
   async load(): Promise<number> {
     const { name } = this.#options;
     const [position, wanted] = [checkpointKey(name), ordersKey(name)];
@@ -108,16 +109,19 @@ export class MirrorTarget {
     this.#checkpoint = checkpoint && decodeCheckpoint(checkpoint.key, checkpoint.value);
     this.#id = this.#checkpoint?.id ?? this.#id;
     this.#checkpointRevision = checkpoint?.modRevision ?? 0;
-    // A target that was restored has gone back.
+    // The revision of a target decreases if the target was restored.
     this.#othersRevision = Math.min(this.#othersRevision, revision);
-    // Until the first run on a restored target deletes them, older orders are those that the source had as a target.
+    // A restored target may contain older instructions from a time when the source was itself a mirror target. They are ignored until the
+    // first run deletes them.
     const isCurrent = orders !== undefined && orders.modRevision >= (this.#checkpoint?.restoredAt ?? 0);
     this.#orders = isCurrent ? decodeOrders(orders.key, orders.value) : NO_ORDERS;
     this.#ordersRevision = orders?.modRevision ?? 0;
     return revision;
   }
 
-  /** Whether another process wrote the orders or the checkpoint since they were read. MUST NOT be called during a write. */
+  /**
+   * Returns whether another process has changed the instructions or the checkpoint since they were read. MUST NOT be called during a write.
+   */
   async hasChanged(): Promise<boolean> {
     const { name } = this.#options;
     const [position, wanted] = [checkpointKey(name), ordersKey(name)];
@@ -134,7 +138,9 @@ export class MirrorTarget {
     return decodeCheckpoint(key, found.value).writer !== this.#writer;
   }
 
-  /** Whether a key of the source is the checkpoint of this target, and not that of another one: both are then the same cluster. */
+  /**
+   * Returns whether a key read from the source is this target's own checkpoint, which means that source and target are the same cluster.
+   */
   isOwnCheckpoint(key: Uint8Array, value: Uint8Array): boolean {
     if (!checkpointKey(this.#options.name).equals(key)) return false;
     return Buffer.from(value).includes(`"id":"${this.#id}"`);
@@ -151,7 +157,7 @@ export class MirrorTarget {
       if (outcome === 'too-large' || outcome === 'no-lease') return outcome;
       let written = revision;
       if (outcome === 'conflict') {
-        // Perhaps it was applied, and its answer was lost.
+        // An earlier attempt may have been applied, and only its response was lost.
         const [found] = await this.#keys.read([key]);
         if (found === undefined || found.modRevision === before || !found.value.equals(value)) return 'changed';
         written = found.modRevision;
@@ -165,14 +171,17 @@ export class MirrorTarget {
   }
 
   /**
-   * Writes keys again without a change of the source. The checkpoint is written with them, so that the next process does not take this for
-   * a write of another client.
+   * Rewrites keys although the source has not changed. The checkpoint is written in the same transaction, so that the next process does not
+   * mistake this for a write by another client.
    */
   async rewrite(writes: readonly KeyWrite[]): Promise<WriteOutcome> {
     return await this.advance(writes, this.#checkpoint!);
   }
 
-  /** Writes changes without moving the checkpoint: while whole states are compared, their order does not matter. */
+  /**
+   * Writes changes without advancing the checkpoint. This is used while whole states are compared, when the order of writes does not
+   * matter.
+   */
   async write(writes: readonly KeyWrite[]): Promise<{ outcome: WriteOutcome; revision: number }> {
     // The guards are fixed before the first attempt, so that a retry fails once the checkpoint has moved on to another copy.
     const guards = this.#guards();
@@ -184,7 +193,7 @@ export class MirrorTarget {
     });
   }
 
-  /** Replaces the orders, if they are still as last read; with `isAtCheckpoint`, only if the checkpoint is, too. */
+  /** Replaces the instructions if they are unchanged since they were read. With `isAtCheckpoint`, the checkpoint must be unchanged too. */
   async order(orders: Orders, { isAtCheckpoint = false } = {}): Promise<'done' | 'changed'> {
     const key = ordersKey(this.#options.name);
     const guards = isAtCheckpoint ? this.#guards() : [{ key, modRevision: this.#ordersRevision }];
@@ -196,7 +205,7 @@ export class MirrorTarget {
     return 'done';
   }
 
-  /** Returns the checkpoint as it was when `order` wrote: every later one heeds that order. */
+  /** Returns the checkpoint as it was when `order` wrote the instructions. Every later checkpoint takes those instructions into account. */
   async checkpointAtOrder(): Promise<Checkpoint | undefined> {
     const key = checkpointKey(this.#options.name);
     for await (const page of this.#keys.scan(key, { revision: this.#ordersRevision })) {
@@ -234,7 +243,7 @@ export function tooLarge({ key, value }: KeyWrite): EtcdOpsError {
       zh: `目标拒绝了 ${keyText(key)} 的值：${value?.length ?? 0} 字节超过了其 --max-request-bytes`,
     },
     remedy: {
-      en: 'Start the etcd of the target with a higher --max-request-bytes; the mirror then continues.',
+      en: 'Restart the target etcd with a higher --max-request-bytes. The mirror then continues.',
       zh: '请用更大的 --max-request-bytes 启动目标 etcd；镜像随后会继续。',
     },
   });

@@ -158,7 +158,7 @@ export class MemoryKeys extends EtcdKeys {
         if (next > etcd.revision) sink.progress(etcd.revision);
       },
     };
-    // It lacks only the private fields of the class.
+    // Only the private fields of the class are missing.
     return watch as Watch;
   }
 }

@@ -2,15 +2,15 @@ import { WIRE_BYTES, WIRE_VARINT } from './byte-reader.ts';
 
 /** The longest varint: ten groups of seven bits. */
 const VARINT_BYTES_MAX = 10;
-/** Above it, bitwise operators no longer give the number itself. */
+/** The largest number that JavaScript's bitwise operators leave unchanged. */
 const INT32_MAX = 0x7fff_ffff;
 
-/** Room for a field beside its content: tag and length. */
+/** Maximum overhead of a field in bytes, for its tag and length. */
 export const FIELD_BYTES_MAX = 2 * VARINT_BYTES_MAX;
 
 /**
- * Writes a protobuf message from its end to its beginning. The length of a nested message is then known when its turn comes, so every byte
- * is copied once, into one buffer. Fields of value zero are left out, as proto3 does.
+ * Writes a protobuf message backwards, from its end to its beginning. The length of a nested message is then already known when it must be
+ * written, so every byte is copied only once, into one buffer. Fields with the value zero are omitted, as in proto3.
  */
 export class BackwardWriter {
   readonly #bytes: Buffer;
@@ -22,7 +22,7 @@ export class BackwardWriter {
     this.#start = capacity;
   }
 
-  /** Where the message begins so far: `enclose` takes it as the end of a nested one. */
+  /** The offset at which the written bytes currently begin. Pass it to `enclose` later as the end of a nested message. */
   get start(): number {
     return this.#start;
   }
@@ -42,7 +42,7 @@ export class BackwardWriter {
     this.enclose(field, end);
   }
 
-  /** Makes everything that was written since `end` the content of a field, also when it is empty. */
+  /** Wraps everything that was written since `end` in a field, even if that content is empty. */
   enclose(field: number, end: number): void {
     this.#varint(end - this.#start);
     this.#varint((field << 3) | WIRE_BYTES);

@@ -39,7 +39,7 @@ export class ByteReader {
     return tag;
   }
 
-  /** A varint from 0 to 2^53 - 1; a larger or negative one is malformed here. */
+  /** Reads a varint from 0 to 2^53 - 1. A larger or negative value is treated as malformed. */
   number(): number {
     const { bytes } = this;
     let { position } = this;
@@ -146,7 +146,7 @@ export class ByteReader {
 }
 
 export function malformed(rule: string): EtcdOpsError {
-  return new EtcdOpsError('ETCD_FAILED', { message: `A message of etcd is malformed: ${rule}` });
+  return new EtcdOpsError('ETCD_FAILED', { message: `A message from etcd is malformed: ${rule}` });
 }
 
 /** Calls `visit` for each field, and skips the value if `visit` has not read it. A value has at least one byte. */

@@ -4,15 +4,18 @@ import { encodeRange, type RangeQuestion } from './requests.ts';
 
 /** Field numbers are those of etcd's api/etcdserverpb/rpc.proto. */
 
-/** A put, or without a value a deletion, on the condition that the key is at a revision; 0: that it does not exist. */
+/**
+ * A put, or a deletion if there is no value, on the condition that the key is at a given revision. Revision 0 means that the key must not
+ * exist.
+ */
 export interface GuardedPut extends KeyWrite {
   expectedModRevision: number;
 }
 
-/** Compare.CompareTarget; the result EQUAL is 0, which is left out. */
+/** The value MOD of etcd's Compare.CompareTarget. The comparison result EQUAL is 0, so it is not encoded. */
 const TARGET_MOD = 2;
 
-/** A condition: the key is at this revision; 0: it does not exist. */
+/** The condition that a key is at a given revision. Revision 0 means that the key must not exist. */
 export interface KeyGuard {
   key: Uint8Array;
   modRevision: number;
@@ -22,11 +25,11 @@ export interface KeyGuard {
 export interface KeyWrite {
   key: Uint8Array;
   value: Uint8Array | undefined;
-  /** 0n: none. */
+  /** The lease id, or 0n for none. */
   lease: bigint;
 }
 
-/** Room for one operation beside its key and value: the operation, its put, three fields and a lease. */
+/** Maximum overhead of one operation in addition to its key and value: the operation, its put, three fields and a lease. */
 const OPERATION_BYTES_MAX = 6 * FIELD_BYTES_MAX;
 
 /** Encodes a transaction that makes all writes, or none when a guard does not hold. */

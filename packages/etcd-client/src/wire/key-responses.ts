@@ -9,15 +9,15 @@ export interface FoundKey {
   value: Buffer;
   createRevision: number;
   modRevision: number;
-  /** 0n: none. */
+  /** The lease id, or 0n for none. */
   lease: bigint;
 }
 
 export interface RangeAnswer {
   keys: FoundKey[];
-  /** True when the answer ended at the limit. */
+  /** True if the response was cut off at the limit. */
   more: boolean;
-  /** All keys in the requested range. */
+  /** Number of keys in the whole requested range. */
   count: number;
 }
 
@@ -39,7 +39,7 @@ function foundKey(bytes: Buffer): FoundKey {
 
 export interface TransactionAnswer {
   clusterId: bigint;
-  /** The store's revision after the transaction; that of its writes, if it made any. */
+  /** The revision of etcd after the transaction. If the transaction wrote keys, this is the revision of those writes. */
   revision: number;
   succeeded: boolean;
   /** The answers to the reads in the transaction, in their order. */

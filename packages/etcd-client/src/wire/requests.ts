@@ -5,14 +5,14 @@ import { ByteWriter } from './byte-writer.ts';
 /** Any request without fields: Status, Defragment, Snapshot, LeaseLeases, AuthStatus. */
 export const EMPTY_REQUEST = Buffer.alloc(0);
 
-/** `\0` as key and as end of the range selects every key; alone it selects one key that is not in use. */
+/** The key `\0`. As both key and range end, it selects every key. On its own, it selects a single key that is not in use. */
 export const LOWEST_KEY = Buffer.of(0);
 
 export interface RangeQuestion {
   key: Uint8Array;
   rangeEnd?: Uint8Array;
   limit?: number;
-  /** 0 = the newest. */
+  /** The revision to read. 0 means the newest. */
   revision?: number;
   serializable?: boolean;
   keysOnly?: boolean;
@@ -31,7 +31,7 @@ export function encodeRange(question: RangeQuestion): Buffer {
     .finish();
 }
 
-/** Keys from `key` (inclusive) to `rangeEnd` (exclusive); `\0` as the end: to the last key. */
+/** The keys from `key` (inclusive) to `rangeEnd` (exclusive). A range end of `\0` means up to the last key. */
 export interface WatchRange {
   key: Uint8Array;
   rangeEnd: Uint8Array;
@@ -79,10 +79,13 @@ export function encodeMoveLeader(targetId: bigint): Buffer {
   return new ByteWriter().integer(1, targetId).finish();
 }
 
-/** AlarmRequest with action GET (0) and no member: every alarm. */
+/** An AlarmRequest with the action GET (0) and no member, which lists every alarm. */
 export const ALARM_LIST_REQUEST = EMPTY_REQUEST;
 
-/** The attached keys are requested only with `keys`, because they need separate rights and can be many. */
+/**
+ * Encodes a LeaseTimeToLive request. The attached keys are requested only with `keys`, because they need a separate permission and there
+ * can be many.
+ */
 export function encodeLeaseTimeToLive(id: bigint, { keys = false } = {}): Buffer {
   return new ByteWriter().integer(1, id).integer(2, keys).finish();
 }

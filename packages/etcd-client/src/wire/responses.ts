@@ -5,7 +5,7 @@ import { forEachField } from './byte-reader.ts';
 export interface ResponseHeader {
   clusterId: bigint;
   memberId: bigint;
-  /** The store's revision when etcd answered; 0 in some answers that do not contain it. */
+  /** The revision of etcd when it answered. It is 0 in responses that do not contain it. */
   revision: number;
   raftTerm: bigint;
 }
@@ -37,7 +37,7 @@ export interface StatusAnswer {
   version: string;
   dbBytes: number;
   dbInUseBytes: number;
-  /** 0n: the member knows no leader. */
+  /** The id of the leader, or 0n if the member has no leader. */
   leaderId: bigint;
   raftIndex: bigint;
   raftAppliedIndex: bigint;
@@ -45,7 +45,7 @@ export interface StatusAnswer {
   isLearner: boolean;
   /** Problems the member reports: alarms, no leader. */
   errors: string[];
-  /** `--quota-backend-bytes`; only etcd 3.6 and newer report it. Negative: switched off. */
+  /** The value of `--quota-backend-bytes`, which only etcd 3.6 and newer report. A negative value means that the quota is disabled. */
   quotaBytes?: number;
 }
 
@@ -105,13 +105,13 @@ export function decodeStatus(bytes: Buffer): StatusAnswer {
 export interface HashKvAnswer {
   header: ResponseHeader;
   hash: number;
-  /** -1: never compacted. */
+  /** The compact revision, or -1 if the member was never compacted. */
   compactRevision: number;
-  /** etcd 3.6 and newer; 0 before. */
+  /** The revision that was hashed. etcd reports it since 3.6, and it is 0 for older versions. */
   hashRevision: number;
 }
 
-/** `count` of a RangeResponse: all keys of the range, whatever the limit. */
+/** Decodes `count` of a RangeResponse, which counts all keys of the range regardless of the limit. */
 export function decodeRangeCount(bytes: Buffer): number {
   let count = 0;
   forEachField(bytes, (field, reader) => {
@@ -134,10 +134,10 @@ export function decodeHashKv(bytes: Buffer): HashKvAnswer {
 export interface LeaseTimeToLiveAnswer {
   header: ResponseHeader;
   id: bigint;
-  /** -1: the lease does not exist. */
+  /** The TTL in seconds, or -1 if the lease does not exist. */
   ttlSeconds: number;
   grantedTtlSeconds: number;
-  /** Number of attached keys, where they were asked for. */
+  /** Number of attached keys, if they were requested. */
   keyCount: number;
 }
 
@@ -159,7 +159,7 @@ export function decodeLeaseTimeToLive(bytes: Buffer): LeaseTimeToLiveAnswer {
   return answer;
 }
 
-/** The attached keys in an answer to LeaseTimeToLive, where they were asked for. */
+/** Decodes the attached keys in a LeaseTimeToLive response, if they were requested. */
 export function decodeKeysOfLease(bytes: Buffer): Buffer[] {
   const keys: Buffer[] = [];
   forEachField(bytes, (field, reader) => {

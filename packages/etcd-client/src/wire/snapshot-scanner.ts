@@ -16,8 +16,9 @@ const LENGTH_BYTES = 4;
 type Step = 'flag' | 'messageLength' | 'tag' | 'varint' | 'fieldLength';
 
 /**
- * Parses the answer to Snapshot as it arrives, split at any position: gRPC's length-prefixed messages and the fields in them. A blob is
- * passed on in the pieces that arrive, so no message is ever assembled; of all other fields only numbers are kept.
+ * Parses the Snapshot response stream as it arrives, in chunks that may be split at any position. It reads gRPC's length-prefixed messages
+ * and their fields. A blob is passed on in the pieces in which it arrives, so no message is ever assembled in memory. Of the other fields,
+ * only numbers are kept.
  */
 export class SnapshotScanner {
   /** `remaining_bytes` and the size of the blob of the newest message. */
@@ -43,7 +44,7 @@ export class SnapshotScanner {
     this.#messageBytesMax = messageBytesMax;
   }
 
-  /** False inside a message. */
+  /** True between two messages, and false while a message is partly parsed. */
   get betweenMessages(): boolean {
     return this.#step === 'flag';
   }
@@ -108,7 +109,7 @@ export class SnapshotScanner {
   #varintByte(byte: number): void {
     this.#messageLeft--;
     if (++this.#digits > VARINT_BYTES_MAX) throw malformed(`a number is longer than ${VARINT_BYTES_MAX} bytes`);
-    // Beyond 2^53 it loses digits, but stays too large for every limit it is compared with.
+    // Beyond 2^53 the number loses precision, but it still exceeds every limit that it is compared with.
     this.#number += (byte & 0x7f) * this.#scale;
     this.#scale *= 0x80;
     if (byte < 0x80) this.#numberEnd(this.#number);
@@ -168,7 +169,7 @@ export class SnapshotScanner {
 
   #fieldBytes(length: number, isBlob: boolean): void {
     if (isBlob) {
-      // In protobuf the last one counts, but the first has already been passed on.
+      // In protobuf, the last value of a repeated field wins, but the first blob has already been passed on.
       if (this.#blobSeen) throw malformed('it has two blobs');
       this.#blobSeen = true;
       this.lastBlobBytes = length;

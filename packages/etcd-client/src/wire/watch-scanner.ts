@@ -6,8 +6,9 @@ import { decodeHeader, type ResponseHeader } from './responses.ts';
 /** Receives the rows of a watch: called synchronously, in order. Nothing is allocated per event. */
 export interface RowSink {
   /**
-   * Called once per event. `value` is what etcd's bucket `key` contains for it: for a PUT the exact bytes of `Event.kv`, for a DELETE only
-   * their field 1 (tag, length, key). It is valid only during the call. `lease` is 0n when there is none.
+   * Called once per event. `value` is what etcd's bbolt bucket `key` stores for the event. For a PUT, that is the exact bytes of
+   * `Event.kv`. For a DELETE, it is only field 1 of those bytes (tag, length and key). `value` is valid only during the call. `lease` is 0n
+   * if the key has no lease.
    */
   row(mainRevision: number, tombstone: boolean, value: ByteSlice, lease: bigint): void;
 }
@@ -18,10 +19,10 @@ export interface WatchResponseFacts {
   watchId: number;
   created: boolean;
   canceled: boolean;
-  /** 0 when etcd named none. */
+  /** The compact revision, or 0 if etcd sent none. */
   compactRevision: number;
   cancelReason: string;
-  /** True: the revision continues in the next response. */
+  /** True if the revision continues in the next response. */
   fragment: boolean;
   eventCount: number;
 }
@@ -53,14 +54,14 @@ const NOTHING = Buffer.alloc(0);
  */
 export class WatchScanner {
   readonly #sink: RowSink;
-  /** Set by the owner: no further row is delivered, not even from the current response. */
+  /** The caller sets this to stop delivering rows immediately, even in the middle of a response. */
   stopped = false;
   readonly #reader = new ByteReader(Buffer.alloc(0));
   readonly #value = new ByteSlice();
   readonly #clusterId = new RepeatedNumber('uint64');
   readonly #memberId = new RepeatedNumber('uint64');
   readonly #raftTerm = new RepeatedNumber('uint64');
-  /** Events of one lease usually follow one another. */
+  /** Caches the last lease id, because consecutive events usually have the same lease. */
   readonly #lease = new RepeatedNumber('int64');
 
   constructor(sink: RowSink) {
@@ -68,9 +69,9 @@ export class WatchScanner {
   }
 
   /**
-   * Passes each event to the sink and returns the other fields.
-   * @param facts Those of the earlier parts of the same response.
-   * @throws EtcdOpsError ETCD_FAILED when the bytes are malformed; rows before the error have already been delivered.
+   * Passes each event to the sink, and returns the other fields.
+   * @param facts The fields from the earlier parts of the same response.
+   * @throws EtcdOpsError ETCD_FAILED if the bytes are malformed. Rows before the error have already been delivered.
    */
   scan(message: Buffer, facts = emptyFacts()): WatchResponseFacts {
     const reader = this.#reader;
@@ -121,7 +122,10 @@ export class WatchScanner {
     reader.end = messageEnd;
   }
 
-  /** The most frequent loop of a capture: plain indexes instead of the reader, and comparisons that also reject a missing byte. */
+  /**
+   * Parses one KeyValue. This is the hottest loop of capture, so it uses plain indexes instead of the reader. Its comparisons are written
+   * to also fail for a missing byte.
+   */
   #keyValue(start: number, end: number, tombstone: boolean): void {
     const reader = this.#reader;
     const { bytes } = reader;
@@ -162,7 +166,7 @@ export class WatchScanner {
     else this.#sink.row(mainRevision, false, this.#value.move(bytes, start, end), lease);
   }
 
-  /** A busy watch gets a response for each revision, and their headers differ only in it. */
+  /** Parses a response header. A busy watch gets a response for each revision, and these headers differ only in the revision. */
   #header(end: number): ResponseHeader {
     const reader = this.#reader;
     const messageEnd = reader.end;

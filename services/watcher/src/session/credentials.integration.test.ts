@@ -50,7 +50,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('two credentials at e
     await captured();
     await etcd.restart();
     await eventually(() =>
-      watcher.service.health().detail.includes('etcd does not know the user reader with this password'),
+      watcher.service.health().detail.includes('etcd rejected the user name reader or its password'),
     );
     await put(asRoot);
     await asRoot('user', 'add', 'reader:zwei');

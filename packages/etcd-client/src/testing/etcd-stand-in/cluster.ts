@@ -90,7 +90,7 @@ export class StandInCluster {
     for (let first = from; first <= this.revision; first += BACKLOG_MAX) {
       send(this.#events(first, Math.min(this.revision, first + BACKLOG_MAX - 1)));
     }
-    // A watch that begins beyond all revisions only tests rights.
+    // A watch that begins beyond all revisions only tests permissions.
     if (from > this.revision + BACKLOG_MAX) return undefined;
     this.#watches.add(send);
     return () => this.#watches.delete(send);
