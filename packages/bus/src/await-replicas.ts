@@ -2,12 +2,15 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { Bus } from './connection.ts';
 import { retryRead } from './retry-read.ts';
 
-/** An event stream is nearly empty while its store works, so a healthy cluster needs seconds. */
+/**
+ * How long new replicas may take to catch up. An event stream is nearly empty while uploads work, so a healthy NATS cluster needs only
+ * seconds.
+ */
 const CATCH_UP_MS = 120_000;
 
 /**
- * Waits until a stream has a leader, and its replicas on the running nodes have caught up. NATS acknowledges a higher replica count before
- * then. In between it drops requests, and a consumer on a new replica finds the stream empty.
+ * Waits until a stream has a leader, and its replicas on the running nodes have caught up. NATS confirms a higher replica count before the
+ * new replicas have any data. Until they do, NATS drops requests, and a consumer on a new replica sees an empty stream.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE.
  */
 export async function awaitReplicas(bus: Bus, name: string): Promise<void> {
@@ -22,10 +25,13 @@ export async function awaitReplicas(bus: Bus, name: string): Promise<void> {
 
 function notCurrent(name: string): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
-    message: { en: `The new copies of the stream ${name} have not caught up`, zh: `stream ${name} 的新副本尚未追上` },
+    message: {
+      en: `The new replicas of the NATS stream ${name} have not caught up`,
+      zh: `NATS stream ${name} 的新副本尚未完成同步`,
+    },
     remedy: {
-      en: 'Wait until `nats stream report` shows them as current, and repeat this command.',
-      zh: '请等到 `nats stream report` 显示它们已同步，再重新执行本命令。',
+      en: 'Wait until `nats stream report` shows the replicas as current, and then run this command again.',
+      zh: '请等到 `nats stream report` 显示这些副本已同步，再重新执行本命令。',
     },
   });
 }

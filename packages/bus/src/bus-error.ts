@@ -3,7 +3,7 @@ import { ErrorCode, NatsError } from 'nats';
 
 /** JetStream error codes that need different handling. Source: nats-server server/errors.json. */
 export const API_ERROR = {
-  /** Too few nodes for the replicas, or the leader has not yet received a heartbeat from every node. */
+  /** There are too few nodes for the requested replicas, or the leader has not yet received a heartbeat from every node. */
   noPeers: 10005,
   jetStreamUnavailable: 10008,
   consumerNotFound: 10014,
@@ -16,18 +16,21 @@ export const API_ERROR = {
   wrongLastSequence: 10071,
   replicasNotSupported: 10074,
   /**
-   * 2.11 and newer, streams with replicas: another write of the same subject is still in flight, so a compare-and-set cannot be decided yet.
-   * Source: server/jetstream_batching.go.
+   * Another write to the same subject is still in flight, so the server cannot decide a compare-and-set yet. Only nats-server 2.11 and
+   * newer sends this code, for replicated streams. Source: server/jetstream_batching.go.
    */
   writeInFlight: 10164,
-  /** Subject occupied, stream full by bytes or by messages, or a failed write: only the error text distinguishes them. */
+  /**
+   * The message was not stored: its subject is occupied, the stream is full, or the write failed. Only the error text distinguishes these
+   * cases.
+   */
   storeFailed: 10077,
   consumerExists: 10148,
 } as const;
 
 /**
- * Returns the JetStream error code of a client error. The client's own `code` is too coarse: it is "503" for an occupied subject, a full
- * stream, no responder and missing JetStream.
+ * Returns the JetStream error code of an error from the NATS client. The client's own `code` is too coarse: it is "503" for an occupied
+ * subject, a full stream, a request without a responder, and a server without JetStream.
  */
 export function apiErrorCode(error: unknown): number | undefined {
   return error instanceof NatsError ? error.api_error?.err_code : undefined;
@@ -40,12 +43,12 @@ export function isDefiniteRefusal(error: unknown): boolean {
   return code !== undefined && code !== API_ERROR.jetStreamUnavailable;
 }
 
-/** True for a failure of the bus that was caused by a missing right of the NATS user. */
+/** Returns whether a NATS call failed because the NATS user is missing a permission. */
 export function isNotPermitted(error: unknown): boolean {
   return isEtcdOpsError(error) && error.cause instanceof NatsError && error.cause.isPermissionError();
 }
 
-/** True for a failure of the bus that was caused by a stream or bucket that does not exist. */
+/** Returns whether a NATS call failed because a stream or bucket does not exist. */
 export function isStreamMissing(error: unknown): boolean {
   return isEtcdOpsError(error) && isApiError(error.cause, API_ERROR.streamNotFound);
 }
@@ -54,7 +57,7 @@ export function isApiError(error: unknown, code: number): boolean {
   return apiErrorCode(error) === code;
 }
 
-/** The server's error text; for a "503" the client would replace it with a misleading one. */
+/** Returns the server's original error text. For a "503", the NATS client replaces that text with a misleading message. */
 export function apiErrorText(error: unknown): string {
   const description = error instanceof NatsError ? error.api_error?.description : undefined;
   return description ?? (error instanceof Error ? error.message : String(error));
@@ -63,12 +66,12 @@ export function apiErrorText(error: unknown): string {
 /** Go's texts of ENOSPC, EDQUOT, EROFS and EIO, which nats-server passes on. */
 export const DISK_ERRORS = /no space left on device|quota exceeded|read-only file system|input\/output error/;
 
-/** Whether the server says that it could not write to its disk. */
+/** Returns whether nats-server reported that it could not write to its disk. */
 export function isDiskRefusal(error: unknown): boolean {
   return apiErrorCode(error) !== undefined && DISK_ERRORS.test(apiErrorText(error));
 }
 
-/** Wraps a client error. `what` names the attempt: "Publishing to X". */
+/** Converts an error of the NATS client to an `EtcdOpsError`. `what` describes the failed operation, such as "Publishing to X". */
 export function toBusError(error: unknown, what: string): EtcdOpsError {
   if (isEtcdOpsError(error)) return error;
   const code = apiErrorCode(error);
@@ -77,8 +80,8 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
     return new EtcdOpsError('BUS_FAILED', {
       message: { en: `${what}: NATS cannot write to its disk: ${text}`, zh: `NATS 无法写入其磁盘：${text}` },
       remedy: {
-        en: 'Make room on that disk, and then restart nats-server. A daemon restarts its private server by itself.',
-        zh: '请释放该磁盘的空间，然后重启 nats-server。守护进程会自动重启其私有服务器。',
+        en: 'Free up space on that disk, and then restart nats-server. A daemon restarts its own nats-server automatically.',
+        zh: '请释放该磁盘的空间，然后重启 nats-server。守护进程会自动重启它自带的 nats-server。',
       },
       cause: error,
     });
@@ -101,7 +104,7 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
     return new EtcdOpsError('BUS_UNREACHABLE', {
       message: { en: `${what}: no service answered`, zh: 'NATS 上没有服务应答' },
       remedy: {
-        en: 'Check that JetStream is enabled and that the requested service runs.',
+        en: 'Check that JetStream is enabled and that the requested service is running.',
         zh: '请确认已启用 JetStream，且所请求的服务正在运行。',
       },
       cause: error,
@@ -110,8 +113,8 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
   if (error instanceof NatsError && isRefusedLogin(error)) {
     return new EtcdOpsError('BUS_UNREACHABLE', {
       message: {
-        en: `${what}: NATS refused the credentials or their permissions`,
-        zh: 'NATS 拒绝了凭证，或凭证权限不足',
+        en: `${what}: NATS rejected the credentials, or the NATS user is missing a permission`,
+        zh: 'NATS 拒绝了凭证，或该 NATS 用户缺少权限',
       },
       remedy: {
         en: 'Check the token, user or credentials file given for NATS.',

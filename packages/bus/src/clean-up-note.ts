@@ -1,6 +1,9 @@
 import { cleanUpFailures, isEtcdOpsError } from '@etcd-ops/core';
 
-/** Returns the end of a sent message that names a failed clean-up. It has only codes, because foreign texts may quote secrets. */
+/**
+ * Returns a suffix for an error message if the cleanup after the error also failed. The suffix lists only error codes, because the message
+ * is sent over NATS and third-party error texts may contain secrets.
+ */
 export function cleanUpNote(thrown: unknown): string {
   const codes = cleanUpFailures(thrown).map(codeOrName);
   return codes.length === 0 ? '' : ` (the clean-up failed, too: ${codes.join(', ')})`;

@@ -26,11 +26,11 @@ export interface BusOptions {
   /** One URL, or several URLs of one NATS cluster. */
   url: string | readonly string[];
   token?: string;
-  /** Asked for the token at each connection. */
+  /** Returns the current token. It is called at every connection attempt. */
   currentToken?: () => string;
   user?: string;
   pass?: string;
-  /** File with the token. Like every file here, it is read again at each connection. */
+  /** Path of a file that contains the token. Like all files in these options, it is read again at every connection attempt. */
   tokenFile?: string;
   /** File with the password of `user`. */
   passwordFile?: string;
@@ -40,13 +40,13 @@ export interface BusOptions {
   nkeyFile?: string;
   onSecret?: OnSecret;
   tls?: BusTlsFiles;
-  /** Shown by `nats server report connections`. */
+  /** The connection name that `nats server report connections` shows. */
   name: string;
-  /** Prefix of the subjects on which answers arrive; permissions are granted per role by it (`_INBOX_watcher`). */
+  /** Prefix of the subjects on which replies arrive, such as `_INBOX_watcher`. Each NATS role has permission for its own prefix. */
   inboxPrefix?: string;
-  /** Timeout of one JetStream request; default 2 s. An answer lost with a connection only shows as this timeout. */
+  /** Timeout of one JetStream request; default 2 s. A reply that is lost in a disconnect is noticed only through this timeout. */
   requestTimeoutMs?: number;
-  /** Interval of pings; default 2.5 s. A server that hangs without closing the connection is noticed after two to three of them. */
+  /** Interval between pings; default 2.5 s. A server that hangs without closing the connection is detected after two to three pings. */
   pingIntervalMs?: number;
   /** Timeout of the first connection; default 5 s. */
   connectTimeoutMs?: number;
@@ -67,8 +67,9 @@ const QUICK_REQUEST_TIMEOUT_MS = 500;
 const SLOW_REQUEST_TIMEOUT_MS = 30_000;
 
 /**
- * Connects, and reconnects for ever after the first connection.
- * @throws EtcdOpsError BUS_UNREACHABLE when the first connection fails, CONFIG_INVALID for a file that holds no credentials, certificate or key.
+ * Connects to NATS. Once the first connection has succeeded, the client reconnects indefinitely.
+ * @throws EtcdOpsError BUS_UNREACHABLE if the first connection fails, CONFIG_INVALID if a file does not contain the expected credentials,
+ * certificate or key.
  */
 export async function connectBus(options: BusOptions): Promise<Bus> {
   const servers = typeof options.url === 'string' ? [options.url] : [...options.url];
@@ -110,12 +111,12 @@ export class Bus implements AsyncDisposable {
     return this.#connected && !this.nc.isClosed();
   }
 
-  /** Whether the server is one of several nodes. */
+  /** Whether the server is a node of a NATS cluster. */
   get isClustered(): boolean {
     return this.nc.info?.cluster !== undefined;
   }
 
-  /** The servers as `--nats` takes them, without credentials. */
+  /** The server URLs in the syntax of `--nats`, without credentials. */
   get address(): string {
     return [this.#options.url]
       .flat()
@@ -183,7 +184,7 @@ export class Bus implements AsyncDisposable {
 
   /** Lets requests in flight finish, then closes. */
   async drain(): Promise<void> {
-    // A drain needs the server: without a connection it would never end.
+    // Draining needs replies from the server, so it would never finish without a connection.
     if (this.nc.isClosed() || this.nc.isDraining() || !this.connected) return this.close();
     await this.nc.drain().catch(() => this.close());
   }
@@ -229,7 +230,7 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
   return {
     servers,
     name: options.name,
-    // By default the client gives up after ten attempts and notices a silent server only after minutes.
+    // By default, the client gives up after ten attempts, and takes minutes to detect an unresponsive server.
     maxReconnectAttempts: -1,
     reconnectTimeWait: 250,
     reconnectJitter: 100,
@@ -239,7 +240,7 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
     // Recording a stack trace for every request costs more than the request.
     noAsyncTraces: true,
     ...(token === undefined ? {} : { token }),
-    // Given `user` beside an authenticator, the client would send the user without the password from the file.
+    // If `user` were passed together with an authenticator, the client would send the user name without the password from the file.
     ...(user === undefined || passwordFile !== undefined ? {} : { user }),
     ...(pass === undefined ? {} : { pass }),
     ...(inboxPrefix === undefined ? {} : { inboxPrefix }),
@@ -251,7 +252,8 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
 function authenticatorOf(options: BusOptions): Pick<ConnectionOptions, 'authenticator' | 'ignoreAuthErrorAbort'> {
   const { currentToken } = options;
   const authenticator = currentToken === undefined ? fileAuthenticator(options) : tokenAuthenticator(currentToken);
-  // Otherwise two refusals in a row would close the connection for good, although a renewed file may be accepted.
+  // Without `ignoreAuthErrorAbort`, two failed logins in a row would close the connection permanently, although a renewed credentials file
+  // may work.
   return authenticator === undefined ? {} : { authenticator, ignoreAuthErrorAbort: true };
 }
 

@@ -35,7 +35,7 @@ describe.each(oldestAndNewestNats())('nats-server %s with an operator and JWTs',
     const seen: BusStatus[] = [];
     bus.onStatus((status) => seen.push(status));
     // The credentials expire and are refused several times while there are no others; the client keeps trying to connect.
-    // Within the second of their expiry the server still accepts them, each time for a moment.
+    // Within the second of their expiry, the server still accepts them briefly at each attempt.
     await eventually(() => seen.filter(({ type }) => type === 'error').length >= 4 && !bus.connected);
     rmSync(credsFile);
     writeFileSync(credsFile, credentials);
@@ -58,7 +58,7 @@ test('errors of a credentials file name the file and do not quote its contents',
   const { seed } = createUserKey();
   writeFileSync(path, `${seed.slice(0, -3)}${seed.endsWith('AAA') ? 'BAA' : 'AAA'}`);
   for (const options of [{ credsFile: path }, { nkeyFile: path }]) {
-    const refused = expect.objectContaining({ message: `The NATS credentials file ${path} holds none` });
+    const refused = expect.objectContaining({ message: `The NATS credentials file ${path} contains no credentials` });
     await expect(connect(options)).rejects.toEqual(refused);
     await expect(connect(options)).rejects.not.toMatchObject({ cause: expect.anything() });
   }

@@ -9,14 +9,14 @@ import {
 import { decodeLines, decodePassword, EtcdOpsError, NotTextError } from '@etcd-ops/core';
 
 /**
- * Authenticates with the contents of a credentials file, read again at each connection. An expired JWT or a replaced key therefore needs no
- * restart: the server closes the connection, and the next one uses the renewed file.
- * @throws EtcdOpsError CONFIG_INVALID when the file cannot be read, or holds no credentials, at the first read.
+ * Authenticates with a credentials file, which is read again at each connection. An expired JWT or a replaced key therefore needs no
+ * restart: the server closes the connection, and the client reconnects with the renewed file.
+ * @throws EtcdOpsError CONFIG_INVALID if the first read of the file fails or finds no credentials.
  */
 export function credentialsFileAuthenticator(path: string): Authenticator {
   return reloadingAuthenticator(path, (bytes) => {
     const authenticate = credsAuthenticator(new TextEncoder().encode(decodeLines(bytes)));
-    // Checks JWT and seed now: at the first connection, a missing half would only show as a refusal by NATS.
+    // Validates the JWT and the seed now. Otherwise, a file without one of them would only cause an unexplained login failure later.
     authenticate('');
     return authenticate;
   });
@@ -51,7 +51,7 @@ function lineOf(bytes: Uint8Array, onSecret: OnSecret | undefined): string {
 }
 
 function secretOf(secret: string, onSecret: OnSecret | undefined): string {
-  // A file that is truncated before it is written is empty for a moment.
+  // A file that is being rewritten in place is briefly empty.
   if (secret === '') throw new Error('empty');
   onSecret?.(secret);
   return secret;
@@ -68,7 +68,7 @@ function reloadingAuthenticator(path: string, parse: (bytes: Uint8Array) => Auth
           ? { en: `, line ${cause.line}: ${cause.message}`, zh: `第 ${cause.line} 行：${cause.reason.zh}` }
           : isMissing
             ? { en: ' cannot be read', zh: '无法读取' }
-            : { en: ' holds none', zh: '中没有凭证' };
+            : { en: ' contains no credentials', zh: '中没有凭证' };
       // The library's own message would quote the file's contents.
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
@@ -84,7 +84,7 @@ function reloadingAuthenticator(path: string, parse: (bytes: Uint8Array) => Auth
     try {
       last = read();
     } catch {
-      // The file may be half written or missing for a moment; the credentials read before may still be valid.
+      // The file may be half written or briefly missing. The previously read credentials may still be valid.
     }
     return last(nonce);
   };

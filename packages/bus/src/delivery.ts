@@ -3,10 +3,13 @@ import { Documents } from './documents.ts';
 import { deliverySchema, type Delivery } from './messages/notice.ts';
 import { STATE_BUCKET } from './names.ts';
 
-/** The key in the state bucket. It begins with `notify`, because the NATS rights of 0.5 already let schedulers write there. */
+/**
+ * The key of the delivery status in the state bucket. It begins with `notify`, because the NATS permissions of version 0.5 already let
+ * schedulers write such keys.
+ */
 const KEY = 'notify.delivery';
 
-/** Reads which notification channels are failing. Returns undefined until a scheduler has recorded that. */
+/** Reads which notification channels are failing. Returns undefined until a scheduler has recorded their status. */
 export async function readDelivery(bus: Bus): Promise<Delivery | undefined> {
   return (await new Documents<Delivery>(bus, STATE_BUCKET, deliverySchema).get(KEY))?.value;
 }

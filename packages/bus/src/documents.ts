@@ -15,7 +15,7 @@ export interface Stored<T> {
   value: T;
   /** Revision of the entry. Pass it to `update` or `delete` for a compare-and-set. */
   revision: number;
-  /** Fields that this version does not know. `update` keeps them when the document that was read is passed as `before`. */
+  /** Fields that this version of etcd-ops does not know. `update` preserves them if the document that was read is passed as `before`. */
   unknown: readonly UnknownField[];
 }
 
@@ -24,27 +24,30 @@ export type Change<T> =
   | { kind: 'deleted'; key: string }
   | { kind: 'invalid'; key: string; error: EtcdOpsError };
 
-/** Pause before a compare-and-set is retried; a write in flight reaches a majority of the replicas within milliseconds. */
+/** Pause before a compare-and-set is retried. A concurrent write reaches a majority of the replicas within milliseconds. */
 const IN_FLIGHT_PAUSE_MS = 10;
 
 /**
- * Ends a listing that stays silent this long. The client waits, without a timeout, for as many keys as the server counted, and a server
- * whose files were removed also counts messages that it can no longer read (seen on 2.10 and 2.15 after two minutes, when its cache
- * expires).
+ * A listing fails if no entry arrives for this long. Without this timeout, the client would wait indefinitely for as many keys as the
+ * server announced. A server whose files were deleted also announces messages that it cannot read (seen on 2.10 and 2.15 after two minutes,
+ * when the server's cache expires).
  */
 const SILENCE_MS = 2_000;
 
 const CONSUMER_TRIES_MAX = 4;
-/** The extra attempts with a short timeout on a NATS cluster. With one of three nodes dead, all nine attempts fail once in 20,000 times. */
+/**
+ * Number of extra attempts, with a short timeout, to create a consumer on a NATS cluster. With one of three nodes down, all nine attempts
+ * fail once in 20,000 times.
+ */
 const QUICK_CONSUMER_TRIES = 5;
 
-/** KV handles per client and bucket. Opening one costs a request, and a fleet has a thousand clusters. */
+/** Caches KV handles per client and bucket. Opening a handle costs a request, and a fleet may have a thousand clusters. */
 const VIEWS = new WeakMap<JetStreamClient, Map<string, Promise<KV>>>();
 
 /**
- * JSON documents of one schema in a KV bucket. Reads go to the stream's leader: the client's default handle asks any replica, and replicas
- * returned old values, and "missing" for keys that had just been created. Only scans and watches rely on a replica, so a key that
- * they lack is not known to be absent until `get` confirms it.
+ * Reads and writes JSON documents of one schema in a NATS key-value (KV) bucket. Reads go to the leader of the bucket's stream, because
+ * replicas can return old values, or report a new key as missing. Only scans and watches read from a replica. If a scan or watch does not
+ * return a key, call `get` before concluding that the key does not exist.
  */
 export class Documents<T> {
   readonly #bus: Bus;
@@ -75,8 +78,8 @@ export class Documents<T> {
   }
 
   /**
-   * Returns the new revision, or undefined when the key is no longer at `revision`. An expired key counts as changed. With `before`, fields
-   * written by a later version stay in the document.
+   * Updates a key with a compare-and-set. Returns the new revision, or undefined if the key has changed since `revision` or has expired. If
+   * `before` is given, the document keeps the fields that a newer etcd-ops wrote.
    */
   update(key: string, value: T, revision: number, before?: Read<T>): Promise<number | undefined> {
     return this.#compareAndSet(`Updating ${key}`, (kv) => kv.update(key, this.#encode(key, value, before), revision));
@@ -86,16 +89,19 @@ export class Documents<T> {
     return this.#try(`Writing ${key}`, (kv) => kv.put(key, this.#encode(key, value)));
   }
 
-  /** Deletes the key. With `revision`: returns false when the key is gone or changed. */
+  /** Deletes the key. If `revision` is given, returns false when the key has already been deleted or changed. */
   async delete(key: string, revision?: number): Promise<boolean> {
     const options = revision === undefined ? {} : { previousSeq: revision };
     const done = await this.#compareAndSet(`Deleting ${key}`, async (kv) => (await kv.delete(key, options), 1));
     return done !== undefined;
   }
 
-  /** Deletes the key for now. All versions read that as a deletion, and only `isSuspended` tells them apart. */
+  /**
+   * Deletes the key and marks the deletion as temporary. Readers of all versions see an ordinary deletion. Only `isSuspended` detects the
+   * mark.
+   */
   async suspend(key: string, revision: number): Promise<boolean> {
-    // This is the marker that `kv.delete` publishes, which cannot be given a body.
+    // Publishes the same delete marker as `kv.delete`, because that method cannot add a message body.
     const marker = { headers: headers(), expect: { lastSubjectSequence: revision } };
     marker.headers.set('KV-Operation', 'DEL');
     const publish = async () => (await this.#bus.js.publish(`$KV.${this.#bucket}.${key}`, SUSPENDED, marker)).seq;
@@ -107,19 +113,22 @@ export class Documents<T> {
     return entry?.operation === 'DEL' && entry.string() === SUSPENDED;
   }
 
-  /** TTL of the entries; 0 for none. */
+  /** Returns the TTL of the bucket's entries, or 0 if they never expire. */
   async ttlMs(): Promise<number> {
     return (await this.#try('Asking for its settings', (kv) => kv.status())).ttl;
   }
 
-  /** Returns the keys that begin with `prefix` (`position.`), by default all. None is missing, but one that was just deleted may be among them. */
+  /**
+   * Returns the keys that begin with `prefix` (such as `position.`), by default all keys. The list is complete, but may include a key that
+   * was just deleted.
+   */
   async keys(prefix = ''): Promise<string[]> {
     const listed = new Set(await this.#keysOfReplica(prefix));
     const subject = `$KV.${this.#bucket}.`;
     const missed = await this.#try('Listing keys', async (kv) => {
       const { config, state } = await leaderInfo(this.#bus, bucketStream(this.#bucket), `${subject}${prefix}>`);
       if (config.num_replicas === 1) return [];
-      // Deleted keys have subjects, too.
+      // The stream also lists the subjects of deleted keys.
       const written = Object.keys(state.subjects ?? {}).map((one) => one.slice(subject.length));
       return await fetchAll(
         written.filter((key) => !listed.has(key)),
@@ -163,7 +172,10 @@ export class Documents<T> {
     return entries;
   }
 
-  /** Returns the readable entries below a prefix that has only a few. It needs no consumer, so it suits a frequent poll. */
+  /**
+   * Returns the readable entries under a prefix that has only a few keys. This method creates no consumer, so it is cheap enough for
+   * frequent polling.
+   */
   async few(prefix: string): Promise<Stored<T>[]> {
     const subject = `$KV.${this.#bucket}.`;
     const entries = await this.#try(`Reading ${prefix}`, async (kv) => {
@@ -175,14 +187,14 @@ export class Documents<T> {
   }
 
   /**
-   * Returns every readable entry below a prefix, with one consumer: a thousand clusters have ten thousand entries. Entries that this version
-   * cannot read are left out.
+   * Returns every readable entry under a prefix. It uses a single consumer, because a thousand clusters have ten thousand entries. Entries
+   * that this version cannot parse are skipped.
    */
   async all(prefix = ''): Promise<Stored<T>[]> {
     return this.select(await this.scan(prefix));
   }
 
-  /** Returns the readable documents among the entries of `scan` whose keys match. */
+  /** Filters the result of `scan` by key, and returns the documents that can be parsed. */
   select(entries: readonly KvEntry[], keys?: RegExp): Stored<T>[] {
     return entries
       .filter(({ key }) => keys?.test(key) ?? true)
@@ -191,14 +203,14 @@ export class Documents<T> {
   }
 
   /**
-   * Returns the entries below a prefix, whatever their schema. To read thousands, take the whole bucket and `select`. Where a block of the
-   * stream is mostly overwritten, a narrower wildcard makes the server walk all matching keys for each entry that it delivers. Source:
-   * `firstMatching` in nats-server's server/filestore.go.
+   * Returns the raw entries under a prefix, regardless of their schema. To read thousands of entries, scan the whole bucket and filter with
+   * `select`. A narrower wildcard is slower: where a block of the stream is mostly overwritten, the server walks all matching keys for each
+   * entry that it delivers. Source: `firstMatching` in nats-server's server/filestore.go.
    */
   async scan(prefix = ''): Promise<KvEntry[]> {
     let isComplete = false;
     let stop = (): void => undefined;
-    // Called at once when all entries have arrived, before there is an iterator; else after the last one.
+    // The client calls this function after the last entry. If all entries have already arrived, the call comes before the iterator exists.
     const initializedFn = (): void => {
       isComplete = true;
       stop();
@@ -279,7 +291,7 @@ export class Documents<T> {
   #encode(key: string, value: T, before?: Read<T>): string {
     const parsed = this.#schema.safeParse(value);
     if (!parsed.success) {
-      const message = `A value for ${this.#bucket}/${key} does not follow its schema`;
+      const message = `A value for ${this.#bucket}/${key} does not match its schema`;
       throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message, cause: parsed.error });
     }
     return JSON.stringify(before === undefined ? parsed.data : withUnknown(parsed.data, before));
@@ -294,7 +306,7 @@ export class Documents<T> {
       } catch (error) {
         if (isApiError(error, API_ERROR.wrongLastSequence)) return undefined;
         if (!isApiError(error, API_ERROR.writeInFlight)) throw toBusError(error, `${what} in ${this.#bucket}`);
-        // The server can decide once the other write is stored or has failed.
+        // The server can decide the compare-and-set once the concurrent write has been stored or has failed.
         if (performance.now() > deadline) return undefined;
         await systemClock.sleep(IN_FLIGHT_PAUSE_MS);
       }
@@ -310,8 +322,8 @@ export class Documents<T> {
   }
 
   /**
-   * Retries the creation of a consumer, because a cluster may place it on a dead node (see `reading-consumer.ts`).
-   * @param quickTries The number of attempts with a short timeout. It is 0 for a long-lived consumer, which would keep that timeout.
+   * Creates a consumer with retries, because a NATS cluster may place it on a node that is down (see `reading-consumer.ts`).
+   * @param quickTries The number of attempts with a short timeout. It is 0 for a long-lived consumer, which would keep the short timeout.
    */
   async #openConsumer<R>(
     what: string,

@@ -6,8 +6,8 @@ import { bucketStream, CLUSTERS_BUCKET } from './names.ts';
 const KNOWN = new WeakMap<Bus, { disconnects: number; id: Promise<string> }>();
 
 /**
- * Returns the id of the installation behind a bus: 16 hex digits, the same for all services on one NATS, and a new one when NATS lost its
- * data. It is derived from the creation time of the clusters' bucket. nats-server stores that time, in nanoseconds, with the stream's
+ * Returns the id of the installation, as 16 hex digits. All services on one NATS get the same id, and the id changes if NATS loses its
+ * data. It is derived from the creation time of the bucket of cluster specs. nats-server stores that time in nanoseconds with the stream's
  * configuration (`FileStreamInfo.Created` in server/filestore.go), and every service may read it.
  * @throws EtcdOpsError BUS_UNREACHABLE, BUS_FAILED
  */
@@ -22,8 +22,8 @@ export async function fleetId(bus: Bus): Promise<string> {
 }
 
 /**
- * Returns the `fleetId`, and a number that grows with each change of a cluster's configuration. Together they tell an
- * edit from the settings of another host, of a new NATS or of a reverted disk.
+ * Returns the `fleetId`, and a number that increases with each change of a cluster's configuration. Together they distinguish a deliberate
+ * edit from settings that come from another host, a new NATS or a disk that was rolled back.
  * @throws EtcdOpsError BUS_UNREACHABLE, BUS_FAILED
  */
 export async function readSpecSource(bus: Bus): Promise<{ fleet: string; sequence: number }> {

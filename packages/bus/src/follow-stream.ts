@@ -7,7 +7,7 @@ import { createReadingConsumer, deleteReadingConsumer } from './reading-consumer
 
 export interface FollowOptions {
   stream: string;
-  /** Covers every subject of the stream; permissions name this filter. */
+  /** A subject filter that matches every subject of the stream. The NATS permissions refer to this filter. */
   filter: string;
   /** First sequence to read; default: the oldest message. */
   from?: number;
@@ -18,11 +18,11 @@ export interface FollowedMessage {
   sequence: number;
   headers: MsgHdrs | undefined;
   data: Uint8Array;
-  /** Number of messages behind this one when it was sent. */
+  /** Number of later messages in the stream when this message was delivered. */
   pending: number;
 }
 
-/** Duration of one pull. A server that died with the consumer is noticed after this plus the silence that `pull` allows. */
+/** Duration of one pull request. If the consumer's server dies, that is detected after this time plus the grace period of `pull`. */
 const PULL_MS = 5_000;
 const BATCH_MESSAGES_MAX = 256;
 const CONSUMER_IDLE_MS = 60_000;
@@ -30,11 +30,10 @@ const CREATE_TRIES_MAX = 10;
 const CREATE_PAUSE_MS = 500;
 
 /**
- * Yields the messages of a stream in order, then new ones as they arrive, until the signal is aborted. Replaces the client's ordered
- * consumer, which lives in the memory of one server: when that server died, it was only sometimes recreated, and otherwise stayed silent
- * for good.
- * @throws EtcdOpsError BUS_FAILED when the stream is gone or ends before the last message read; an error of the bus when no consumer can be
- * created.
+ * Yields the existing messages of a stream in order, then new messages as they arrive, until the signal is aborted. It replaces the NATS
+ * client's ordered consumer, which exists only in the memory of one server. When that server dies, the client does not always recreate the
+ * consumer, which then never delivers again.
+ * @throws EtcdOpsError BUS_FAILED if the stream was deleted or ends before the last message read; BUS_* if no consumer can be created.
  */
 export async function* followStream(bus: Bus, options: FollowOptions): AsyncGenerator<FollowedMessage> {
   const { stream, signal } = options;
@@ -61,7 +60,8 @@ async function* consume(
 ): AsyncGenerator<FollowedMessage> {
   let delivered = 0;
   for (let isCaughtUp = false; ;) {
-    // First all existing messages, then single new ones: a pull for many would wait until it is full.
+    // Existing messages are pulled in batches, and new messages one at a time, because a pull for a batch would wait until the batch is
+    // full.
     const wanted = isCaughtUp ? { batch: 1, expiresMs: PULL_MS } : { batch: BATCH_MESSAGES_MAX, expiresMs: 0 };
     const { messages, end } = await pull(bus, { stream, consumer, ...wanted, signal });
     for (const message of messages) {

@@ -5,7 +5,7 @@ import { STATE_BUCKET } from './names.ts';
 
 const KEY = 'apply.last';
 
-/** Returns the outcome of the last `apply`. A daemon, which registers its own clusters, has none. */
+/** Returns the outcome of the last `apply`. A daemon registers its own clusters, so it has no such record. */
 export async function readLastApply(bus: Bus): Promise<LastApply | undefined> {
   return (await new Documents(bus, STATE_BUCKET, lastApplySchema).get(KEY))?.value;
 }

@@ -4,7 +4,7 @@ import type { Bus } from './connection.ts';
 
 const ASK_AGAIN_MS = 100;
 
-/** Returns the state of a stream as its leader has it, with the counts of the `subjects` that match. Throws if only followers answer. */
+/** Reads the state of a stream from its leader, with the message counts of the matching `subjects`. Throws if only followers answer. */
 export async function leaderInfo(bus: Bus, stream: string, subjects?: string): Promise<StreamInfo> {
   const { streams } = await bus.jsm();
   const info = await readUntil(
@@ -17,9 +17,9 @@ export async function leaderInfo(bus: Bus, stream: string, subjects?: string): P
 }
 
 /**
- * A follower answers with its own, older state while it knows no leader, and for ten seconds after its start if it was the stream's first
- * leader. A server that knows the leader leaves itself out of `replicas`. Sources: `jsStreamInfoRequest` in server/jetstream_api.go and
- * `clusterInfo` in server/jetstream_cluster.go of nats-server 2.10.
+ * Returns whether a follower sent this answer. A follower answers with its own, older state while it knows no leader, and for ten seconds
+ * after its start if it was the stream's first leader. A server that knows the leader omits itself from `replicas`. Sources:
+ * `jsStreamInfoRequest` in server/jetstream_api.go and `clusterInfo` in server/jetstream_cluster.go of nats-server 2.10.
  */
 function isOfFollower({ config, cluster: { leader, replicas = [] } = {} }: StreamInfo): boolean {
   return config.num_replicas > 1 && (!leader || replicas.some(({ name }) => name === leader));

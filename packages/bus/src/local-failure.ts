@@ -1,6 +1,9 @@
 import { EtcdOpsError, isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 
-/** A server refuses an outdated certificate or password like a wrong one, so each refusal counts. */
+/**
+ * The errors that one machine's files may cause. They include every failed login, because a server rejects an outdated certificate or
+ * password just like a wrong one.
+ */
 const LOCAL_CODES: readonly ErrorCode[] = [
   'ETCD_TLS',
   'ETCD_AUTH',
@@ -10,23 +13,26 @@ const LOCAL_CODES: readonly ErrorCode[] = [
   'IDENTITY_MISSING',
   'IDENTITY_COMMAND_FAILED',
 ];
-/** These name their machine, too, but tasks have their own rules for a lack of room. */
+/** Disk errors also get the machine's name in their message, but tasks have separate rules for running out of disk space. */
 const DISK_CODES: readonly ErrorCode[] = ['DISK_FAILED', 'SPOOL_FULL', 'SPOOL_DAMAGED', 'REPOSITORY_GONE'];
 
 let machine: string | undefined;
 
-/** Whether a failure may come from the files of one machine, so that another might succeed. */
+/** Returns whether the files of this machine may have caused a failure, so that another machine might succeed. */
 export function isLocalFailure(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error) && (LOCAL_CODES.includes(error.code) || error.facts['localFile'] !== undefined);
 }
 
-/** Sets the name for `onThisMachine`. Only a process of a fleet has one, because its failures are read elsewhere. */
+/**
+ * Sets the machine name that `onThisMachine` uses. Only the processes of a fleet set a name, because their errors are read on other
+ * machines.
+ */
 export function nameThisMachine(name: string): Disposable {
   machine = name;
   return { [Symbol.dispose]: () => void (machine = undefined) };
 }
 
-/** Names this machine in a local failure. The name comes first, because reports cut long messages. */
+/** Adds this machine's name to the message of a local failure. The name comes first, because reports truncate long messages. */
 export function onThisMachine<Thrown>(error: Thrown): Thrown | EtcdOpsError {
   if (machine === undefined || !isEtcdOpsError(error) || error.facts['machine'] !== undefined) return error;
   if (!DISK_CODES.includes(error.code) && !isLocalFailure(error)) return error;

@@ -1,14 +1,16 @@
 import { decodeClusterName, encodeClusterName } from '@etcd-ops/core';
 
-/** All subjects, streams, buckets and durable consumers of etcd-ops are named in this file only (docs/internals/MESSAGES.md). */
+/**
+ * This file defines the names of all NATS subjects, streams, buckets and durable consumers of etcd-ops (see docs/internals/MESSAGES.md).
+ */
 
 export const TASK_KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'restore', 'copy'] as const;
 export type TaskKind = (typeof TASK_KINDS)[number];
 
-/** Kinds with several waiting tasks per cluster: their subject ends in the task's id. */
+/** The task kinds of which a cluster can have several in the queue. Their subjects end with the task's id. */
 const KINDS_WITH_ID: readonly TaskKind[] = ['restore', 'verify'];
 
-/** The pool that every worker of a kind serves; other pools are host labels. */
+/** The default pool, which every worker of a kind serves. Other pools are labels that route tasks to certain hosts. */
 export const ANY_POOL = 'any';
 
 export const TASKS_STREAM = 'ETCDOPS_TASKS';
@@ -19,7 +21,7 @@ const EVENTS_STREAM_PREFIX = 'ETCDOPS_EVENTS_';
 export const CLUSTERS_BUCKET = 'etcdops_clusters';
 export const OWNERS_BUCKET = 'etcdops_owners';
 export const STATE_BUCKET = 'etcdops_state';
-/** Requests made over the API, by id. */
+/** The bucket of API requests, keyed by id. */
 export const JOBS_BUCKET = 'etcdops_jobs';
 
 /** Users who sign in to the console with a password. */
@@ -59,7 +61,7 @@ export interface TaskAddress {
   kind: TaskKind;
   pool: string;
   cluster: string;
-  /** For a copy: one task may wait for each destination of a cluster. */
+  /** The destination of a copy task. The queue holds one copy task for each destination of a cluster. */
   destination?: string;
 }
 
@@ -68,26 +70,26 @@ export function taskSubject(task: TaskAddress): string {
   return `etcdops.task.${task.kind}.${clusterToken(task.pool)}.${clusterToken(task.cluster)}${subjectSuffix(task)}`;
 }
 
-/** Matches the tasks of a kind for one cluster, and for one destination, whatever their ids are. */
+/** Returns a subject filter for all tasks of one kind, cluster and destination, regardless of their ids. */
 export function laneFilter(lane: Omit<TaskAddress, 'id'>): string {
   const subject = taskSubject({ ...lane, id: 'id' });
   return KINDS_WITH_ID.includes(lane.kind) ? subject.replace(/(?<![^.])[^.]+$/, '*') : subject;
 }
 
-/** Last part of the subject, which separates tasks of one kind and cluster that may wait at the same time. */
+/** Returns the last part of a task's subject. It distinguishes tasks of the same kind and cluster that may be queued at the same time. */
 function subjectSuffix({ kind, id, destination }: Omit<TaskAddress, 'pool' | 'cluster'>): string {
-  // A restore may name a destination as well, as its source.
+  // The id takes precedence, because a restore may also name a destination, as the store to read from.
   if (KINDS_WITH_ID.includes(kind)) return `.${clusterToken(id)}`;
   return destination === undefined ? '' : `.${clusterToken(destination)}`;
 }
 
-/** Returns the cluster of a subject of the queue, the history or the dead letters. */
+/** Returns the cluster name in a subject of the task queue, the task history or the dead letters. */
 export function clusterOfTask(subject: string): string | undefined {
   const tokens = subject.split('.');
   return decodeClusterName(tokens[tokens[1] === 'task' ? 4 : 3] ?? '');
 }
 
-/** Filter for the workers of a kind and pool. Filters on one work queue must not overlap; these never do. */
+/** Returns the subject filter for the workers of a kind and pool. These filters never overlap, as NATS requires on a work queue. */
 export function taskFilter(kind: TaskKind, pool: string): string {
   return `etcdops.task.${kind}.${clusterToken(pool)}.>`;
 }
@@ -124,8 +126,8 @@ export function apiSubject(endpoint: string): string {
 }
 
 /**
- * `etcdops.page.<reader>.<read>.<page>`: the next page of an answer. The restorer that began the read has it in memory, so each has a
- * subject of its own.
+ * Returns `etcdops.page.<reader>.<read>.<page>`, the subject for the next page of a reply. Only the restorer that began the read has it in
+ * memory, so each restorer has its own subject.
  */
 export function pageSubject(reader: string, read: string, page: number): string {
   return apiSubject(`page.${reader}.${read}.${page}`);
@@ -134,7 +136,7 @@ export function pageSubject(reader: string, read: string, page: number): string 
 /** Durable consumer of the history and of the dead letters, for notifications. */
 export const NOTIFY_DURABLE = 'notify';
 
-/** The keys of the state bucket that schedulers write: who sends notifications, and which problems were sent. */
+/** The keys in the state bucket where schedulers record which scheduler sends notifications, and which problems were notified. */
 export const SENDER_KEY = 'notify.sender';
 export const NOTICES_PREFIX = 'notify.sent.';
 export function noticesKey(cluster: string | undefined): string {
@@ -154,24 +156,27 @@ export function watcherKey(watcher: string): string {
   return `${WATCHERS_PREFIX}${clusterToken(watcher)}`;
 }
 
-/** Prefix of the records of instances in the owners' bucket: those of one service, or of all. */
+/** Returns the key prefix of the instance records in the owners' bucket, for one service or for all services. */
 export function instancesPrefix(service?: string): string {
   return service === undefined ? 'instance.' : `instance.${service}.`;
 }
 
-/** Returns the NATS subject behind a key of the state bucket, for operations that the client's KV API lacks. */
+/** Returns the NATS subject of a key in the state bucket, for operations that the client's KV API does not offer. */
 export function stateSubject(key: string): string {
   return `$KV.${STATE_BUCKET}.${key}`;
 }
 
-/** Written by a daemon to see whether its private server takes writes. */
+/** A daemon writes this key to check whether its private nats-server accepts writes. */
 export const PROBE_KEY = 'probe';
 
 export function positionKey(cluster: string): string {
   return `position.${clusterToken(cluster)}`;
 }
 
-/** This key lies below the position's key, because the NATS rights of every version let uploaders write there. */
+/**
+ * Returns the key of a cluster's deletion detection state. It is under the key of the upload position, because the NATS permissions of
+ * every version let uploaders write there.
+ */
 export function deletionWatchKey(cluster: string): string {
   return `${positionKey(cluster)}.deletions`;
 }
@@ -185,13 +190,16 @@ export function mirrorKey(cluster: string, mirror: string): string {
   return `${mirrorsPrefix(cluster)}${clusterToken(mirror)}`;
 }
 
-/** Each destination of a cluster has its own copies and ticks. */
+/** Returns the key of the last finished task. Copy tasks have a separate key for each destination of a cluster. */
 export function lastDoneKey(kind: TaskKind, cluster: string, destination?: string): string {
   const key = `last.${kind}.${clusterToken(cluster)}`;
   return destination === undefined ? key : `${key}.${clusterToken(destination)}`;
 }
 
-/** Attempts are counted per task for kinds with several waiting tasks per cluster, and per destination for copies. */
+/**
+ * Returns the key under which attempts are counted. It includes the task id if a cluster can queue several tasks of the kind, and the
+ * destination for copy tasks.
+ */
 export function attemptKey(task: Omit<TaskAddress, 'pool'>): string {
   return `attempt.${task.kind}.${clusterToken(task.cluster)}${subjectSuffix(task)}`;
 }

@@ -17,24 +17,27 @@ import { BUS_READS } from './retry-read.ts';
 const OF_BOTH_ACCOUNTS = [TASKS_STREAM, HISTORY_STREAM, bucketStream(STATE_BUCKET)];
 const CORE_STREAMS = [...OF_BOTH_ACCOUNTS, bucketStream(CLUSTERS_BUCKET), bucketStream(OWNERS_BUCKET)];
 const OPS_STREAMS = [...OF_BOTH_ACCOUNTS, bucketStream(JOBS_BUCKET)];
-/** A look reads about this many healthy streams, so those of a large fleet take turns. */
+/** Each check reads about this many healthy streams. In a large fleet, the checks rotate through the streams. */
 const STREAMS_IN_TURN = 50;
-/** A follower answers its leader every second, but NATS may need minutes to call a killed node offline. */
+/**
+ * A follower that has not responded for this long counts as down. Followers respond every second, but NATS may take minutes to mark a
+ * killed node as offline.
+ */
 const SILENT_MS = 10_000;
 
-/** What the leader of a stream last said about its replicas. */
+/** What the leader of a stream last reported about its replicas. */
 export interface StreamReading {
   lastSequence: number;
   degraded: { node: string; isDown: boolean; sinceMs: number }[];
 }
 
-/** Finds the NATS nodes that are down or behind. It asks the leaders of our streams, which needs no system account. */
+/** Finds the NATS nodes that are down or lagging. It queries the leaders of our streams, so it needs no NATS system account. */
 export class NodeWatch {
   #readings = new Map<string, StreamReading>();
   #looks = 0;
   #isKnown = false;
 
-  /** Is undefined while no stream answers. */
+  /** The nodes that are down or lagging, or undefined while no stream responds. */
   get degraded(): DegradedNode[] | undefined {
     if (!this.#isKnown) return undefined;
     const replicas = [...this.#readings.values()].flatMap(({ degraded }) => degraded);
@@ -80,9 +83,9 @@ export function readReplicas(
 ): StreamReading {
   const written = state.last_seq - (before?.lastSequence ?? state.last_seq);
   const degraded = (cluster?.replicas ?? []).flatMap(({ name: node, current, offline, active, lag }) => {
-    // A leader that has never heard of a follower gives 0 for `active`.
+    // A leader that has never had contact with a follower reports 0 for `active`.
     const isDown = offline || millis(active) > SILENT_MS || (!current && active === 0);
-    // Under load a healthy follower is seldom current, but it lacks only what was written since the last look.
+    // Under load, a healthy follower is rarely current, but it is missing only messages that were written since the last check.
     if (!isDown && (current || (lag > 0 && lag < written))) return [];
     return [{ node, isDown, sinceMs: before?.degraded.find((one) => one.node === node)?.sinceMs ?? nowMs }];
   });

@@ -8,7 +8,7 @@ import type { StreamSize } from './topology.ts';
 export interface ObservedStream extends StreamSize {
   /** The bytes that the stream holds now. */
   bytes: number;
-  /** True if a later version of etcd-ops configured the stream. */
+  /** True if a newer version of etcd-ops configured the stream. */
   isOfLaterVersion: boolean;
 }
 

@@ -11,7 +11,7 @@ export interface PullOptions {
   batch: number;
   /** Maximum bytes, including subjects and headers. A single message above this limit is never delivered. */
   bytesMax?: number;
-  /** How long the server keeps the request open; 0: it answers at once with the messages it has. */
+  /** How long the server keeps the request open. With 0, it answers immediately with the messages that it has. */
   expiresMs: number;
   signal?: AbortSignal;
 }
@@ -19,11 +19,12 @@ export interface PullOptions {
 export interface Pulled {
   messages: Msg[];
   /**
-   * full: `batch` or `bytesMax` was reached.
-   * empty: the server has no more messages for now.
-   * gone: the consumer does not exist or was deleted.
-   * lost: the connection broke or the server did not answer.
-   * cancelled: the signal was aborted.
+   * Why the pull ended:
+   * - `full`: `batch` or `bytesMax` was reached.
+   * - `empty`: the server has no more messages at present.
+   * - `gone`: the consumer does not exist or was deleted.
+   * - `lost`: the connection broke, or the server did not answer.
+   * - `cancelled`: the signal was aborted.
    */
   end: 'full' | 'empty' | 'gone' | 'lost' | 'cancelled';
 }
@@ -31,8 +32,9 @@ export interface Pulled {
 /** The server answers an expired request itself. If no answer arrives this long after expiry, the request is lost. */
 const SILENCE_MS = 2_000;
 /**
- * A request that goes to a node that hangs, or that is losing the lead, is never answered. So in a cluster, a long pull asks for heartbeats,
- * and is lost when two are missing. nats-server wants room for two before the expiry (server/consumer.go).
+ * The heartbeat interval of a long pull request in a NATS cluster. A node that hangs or is losing leadership never answers, so the request
+ * counts as lost after two missed heartbeats. nats-server requires that two heartbeats fit into the request's lifetime
+ * (server/consumer.go).
  */
 const HEARTBEAT_MS = 2_000;
 const LONG_PULL_MS = 10_000;
@@ -80,9 +82,10 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
       reply: inbox,
     });
     const reason = await ended;
-    // A node that was only slow may still have the request.
+    // A node that is merely slow may still be holding the request.
     const mayStillWait = reason === 'cancelled' || (reason === 'lost' && hasHeartbeat);
-    // Drain collects messages still on their way; otherwise they would be redelivered only after their acknowledgement timeout.
+    // Draining collects the messages that are still in transit. Otherwise they would be redelivered only after their acknowledgement
+    // timeout.
     if (mayStillWait && bus.connected) await subscription.drain().catch(() => {});
     return { messages, end: messages.length >= batch ? 'full' : reason };
   } catch (error) {

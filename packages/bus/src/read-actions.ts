@@ -5,7 +5,7 @@ import { AUDIT_STREAM } from './names.ts';
 
 type StoredAction = ConsoleAction & { sequence: number };
 
-/** Reads a page of the audit stream of the console, newest first. `next` is the `before` of the following page. */
+/** Reads a page of the console's audit log, newest first. Pass the returned `next` as `before` to read the following page. */
 export async function readActions(
   bus: Bus,
   { before = Infinity, limit }: { before?: number | undefined; limit: number },
@@ -22,7 +22,7 @@ export async function readActions(
         );
         return data === undefined ? [] : [{ ...data, sequence }];
       } catch (error) {
-        // The message has just expired, or is not an audit line.
+        // The message has just expired, or is not an audit entry.
         if (isApiError(error, API_ERROR.messageNotFound) || error instanceof SyntaxError) return [];
         throw error;
       }

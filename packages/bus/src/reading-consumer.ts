@@ -4,7 +4,7 @@ import { cancelled, isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 
 const TRIES_MAX = 7;
-/** The first attempts have a short timeout: a running server answers within milliseconds, a dead one never. */
+/** Number of initial attempts that use a short timeout. A running server answers within milliseconds, and a dead server never answers. */
 const QUICK_TRIES = 3;
 const PAUSE_MS = 100;
 
@@ -12,7 +12,7 @@ export interface ReadingConsumerOptions {
   stream: string;
   /** Names the reader in errors. */
   what: string;
-  /** Subject filter; permissions name it. */
+  /** The subject filter, to which the NATS permissions refer. */
   filter: string;
   /** Where delivery starts. */
   start: Pick<ConsumerConfig, 'deliver_policy'> & Partial<ConsumerConfig>;
@@ -23,10 +23,10 @@ export interface ReadingConsumerOptions {
 }
 
 /**
- * Creates a consumer for one reader, in the memory of one server, and returns its name. For a stream with three replicas, the server picks
- * one of its nodes, even a dead one, and then no answer arrives: measured in a third of all attempts while a node is down. The creation is
- * therefore retried, each time under a new name, because a consumer keeps the node that was chosen for its name.
- * @throws EtcdOpsError of the bus, CANCELLED
+ * Creates an in-memory consumer for one reader, and returns its name. For a stream with three replicas, NATS places the consumer on one of
+ * the three nodes, even if that node is down, and then no answer arrives. This was measured in a third of all attempts while one node was
+ * down. The creation is therefore retried, each time under a new name, because a name stays assigned to the same node.
+ * @throws EtcdOpsError BUS_*, CANCELLED
  */
 export async function createReadingConsumer(bus: Bus, options: ReadingConsumerOptions): Promise<string> {
   const { stream, what, filter, start, idleMs, headersOnly = false, signal } = options;
@@ -36,7 +36,7 @@ export async function createReadingConsumer(bus: Bus, options: ReadingConsumerOp
       const jsm = await (attempt <= QUICK_TRIES ? bus.quickJsm() : bus.jsm());
       await jsm.consumers.add(stream, {
         ...start,
-        // Permissions can name the filter only if the consumer has a name (bus.md part 7).
+        // NATS permissions can restrict the filter only if the consumer has a name.
         name,
         filter_subject: filter,
         ack_policy: AckPolicy.None,

@@ -2,12 +2,12 @@ import { retry } from '@etcd-ops/core';
 import { isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 
-/** The limit of `fetchAll` for reads from NATS. One by one, a thousand would take a second. */
+/** The concurrency limit of `fetchAll` for reads from NATS. A thousand sequential reads would take a second. */
 export const BUS_READS = { readsAhead: 16 };
 const PATIENCE_MS = { election: 30_000, loneServer: 10_000 };
 
 /**
- * Repeats a read until NATS answers or refuses it, or the connection is lost. A stream does not answer while it elects its leader.
+ * Retries a read until NATS answers or refuses it, or the connection is lost. A stream does not answer during its leader election.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE.
  */
 export async function retryRead<T>(

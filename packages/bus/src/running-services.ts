@@ -10,7 +10,7 @@ export type RunningServices = Record<string, boolean>;
 
 /** An answer of `jsConsumerListRequest` in nats-server's `jetstream_api.go`. */
 interface ConsumerPage {
-  /** Set in a refusal, which also has an empty list of consumers. */
+  /** Set if the request was refused. The list of consumers is then empty. */
   error?: ApiError;
   /** Before 2.10.4, a consumer that is being deleted is listed as null. */
   consumers: (ConsumerInfo | null)[];
@@ -21,7 +21,7 @@ interface ConsumerPage {
   limit: number;
 }
 
-/** Kinds of tasks per service. A running worker is recognised by its pull requests for them. */
+/** The task kinds of each service. A running worker is detected by its pull requests for these tasks. */
 const WORKERS: Readonly<Record<string, readonly TaskKind[]>> = {
   uploader: ['full', 'delta'],
   'garbage-collector': ['gc', 'copy'],
@@ -31,11 +31,14 @@ const WORKERS: Readonly<Record<string, readonly TaskKind[]>> = {
 /** A worker is invisible between two pull requests, so it counts as missing only after this many checks. */
 const POLLS_MAX = 4;
 const POLL_PAUSE_MS = 250;
-/** A cluster waits this long for a dead node before it lists the rest (`jsClusteredConsumerListRequest` in `jetstream_cluster.go`). */
+/**
+ * How long a NATS cluster waits for a dead node before it lists the other consumers (`jsClusteredConsumerListRequest` in
+ * `jetstream_cluster.go`).
+ */
 const GATHER_MS = 4_000;
 
 /**
- * Returns which services run, judged by their activity on the bus. This needs no heartbeats and also finds services of other versions.
+ * Returns which services are running, based on their activity in NATS. This needs no heartbeats, and also finds services of other versions.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
  */
 export async function runningServices(bus: Bus): Promise<RunningServices> {
@@ -78,8 +81,8 @@ function hasActiveWorker({ num_waiting, num_ack_pending }: ConsumerInfo): boolea
 }
 
 /**
- * The list is incomplete when the permissions are those of an older version, JetStream does not answer, or a consumer is on a dead node.
- * It then shows that a service runs, but not that one is missing.
+ * Lists the consumers of a stream. The list is incomplete if the NATS permissions are from an older version, JetStream does not answer, or
+ * a consumer is on a dead node. An incomplete list can show that a service is running, but not that a service is missing.
  */
 async function listConsumers(bus: Bus, stream: string): Promise<{ consumers: ConsumerInfo[]; isComplete: boolean }> {
   const consumers: ConsumerInfo[] = [];

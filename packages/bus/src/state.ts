@@ -15,17 +15,20 @@ import { ownerSchema, type Owner } from './messages/owner.ts';
 import { positionSchema, type Position } from './messages/position.ts';
 import { CLUSTERS_BUCKET, ENDED_BUCKET, JOBS_BUCKET, OWNERS_BUCKET, STATE_BUCKET, USERS_BUCKET } from './names.ts';
 
-/** Specs of the managed clusters; keys by `clusterKey`. */
+/** The specs of the managed clusters, keyed by `clusterKey`. */
 export function clusterSpecs(bus: Bus): Documents<ClusterSpec> {
   return new Documents<ClusterSpec>(bus, CLUSTERS_BUCKET, clusterSpecSchema);
 }
 
-/** The watcher that captures each cluster; keys by `clusterKey`. Entries expire OWNER_TTL_MS after their last renewal. */
+/** The watcher that captures each cluster, keyed by `clusterKey`. Entries expire OWNER_TTL_MS after their last renewal. */
 export function owners(bus: Bus): Documents<Owner> {
   return new Documents<Owner>(bus, OWNERS_BUCKET, ownerSchema);
 }
 
-/** The running instances of the services; keys below `instancesPrefix`. They expire like the owners, whose readers skip them. */
+/**
+ * The running instances of the services, with keys under `instancesPrefix`. They share the bucket and TTL of `owners`, whose readers skip
+ * them.
+ */
 export function instances(bus: Bus): Documents<Instance> {
   return new Documents<Instance>(bus, OWNERS_BUCKET, instanceSchema);
 }
@@ -40,27 +43,27 @@ export function ownerNames(bus: Bus): Pick<Documents<Pick<Owner, 'watcher'>>, 'w
   return new Documents(bus, OWNERS_BUCKET, ownerNameSchema);
 }
 
-/** Position up to which each cluster is durable; keys by `positionKey`. */
+/** The upload position of each cluster, keyed by `positionKey`. */
 export function positions(bus: Bus): Documents<Position> {
   return new Documents<Position>(bus, STATE_BUCKET, positionSchema);
 }
 
-/** Recent deletions and alarms of each cluster; keys by `deletionWatchKey`. */
+/** The recent deletions and alarms of each cluster, keyed by `deletionWatchKey`. */
 export function deletionWatches(bus: Bus): Documents<DeletionWatch> {
   return new Documents<DeletionWatch>(bus, STATE_BUCKET, deletionWatchSchema);
 }
 
-/** Last finished task per kind and cluster; keys by `lastDoneKey`. */
+/** The last finished task per kind and cluster, keyed by `lastDoneKey`. */
 export function lastDone(bus: Bus): Documents<LastDone> {
   return new Documents<LastDone>(bus, STATE_BUCKET, lastDoneSchema);
 }
 
-/** Last reports of mirrors; keys by `mirrorKey`. */
+/** The last status report of each mirror, keyed by `mirrorKey`. */
 export function mirrorReports(bus: Bus): Documents<MirrorReport> {
   return new Documents<MirrorReport>(bus, STATE_BUCKET, mirrorReportSchema);
 }
 
-/** The problems that were sent; keys by `noticesKey`. */
+/** The problems for which notifications were sent, keyed by `noticesKey`. */
 export function noticeRecords(bus: Bus): Documents<Notices> {
   return new Documents<Notices>(bus, STATE_BUCKET, noticesSchema);
 }
@@ -70,22 +73,22 @@ export function senderLeases(bus: Bus): Documents<SenderLease> {
   return new Documents<SenderLease>(bus, STATE_BUCKET, senderLeaseSchema);
 }
 
-/** Failed attempts; keys by `attemptKey`. */
+/** The failed attempts of tasks, keyed by `attemptKey`. */
 export function attempts(bus: Bus): Documents<Attempt> {
   return new Documents<Attempt>(bus, STATE_BUCKET, attemptSchema);
 }
 
-/** Jobs that are to be cancelled; keys by `cancellationKey`. */
+/** The pending cancellations of jobs, keyed by `cancellationKey`. */
 export function cancellations(bus: Bus): Documents<Cancellation> {
   return new Documents<Cancellation>(bus, STATE_BUCKET, cancellationSchema);
 }
 
-/** Requests made over the API; keys by `jobKey`. */
+/** The records of API requests, keyed by `jobKey`. */
 export function jobs(bus: Bus): Documents<Job> {
   return new Documents<Job>(bus, JOBS_BUCKET, jobSchema);
 }
 
-/** Users of the console; keys by `clusterToken` of the name. */
+/** The users of the console, keyed by the `clusterToken` of their name. */
 export function consoleUsers(bus: Bus): Documents<ConsoleUser> {
   return new Documents<ConsoleUser>(bus, USERS_BUCKET, consoleUserSchema);
 }

@@ -1,9 +1,10 @@
 /**
- * NATS reserves the limit of each stream, and tells only its system account how much is left. So the room is found by asking for streams
- * that cannot be created: the reason of the refusal says whether they would have fitted.
+ * Measures the free JetStream storage. NATS reserves the size limit of each stream, and reports the remaining storage only to its system
+ * account. So this file requests streams that can never be created, and reads from the error whether their size would have fitted.
  *
- * A single server checks its limits before the configuration (`jsStreamCreateRequest` in server/jetstream_api.go). A cluster lists every
- * reason why it found too few nodes (`selectPeerGroup` in server/jetstream_cluster.go). Any other answer means that the room is unknown.
+ * A single server checks its storage limits before it validates the configuration (`jsStreamCreateRequest` in server/jetstream_api.go). A
+ * NATS cluster lists every reason why it found too few nodes (`selectPeerGroup` in server/jetstream_cluster.go). Any other answer means
+ * that the free storage is unknown.
  */
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { StorageType, type StreamConfig } from 'nats';
@@ -20,17 +21,17 @@ export const REPLICAS_MAX = 5;
  */
 const INVALID: Partial<StreamConfig> = { storage: StorageType.File, max_age: 1e9, duplicate_window: 2e9 };
 
-/** Whether NATS refused a stream because it cannot reserve its limit. */
+/** Returns whether NATS refused a stream because it has too little storage to reserve the stream's size limit. */
 export function isLackOfRoom(error: unknown): boolean {
   const cause = isEtcdOpsError(error) ? error.cause : error;
   if (isApiError(cause, API_ERROR.noPeers)) return apiErrorText(cause).includes('insufficient storage');
   return isApiError(cause, API_ERROR.insufficientStorage);
 }
 
-/** Asks whether JetStream runs on one server, which keeps one copy of each stream. */
+/** Checks whether JetStream runs on a single server, which cannot replicate streams. */
 export async function checkStandalone(bus: Bus): Promise<boolean> {
   if (bus.nc.info?.cluster !== undefined) return false;
-  // A server outside any cluster may still be the leaf node of one.
+  // A server that is not in a cluster may still be a leaf node of a cluster.
   return isApiError(await requestRefusal(bus, { num_replicas: REPLICAS_MAX }), API_ERROR.replicasNotSupported);
 }
 
@@ -68,6 +69,6 @@ async function requestRefusal(bus: Bus, config: Partial<StreamConfig>): Promise<
     return undefined;
   } catch (error) {
     if (isDefiniteRefusal(error)) return error;
-    throw toBusError(error, 'Asking NATS for its free room');
+    throw toBusError(error, 'Checking the free storage of NATS');
   }
 }

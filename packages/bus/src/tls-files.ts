@@ -13,20 +13,20 @@ export interface BusTlsFiles {
 type TlsOptions = NonNullable<ConnectionOptions['tls']>;
 
 /**
- * The TLS files of a connection, as PEM that OpenSSL accepts. The client takes each value anew at every connection, so a renewed
- * certificate needs no restart.
- * @throws EtcdOpsError CONFIG_INVALID when a file cannot be used now.
+ * Returns the TLS options of a connection, with the files as PEM that OpenSSL accepts. The client reads the files again at every
+ * connection, so a renewed certificate needs no restart.
+ * @throws EtcdOpsError CONFIG_INVALID if a file cannot be used at present.
  */
 export function tlsOfFiles(files: BusTlsFiles, servers: readonly string[] = []): TlsOptions {
   const options = Object.assign(new ReloadingTlsFiles(files), { checkServerIdentity: identityCheck(servers) });
-  // Reads each file once: the client would report only that the connection failed.
+  // Reads each file once to report errors early, because the client would report only that the connection failed.
   void [options.ca, options.cert, options.key];
   return options as TlsOptions;
 }
 
 /**
- * Returns a TLS host name check that also tries the servers' IP addresses. The client gives Node no name for a server that is named by its
- * address, and Node then expects `localhost` (`startTLS` in nats 2.29).
+ * Returns a TLS host name check that also tries the servers' IP addresses. For a server that is given by IP address, the client passes no
+ * host name to Node, which then expects `localhost` (`startTLS` in nats 2.29).
  */
 function identityCheck(servers: readonly string[]) {
   const hosts = servers.map(
@@ -41,7 +41,10 @@ function identityCheck(servers: readonly string[]) {
   };
 }
 
-/** Getters of a class are not copied with the other options, so the client always asks them. */
+/**
+ * Reads the TLS files on every access. This is a class because the client copies plain options once, but calls the getters of a class each
+ * time.
+ */
 class ReloadingTlsFiles {
   readonly #files: BusTlsFiles;
 

@@ -42,32 +42,48 @@ export type TopologyPart = 'all' | 'core' | 'ops';
 export interface TopologyOptions {
   /** Default `all`. */
   part?: TopologyPart;
-  /** Replicas of each stream: 1 for a single server, 3 for a cluster. Absent: a stream keeps its own, and a new one gets those of the work queue. */
+  /**
+   * Number of replicas of each stream: 1 for a single server, 3 for a NATS cluster. By default, an existing stream is unchanged, and a new
+   * stream gets as many as the work queue.
+   */
   replicas?: number | undefined;
-  /** Size limit of the work queue in bytes. The server reserves the space of all fixed streams, so they are small. */
+  /** Size limit of the work queue in bytes. The limits of the shared streams are small, because the server reserves disk space for them. */
   tasksBytesMax?: number;
 }
 
 const MIB = 1024 * 1024;
 const DAY_MS = 86_400_000;
-/** Maximum clock difference between schedulers at which a repeated tick is still recognised. */
+/**
+ * The deduplication window of the queue. It is the maximum clock skew between schedulers at which a scheduled task is still queued only
+ * once.
+ */
 const DUPLICATE_WINDOW_MS = 120_000;
 /**
- * A watcher without a heartbeat for this time counts as gone; the heartbeat interval is 1.5 s. A vanished watcher is replaced within 10 s.
+ * A watcher counts as dead if it sends no heartbeat for this time. The heartbeat interval is 1.5 s, and a dead watcher is replaced within
+ * 10 s.
  */
 export const WATCHER_SILENCE_MS = 4_000;
-/** TTL of an owner's key. In a large fleet, an owner renews each key less often the more clusters it owns. */
+/**
+ * TTL of the key that assigns a cluster to a watcher. In a large fleet, the more clusters a watcher owns, the less often it renews each
+ * key.
+ */
 export const OWNER_TTL_MS = 20_000;
 /** How long `etcdops.job` can report on a request. */
 const JOBS_AGE_MS = 7 * DAY_MS;
-/** Longest life of a session of the console, after which a record of its end is not needed. */
+/** Maximum lifetime of a console session. A record that revokes a session is not needed after this time. */
 export const SESSION_AGE_MS_MAX = 7 * DAY_MS;
-/** Users and ended sessions have some hundred bytes each. */
+/** Size limit of the buckets for console users and revoked sessions, whose entries have a few hundred bytes each. */
 const CONSOLE_BYTES_MAX = 4 * MIB;
 const TRIES_MAX = 5;
-/** After nodes have started or returned, the leader needs some time until it counts all of them as available. */
+/**
+ * How long to retry while NATS reports too few nodes. After nodes start or rejoin, the leader needs some time to count them all as
+ * available.
+ */
 const PEERS_WAIT_MS = 30_000;
-/** Nodes report freed room to their leader up to a second late (`statszRateLimit` in server/events.go). */
+/**
+ * How long to retry while NATS reports too little storage. Nodes report freed storage to their leader up to a second late
+ * (`statszRateLimit` in server/events.go).
+ */
 const ROOM_WAIT_MS = 3_000;
 const PEERS_PAUSE_MS = 500;
 
@@ -105,8 +121,8 @@ function queueConfigs(options: TopologyOptions): Config[] {
 }
 
 /**
- * Creates what a console with users needs, in the account where requests are answered. Only such consoles need it, and the server reserves
- * its space.
+ * Creates the buckets and the audit stream for a console with user accounts, in the NATS account that answers requests. They are created
+ * separately, because only such a console needs them and the server reserves disk space for them.
  */
 export async function ensureConsoleTopology(bus: Bus, replicas?: number): Promise<void> {
   for (const config of consoleConfigs(replicas)) await ensureStream(bus, config);
@@ -124,7 +140,7 @@ function consoleConfigs(replicas?: number): Config[] {
   ];
 }
 
-/** Restores are requested, queued and recorded in `ops`. That account needs the task states, but no clusters. */
+/** Returns the buckets that an account needs. `ops` handles restores, so it needs the task states but not the cluster specs. */
 function bucketConfigs(options: TopologyOptions): Config[] {
   const { replicas } = options;
   const bytesMax = 32 * MIB;
@@ -147,16 +163,19 @@ function bucketConfigs(options: TopologyOptions): Config[] {
 }
 
 export interface EventStreamOptions {
-  /** Maximum bytes in the stream before the watcher has to pause. The server reserves them. */
+  /** Size limit of the stream, at which the watcher must pause. The server reserves this much disk space. */
   bytesMax: number;
   replicas?: number | undefined;
 }
 
-/** Creates the event stream of a cluster, or adjusts its limit, but never below what it holds. Called where clusters are registered, not by the watcher. */
+/**
+ * Creates the event stream of a cluster or adjusts its size limit, but never below its current size. It is called when a cluster is
+ * registered, not by the watcher.
+ */
 export async function ensureEventStream(bus: Bus, cluster: string, options: EventStreamOptions): Promise<void> {
   await ensureStream(bus, {
     ...stream(eventsStream(cluster), [eventsSubject(cluster)], options.replicas, options.bytesMax),
-    // A full stream refuses new messages, so that no acknowledged message is ever dropped; the watcher waits.
+    // A full stream refuses new messages, so that no acknowledged message is ever dropped. The watcher then waits.
     discard: DiscardPolicy.New,
     allow_direct: true,
   });
@@ -167,7 +186,7 @@ export interface StreamSize {
   replicas: number;
 }
 
-/** Returns the limit of each stream that an account has whatever its clusters are. */
+/** Returns the size limits of the streams that an account always has, regardless of its clusters. */
 export function fixedStreams(part: TopologyPart, { hasConsole }: { hasConsole: boolean }): Map<string, number> {
   return new Map(fixedConfigs(part, hasConsole).map(({ name, max_bytes: bytesMax }) => [name, bytesMax!]));
 }
@@ -208,7 +227,10 @@ function stream(name: string, subjects: string[], replicas: number | undefined, 
   };
 }
 
-/** The configuration that the client's KV would create, but without direct gets: replicas would answer them, with stale values. */
+/**
+ * Returns the stream configuration of a KV bucket. It is what the NATS client would create, but without direct gets, which replicas could
+ * answer with stale values.
+ */
 function bucket(name: string, replicas: number | undefined, bytesMax: number, history: number): Config {
   return {
     ...stream(bucketStream(name), [`$KV.${name}.>`], replicas, bytesMax),
@@ -244,7 +266,7 @@ async function ensureStream(bus: Bus, config: Config): Promise<void> {
       await compareOrAdjust(jsm, config, (await readStream(jsm, config.name)) ?? (await addStream(jsm, config)));
       return;
     } catch (error) {
-      // While a node is down, a creation may time out although the stream appears later: read again and decide then.
+      // While a node is down, the creation may time out although the stream appears later, so the stream is read again before deciding.
       const raced = isApiError(error, API_ERROR.streamNameInUse);
       const waitMs = isLackOfRoom(error) ? ROOM_WAIT_MS : PEERS_WAIT_MS;
       if (isApiError(error, API_ERROR.noPeers) && performance.now() < startMs + waitMs) {
@@ -273,7 +295,10 @@ async function readStream(jsm: JetStreamManager, name: string): Promise<StreamIn
   }
 }
 
-/** Old servers silently ignore unknown settings, so only the configuration that the server returns counts. */
+/**
+ * Compares a stream with the wanted configuration, and adjusts it if possible. Old servers silently ignore unknown settings, so only the
+ * configuration that the server returns is trusted.
+ */
 async function compareOrAdjust(
   jsm: JetStreamManager,
   wanted: Config,

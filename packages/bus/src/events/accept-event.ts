@@ -2,46 +2,46 @@ import type { Revision } from '@etcd-ops/core';
 import type { EventHeaders } from './event-message.ts';
 
 /**
- * What a reader expects next from a cluster's event stream, the JetStream stream of captured etcd changes. A row is one put or deletion. A
- * timeline is one unbroken history of revisions, and a new one begins when the cluster is restored.
+ * A reader's position in a cluster's event stream, which is the JetStream stream of captured etcd changes. A row is one put or deletion. A
+ * timeline is one unbroken history of revisions. A new timeline begins when the cluster is restored.
  */
 export interface Expectation {
   timeline: number;
   clusterId: bigint;
-  /** The next revision expected; all earlier ones are known. */
+  /** The next revision that the reader expects. The reader already has all earlier revisions. */
   revision: Revision;
 }
 
 export type SkipReason =
-  /** Only known rows: a writer repeated what an earlier one had stored. Harmless. */
+  /** The message contains only rows that the reader already has, because a writer repeated them. This is harmless. */
   | 'overlap'
-  /** The rows begin behind a hole. An `EventWriter` never leaves one: raise an alarm. */
+  /** Revisions are missing before this message. An `EventWriter` never skips revisions, so this raises an alarm. */
   | 'beyond'
   | 'foreign-cluster'
   | 'foreign-timeline'
-  /** A writer ended between two parts; its successor writes the rows again. Harmless. */
+  /** A writer stopped between two parts of a message. This is harmless, because the next writer publishes the rows again. */
   | 'incomplete'
   /** The message cannot be decoded. */
   | 'invalid'
-  /** The stream no longer holds this sequence. */
+  /** The stream has no message with this sequence number any more. */
   | 'missing';
 
 export type Verdict =
   | { verdict: 'accept'; keepFrom: Revision; next: Expectation }
-  /** A start: rows continue from `next`. `contiguous` is false when rows in between were never captured. */
+  /** The message is a start event, so rows continue from `next`. `contiguous` is false if the rows in between were never captured. */
   | { verdict: 'reset'; contiguous: boolean; next: Expectation }
   | { verdict: 'skip'; reason: SkipReason };
 
 /**
- * Decides whether a complete message counts. Every reader of an event stream, and every writer that opens one, applies this rule. It is a
- * pure function, so that all of them reach the same verdict on the same stream:
+ * Decides whether a reader accepts a complete message. Every reader of an event stream applies these rules, and so does every writer when
+ * it opens the stream. The function is pure, so they all reach the same result for the same stream:
  *
- * - Rows count only if they begin at or below the expected revision. Rows below it are cut off, because the stream may repeat what an
- *   earlier writer stored before its acknowledgement was lost. Rows behind a hole never count.
- * - A true hole exists only as an explicit start message.
- * - Rows of another cluster or timeline never count; a start never leads back to an older timeline.
+ * - Rows are accepted only if they begin at or below the expected revision. Rows below that revision are dropped, because a writer repeats
+ *   a message whose acknowledgement was lost. Rows that follow missing revisions are never accepted.
+ * - Only an explicit start event can skip revisions.
+ * - Rows of another cluster or timeline are never accepted, and a start event never returns to an older timeline.
  *
- * `expected` is undefined for a reader without a position: it accepts the first message.
+ * `expected` is undefined for a reader that has no position yet. That reader accepts the first message.
  */
 export function acceptEvent(expected: Expectation | undefined, event: EventHeaders): Verdict {
   if (event.kind === 'start') return acceptStart(expected, event);
@@ -51,7 +51,7 @@ export function acceptEvent(expected: Expectation | undefined, event: EventHeade
   if (timeline !== state.timeline) return { verdict: 'skip', reason: 'foreign-timeline' };
   if (event.first > state.revision) return { verdict: 'skip', reason: 'beyond' };
   const next = { timeline, clusterId, revision: Math.max(state.revision, event.last + 1) };
-  // Lease facts are new even when all rows are old.
+  // A message may carry new lease TTLs even if all its rows are duplicates.
   if (event.last < state.revision && event.leaseCount === 0) return { verdict: 'skip', reason: 'overlap' };
   return { verdict: 'accept', keepFrom: state.revision, next };
 }
@@ -64,7 +64,7 @@ function acceptStart(expected: Expectation | undefined, event: EventHeaders): Ve
   if (timeline === expected.timeline && clusterId !== expected.clusterId) {
     return { verdict: 'skip', reason: 'foreign-cluster' };
   }
-  // Rows that a catch-up wrote from a snapshot file are known as well, if the catch-up began at this reader's position.
+  // Rows that were recovered from a full snapshot (a catch-up) also count as known, if the catch-up began at this reader's position.
   const known = event.cause === 'caught-up' && event.after !== undefined ? event.after + 1 : next.revision;
   return { verdict: 'reset', contiguous: timeline === expected.timeline && known <= expected.revision, next };
 }

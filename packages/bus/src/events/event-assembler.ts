@@ -9,15 +9,15 @@ import type { StoredEvent } from './stored-message.ts';
 export type EventRead = EventMessage & {
   /** Stream sequence of the first part. */
   sequence: number;
-  /** Stream sequence of the last part, for delta cuts and trims. */
+  /** Stream sequence of the last part. Deltas end, and the stream is trimmed, at such sequences. */
   lastPartSequence: number;
   /** Id of the writer: 32 hex digits. */
   epoch: string;
-  /** The parsed rows; absent for a start. */
+  /** The parsed rows. A start event has none. */
   rows?: RowBlock;
   /** Frees the memory of a large row block at once. The rows must not be read afterwards. */
   free?: () => void;
-  /** For a start: false when rows between the known history and this start were never captured. */
+  /** For a start event: false if the rows between the known history and this event were never captured. */
   contiguous: boolean;
 };
 
@@ -87,7 +87,7 @@ function rowsEvent(
     return { ...common, first: headers.first, last, rowBlock: rows.bytes, rows, digest, digestRows };
   }
   const clipped = rowsFrom(rows, keepFrom);
-  // All rows were old: only the leases remain, and the digest belongs to a revision known already.
+  // All rows are duplicates, so only the leases are kept. The digest is dropped, because it belongs to a revision that is already known.
   if (last < keepFrom) {
     return {
       ...common,

@@ -3,7 +3,7 @@ import { MsgHdrsImpl, type MsgHdrs } from 'nats';
 import { newerVersion } from '../messages/read-tolerantly.ts';
 import { invalid, START_CAUSES, type EventHeaders, type EventMessage } from './event-message.ts';
 
-/** Source of the byte table: docs/internals/MESSAGES.md. */
+/** Version of the event format, which docs/internals/MESSAGES.md specifies. */
 const EVENT_VERSION = 1;
 const ROW_BLOCK_LENGTH_BYTES = 4;
 /** Maximum payload of an event. A larger one would be a revision of more than a gigabyte, and etcd refuses far smaller requests. */
@@ -32,7 +32,7 @@ const NAMES = {
   payloadBytes: 'Etcdops-Bytes',
 } as const;
 
-/** Encodes a rows event as `row block length u32 LE | row block | lease records`. A start has no payload. */
+/** Encodes a rows event as `row block length u32 LE | row block | lease records`. A start event has no payload. */
 export function encodePayload(message: EventMessage): Buffer {
   if (message.kind === 'start') return Buffer.alloc(0);
   const length = Buffer.alloc(ROW_BLOCK_LENGTH_BYTES);
@@ -52,8 +52,8 @@ export function decodePayload(payload: Buffer): { rows: RowBlock; leases: LeaseR
 }
 
 export function encodeHeaders(facts: EventHeaders): MsgHdrs {
-  // Builds all headers at once: when they are set one by one, the client searches all existing headers each time, and this runs for every
-  // row that travels alone.
+  // Builds all headers at once. Setting them one by one makes the client search the existing headers each time, and this code may run once
+  // for every etcd change.
   const values: Record<string, string[]> = {};
   const set = (name: string, value: string | number | undefined) => {
     if (value !== undefined) values[name] = [String(value)];
@@ -80,8 +80,8 @@ export function encodeHeaders(facts: EventHeaders): MsgHdrs {
 }
 
 /**
- * Unknown headers are ignored.
- * @throws EtcdOpsError BUS_VERSION_UNKNOWN, or BUS_MESSAGE_INVALID naming the header.
+ * Decodes the headers of an event message, and ignores unknown headers.
+ * @throws EtcdOpsError BUS_VERSION_UNKNOWN, or BUS_MESSAGE_INVALID with the name of the invalid header.
  */
 export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
   // Copied into a map, because the client searches all headers at each lookup.

@@ -18,8 +18,9 @@ export interface RowsEvent {
   digest: string | null;
   digestRows: number;
   /**
-   * For every lease that rows up to this revision name, the TTL answer is in this message or an earlier one. The field is absent if that
-   * revision is unknown. A writer that resumes after this message asks again for the leases of later rows.
+   * The revision up to which lease TTLs are complete: every lease that rows up to this revision refer to has its TTL in this message or an
+   * earlier one. The field is absent if that revision is unknown. A writer that resumes after this message requests the TTLs for later rows
+   * again.
    */
   leasesAskedTo?: Revision;
 }
@@ -28,12 +29,12 @@ export const START_CAUSES = ['first', 'fork', 'gap', 'resume', 'caught-up'] as c
 export type StartCause = (typeof START_CAUSES)[number];
 
 /**
- * From here on, rows begin at `revision` + 1; earlier rows belong to the history that ended at `after`. Causes:
- * first: nothing was captured before.
- * fork: a new timeline.
- * gap: the revisions (after, revision] were compacted before they were captured.
- * resume: the stream or its tail was lost; rows continue from what is durable.
- * caught-up: the rows of (after, revision] are in the repository, extracted from a full snapshot; nothing is missing.
+ * Announces that the following rows begin at `revision` + 1. Earlier rows belong to the history that ended at `after`. The causes are:
+ * - `first`: nothing was captured before.
+ * - `fork`: a new timeline begins.
+ * - `gap`: etcd compacted the revisions (after, revision] before they were captured.
+ * - `resume`: NATS lost the stream or its newest messages, so rows continue after the last uploaded revision.
+ * - `caught-up`: the rows of (after, revision] were extracted from a full snapshot and are in the repository, so nothing is missing.
  */
 export interface StartEvent {
   kind: 'start';
@@ -53,13 +54,13 @@ export type EventMessage = RowsEvent | StartEvent;
 /** The headers of an event message. They are enough for `acceptEvent` to decide whether readers accept the message. */
 export interface EventHeaders {
   kind: EventMessage['kind'];
-  /** Random id of the writer, new each time one is opened; 32 hex digits. */
+  /** Random id of the writer, as 32 hex digits. Each newly opened writer gets a new id. */
   epoch: string;
   timeline: number;
   clusterId: bigint;
   /** A start event has no rows, so its `first` is its revision plus 1. */
   first: Revision;
-  /** Rows are captured up to this revision, this message included. For a start: its revision. */
+  /** The last captured revision, including this message. For a start event, this is the event's revision. */
   last: Revision;
   rowCount: number;
   leaseCount: number;
@@ -116,7 +117,7 @@ export function startOf(headers: EventHeaders): StartEvent {
 }
 
 /**
- * Checks that the rows are whole revisions, contiguous from `first` to `last`: a hole would be a silent loss.
+ * Checks that the rows are whole revisions, contiguous from `first` to `last`. A missing revision would otherwise be lost unnoticed.
  * @throws EtcdOpsError BUS_MESSAGE_INVALID
  */
 export function assertContiguous(rows: RowBlock, first: Revision, last: Revision): void {

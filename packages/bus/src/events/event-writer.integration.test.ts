@@ -153,7 +153,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     expect(skipped).toEqual([]);
     expect(events[1]).toMatchObject({ first: 1, last: 5, sequence: 2, lastPartSequence: 1 + parts });
     expect(checkContiguous(events).last).toBe(6);
-    // The last part alone, which is what a trim leaves, still tells a successor where to continue.
+    // A trim leaves only the last part, from which the next writer can still resume.
     const { writer: next } = await EventWriter.open(bus, CLUSTER);
     await next.publish(rowsEvent(7, 9, { bytes: MIB }));
     await trimEvents(bus, CLUSTER, next.lastSequence);
@@ -270,7 +270,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
       await writer.publish(startEvent(0));
       for (let revision = 1; revision <= 40; revision++) await writer.publish(rowsEvent(revision, revision));
       await trimEvents(bus, CLUSTER, trimmed);
-      // Stopped in good order, so that the trim is on disk.
+      // The server is stopped cleanly, so that the trim is on disk.
       await server.stop();
       await writeFile(join(server.storeDir, 'jetstream', '$G', 'streams', eventsStream(CLUSTER), 'msgs', '2.blk'), '');
       await server.start();

@@ -19,7 +19,7 @@ import { messageAtLeader } from './stored-message.ts';
 import { streamFacts } from './stream-facts.ts';
 import type { Beginning, LastEvent } from './stream-follower.ts';
 
-/** Bytes reserved for headers beside a part's payload, below the server's max_payload. */
+/** Bytes of the server's max_payload that are reserved for the headers of each part. */
 const HEADER_BYTES_MAX = 4 * 1024;
 const BLOCKED_PAUSE_MS = 100;
 const BLOCKED_PAUSE_MS_MAX = 2_000;
@@ -29,7 +29,7 @@ export interface Blocked {
   reason: string;
   /** Time since this message was first refused. */
   blockedMs: number;
-  /** True if the stream already has the first parts of the message. They cannot be trimmed before a whole message follows. */
+  /** True if the stream already has the first parts of the message. Those parts cannot be trimmed until a complete message follows them. */
   isPartlyStored: boolean;
 }
 
@@ -40,27 +40,30 @@ export interface PublishOptions {
 }
 
 /**
- * The only way to write to a cluster's event stream. Its sequence check keeps the messages of two writers from mixing.
+ * Publishes captured changes to a cluster's event stream. All writes go through this class, whose sequence check keeps the messages of two
+ * concurrent writers from being mixed.
  *
- * Claim: however many writers run at the same time, the messages that readers accept form one contiguous history, and every message whose
- * `publish` resolved is part of it.
+ * Guarantee: however many writers run at the same time, the messages that readers accept form one contiguous history, which includes every
+ * message whose `publish` call succeeded. These rules ensure that:
  *
- * 1. Every message carries the last sequence that this writer knows (`Nats-Expected-Last-Sequence`). The stream accepts it only if no
- *    other message was stored since: of two writers at the same sequence, one is refused.
- * 2. ONE MESSAGE IS IN FLIGHT. With several in flight, a foreign message would cause only the first of them to be refused (10071). The
- *    foreign message then occupies the sequence that the refused one would have had, so the expectations of the following messages match
- *    again, and they are stored behind the hole. Reproduced on 2.9 and 2.15, with one server and with three. Throughput comes from
- *    gathering rows in the meantime, not from parallel messages.
- * 3. An acknowledgement counts only if it names the very next sequence.
- * 4. An unknown outcome (timeout, broken connection) ends this writer, because the message may still be stored later, even after a
- *    successor wrote. The new writer reads where the history ends and repeats what is missing; readers cut off the overlap
- *    (accept-event.ts).
- * 5. Any disconnect ends this writer, even without an error: a server that lost its tail may have given the expected sequence to a foreign
- *    message, and the expectation would match by accident.
- * 6. A message above the server's size limit is sent in several parts under the same rules; readers count complete groups only.
+ * 1. Every message carries the last stream sequence that this writer knows (`Nats-Expected-Last-Sequence`). The stream accepts the message
+ *    only if no other message was stored since. So if two writers publish at the same sequence, one of them is refused.
+ * 2. ONLY ONE MESSAGE IS IN FLIGHT. With several in flight, a message from another writer would cause only the first of them to be refused
+ *    (error 10071). The other writer's message takes the sequence of the refused message, so the following messages pass the check again
+ *    and are stored after a hole. This was reproduced on nats-server 2.9 and 2.15, with one server and with three. Throughput comes from
+ *    batching rows while a message is in flight, not from parallel messages.
+ * 3. An acknowledgement is accepted only if it reports exactly the next sequence.
+ * 4. An unknown outcome (a timeout or a broken connection) closes this writer, because the message may still be stored later, even after
+ *    the next writer has published. The next writer reads where the history ends and publishes what is missing. Readers drop the duplicate
+ *    rows (accept-event.ts).
+ * 5. Any disconnect closes this writer, even without an error. A server that lost its newest messages may have reused the expected sequence
+ *    for another writer's message, so the check would pass by accident.
+ * 6. A message above the server's size limit is sent in several parts under the same rules. Readers accept it only if all parts are
+ *    present.
  *
- * `Nats-Expected-Last-Msg-Id` would close point 2 as well, but must never be sent: one refusal wedged a stream of three replicas for good
- * (nats-server 2.15.1). Cluster ownership (KV) only distributes the work and plays no part in this proof.
+ * `Nats-Expected-Last-Msg-Id` would also solve the problem of rule 2, but must never be sent: on nats-server 2.15.1, one refusal
+ * permanently blocked a stream with three replicas. The assignment of clusters to watchers only distributes the work, and the guarantee
+ * does not depend on it.
  */
 export class EventWriter {
   readonly #bus: Bus;
@@ -90,8 +93,9 @@ export class EventWriter {
   }
 
   /**
-   * Finds the end of the history in the stream. `last` gives the revision to resume from; without it, the caller reads the recorded
-   * position, then the repository, and writes a `start` first. `beginning`, `all`: see TailState.
+   * Opens a writer at the end of the history in the stream. `last` in the result gives the revision to resume from. If it is absent, the
+   * caller reads the recorded upload position, then the repository, and publishes a start event first. `TailState` describes `beginning`
+   * and `all`.
    * @throws EtcdOpsError BUS_UNREACHABLE or BUS_FAILED
    */
   static async open(
@@ -126,10 +130,10 @@ export class EventWriter {
   }
 
   /**
-   * Stores a message durably after the last one; resolves with the sequence of its last part. The rows are copied before it returns. Waits
-   * while the stream is full. After any error except a programming error, open a new writer.
-   * @throws EtcdOpsError BUS_FENCED: another writer wrote to the stream. BUS_UNREACHABLE: unknown whether the message was stored.
-   * BUS_FAILED: the server refused it. CANCELLED: the signal was aborted.
+   * Durably appends a message to the stream, and resolves with the sequence of its last part. The rows are copied before the call returns.
+   * The call waits while the stream is full. After any error except a programming error, the caller must open a new writer.
+   * @throws EtcdOpsError BUS_FENCED: another writer wrote to the stream. BUS_UNREACHABLE: it is unknown whether the message was stored.
+   * BUS_FAILED: the server refused the message. CANCELLED: the signal was aborted.
    */
   async publish(message: EventMessage, options: PublishOptions = {}): Promise<{ sequence: number }> {
     if (this.#publishing) throw new Error('EventWriter: the sequence check needs one message at a time');
@@ -158,8 +162,8 @@ export class EventWriter {
   }
 
   /**
-   * Resolves when the stream has room for a message of this size, or has been emptied as far as a trim can.
-   * @throws EtcdOpsError of the bus, CANCELLED
+   * Resolves when the stream has enough free space for a message of this size, or when trimming cannot free any more space.
+   * @throws EtcdOpsError BUS_*, CANCELLED
    */
   async awaitRoom(payloadBytes: number, { signal, onBlocked }: PublishOptions): Promise<void> {
     const begun = performance.now();
@@ -172,19 +176,21 @@ export class EventWriter {
   }
 
   /**
-   * Sets the position from which readers continue, instead of the one derived from the end of the stream. Needed when the messages there
-   * lie behind a hole and never count (see `connectStream`). undefined: readers know nothing yet.
+   * Overrides the position from which readers continue, which is normally derived from the end of the stream. This is needed when the last
+   * messages follow a hole, so that readers never accept them (see `connectStream`). Pass undefined if readers have no position yet.
    */
   writeFor(expected: Expectation | undefined): void {
     this.#expected = expected;
   }
 
-  /** Ends the writer; further calls of `publish` fail. It holds no resources. */
+  /** Closes the writer, so that further calls of `publish` fail. There are no resources to release. */
   close(): void {
     this.#ended ??= this.#unknown('it was closed');
   }
 
-  /** Applies the readers' rule to this message: if they would not accept it, the writer has a bug. */
+  /**
+   * Checks that readers would accept this message, and returns their next position. A message that they would skip is a bug in the writer.
+   */
   #next(headers: EventHeaders): Expectation {
     if (this.#expected === undefined && headers.kind !== 'start') {
       throw new Error('EventWriter: the first message of a stream is a start');
@@ -212,7 +218,7 @@ export class EventWriter {
           throw this.#fenced(error);
         }
         if (!isApiError(error, API_ERROR.storeFailed) || isDiskRefusal(error)) throw this.#outcome(error);
-        // The stream is full: retry the same message until a trim makes room. The expected sequence prevents duplicates.
+        // The stream is full, so the same message is retried until trimming frees space. The sequence check prevents duplicates.
         const blockedMs = performance.now() - begun;
         options.onBlocked?.({ reason: apiErrorText(error), blockedMs, isPartlyStored: headers.part > 1 });
         await systemClock.sleep(
@@ -238,7 +244,7 @@ export class EventWriter {
     return ack.seq;
   }
 
-  /** A request in flight when the connection breaks would only time out; this rejects at once. */
+  /** Rejects as soon as the connection breaks. A request in flight would otherwise wait for its timeout. */
   async #orDisconnect<T>(request: Promise<T>): Promise<T> {
     const { promise: broken, reject } = Promise.withResolvers<never>();
     const stop = this.#bus.onStatus((status) => {
@@ -254,9 +260,7 @@ export class EventWriter {
     }
   }
 
-  /**
-   * After a refusal because of the sequence: checks whether the message at that sequence is this very part, stored by an earlier attempt.
-   */
+  /** Checks whether an earlier attempt has already stored this part. It is called when the sequence check refuses the part. */
   async #isStored(headers: EventHeaders): Promise<boolean> {
     const sequence = this.#lastSequence + 1;
     const [stored, facts] = await Promise.all([
@@ -285,14 +289,14 @@ export class EventWriter {
   }
 
   /**
-   * Builds the error for a message that exceeds the stream's limit. The server would report a full stream for ever, because half a message
-   * cannot be trimmed.
+   * Builds the error for a message that exceeds the stream's size limit. The server would report a full stream indefinitely, because a
+   * partly stored message cannot be trimmed.
    */
   #tooLarge(bytes: number): EtcdOpsError {
     return new EtcdOpsError('BUS_FAILED', {
-      message: `A message of ${bytes} bytes does not fit into ${this.#stream} with its limit of ${this.#streamBytesMax}`,
+      message: `A message of ${bytes} bytes does not fit into the NATS stream ${this.#stream}, which is limited to ${this.#streamBytesMax} bytes`,
       remedy: {
-        en: 'Raise eventBytesMax of the cluster above the size of its largest revision.',
+        en: "Set the cluster's eventBytesMax to more than the size of its largest revision.",
         zh: '请把该集群的 eventBytesMax 调到大于其最大 revision 的大小。',
       },
     });

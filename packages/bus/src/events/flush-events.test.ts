@@ -104,7 +104,7 @@ async function flush({ messages = 5, answers = ['accepted'], before, after, isOp
 }
 
 const CAUGHT_UP = { position: { ...POSITION, sequence: 9 } };
-const TIMED_OUT = 'no uploader stored them within 12 s';
+const TIMED_OUT = 'they were not uploaded within 12 s';
 
 test.for<[string, Scene]>([
   ['an empty stream', { messages: 0 }],
@@ -143,12 +143,12 @@ test.for<[string, Scene]>([
   ['no room', { after: { done: { ok: false, summary: { failure: { code: 'STORE_FAILED', message: 'no room' } } } } }],
   ['denied', { after: { attempt: { failure: { message: 'denied' }, waitingFor: { message: 'a full' } } } }],
   ['a full', { after: { attempt: { waitingFor: { message: 'a full' } } } }],
-  ['Dispatching a delta', { answers: ['fails'] }],
+  ['Queueing a delta task', { answers: ['fails'] }],
   ['Asking for the event stream', { messages: new Error('no leader') }],
 ])('a flush fails with "%s" after %j', async ([reason, scene]) => {
   const { unstored, waitedMs } = await flush(scene);
   expect(unstored).toEqual({ reason: expect.stringContaining(reason) });
-  expect(waitedMs === 12_000).toBe([TIMED_OUT, 'denied', 'a full', 'Dispatching a delta'].includes(reason));
+  expect(waitedMs === 12_000).toBe([TIMED_OUT, 'denied', 'a full', 'Queueing a delta task'].includes(reason));
 });
 
 test.for([
@@ -206,7 +206,7 @@ test.for([
   vi.stubEnv('ETCD_OPS_TEST_TIMEOUT_FACTOR', '2');
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(await flush({ options: { isStopping } })).toMatchObject({
-    unstored: { reason: `no uploader stored them within ${seconds} s` },
+    unstored: { reason: `they were not uploaded within ${seconds} s` },
     waitedMs: seconds * 1_000,
   });
 });

@@ -20,31 +20,39 @@ import { attempts, lastDone, owners, positions } from '../state.ts';
 import { dispatchTask } from '../tasks/dispatch-task.ts';
 import { streamFacts, type StreamFacts } from './stream-facts.ts';
 
-/** It exceeds the default period of deltas, which a caller who may not request one has to wait for. */
+/**
+ * The default timeout of a flush. It is longer than the default delta period, because a caller without permission to request a delta must
+ * wait for the next scheduled one.
+ */
 const FLUSH_TIMEOUT_MS = 12_000;
 const POLL_PAUSE_MS = 50;
 const REQUEST_PAUSE_MS = 250;
-/** The time of a change comes from the clock of the watcher, and that of its message from the clock of NATS. */
+/** Tolerated clock skew. A change is timestamped by the watcher's clock, but its message by the clock of NATS. */
 const CLOCK_SKEW_MS = 60_000;
-/** A watch that has been behind etcd for this long is not just about to deliver. */
+/** A watch that lags behind etcd for longer than this is not expected to catch up during the flush. */
 const LAG_MS_MAX = 10_000;
 
 export interface FlushOptions {
-  /** Operators may not queue tasks. With this connection, a restorer is asked to do it. */
+  /**
+   * A connection to the NATS account OPS. The `operator` role may not queue tasks, so it asks a restorer through this connection to queue
+   * the delta.
+   */
   ops?: Bus | undefined;
-  /** The moment that the caller needs. If the store has it, nothing is flushed. */
+  /** The point in time that the caller needs. If the store already covers it, nothing is flushed. */
   upTo?: { kind: string; timeline?: number; revision?: number; timeMs?: number } | undefined;
   timeoutMs?: number | undefined;
-  /** The timeout is part of the time for a stop, so neither a starved process nor a test lengthens it. */
+  /** Set when the flush is part of a shutdown. The timeout is then fixed: it is extended neither for a CPU-starved process nor in tests. */
   isStopping?: boolean;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Has the changes stored that now wait in a cluster's event stream. It returns undefined once the store has them, and otherwise what is
- * missing. That includes changes that were dropped from the stream, or that a paused capture has left in etcd.
- * It asks only NATS, so a caller that flushes first needs just one listing of the store.
- * @throws EtcdOpsError CANCELLED. A failure of NATS is returned, because the stored backups can be used without it.
+ * Flushes a cluster's backlog, which is the captured changes that are still in its event stream: requests a delta, and waits until it is
+ * uploaded. Returns undefined once the store has all changes, and otherwise describes the missing changes. These include changes that were
+ * dropped from the stream, and changes that are only in etcd because capture is paused.
+ *
+ * The function talks only to NATS, so a caller that flushes first needs to list the store only once.
+ * @throws EtcdOpsError CANCELLED. A NATS failure is returned instead of thrown, because the uploaded backups can be used without NATS.
  */
 export async function flushEvents(
   bus: Bus,
@@ -65,7 +73,7 @@ export async function flushEvents(
   }
 }
 
-/** Requests a delta and waits for it. Returns the reason if it is not stored in time. */
+/** Requests a delta and waits for its upload. Returns the reason if it is not uploaded in time. */
 async function awaitDelta(
   bus: Bus,
   cluster: string,
@@ -94,7 +102,7 @@ async function awaitDelta(
     const isLastLook = isStopping ? monotonicMs() >= stopMs : timer.isOver;
     const position = (await positions(bus).get(positionKey(cluster)))?.value;
     if (position !== undefined && isStored(position, stream, upTo)) return undefined;
-    // Events that need no storage, such as changes that a full snapshot has, do not advance the position.
+    // Events that need no upload, such as changes that a full snapshot already contains, do not advance the upload position.
     const done = (await lastDone(bus).get(lastDoneKey('delta', cluster)))?.value;
     if (done?.taskId === task.id) {
       if (done.ok) {
@@ -109,7 +117,7 @@ async function awaitDelta(
       continue;
     }
     try {
-      // While an earlier delta task waits or runs, the request is refused and repeated.
+      // While an earlier delta task is queued or running, the queue refuses the request, so it is retried.
       isQueued = (await request()) === 'accepted';
       refusal = undefined;
     } catch (error) {
@@ -121,10 +129,10 @@ async function awaitDelta(
   const attempt = (await attempts(bus).get(attemptKey(task)))?.value;
   const obstacle = attempt?.failure ?? attempt?.waitingFor;
   const waitedMs = isStopping ? timeoutMs : stretched(timeoutMs);
-  return obstacle?.message ?? refusal ?? `no uploader stored them within ${waitedMs / 1_000} s`;
+  return obstacle?.message ?? refusal ?? `they were not uploaded within ${waitedMs / 1_000} s`;
 }
 
-/** Whether the store has all changes of the stream, or at least those `upTo` a moment. */
+/** Returns whether all changes in the stream are uploaded, or at least those up to the point in time `upTo`. */
 export function isStored(
   position: Pick<Position, 'sequence' | 'timeline' | 'revision'>,
   stream: Pick<StreamFacts, 'firstSequence' | 'lastSequence' | 'firstStoredAt'>,
@@ -139,7 +147,7 @@ export function isStored(
   );
 }
 
-/** The uploader removes only messages that its position covers. */
+/** Returns whether messages were dropped before their upload. The uploader itself trims only messages up to its upload position. */
 function hasDropped({ sequence }: Pick<Position, 'sequence'>, stream: Pick<StreamFacts, 'firstSequence'>): boolean {
   return stream.firstSequence > sequence + 1;
 }
@@ -148,7 +156,10 @@ function isPaused({ watching, failingSince, failure }: CaptureFacts): boolean {
   return !watching && failingSince !== undefined && failure?.code === 'DISK_FAILED';
 }
 
-/** Returns why etcd may have changes that the stream lacks. The loss of an etcd whose changes were all captured is no reason. */
+/**
+ * Returns the reason why etcd may have changes that are not in the stream. Losing etcd after all its changes were captured is not such a
+ * reason.
+ */
 function whyUncaptured(capture: CaptureFacts): string | undefined {
   const { watching, failingSince, failure, revision = Infinity, seen, lagMs = 0 } = capture;
   const isBehind = seen !== undefined && seen.revision > revision;
@@ -156,7 +167,10 @@ function whyUncaptured(capture: CaptureFacts): string | undefined {
   return isBehind && lagMs > LAG_MS_MAX ? 'the capture is behind etcd' : undefined;
 }
 
-/** Only the watcher tells the last revision in the stream, because restorers have no right to read events. */
+/**
+ * Describes the missing changes from the watcher's status. Restorers have no permission to read events, so only the watcher can report the
+ * last revision in the stream.
+ */
 function describeCapture(capture: CaptureFacts, stream: StreamFacts): Partial<UnstoredChanges> {
   const { timeline, revision, seen, at } = capture;
   const isCurrent = Date.parse(at) >= Date.parse(stream.lastStoredAt);

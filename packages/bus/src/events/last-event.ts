@@ -7,7 +7,7 @@ import { StreamFollower, wholeEvents, type Beginning, type LastEvent } from './s
 import { streamFacts, type StreamFacts } from './stream-facts.ts';
 
 export interface TailState {
-  /** The stream's last sequence, which a writer expects. The last message may have a lower one. */
+  /** The stream's last sequence, which a writer uses for its sequence check. The last remaining message may have a lower sequence. */
   lastSequence: number;
   /** Size limit of the stream; -1 for none. */
   bytesMax: number;
@@ -26,7 +26,10 @@ export interface StreamHeaders {
   events: readonly Omit<WholeEvent, 'payload'>[];
 }
 
-/** Number of newest messages scanned first; a drained stream holds far fewer. The scan grows only if it finds no complete message. */
+/**
+ * Number of newest messages that are scanned first. A stream whose changes are all uploaded has far fewer. More are scanned only if no
+ * complete message is found.
+ */
 const SCANNED_MESSAGES_MAX = 1_024;
 const SCAN_GROWTH = 8;
 

@@ -30,15 +30,15 @@ export class PartJoiner {
   #group: { headers: EventHeaders; firstSequence: number; next: number; payloads: Buffer[] } | undefined;
 
   /**
-   * `trimmedBelow` is the first sequence of the stream. After a trim, a stream may begin with the last part of a message. Callers that need
-   * only headers set this option, and such a message counts.
+   * `trimmedBelow` is the first sequence of the stream. A trimmed stream may begin with only the last part of a message. Callers that need
+   * only headers set this option, so that the message is still accepted.
    */
   constructor(options: { trimmedBelow?: number } = {}) {
     this.#trimmedBelow = options.trimmedBelow ?? 0;
   }
 
   /**
-   * Returns what this message completed: a whole event, and any parts skipped for it.
+   * Adds the next stored message. Returns the event that it completes, if any, and the parts that had to be skipped.
    * @throws EtcdOpsError BUS_VERSION_UNKNOWN
    */
   push(stored: StoredEvent): { whole?: WholeEvent; skipped?: Skipped } {
@@ -46,7 +46,7 @@ export class PartJoiner {
     try {
       headers = decodeHeaders(stored.headers);
     } catch (error) {
-      // Skipping a message of a newer version would lose its rows: leave the stream to a reader that can decode it.
+      // Skipping a message of a newer version would lose its rows, so the stream is left to a reader that can decode the message.
       if (isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) throw error;
       this.#group = undefined;
       const detail = error instanceof Error ? error.message : String(error);
@@ -93,7 +93,7 @@ export class PartJoiner {
   }
 }
 
-/** Frees the parts after joining them: nothing else refers to them. */
+/** Joins the parts and frees their memory, since nothing else refers to them. */
 function joinReceived(payloads: Buffer[]): Buffer {
   const payload = Buffer.concat(payloads);
   for (const part of payloads) freeReceived(part);

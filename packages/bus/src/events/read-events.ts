@@ -9,11 +9,11 @@ export interface ReadEventsOptions {
   /** Stream sequences, both inclusive. The range MUST NOT split the parts of a message. */
   from: number;
   to: number;
-  /** Stream facts, if the caller has just requested them; otherwise they are requested. */
+  /** The state of the stream, if the caller has just read it. Otherwise it is requested from NATS. */
   facts?: StreamFacts;
   /** The reader's position. Without it, the first readable message is accepted. */
   expected?: Expectation;
-  /** Called for every skipped stretch, before the next event; `isAlarming` returns whether it needs attention. */
+  /** Called for every range of skipped messages, before the next event. Use `isAlarming` to check whether the range indicates a problem. */
   onSkipped?: (skipped: Skipped) => void;
   signal?: AbortSignal;
 }
@@ -42,12 +42,12 @@ export async function* readEvents(bus: Bus, cluster: string, options: ReadEvents
   flushSkipped();
 }
 
-/** Reports thousands of messages behind one hole as one stretch. */
+/** Returns whether `next` extends a skipped range, so that thousands of messages after one hole are reported only once. */
 function isNextOf(stretch: Skipped, next: Skipped): boolean {
   return stretch.reason === next.reason && stretch.lastSequence + 1 === next.firstSequence;
 }
 
-/** Crashes leave repeated and unfinished messages behind; anything else means a foreign writer or damage. */
+/** Returns whether skipped messages indicate damage or an unknown writer. Duplicate and unfinished messages are normal after a crash. */
 export function isAlarming(skipped: Skipped): boolean {
   return skipped.reason !== 'overlap' && skipped.reason !== 'incomplete';
 }

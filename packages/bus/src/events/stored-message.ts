@@ -11,7 +11,7 @@ export interface StoredEvent {
   payload?: Buffer;
 }
 
-/** Reads the message at a sequence from the leader; undefined when the leader has none there. */
+/** Reads the message with this sequence from the stream's leader. Returns undefined if there is no such message. */
 export async function messageAtLeader(bus: Bus, cluster: string, sequence: number): Promise<StoredEvent | undefined> {
   const jsm = await bus.jsm();
   return get(cluster, () => jsm.streams.getMessage(eventsStream(cluster), { seq: sequence }));
@@ -24,12 +24,12 @@ export async function firstSequenceFrom(bus: Bus, cluster: string, sequence: num
   return (await get(cluster, () => jsm.streams.getMessage(eventsStream(cluster), query)))?.sequence;
 }
 
-/** Reads from any replica: fast, but a message missing here may exist on the leader. */
+/** Reads a message from any replica. This is fast, but a message that the replica does not have may still exist on the leader. */
 export function messageAtReplica(bus: Bus, cluster: string, sequence: number): Promise<StoredEvent | undefined> {
   return directGet(bus, cluster, directSubject(cluster), JSON.stringify({ seq: sequence }));
 }
 
-/** Reads from any replica, so it may return an older message than the last. */
+/** Reads the last message from any replica. A lagging replica may return an older message. */
 export function lastMessageAtReplica(bus: Bus, cluster: string): Promise<StoredEvent | undefined> {
   return directGet(bus, cluster, `${directSubject(cluster)}.${eventsSubject(cluster)}`, '');
 }

@@ -12,15 +12,15 @@ import { streamFacts, type StreamFacts } from './stream-facts.ts';
 /** Up to this many messages, single requests are faster than creating a consumer. */
 const DIRECT_MESSAGES_MAX = 16;
 const DIRECT_IN_FLIGHT = 16;
-/** A single request always returns the payload, so headers are read that way only from a stream of up to this size. */
+/** Headers are read with single requests only from streams up to this size, because such a request also returns the payload. */
 const DIRECT_HEADERS_STREAM_BYTES_MAX = 128 * 1024;
 /** Maximum bytes of one pull; a single message always fits. A whole batch is in memory at a time, and twice while it arrives. */
 const BATCH_BYTES = 2 * 1024 * 1024;
-/** Maximum bytes that the server counts for a message beside its payload. */
+/** Maximum overhead that the server counts for a message in addition to its payload, in bytes. */
 const ENVELOPE_BYTES_MAX = 64 * 1024;
 const BATCH_MESSAGES_MAX = 512;
 const CONSUMER_IDLE_MS = 60_000;
-/** Reading fails after this many retries in a row with a new consumer that delivered nothing. */
+/** Reading fails after this many consecutive new consumers have delivered nothing. */
 const FRUITLESS_CONSUMERS_MAX = 10;
 
 export interface RangeOptions {
@@ -28,13 +28,13 @@ export interface RangeOptions {
   from: number;
   to: number;
   signal?: AbortSignal;
-  /** Stream facts, if the caller has just requested them; otherwise they are requested. */
+  /** The state of the stream, if the caller has just read it. Otherwise it is requested from NATS. */
   facts?: StreamFacts;
   /** Read headers without payloads. */
   headersOnly?: boolean;
 }
 
-/** Yields the stored messages between two sequences in order; a message that the stream no longer has comes as `missing`. */
+/** Yields the stored messages between two sequences, in order. A message that is not in the stream any more is yielded as `missing`. */
 export async function* storedMessages(
   bus: Bus,
   cluster: string,
@@ -91,7 +91,7 @@ async function* messagesByConsumer(
     await bus.whenConnected(range.signal);
     for await (const stored of consume(bus, cluster, { ...range, from: next })) {
       const gone = stored.sequence > next ? await firstSequenceFrom(bus, cluster, next) : next;
-      // A message was lost on the way: continue from there with a new consumer.
+      // A message was lost in transit, so reading resumes at that message with a new consumer.
       if (gone !== undefined && gone < stored.sequence && gone > next) break;
       if (stored.sequence > next) yield missing(next, stored.sequence - 1);
       yield stored;
@@ -108,7 +108,7 @@ async function* messagesByConsumer(
   }
 }
 
-/** Yields the messages of one consumer from `from` on, in order, until there are no more or a pull is lost. */
+/** Yields the messages of one consumer in order, starting at `from`, until there are no more or a pull request is lost. */
 async function* consume(bus: Bus, cluster: string, range: RangeOptions): AsyncGenerator<StoredEvent> {
   const stream = eventsStream(cluster);
   const signal = range.signal === undefined ? {} : { signal: range.signal };

@@ -10,32 +10,32 @@ import { StreamFollower, wholeEvents, type LastEvent } from './stream-follower.t
 import { hasNoHole, streamFacts, type StreamFacts } from './stream-facts.ts';
 
 /**
- * After a reconnect, all clusters of a watcher read one message of up to 1 MB each. NATS closes a connection on which 64 MB wait
- * (`max_pending`), so only a few read at a time.
+ * Limits concurrent reads. After a reconnect, a watcher reads one message of up to 1 MB for each of its clusters, and NATS closes a
+ * connection that has 64 MB of pending data (`max_pending`).
  */
 const WHOLE_READS = new Semaphore(8);
 
-/** Position up to which a history is known from outside the stream. */
+/** The position up to which the history is known from another source than the stream, such as the repository. */
 export interface KnownPoint {
   timeline: number;
   revision: Revision;
-  /** undefined: accept the cluster id in the stream. */
+  /** If undefined, the cluster id found in the stream is accepted. */
   clusterId?: bigint | undefined;
 }
 
-/** How far the event stream continues the already stored history without a missing revision. It is not a network connection. */
+/** Describes how far the event stream continues the uploaded history without a missing revision. This is not a network connection. */
 export interface StreamConnection {
   /** The first complete message that the stream still holds. */
   first?: EventHeaders;
-  /** The last message that counts for a reader at the known position; undefined when none does. */
+  /** The last message that a reader at the known position accepts, or undefined if it accepts none. */
   last?: LastEvent;
-  /** The position of that reader after the last message; undefined when no message counts and nothing is known. */
+  /** That reader's position after the last message. It is undefined if no message is accepted and no position is known. */
   expected?: Expectation;
-  /** Lets the next check of the same stream continue from here where that is safe. Set only when no message is missing. */
+  /** The part of the stream that was checked, so that the next check can skip it. It is set only if no message is missing. */
   seen?: SeenStream;
 }
 
-/** A stretch of a stream that was checked and has no hole. */
+/** A range of a stream that was checked and has no missing messages. */
 interface SeenStream {
   known: KnownPoint;
   firstSequence: number;
@@ -45,13 +45,13 @@ interface SeenStream {
 }
 
 /**
- * Reads the headers of a whole stream like a reader that starts at the known position. An `EventWriter` leaves no hole, but a damaged block,
- * an overwritten lost tail or a manual purge does. Rows behind a hole never count, and the writer would not notice, because it reads only
- * the end of the stream.
+ * Checks a whole stream for missing revisions, by reading its headers like a reader that starts at the known position. An `EventWriter`
+ * never skips revisions, but a damaged block, lost and reused sequences, or a manual purge can leave a hole. Readers never accept rows
+ * after a hole, and the writer would not notice, because it reads only the end of the stream.
  *
- * A stream that is not drained grows long. With `earlier`, the part checked then is skipped if the stream still has the same first message,
- * the same message at the end of that part, and no message missing anywhere. `all`: the headers, if they have just been read.
- * @throws EtcdOpsError of the bus, CANCELLED
+ * A stream grows long while uploads fail, so `earlier` lets this call skip the range that a previous call checked. The range is skipped
+ * only if its first and last messages are unchanged and no message is missing anywhere. Pass `all` if the headers have just been read.
+ * @throws EtcdOpsError BUS_*, CANCELLED
  */
 export async function connectStream(
   bus: Bus,
@@ -77,10 +77,11 @@ export async function connectStream(
   const stored = from > to ? none() : storedMessages(bus, cluster, { ...signal, from, to, facts, headersOnly: true });
   for await (const whole of all?.events ?? wholeEvents(stored, isContinued ? 0 : from)) {
     first ??= whole.headers;
-    // A reader without a position accepts a start, but no rows, because they connect to nothing.
+    // A reader without a position accepts only a start event, because rows would have no history to continue.
     if (reader === undefined && known === undefined && whole.headers.kind !== 'start') continue;
     reader ??= new StreamFollower(expectationAt(known, whole.headers));
-    // A trim keeps the last part of a stored message. After a lost tail, it can also take the first part of a new one, which nobody can read.
+    // Trimming keeps the last part of an uploaded message. If the server has lost its newest messages, trimming can also delete the first
+    // part of a new message, which makes that message unreadable.
     const isUnreadable = whole.firstSequence < firstSequence && whole.headers.last > (known?.revision ?? 0);
     if (!isUnreadable) reader.push(whole);
   }

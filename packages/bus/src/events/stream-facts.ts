@@ -9,10 +9,13 @@ export interface StreamFacts {
   bytes: number;
   /** Sequence of the oldest message; last + 1 when there is none. */
   firstSequence: number;
-  /** Decreases only when the server has lost its tail. The last message may have a lower sequence. */
+  /**
+   * The last assigned sequence. It decreases only if the server has lost its newest messages. The last remaining message may have a lower
+   * sequence.
+   */
   lastSequence: number;
   bytesMax: number;
-  /** Time at which the newest message was stored. Unlike sequences, times are not reused after a lost tail. */
+  /** Time at which the newest message was stored. Unlike sequences, times are not reused after the server loses messages. */
   lastStoredAt: string;
   firstStoredAt: string;
 }
@@ -30,9 +33,9 @@ export async function streamFacts(bus: Bus, cluster: string): Promise<StreamFact
 }
 
 /**
- * nats-server 2.9.10 reports 0 as the first sequence when it was killed between creating a block file and writing to it, and refuses a
- * consumer from there. The count gives the first sequence instead. If the stream also has a hole, the result is too high, and readers treat
- * the messages before it as lost.
+ * Returns the first sequence of a stream. nats-server 2.9.10 reports 0 if it was killed between creating a block file and writing to it,
+ * and refuses to start a consumer there. In that case the sequence is calculated from the message count. If the stream also has a hole, the
+ * result is too high, and readers treat the earlier messages as lost.
  */
 function firstSequenceOf({ first_seq: first, last_seq: last, messages }: StreamState): number {
   return first === 0 && messages > 0 ? last - messages + 1 : first;

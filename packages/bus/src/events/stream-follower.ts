@@ -38,7 +38,7 @@ export class StreamFollower {
   }
 }
 
-/** Yields the headers of the complete messages. `PartJoiner` explains `trimmedBelow`. */
+/** Yields the headers of the complete messages. See `PartJoiner` for `trimmedBelow`. */
 export async function* wholeEvents(
   messages: AsyncIterable<StoredEvent | Skipped>,
   trimmedBelow: number,

@@ -1,7 +1,7 @@
 /**
- * Creates and removes the event streams of clusters. A stream is created before its cluster's spec, and removed after it. NATS reserves
- * disk space for each stream, so an uploader removes the stream of a removed cluster once its last changes are stored. Removals and `apply`
- * clean up the streams that uploaders have left.
+ * Creates and deletes the event streams of clusters. A stream is created before its cluster's spec, and deleted after the spec. NATS
+ * reserves disk space for each stream, so an uploader deletes the stream of a removed cluster once its last changes are uploaded. Any
+ * stream that the uploaders did not delete is cleaned up by `apply`, or when a cluster is removed.
  */
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
@@ -19,14 +19,17 @@ import { clusterSpecs, positions } from '../state.ts';
 import { ensureEventStream, removeEventStream, type EventStreamOptions } from '../topology.ts';
 import { streamFacts, type StreamFacts } from './stream-facts.ts';
 
-/** A single server and a cluster of them name a lack of storage differently. */
+/** The error codes for insufficient storage, which differ between a single server and a NATS cluster. */
 const OUT_OF_STORAGE_CODES = [API_ERROR.insufficientStorage, API_ERROR.insufficientResources, API_ERROR.noPeers];
 /**
  * Headroom for the events that a stopping watcher still sends. NATS drops the oldest messages of a stream whose limit falls below its size.
  */
 const SPARE_BYTES = 64 * 1024 * 1024;
 
-/** Creates the stream of a cluster around `writeSpec`, so that it exists when a watcher finds the cluster. */
+/**
+ * Calls `writeSpec`, and ensures before and after the call that the cluster's stream exists, so that a watcher never finds the cluster
+ * without its stream.
+ */
 export async function withEventStream<T>(
   bus: Bus,
   cluster: string,
@@ -41,14 +44,14 @@ export async function withEventStream<T>(
     await ensureEventStream(bus, cluster, options);
   }
   const written = await writeSpec();
-  // Until now, a cluster that is added again counted as removed, and its stream may just have been released.
+  // A cluster that is added again counted as removed until its spec was written, so its stream may just have been deleted.
   await ensureEventStream(bus, cluster, options);
   return written;
 }
 
 /**
- * Returns whether the cluster's spec was explicitly deleted. A spec that is merely absent does not count: NATS may have lost it, or it is
- * about to be written.
+ * Returns whether the cluster's spec was explicitly deleted. A spec that is merely absent does not count, because NATS may have lost it, or
+ * it may be about to be written.
  */
 function isRemovedCluster(bus: Bus, cluster: string): Promise<boolean> {
   return clusterSpecs(bus).wasDeleted(clusterKey(cluster));
@@ -81,11 +84,11 @@ export async function releaseStream(
  */
 export async function releaseRemovedStreams(bus: Bus): Promise<void> {
   const jsm = await bus.slowJsm();
-  // That role may purge every stream, and may not write to this bucket.
+  // The `operator` role may purge every stream, but may not write to this bucket.
   const purge = (key: string) => jsm.streams.purge(bucketStream(STATE_BUCKET), { filter: stateSubject(key) });
   try {
     const managed = new Set(await clusterSpecs(bus).keys());
-    // The list comes in pages, which a removal would shift.
+    // Collects all names first, because the list is paginated and deleting a stream would shift the pages.
     const streams: string[] = [];
     for await (const stream of jsm.streams.names()) streams.push(stream);
     for (const cluster of streams.map(clusterOfStream)) {
@@ -103,7 +106,7 @@ export async function releaseRemovedStreams(bus: Bus): Promise<void> {
   }
 }
 
-/** Returns the minimum of reserved disk space that `releaseRemovedStreams` frees from the stream of a removed cluster. */
+/** Returns a lower bound of the reserved disk space that `releaseRemovedStreams` frees for the stream of a removed cluster. */
 export function releasableBytes({ bytes, bytesMax }: Pick<StreamFacts, 'bytes' | 'bytesMax'>): number {
   return Math.max(0, bytes === 0 ? bytesMax : bytesMax - bytes - SPARE_BYTES);
 }

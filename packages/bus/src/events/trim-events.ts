@@ -5,9 +5,9 @@ import { lastMessageAtReplica } from './stored-message.ts';
 import { hasNoHole, type StreamFacts } from './stream-facts.ts';
 
 /**
- * Removes the messages up to `throughSequence`, which MUST be durable elsewhere. The last message always stays, because it tells the next
- * writer where to resume. A purge past the end would even move the stream's last sequence. Returns the number of messages removed. `facts`:
- * stream facts requested on this very connection; without them the last message is looked up.
+ * Deletes the messages up to `throughSequence`, which MUST already be stored durably elsewhere, and returns how many were deleted. The last
+ * message is always kept, because the next writer resumes from it, and because a purge past the end would change the stream's last
+ * sequence. `facts` is the state of the stream as read on this same connection. Without it, the last message is looked up.
  */
 export async function trimEvents(
   bus: Bus,
@@ -28,13 +28,13 @@ export async function trimEvents(
   }
 }
 
-/** Sequence of the last message or of an earlier one. An earlier one keeps more messages, which is safe. */
+/** Returns the sequence of the last message, or a lower sequence. A lower sequence is safe, because fewer messages are then deleted. */
 async function readLastSequence(
   bus: Bus,
   cluster: string,
   facts: StreamFacts | undefined,
 ): Promise<number | undefined> {
-  // The last message may lie below the stream's last sequence, but not if no message is missing.
+  // If no message is missing, the last message has the stream's last sequence. Otherwise it may have a lower one.
   if (facts !== undefined && facts.messages > 0 && hasNoHole(facts)) return facts.lastSequence;
   return (await lastMessageAtReplica(bus, cluster))?.sequence;
 }

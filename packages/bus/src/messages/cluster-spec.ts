@@ -6,13 +6,16 @@ import { destinationsSchema } from './destination-spec.ts';
 import { retentionSchema } from './retention-spec.ts';
 import { nameSchema, periodMsSchema } from './tasks/task-base.ts';
 
-/** A public key for encryption. Its checksum and kind are checked on use: a wrong key fails the backup, and never leaves it unencrypted. */
+/**
+ * A public key for encryption. Its checksum and type are validated when it is used: an invalid key fails the backup, and never results in
+ * an unencrypted backup.
+ */
 const recipientSchema = z
   .string()
   .max(4096)
   .regex(/^age1[0-9a-z]+$/, rule({ en: 'an age recipient: age1...', zh: '应为 age 接收者：age1...' }));
 
-/** Recipients of encrypted backups. Public keys only: the identities stay where restores run. */
+/** The age recipients (public keys) for which backups are encrypted. The private keys stay on the hosts that run restores. */
 const encryptionSpecSchema = z
   .strictObject({
     recipients: z.array(recipientSchema).min(1).max(20).exactOptional(),
@@ -25,7 +28,7 @@ const encryptionSpecSchema = z
   );
 
 const pathSchema = z.string().min(1).max(4096);
-/** Checks the shape only; the scheduler validates the rest, see its `parseSchedule`. */
+/** Checks only the general form of a cron schedule. The scheduler's `parseSchedule` validates the rest. */
 export const CRON_PATTERN = /^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$/;
 const cronSchema = z
   .string()
@@ -55,7 +58,7 @@ const credentialSchema = z.strictObject({ username: z.string().min(1).max(256), 
 
 const snapshotsFields = z.strictObject({
   schedule: cronSchema.default(SPEC_DEFAULTS['snapshots.schedule']),
-  /** Codec of fulls and deltas. */
+  /** The compression of full snapshots and deltas. */
   codec: z.enum(['none', 'gzip', 'zlib', 'zstd']).default('none'),
   /** Default 1. */
   compressionLevel: z.number().int().min(1).max(19).exactOptional(),
@@ -63,9 +66,9 @@ const snapshotsFields = z.strictObject({
   deltaPeriodMs: z
     .union([z.literal(0), periodMsSchema])
     .default(parseDuration(SPEC_DEFAULTS['snapshots.deltaPeriodMs'])),
-  /** A delta is made early when this many bytes of events are waiting. */
+  /** A delta is uploaded ahead of schedule when the backlog reaches this many bytes. */
   deltaBytesMax: bytesSchema.default(SPEC_DEFAULTS['snapshots.deltaBytesMax']),
-  /** Also take a full from a member without a quorum: the last backup of a dying cluster. */
+  /** Allows a full snapshot from a member without quorum, as a last backup of a failing cluster. */
   allowStale: z.boolean().exactOptional(),
 });
 
@@ -74,7 +77,7 @@ const snapshotsSchema = snapshotsFields.refine(
   {
     path: ['compressionLevel'],
     ...rule({
-      en: 'gzip and zlib have levels 1 to 9, zstd 1 to 19, none has no level but 1',
+      en: 'the level must be 1 to 9 for gzip and zlib, 1 to 19 for zstd, and 1 for none',
       zh: 'gzip 与 zlib 的级别为 1 到 9，zstd 为 1 到 19，none 只能是 1',
     }),
   },
@@ -86,20 +89,23 @@ export const DEFRAG_GAIN_MIN = { bytes: 64 * 1024 * 1024, percent: 20 };
 const defragSchema = z.strictObject({
   schedule: cronSchema.default(SPEC_DEFAULTS['defrag.schedule']),
   enabled: z.boolean().default(false),
-  /** Members that would reclaim less are skipped. */
+  /** A member is skipped if defragmentation would free fewer bytes than this. */
   minReclaimBytes: bytesSchema.default(DEFRAG_GAIN_MIN.bytes),
-  /** Members of whose file a smaller share would be freed are skipped; default: the maintainer's setting. */
+  /**
+   * A member is skipped if defragmentation would free less than this percentage of its database file. The default is the maintainer's
+   * setting.
+   */
   minReclaimPercent: z.number().int().min(0).max(100).exactOptional(),
   /**
-   * Time after the schedule during which members may be defragmented, and during which a refused attempt is repeated. By default there is
-   * no limit.
+   * The maintenance window, counted from the scheduled time. Members are defragmented, and refused attempts are retried, only within this
+   * window. By default there is no limit.
    */
   windowMs: periodMsSchema.exactOptional(),
 });
 
 /**
- * How much history etcd keeps. Older history is compacted every few minutes, but only if it is in the store. With both fields, the longer
- * one counts. Without this setting, compaction is left to etcd or Kubernetes.
+ * How much history etcd keeps. Older history is compacted every few minutes, but only after it has been uploaded. If both fields are set,
+ * the one that keeps more history applies. Without this setting, compaction is left to etcd or Kubernetes.
  */
 const compactionSchema = z
   .strictObject({
@@ -108,27 +114,30 @@ const compactionSchema = z
   })
   .refine(
     ({ keepMs, keepRevisions }) => keepMs !== undefined || keepRevisions !== undefined,
-    rule({ en: 'keepMs or keepRevisions', zh: '需要 keepMs 或 keepRevisions' }),
+    rule({ en: 'keepMs or keepRevisions must be given', zh: '必须给出 keepMs 或 keepRevisions' }),
   );
 
 /**
- * Settings for proofs, which rebuild the database from a chain (a full snapshot and its deltas) and compare its hash with a witness. A
- * witness is a HashKV result from the live cluster.
+ * Settings for test restores. A test restore rebuilds the database from a chain (a full snapshot and its deltas), and compares its hash
+ * with a HashKV result that was recorded from the live cluster. The settings call a recorded hash a witness.
  */
 const proofSchema = z.strictObject({
-  /** When the newest chains are rebuilt in scratch space and hashed. */
+  /** The schedule on which the newest chains are restored into a temporary directory and hashed. */
   schedule: cronSchema.default(SPEC_DEFAULTS['proof.schedule']),
   enabled: z.boolean().default(true),
-  /** Compare each full with the deltas before it. */
+  /** Enables the consistency check, which compares each full snapshot with the deltas before it. */
   edge: z.boolean().default(true),
   /**
-   * `free`: members are only asked for hashes that a compaction has already computed (etcd 3.5.5). `follower`: if there are none, one
-   * follower in a cluster of three or more members may hash all its rows, at most once an hour. `off`: members are never asked.
+   * How hashes are recorded from etcd:
+   * - `free`: members are asked only for hashes that a compaction has already computed (etcd 3.5.5 and newer).
+   * - `follower`: if there is no such hash, one follower of a cluster with three or more members may hash all its data, at most once an
+   *   hour.
+   * - `off`: members are never asked for hashes.
    */
   witnesses: z.enum(['free', 'follower', 'off']).default(SPEC_DEFAULTS['proof.witnesses']),
   /** How often members are asked whether a compaction has happened; each check is one call of about a millisecond. */
   witnessPeriodMs: periodMsSchema.default(300_000),
-  /** Maximum bytes of a rebuilt chain in the restorer's scratch space. */
+  /** Maximum size of a test restore in the restorer's temporary directory, in bytes. */
   scratchBytesMax: bytesSchema.default(64 * 1024 * 1024 * 1024),
 });
 
@@ -141,8 +150,8 @@ const mergingSchema = z.strictObject({
   enabled: z.boolean().default(true),
   periodMs: periodMsSchema.default(300_000),
   /**
-   * Time windows whose deltas are merged into one object, ascending; each is a whole multiple of the one before it. With windows of some
-   * minutes, an hour and a day, a week of 10 s deltas is read from a few dozen objects.
+   * The time windows whose deltas are merged into one object, in ascending order. Each must be a whole multiple of the previous window.
+   * With windows of a few minutes, an hour and a day, a week of 10-second deltas is read from a few dozen objects.
    */
   windowsMs: z
     .array(periodMsSchema)
@@ -155,7 +164,7 @@ const mergingSchema = z.strictObject({
     .default([300_000, 3_600_000, 86_400_000]),
   /** Time after the end of a window before its deltas are merged. */
   settleMs: periodMsSchema.default(600_000),
-  /** A window with more bytes of deltas is not merged. */
+  /** A window is not merged if its deltas are larger than this in total. */
   bytesMax: bytesSchema.max(1024 * 1024 * 1024).default(512 * 1024 * 1024),
 });
 
@@ -187,18 +196,23 @@ export const clusterSpecFields = z.strictObject({
       insecureSkipVerify: z.boolean().exactOptional(),
     })
     .exactOptional(),
-  /** User for capture, with read permission on the whole key space. Also used for everything else if `maintenanceAuth` is absent. */
+  /**
+   * The etcd user for capture, which needs read permission on all keys. It is also used for everything else if `maintenanceAuth` is absent.
+   */
   auth: credentialSchema.exactOptional(),
-  /** User for snapshots, defragmentation and auth status, with the role `root`. Also used for capture if `auth` is absent. */
+  /**
+   * The etcd user for snapshots, defragmentation and auth status, which needs the role `root`. It is also used for capture if `auth` is
+   * absent.
+   */
   maintenanceAuth: credentialSchema.exactOptional(),
   store: storeSpecSchema(),
   snapshots: snapshotsSchema.prefault({}),
   /** Without this setting, backups are not encrypted. */
   encryption: encryptionSpecSchema.exactOptional(),
-  /** Private keys for this cluster's backups, on the restorers, in addition to their own. */
+  /** Path of a file on the restorers with private keys for this cluster's backups. The restorers use it in addition to their own keys. */
   identityFile: pathSchema.exactOptional(),
   retention: retentionSchema.prefault({}),
-  /** Further stores, each with its own retention. */
+  /** Secondary stores that receive copies of the backups. Each has its own retention policy. */
   destinations: destinationsSchema.exactOptional(),
   defrag: defragSchema.prefault({}),
   compaction: compactionSchema.exactOptional(),
@@ -210,20 +224,25 @@ export const clusterSpecFields = z.strictObject({
    * IANA time zone of the schedules. It belongs to the spec, because schedulers that used their hosts' zones would compute different ticks.
    */
   timezone: z.string().min(1).max(64).default('UTC'),
-  /** Maximum bytes of events that wait in NATS; at this limit the watcher pauses. */
+  /** Maximum size of the backlog in NATS, in bytes. The watcher pauses capture at this limit. */
   eventBytesMax: bytesSchema.default(1024 * 1024 * 1024),
-  /** The order to take the repository from another history. It names the fence that `status` shows, and lifts no other. */
+  /**
+   * Confirms that this cluster may take over a repository that holds a diverged history. The value identifies the fence that `status`
+   * shows, and lifts only that fence.
+   */
   takeOver: z.string().min(1).max(64).exactOptional(),
   /** Labels for grouping clusters, such as `env: production`. They have no effect on behaviour. */
   labels: z.record(labelKeySchema, z.string().max(256)).exactOptional(),
   /**
-   * `operator`: the cluster was registered on its own, and applying a file that does not name it leaves it unchanged. The field is absent
-   * if a file registered the cluster.
+   * `operator` means that the cluster was registered individually, so applying a clusters file that does not list it leaves it unchanged.
+   * The field is absent if the cluster was registered from a file.
    */
   managedBy: z.literal('operator').exactOptional(),
 });
 
-/** Refuses a destination in the cluster's own store, because two retention policies would then collect the same objects. */
+/**
+ * Rejects a copy destination that is the cluster's primary store, because two retention policies would then delete from the same objects.
+ */
 export function checkClusterSpec(context: {
   value: Pick<z.infer<typeof clusterSpecFields>, 'store' | 'destinations'>;
   issues: z.core.$ZodRawIssue[];
@@ -232,7 +251,10 @@ export function checkClusterSpec(context: {
   for (const [index, destination] of destinations.entries()) {
     if (storePlace(destination.store) !== storePlace(store)) continue;
     context.issues.push({
-      ...brokenRule({ en: "the same place as the cluster's own store", zh: '与集群自己的存储是同一位置' }),
+      ...brokenRule({
+        en: "must not be the same location as the cluster's primary store",
+        zh: '不能与集群的主存储是同一位置',
+      }),
       path: ['destinations', index, 'store'],
       input: destination.store,
     });
@@ -240,8 +262,8 @@ export function checkClusterSpec(context: {
 }
 
 /**
- * Configuration of a managed cluster. An unknown field is an error, never ignored. Credentials are references only: a password is in a file
- * on the hosts that need it.
+ * The configuration of a managed cluster. An unknown field is an error, and is never ignored. The spec contains no credentials, only paths
+ * of files that exist on the hosts that need them.
  */
 export const clusterSpecSchema = clusterSpecFields.check(checkClusterSpec);
 export type ClusterSpec = z.infer<typeof clusterSpecSchema>;

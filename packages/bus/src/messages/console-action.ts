@@ -11,7 +11,7 @@ export const consoleActionSchema = z.object({
   cluster: z.string().max(200).exactOptional(),
   /** Method and route of the HTTP API. */
   action: z.string().max(1_024),
-  /** Names of keys, counts and the like. */
+  /** Details of the action, such as key names and counts. */
   about: z.record(z.string(), z.unknown()).exactOptional(),
   /** `ok`, or the code of the problem. */
   outcome: z.string().max(64),

@@ -7,20 +7,20 @@ const countSchema = z.number().int().min(0);
 
 /**
  * The settings that decide when a mass deletion raises an alarm. An alarm also pins the revision before the deletion, so that retention
- * keeps it. Its weight is its severity, from 0 to 2. Absent fields have the values of `ALARM_DEFAULTS`.
+ * keeps that revision. An alarm's weight is its severity, from 0 to 2. Absent fields have the values of `ALARM_DEFAULTS`.
  */
 export const deletionAlarmSpecSchema = z.strictObject({
   enabled: z.boolean().exactOptional(),
-  /** A prefix or kind must lose this many keys, and this share of its keys. */
+  /** An alarm is raised when a prefix or kind loses at least `keysMin` keys and at least `percentMin` percent of its keys. */
   keysMin: z.number().int().min(1).exactOptional(),
   percentMin: z.number().int().min(1).max(100).exactOptional(),
-  /** Namespaces, CRDs and keys whose deletion raises nothing; `*` stands for any text. */
+  /** Namespaces, CRDs and keys whose deletion raises no alarm. `*` matches any text. */
   ignore: z.array(z.string().min(1).max(1_024)).max(100).exactOptional(),
   /** How long the state before the deletion is pinned. */
   pinMs: periodMsSchema.exactOptional(),
-  /** Maximum number of pins that alarms hold at a time, or 0 for none. Alarms with a high weight may take as many again. */
+  /** Maximum number of pins that alarms keep at a time, or 0 for none. Alarms with a high weight may use up to twice this number. */
   pinsMax: z.number().int().min(0).max(100).exactOptional(),
-  /** Deletions beyond this limit are only counted, unless they have a high weight. */
+  /** Maximum number of alarms per hour. Further deletions are only counted, unless they have a high weight. */
   alarmsPerHourMax: z.number().int().min(1).max(50).exactOptional(),
 });
 
@@ -42,41 +42,55 @@ export const deletionAlarmSchema = z.object({
   id: deletionIdSchema,
   at: isoTimeSchema.describe('when the deletion began'),
   what: z.enum(ALARM_SUBJECTS),
-  name: z.string().describe('of the namespace or CRD, or the prefix of the keys'),
-  keys: countSchema.describe('gone when the alarm was raised'),
-  keysBefore: countSchema.describe('below the prefix; absent: unknown').exactOptional(),
+  name: z.string().describe('name of the deleted namespace or CRD, or the prefix of the deleted keys'),
+  keys: countSchema.describe('number of keys deleted when the alarm was raised'),
+  keysBefore: countSchema
+    .describe('number of keys under the prefix before the deletion; absent if unknown')
+    .exactOptional(),
   timeline: timelineSchema,
-  revision: revisionSchema.describe('the last one before the deletion'),
-  command: z.array(z.string()).describe('undoes it, with the deletions just before and after it'),
-  accident: deletionIdSchema.describe('the id for all of these').exactOptional(),
-  moreDeletions: countSchema.describe('those among them that would have raised alarms of their own').exactOptional(),
-  release: z.object({ name: z.string(), namespace: z.string() }).describe('that Helm uninstalled').exactOptional(),
+  revision: revisionSchema.describe('the last revision before the deletion'),
+  command: z.array(z.string()).describe('the command that undoes this deletion and those just before and after it'),
+  accident: deletionIdSchema.describe('the id of the whole group of deletions').exactOptional(),
+  moreDeletions: countSchema
+    .describe('number of other deletions in the group that would have raised their own alarms')
+    .exactOptional(),
+  release: z
+    .object({ name: z.string(), namespace: z.string() })
+    .describe('the Helm release that was uninstalled')
+    .exactOptional(),
   objects: z
     .array(z.string())
-    .describe('the first of the objects that are worth an alarm by themselves')
+    .describe('the first deleted objects that are important enough to raise an alarm on their own')
     .exactOptional(),
   weight: z
     .number()
     .int()
-    .describe('0: a short-lived namespace; 2: disks, workloads or all nodes, which no limit holds back; absent: 1')
+    .describe(
+      'severity, by default 1; 0 for a short-lived namespace; 2 for disks, workloads or all nodes, which are exempt from the alarm limit',
+    )
     .exactOptional(),
   series: z
     .object({ count: countSchema, ignore: z.string() })
-    .describe('how many similar deletions it stands for, and the pattern for --alarm-ignore')
+    .describe('how many similar deletions this alarm covers, and the --alarm-ignore pattern that matches them')
     .exactOptional(),
   unreadClaims: countSchema
-    .describe('deleted claims that are encrypted, so the state of their disks is unknown')
+    .describe('number of deleted PersistentVolumeClaims that are encrypted, so the state of their disks is unknown')
     .exactOptional(),
-  missing: countSchema.describe('objects that are not as before, once others exist again').exactOptional(),
+  missing: countSchema
+    .describe('after a partial recovery, the number of objects that are not yet back to their earlier state')
+    .exactOptional(),
   isSum: z
     .boolean()
-    .describe('only `command` undoes it: `id` is the first of several deletions, or a scaling')
+    .describe('`id` is only the first of several deletions, or a scale-down, so use `command` to undo it')
     .exactOptional(),
-  pin: z.string().describe('absent: the state before is not pinned').exactOptional(),
+  pin: z
+    .string()
+    .describe('the pin on the state before the deletion; absent if that state is not pinned')
+    .exactOptional(),
   pinnedUntil: isoTimeSchema.exactOptional(),
   registryPrefix: z
     .string()
-    .describe('of the API server, unless it is the only one and has the default')
+    .describe('key prefix of the API server; absent if there is only one API server and it uses the default prefix')
     .exactOptional(),
   volumes: z
     .array(
@@ -84,20 +98,28 @@ export const deletionAlarmSchema = z.object({
         name: z.string(),
         claim: z.string(),
         policy: z.string(),
-        now: z.string().describe('safe, lost, or replaced by another one; absent: still endangered').exactOptional(),
+        now: z
+          .string()
+          .describe('safe, lost, or replaced by another volume; absent while the volume is still at risk')
+          .exactOptional(),
       }),
     )
     .describe('PersistentVolumes that Kubernetes was about to delete when the alarm was raised')
     .exactOptional(),
-  backAt: isoTimeSchema.describe('when a sample of its keys existed again').exactOptional(),
-  isLastOfHour: z.boolean().describe('further deletions of this hour raise no alarm').exactOptional(),
+  backAt: isoTimeSchema.describe('when a sample of the deleted keys was found to exist again').exactOptional(),
+  isLastOfHour: z
+    .boolean()
+    .describe('the hourly limit is reached, so further deletions in this hour raise no alarm')
+    .exactOptional(),
 });
 export type DeletionAlarm = z.infer<typeof deletionAlarmSchema>;
 
 /** The alarms of the last day, newest first. */
 export const standingAlarmsSchema = z.object({
   alarms: z.array(deletionAlarmSchema),
-  unreported: countSchema.describe('deletions beyond the limit of an hour').exactOptional(),
+  unreported: countSchema
+    .describe('number of deletions that raised no alarm because of the hourly limit')
+    .exactOptional(),
 });
 export type StandingAlarms = z.infer<typeof standingAlarmsSchema>;
 
@@ -114,18 +136,18 @@ const lossSchema = z.object({
 export const deletionWatchSchema = z.object({
   version: z.literal(1),
   timeline: timelineSchema,
-  /** The last reviewed revision, and the time at which it was observed. */
+  /** The last revision that was checked for deletions, and the time at which it was captured. */
   revision: revisionSchema,
   observedMs: z.number(),
   /** The key prefixes of the Kubernetes API servers in this etcd, such as `/registry`. */
   registries: z.array(z.string()),
-  /** The deltas up to `revision` that are in no summary yet. They contain only routine deletions. */
+  /** The deltas up to `revision` that no deletion summary covers yet. They contain only routine deletions. */
   pending: z
     .object({ first: revisionSchema, deltas: countSchema, bytes: countSchema, creations: z.string() })
     .exactOptional(),
-  /** Until then, controllers may still be removing the dependents of a deleted object. */
+  /** Until this time, controllers may still be deleting the dependents of a deleted object. */
   cascadeUntilMs: z.number(),
-  /** Some revisions of the last hour with their times, oldest first. They tell which encrypted objects are young. */
+  /** Some revisions of the last hour with their times, oldest first. They show which encrypted objects were created recently. */
   milestones: z.array(z.object({ revision: revisionSchema, atMs: z.number() })).exactOptional(),
   /** The namespaces and CRDs that are terminating. */
   terminating: z.array(z.object({ key: z.string(), revision: revisionSchema })),
@@ -141,7 +163,10 @@ export const deletionWatchSchema = z.object({
         atMs: z.number(),
         bytes: countSchema,
         isLikely: z.boolean(),
-        /** For a CRD, which writes had the sizes of a deletion: that of the deletionTimestamp, or also the API server's answer. */
+        /**
+         * For a CRD: which writes had sizes that suggest a deletion. `mark` is the write of the deletionTimestamp, and `answer` adds the
+         * API server's follow-up write.
+         */
         sizesOf: z.enum(['mark', 'answer']).exactOptional(),
       }),
     )
@@ -157,9 +182,9 @@ export const deletionWatchSchema = z.object({
       isRaised: z.boolean(),
     }),
   ),
-  /** The number of keys that each prefix has lost, by its newest deletion and by all recent ones. */
+  /** The number of keys that each prefix has lost, in its newest deletion and in all recent deletions. */
   tallies: z.array(z.object({ prefix: z.string(), lastMs: z.number(), newest: lossSchema, all: lossSchema })),
-  /** Oldest first. `awaited`: hashes of some of the keys that are not back. */
+  /** The alarms, oldest first. `awaited` has the hashes of some deleted keys that do not exist again yet. */
   alarms: z.array(
     z.object({
       alarm: deletionAlarmSchema,
@@ -169,9 +194,9 @@ export const deletionWatchSchema = z.object({
       /** The alarm also stays open until these claims have these volumes, and these nodes have these labels and taints. */
       disks: z.array(z.object({ claim: z.string(), volume: z.string() })).exactOptional(),
       nodes: z.array(z.object({ key: z.string(), settings: z.array(z.string()) })).exactOptional(),
-      /** Later deletions with this pattern continue its series. */
+      /** Later deletions that match this pattern are added to this alarm's series. */
       pattern: z.string().exactOptional(),
-      /** The newest deletion that the alarm stands for. One that follows it closely in its scope raises no other alarm. */
+      /** The newest deletion that this alarm covers. A deletion that follows shortly in the same scope raises no new alarm. */
       last: z.object({ id: deletionIdSchema, scope: z.string(), atMs: z.number(), endMs: z.number() }).exactOptional(),
     }),
   ),

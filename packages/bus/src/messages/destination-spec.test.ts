@@ -20,13 +20,13 @@ test("names and locations are unique and differ from the cluster's own", () => {
   const near = { name: 'near', store: { provider: 'Local', bucket: '/near' } };
   expect(problems(near, { name: 'far', store: S3 })).toEqual([]);
   expect(problems(near, { name: 'near', store: S3 })).toEqual([
-    'destinations: each destination needs a name of its own',
+    'destinations: each destination must have a unique name',
   ]);
   expect(problems({ name: 'one', store: S3 }, { name: 'two', store: { ...S3, prefix: 'etcd' } })).toEqual([
-    'destinations: two destinations are the same place',
+    'destinations: two destinations have the same location',
   ]);
   expect(problems(near, { name: 'own', store: { provider: 'Local', bucket: '/b/' } })).toEqual([
-    "destinations.1.store: the same place as the cluster's own store",
+    "destinations.1.store: must not be the same location as the cluster's primary store",
   ]);
 });
 

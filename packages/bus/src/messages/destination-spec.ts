@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { retentionSchema } from './retention-spec.ts';
 import { periodMsSchema } from './tasks/task-base.ts';
 
-/** The name becomes part of subjects, ids and terminal output. */
+/** The name of a copy destination. It is restricted because it becomes part of NATS subjects, ids and terminal output. */
 export const destinationNameSchema = z
   .string()
   .regex(
@@ -11,15 +11,21 @@ export const destinationNameSchema = z
     rule({ en: 'up to 40 letters, digits, dashes and underscores', zh: '最多 40 个字母、数字、短横线和下划线' }),
   );
 
-/** An additional store of a cluster. It receives copies of the objects in the first store that its own retention would keep. */
+/**
+ * A copy destination, which is a secondary store of a cluster. It receives copies of those objects in the primary store that its own
+ * retention policy would keep.
+ */
 const destinationSchema = z.strictObject({
   name: destinationNameSchema,
   store: storeSpecSchema(),
-  /** Retention of this store alone. `gcPeriodMs` has no effect here, because a collection follows each copy. */
+  /** The retention policy of this store only. `gcPeriodMs` has no effect here, because garbage collection runs after each copy. */
   retention: retentionSchema.prefault({}),
   /** How often to check for new objects to copy. */
   periodMs: periodMsSchema.default(300_000),
-  /** It also gets the pins and their removal, is part of each scheduled proof, and takes copies from one store only. */
+  /**
+   * Makes the destination an off-site copy: pins and their removal are copied too, each scheduled test restore includes it, and it accepts
+   * copies from only one store.
+   */
   replica: z.boolean().exactOptional(),
 });
 export type DestinationSpec = z.infer<typeof destinationSchema>;
@@ -33,9 +39,9 @@ export const destinationsSchema = z
   .max(16)
   .refine(
     (all) => areUnique(all.map(({ name }) => name)),
-    rule({ en: 'each destination needs a name of its own', zh: '每个副本位置都需要不同的名称' }),
+    rule({ en: 'each destination must have a unique name', zh: '每个副本位置的名称必须唯一' }),
   )
   .refine(
     (all) => areUnique(all.map(({ store }) => storePlace(store))),
-    rule({ en: 'two destinations are the same place', zh: '有两个副本位置是同一位置' }),
+    rule({ en: 'two destinations have the same location', zh: '有两个副本位置指向同一位置' }),
   );

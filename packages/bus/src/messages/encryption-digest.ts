@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /**
- * Returns a digest of a spec's encryption recipients, whatever their order. The summary of each full records it, so that the scheduler
- * notices a change of keys.
+ * Returns a digest of a spec's encryption recipients, regardless of their order. The task summary of each full snapshot records the digest,
+ * so that the scheduler can detect a key rotation.
  */
 export function encryptionDigest({ encryption }: Pick<ClusterSpec, 'encryption'>): string {
   if (encryption === undefined) return 'none';

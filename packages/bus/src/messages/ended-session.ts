@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Revokes one session of the console, or all sessions that a user began up to `atMs`. */
+/** Revokes one console session, or all sessions that a user started up to `atMs`. */
 export const endedSessionSchema = z.object({
   version: z.literal(1),
   atMs: z.number().int().min(0),

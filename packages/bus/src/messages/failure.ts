@@ -4,9 +4,9 @@ import { z } from 'zod';
 export const failureSchema = z.object({
   code: z.string().min(1).max(64),
   message: z.string().max(4096),
-  /** What to do, if more specific than the remedy of the code. */
+  /** What the user should do, if that is more specific than the default advice for the error code. */
   remedy: z.string().max(1024).exactOptional(),
-  /** The values of the message, from which a reader builds the message in another language. */
+  /** The values that appear in the message. A client uses them to build the message in another language. */
   facts: z.record(z.string(), z.union([z.string(), z.number()])).exactOptional(),
 });
 export type Failure = z.infer<typeof failureSchema>;

@@ -2,25 +2,30 @@ import { z } from 'zod';
 import { failureSchema } from './failure.ts';
 import { isoTimeSchema, nameSchema } from './tasks/task-base.ts';
 
-/** What one process of a service can do with the files of its machine. It expires unless it is renewed. */
+/**
+ * Records which clusters one instance of a service can serve with the files on its machine, such as certificates. The record expires unless
+ * it is renewed.
+ */
 export const instanceSchema = z.object({
   version: z.literal(1),
   service: nameSchema,
   machine: z.string(),
-  /** The clusters that it cannot serve. Only the first few have their failure, so that the record stays small. */
+  /** The clusters that this instance cannot serve. Only the first few entries include the error, so that the record stays small. */
   unable: z.array(z.object({ cluster: nameSchema, since: isoTimeSchema, failure: failureSchema.exactOptional() })),
-  /** The clusters that another instance cannot serve, and that have passed this one's check since. */
+  /** The clusters that another instance cannot serve, and that this instance has since checked successfully. */
   able: z.array(nameSchema),
-  /** The consumers from which it pulls tasks. */
+  /** The consumers from which this instance pulls tasks. */
   queues: z.array(z.string()),
-  /** Digests of the tasks that have recently had a local failure here. */
+  /** Digests of the tasks that recently failed because of the files on this machine. */
   failedTasks: z.array(z.string()),
-  /** Its files of public keys. No server refuses an outdated one, so instances compare them. */
+  /**
+   * The public key files of this instance. No server would reject an outdated file, so the instances compare their files with each other.
+   */
   recipients: z.array(z.object({ path: z.string(), digest: z.string(), modifiedAt: isoTimeSchema })),
 });
 export type Instance = z.infer<typeof instanceSchema>;
 
-/** A machine whose services leave a cluster to those of another. */
+/** A machine whose services cannot serve a cluster, and leave it to the services on another machine. */
 export const unableMachineSchema = z.object({
   host: z.string(),
   services: z.array(z.string()),

@@ -36,7 +36,7 @@ import { usageAnswerSchema, usageRequestSchema } from './api/usage-api.ts';
 import { verifyAnswerSchema, verifyRequestSchema } from './api/verify-api.ts';
 import { viewAnswerSchema, viewRequestSchema } from './api/view-api.ts';
 
-/** A message or document and its location; docs/internals/MESSAGES.md is generated from these. */
+/** Describes a message or document and where it is stored. docs/internals/MESSAGES.md is generated from these descriptions. */
 export interface MessageDescription {
   title: string;
   schema: z.ZodType;

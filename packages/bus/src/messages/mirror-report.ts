@@ -10,15 +10,15 @@ export const mirrorReportSchema = z.object({
   state: z.string().min(1).max(32),
   /** Endpoints of the target. */
   target: z.string().max(2048),
-  /** Position in the history of the source. */
+  /** The mirror's position in the history of the source cluster. */
   timeline: timelineSchema.exactOptional(),
   revision: revisionSchema.exactOptional(),
   behindRevisions: revisionSchema.exactOptional(),
-  /** Age of the target's state; 0 when nothing waits. */
+  /** How far the target is behind the source. It is 0 when no changes are pending. */
   lagMs: z.number().min(0).exactOptional(),
   /** The configured delay by which the target stays behind the source. */
   delayMs: z.number().min(0).exactOptional(),
-  /** The last scheduled comparison of both sides. */
+  /** The last scheduled comparison of source and target. */
   compared: z.object({ at: isoTimeSchema, differences: z.number().int().min(0) }).exactOptional(),
 });
 export type MirrorReport = z.infer<typeof mirrorReportSchema>;

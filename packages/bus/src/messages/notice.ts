@@ -1,19 +1,19 @@
 import { z } from 'zod';
 import { isoTimeSchema, nameSchema } from './tasks/task-base.ts';
 
-/** A group of alerts. Those with the same key are shown to people as one. */
+/** A group of alerts. Alerts with the same group key are shown to users as a single alert. */
 const problemGroupSchema = z.object({
   key: z.string(),
   /** It is false if the problems only have the same error or text, and may have separate causes. */
   isOneCause: z.boolean(),
-  /** The store that is the cause. */
+  /** The store that causes the problems. */
   store: z.string().exactOptional(),
 });
 export type ProblemGroup = z.infer<typeof problemGroupSchema>;
 
-/** An alert in the scheduler's notification log. It is removed once every channel has received its resolution. */
+/** An alert in the scheduler's notification log. It is removed once every channel has received the resolved notification. */
 export const noticeSchema = z.object({
-  /** The cluster and the cause. */
+  /** Identifies the alert by its cluster and cause. */
   key: z.string(),
   cluster: nameSchema.exactOptional(),
   group: problemGroupSchema.exactOptional(),
@@ -27,13 +27,13 @@ export const noticeSchema = z.object({
   extent: z.array(z.string()),
   /** The rank of the problem among those with the same cause. The alert is sent again if this number rises. */
   impact: z.number().exactOptional(),
-  /** The keys under which a pager knows it, the present one last. Without them, that is `key`. */
+  /** The deduplication keys under which a paging service knows this alert, the current key last. If absent, `key` is used. */
   incidents: z.array(z.string()).exactOptional(),
   beganAt: isoTimeSchema,
   endedAt: isoTimeSchema.exactOptional(),
-  /** The channels that have received the firing alert, or after `endedAt` its resolution. */
+  /** The channels that have received the firing alert or, after `endedAt`, the resolved notification. */
   sentTo: z.array(z.string()),
-  /** The process that is sending it. */
+  /** The process that is currently sending the alert. */
   claim: z.object({ by: z.string(), untilMs: z.number() }).exactOptional(),
 });
 export type LoggedAlert = z.infer<typeof noticeSchema>;
@@ -45,7 +45,7 @@ export type Notices = z.infer<typeof noticesSchema>;
 export const senderLeaseSchema = z.object({ version: z.literal(1), holder: z.string().exactOptional() });
 export type SenderLease = z.infer<typeof senderLeaseSchema>;
 
-/** The channels whose last calls have failed, as the scheduler that sends has recorded them. */
+/** The notification channels whose last calls failed, as recorded by the scheduler that sends notifications. */
 export const deliverySchema = z.object({
   version: z.literal(1),
   failures: z.array(z.object({ channel: z.string(), since: isoTimeSchema, reason: z.string() })),

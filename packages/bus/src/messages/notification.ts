@@ -4,8 +4,8 @@ import { failureSchema } from './failure.ts';
 import { isoTimeSchema, nameSchema } from './tasks/task-base.ts';
 
 /**
- * Events that trigger a notification: a task given up, lost revisions, a cluster that went back to an older state, a failed proof, an
- * undecodable task, a deletion that may be an accident, and the begin or end of a problem.
+ * The events that trigger a notification: a task that failed permanently, lost revisions, a cluster that went back to an older state, a
+ * failed verification, a task that cannot be decoded, a deletion that may be accidental, and the start or end of a problem.
  */
 export const NOTIFIED_EVENTS = ['failure', 'gap', 'fork', 'proof', 'dead-letter', 'deletion', 'problem'] as const;
 export type NotifiedEventKind = (typeof NOTIFIED_EVENTS)[number];
@@ -13,11 +13,14 @@ export type NotifiedEventKind = (typeof NOTIFIED_EVENTS)[number];
 export const notifiedEventSchema = z.object({
   /** Stable id: repeated notifications of the same event carry the same id. */
   id: z.string().min(1).max(1024),
-  /** `test`: sent by `etcd-ops notify test`. Unless `on` names `problem`, problems arrive as `failure`. */
+  /**
+   * The kind of event. `test` is sent by `etcd-ops notify test`. Problems are sent as `failure`, unless the setting `on` includes
+   * `problem`.
+   */
   what: z.enum([...NOTIFIED_EVENTS, 'test']),
   at: isoTimeSchema,
   cluster: nameSchema.exactOptional(),
-  /** For people: what has happened, and the command that helps. */
+  /** A human-readable description of what happened, with the command to run. */
   text: z.string().min(1).max(4096),
   taskId: nameSchema.exactOptional(),
   taskKind: nameSchema.exactOptional(),
@@ -29,9 +32,9 @@ export const notifiedEventSchema = z.object({
       id: z.string(),
       command: z.array(z.string()),
       manual: z.string(),
-      /** It is the same in the event that opens a problem and in the one that ends it. */
+      /** Identifies the problem. The firing and the resolved notification have the same key. */
       key: z.string().exactOptional(),
-      /** It is the same for all clusters whose problems have one cause, or are alike. */
+      /** Identifies a group of problems. It is the same for all clusters whose problems are similar or have the same cause. */
       group: z.string().exactOptional(),
       state: z.enum(['open', 'ended']).exactOptional(),
       severity: z.enum(['critical', 'warning']).exactOptional(),

@@ -21,21 +21,21 @@ const etcdFactsSchema = z.object({
         state: z.string().max(64).exactOptional(),
         /** The member's data has diverged from the majority. */
         differs: z.literal(true).exactOptional(),
-        /** It accepts connections, and answers no request. */
+        /** The member accepts connections, but does not respond to requests. */
         hangs: z.literal(true).exactOptional(),
-        /** An etcd of another cluster runs at its address. */
+        /** A member of another etcd cluster is running at this member's address. */
         foreign: z.literal(true).exactOptional(),
-        /** It has not started, and has the address of a member that was removed. */
+        /** The member has not started yet, and has the address of a member that was removed. */
         replacement: z.literal(true).exactOptional(),
-        /** Where it runs, if `peerUrl` does not lead to it. */
+        /** The peer URLs at which the member actually runs, if they differ from `peerUrl`. */
         actualPeerUrls: z.array(z.string().max(2_048)).max(64).exactOptional(),
         leader: z.literal(true).exactOptional(),
         learner: z.literal(true).exactOptional(),
         databaseBytes: z.number().int().min(0).exactOptional(),
         inUseBytes: z.number().int().min(0).exactOptional(),
-        /** Raft entries that it still has to apply. */
+        /** Number of raft entries that the member still has to apply. */
         raftLag: z.number().int().min(0).exactOptional(),
-        /** Duration of a consistent read through it. */
+        /** Latency of a linearizable read through this member. */
         latencyMs: z.number().min(0).exactOptional(),
       }),
     )
@@ -43,14 +43,14 @@ const etcdFactsSchema = z.object({
   alarms: z.array(z.object({ kind: z.string().max(64), member: z.string().max(200).exactOptional() })).max(64),
   /** The lowest quota of the members. */
   quotaBytes: z.number().int().min(0).exactOptional(),
-  /** The names of the members on each side, when they have split into several clusters. */
+  /** In a split brain, the names of the members on each side. */
   sides: z
     .array(z.array(z.string().max(200)).max(64))
     .max(64)
     .exactOptional(),
   /**
-   * Whether the cluster has a quorum, its members hold `equal` data, and it has `room` below its quota. Each is `yes`, `no` or `unknown`.
-   * Watchers up to 0.2 do not send this.
+   * Whether the cluster has a quorum, whether its members have `equal` data, and whether it has free space (`room`) below its quota. Each
+   * is `yes`, `no` or `unknown`. Watchers up to version 0.2 do not send this field.
    */
   verdict: z
     .object({
@@ -62,13 +62,13 @@ const etcdFactsSchema = z.object({
     .exactOptional(),
   /** The names of members that were removed from the cluster and still run. */
   removed: z.array(z.string().max(200)).max(64).exactOptional(),
-  /** The certificate that expires first: `client`, `server`, `peer` or `ca`. That of the client has an empty endpoint. */
+  /** The certificate that expires first: `client`, `server`, `peer` or `ca`. For the client certificate, the endpoint is empty. */
   certificate: z
     .object({ kind: z.string().max(64), endpoint: z.string().max(2_048), endsAt: isoTimeSchema })
     .exactOptional(),
   /** The names of members that still form a majority, but that none of the configured endpoints reaches. */
   elsewhere: z.array(z.string().max(200)).max(64).exactOptional(),
-  /** Since when no member answers. The other facts are then those of the last reading before. */
+  /** The time since which no member has responded. The other fields then show the last successful reading. */
   silentSince: isoTimeSchema.exactOptional(),
   /** When this watcher first saw each problem of the members, by the id of the problem. */
   problemsSince: z.record(z.string(), isoTimeSchema).exactOptional(),
@@ -86,7 +86,7 @@ export const captureFactsSchema = z.object({
   revision: revisionSchema.exactOptional(),
   /** The newest revision that etcd reported. */
   headRevision: revisionSchema.exactOptional(),
-  /** etcd's last answer, which stays current while the capture is paused. */
+  /** The revision that etcd last reported, and when. It is updated even while capture is paused. */
   seen: z.object({ revision: revisionSchema, at: isoTimeSchema }).exactOptional(),
   /** Time since the oldest uncaptured revision became known; 0 when all are captured. */
   lagMs: z.number().int().min(0).exactOptional(),
@@ -95,15 +95,18 @@ export const captureFactsSchema = z.object({
   /** Number of lease TTLs in the event stream that are not yet known to be in the repository, if there are any. */
   ttlsWaiting: z.number().int().min(0).exactOptional(),
   etcd: etcdFactsSchema.exactOptional(),
-  /** Revisions of the last 24 hours, by hour; null for hours that this watcher did not see. The last one is the present hour. */
+  /**
+   * Number of revisions written in each of the last 24 hours, ending with the current hour. Hours that this watcher did not observe are
+   * null.
+   */
   written: z.array(z.number().int().min(0).nullable()).max(24).exactOptional(),
   /** The end of the last long idle period, and the revision during that period. */
   idle: z.object({ revision: revisionSchema, until: isoTimeSchema }).exactOptional(),
   /** How far the watcher's clock is ahead of the store's, while they differ by more than a minute. */
   clockSkew: z.object({ host: z.string(), aheadSeconds: z.number().int() }).exactOptional(),
-  /** When the current series of failed sessions began. */
+  /** When the current series of failed capture sessions began. */
   failingSince: isoTimeSchema.exactOptional(),
-  /** When the folder of a local repository was found to have lost all its fulls. */
+  /** When all full snapshots were found to be missing from the directory of a local repository. */
   repositoryGoneSince: isoTimeSchema.exactOptional(),
   /** Why the last failed session ended. */
   failure: failureSchema.extend({ at: isoTimeSchema }).exactOptional(),
@@ -113,7 +116,7 @@ export type CaptureFacts = z.infer<typeof captureFactsSchema>;
 /** The watcher that captures a cluster. Ownership only distributes the work: `EventWriter` keeps two writers from mixing their events. */
 export const ownerSchema = z.object({
   version: z.literal(1),
-  /** Unique per process. */
+  /** The name of the watcher, which is unique per process. */
   watcher: nameSchema,
   since: isoTimeSchema,
   capture: captureFactsSchema.exactOptional(),

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { EtcdOpsError, zodOptions } from '@etcd-ops/core';
 import type { z } from 'zod';
 
-/** A field added by a later version. */
+/** A field that a newer version of etcd-ops added. */
 export interface UnknownField {
   /** Path from the root of the document; numbers are list indexes. */
   path: readonly PropertyKey[];
@@ -11,7 +11,7 @@ export interface UnknownField {
 
 export interface Read<T> {
   value: T;
-  /** The skipped fields; empty unless a later version wrote the document. */
+  /** The skipped fields. The list is empty unless a newer version wrote the document. */
   unknown: readonly UnknownField[];
 }
 
@@ -39,7 +39,7 @@ export function readTolerantly<T>(
     if (parsed.success) return { value: parsed.data, unknown };
     const added = parsed.error.issues.filter((issue) => issue.code === 'unrecognized_keys');
     if (added.length === 0 || round > ROUNDS_MAX) {
-      const message = `${where} does not follow its schema`;
+      const message = `${where} does not match its schema`;
       throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message, cause: parsed.error });
     }
     // Works on a copy, because the caller may still need the original.
@@ -71,8 +71,8 @@ function inside(holder: unknown, key: PropertyKey): unknown {
 }
 
 /**
- * Puts skipped fields back, so that changing a document keeps what a later version added. A field is dropped if its parent is gone, or if
- * its parent is a list entry that has changed.
+ * Puts the skipped fields back, so that updating a document preserves what a newer version added. A field is dropped if its parent was
+ * removed, or if its parent is a list entry that has changed.
  */
 export function withUnknown<T>(changed: T, before: Read<T>): unknown {
   const target = structuredClone(changed) as unknown;

@@ -4,25 +4,30 @@ import { z } from 'zod';
 /** Changes to the restored state, named like the flags of `etcd-ops restore`. Shared by requests and the task. */
 export const restoreChangesShape = {
   /**
-   * renew (default): every lease starts again with its full TTL. keep: the remaining TTL of the last checkpoint. drop: no leases; their
-   * keys stay for ever.
+   * What happens to leases:
+   * - `renew` (default): every lease restarts with its full TTL.
+   * - `keep`: every lease gets the remaining TTL of its last checkpoint.
+   * - `drop`: leases are removed, so their keys never expire.
    */
   leases: z.enum(LEASE_MODES).exactOptional(),
   /** TTL of a lease that a key refers to but whose TTL was never recorded; default 60. */
   leaseUnknownTtlSeconds: z.number().int().min(1).max(9_000_000_000).exactOptional(),
-  /** Raises the revision by this number, as etcdutl does; used with `markCompacted`. 0 leaves it unchanged. */
+  /** Bumps the revision by this number, as etcdutl does. It is used with `markCompacted`. 0 leaves the revision unchanged. */
   bumpRevision: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).exactOptional(),
-  /** Marks all revisions below the raised one as compacted. */
+  /** Marks all revisions below the bumped revision as compacted. */
   markCompacted: z.boolean().exactOptional(),
-  /** Raises the revision beyond any that a watcher of the old cluster can have seen, and marks it compacted. */
+  /** Bumps the revision beyond any revision that a watch client of the old cluster can have seen, and marks it as compacted. */
   safeBump: z.boolean().exactOptional(),
-  /** Omits alarms: NOSPACE would keep the new cluster read-only. */
+  /** Clears etcd's alarms, because a NOSPACE alarm would keep the restored cluster read-only. */
   clearAlarms: z.boolean().exactOptional(),
   /** History in the restored database: `cluster` (default: as the cluster had it), `all`, `none`, a duration, or a number of revisions. */
   keepHistory: z.union([z.string().min(1).max(64), z.number().int().min(0)]).exactOptional(),
   /** Restores only the keys with one of these prefixes, without history. */
   onlyPrefix: z.array(z.string().min(1).max(4_096)).min(1).max(100).exactOptional(),
-  /** The quota with which etcd will start; default: the one that the backups record. As for etcd, 0 is its default and -1 is none. */
+  /**
+   * The quota with which etcd will start. The default is the quota recorded in the backups. As in etcd, 0 means etcd's default and -1 means
+   * no quota.
+   */
   quotaBackendBytes: z.number().int().min(-1).exactOptional(),
 };
 export const restoreChangesSchema = z.strictObject(restoreChangesShape);

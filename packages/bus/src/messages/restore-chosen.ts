@@ -4,27 +4,34 @@ import { isoTimeSchema, revisionSchema, timelineSchema } from './tasks/task-base
 /** The size of a restored or planned database, and the quota that etcd will apply to it. */
 export const databaseOutcomeSchema = z.object({
   bytes: z.number().int().min(0),
-  quotaBytes: z.number().int().min(0).optional().describe('absent: turned off'),
-  quotaSource: z.string().describe("given, recorded in the backups, or etcd's default"),
-  compactRevision: z.number().int().describe('history begins here; -1: never compacted'),
-  keptBy: z.string().describe('what decided the history: all (nothing is left out), cluster, size, quota or request'),
+  quotaBytes: z.number().int().min(0).optional().describe('absent if the quota is disabled'),
+  quotaSource: z.string().describe("where the quota comes from: given, recorded in the backups, or etcd's default"),
+  compactRevision: z.number().int().describe('the revision at which history begins; -1 if never compacted'),
+  keptBy: z.string().describe('what limited the history: all (nothing is omitted), cluster, size, quota or request'),
   dropped: z
     .object({ rows: z.number().int(), bytes: z.number().int() })
     .optional()
-    .describe('rows of the backups that are left out'),
-  liveBytes: z.number().int().optional().describe('size with the live keys alone'),
-  unpackedBytes: z.number().int().optional().describe('in a plan: further room that the unpacked full takes meanwhile'),
-  overQuota: z.string().optional().describe('history or live-keys: etcd will refuse writes'),
+    .describe('old key versions in the backups that are not restored'),
+  liveBytes: z.number().int().optional().describe('size with only the live keys, without history'),
+  unpackedBytes: z
+    .number()
+    .int()
+    .optional()
+    .describe('in a plan: temporary disk space needed for the unpacked full snapshot'),
+  overQuota: z
+    .string()
+    .optional()
+    .describe('what exceeds the quota, so that etcd will refuse writes: history or live-keys'),
 });
 
 /** How current the backups of the restored timeline are. */
 export const backupFreshnessSchema = z.object({
-  backupsEnd: z.object({ revision: revisionSchema, at: z.string().nullable().describe('null: unknown') }),
+  backupsEnd: z.object({ revision: revisionSchema, at: z.string().nullable().describe('null if unknown') }),
   etcdLastSeen: z
     .object({ revision: revisionSchema, at: z.string() })
     .nullable()
-    .describe("etcd's last recorded response; null: unknown"),
-  copiedAt: z.string().exactOptional().describe('only for a copy: when it was made'),
+    .describe("etcd's last recorded response; null if unknown"),
+  copiedAt: z.string().exactOptional().describe('only for a secondary store: when the backups were copied to it'),
 });
 export type BackupFreshness = z.infer<typeof backupFreshnessSchema>;
 
@@ -49,9 +56,9 @@ export const restoreChosenShape = {
     })
     .exactOptional(),
   database: databaseOutcomeSchema.exactOptional(),
-  /** The revision was raised by `by`, to `revision`. */
+  /** The revision was bumped by `by`, to `revision`. */
   bumped: z.object({ by: z.number().int().min(1), revision: revisionSchema }).exactOptional(),
-  /** Says that the revision goes back for watching clients, with the option against it. */
+  /** A warning that watch clients will see the revision go backwards. It names the option that prevents this. */
   staleWatches: z.string().exactOptional(),
   /** How the size of a safe bump was calculated. */
   safeBump: z

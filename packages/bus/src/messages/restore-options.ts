@@ -14,7 +14,7 @@ const dataDirsSchema = z
   .check(checkDataDirs);
 type DataDirs = { member: string; dataDir: string; walDir?: string }[];
 
-/** Refuses directories that would otherwise fail half an hour later, on the host that restores. */
+/** Rejects conflicting directories up front. Otherwise the restore might fail only half an hour later, on the restorer's host. */
 function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$ZodRawIssue[] }): void {
   const members = new Set<string>();
   const places: string[] = [];
@@ -26,9 +26,9 @@ function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$Zod
     for (const [field, path] of Object.entries({ dataDir, walDir })) {
       if (path === undefined) continue;
       const place = posix.join(path, '/');
-      if (places.includes(place)) refuse(field, path, `${path} is named twice: every directory needs its own place`);
+      if (places.includes(place)) refuse(field, path, `${path} is named twice: the directories must all be different`);
       else if (places.some((other) => place.startsWith(other) || other.startsWith(place))) {
-        refuse(field, path, `${path} and another one lie in each other: every directory needs its own place`);
+        refuse(field, path, `${path} and another directory are nested: no directory may be inside another`);
       }
       places.push(place);
     }
@@ -58,21 +58,27 @@ export const restoreOptionsShape = {
   initialCluster: z.string().min(1).max(65_536),
   token: z.string().min(1).max(256).default('etcd-cluster'),
   target: z.enum(ETCD_TARGETS).exactOptional(),
-  /** Restores from the copy in this destination of the cluster. */
+  /** Restores from this copy destination instead of the primary store. */
   destination: destinationNameSchema.exactOptional(),
-  /** For `latest`: accept the newest restorable revision even if later ones were captured. Without it, such a restore is refused. */
+  /**
+   * For `latest`: accepts the newest restorable revision even if later revisions were captured. Without this option, such a restore is
+   * refused.
+   */
   allowOlder: z.boolean().exactOptional(),
   skipHashCheck: z.boolean().exactOptional(),
-  /** The checksum with which objects are read; default crc. */
+  /** The checksum that is verified while objects are read. The default is `crc`. */
   verify: z.enum(['crc', 'sha256']).exactOptional(),
   /** Number of deltas fetched in parallel; default 4. */
   maxFetchers: z.number().int().min(1).max(64).exactOptional(),
   /**
-   * Writes the moment as `snapshot.db`, a standard snapshot file, into the directory of the only member named, instead of a data
-   * directory.
+   * Writes a standard snapshot file, `snapshot.db`, instead of a data directory. The request must name exactly one member, whose directory
+   * receives the file.
    */
   snapshotFile: z.literal(true).exactOptional(),
-  /** By user, the bcrypt hash that replaces the password in the backup. Tasks are stored in NATS, so they hold no password itself. */
+  /**
+   * Maps etcd user names to bcrypt hashes that replace their passwords from the backup. Tasks are stored in NATS, so they never contain
+   * plain passwords.
+   */
   passwordHashes: z
     .record(z.string().min(1).max(256), z.string().regex(BCRYPT_HASH, 'must be a bcrypt hash, not the password'))
     .refine((hashes) => Object.keys(hashes).length <= 100, 'must name at most 100 users')

@@ -7,7 +7,7 @@ export const keySchema = z.string().min(1).max(65_536);
 
 export const namespaceSchema = z.string().min(1).max(253);
 
-/** The state of a cluster to restore: the targets of planRestore, plus a deletion to search for first. */
+/** The point in time to restore. It is one of the targets of `planRestore`, or a deletion that must be searched for first. */
 export const restoreTargetSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('latest'), ...onTimeline }),
   z.strictObject({ kind: z.literal('revision'), revision: revisionSchema.min(1), ...onTimeline }),

@@ -11,12 +11,14 @@ const keepDurationMsSchema = z
   .max(100 * 366 * 86_400_000)
   .exactOptional();
 
-/** Retention policy, read by core's `retentionPolicyOf`. Hours to years are counted in the spec's `timezone`. */
+/**
+ * The retention policy, as read by `retentionPolicyOf` in core. Hours, days, weeks, months and years are counted in the spec's `timezone`.
+ */
 export const retentionSchema = z
   .strictObject({
-    /** Absent: KeepRules if a `keep...` rule is given, else LimitBased. */
+    /** The default is KeepRules if a `keep...` rule is given, and LimitBased otherwise. */
     policy: z.enum(POLICY_NAMES).exactOptional(),
-    /** Number of fulls that LimitBased keeps. */
+    /** Number of full snapshots that LimitBased keeps. */
     maxBackups: z.number().int().min(1).max(1_000_000).default(SPEC_DEFAULTS['retention.maxBackups']),
     keepLast: keepCountSchema,
     keepHourly: keepCountSchema,
@@ -27,12 +29,15 @@ export const retentionSchema = z
     keepWithinMs: keepDurationMsSchema,
     /** Every revision younger than this stays restorable. */
     pointInTimeWindowMs: keepDurationMsSchema,
-    /** Absent: newest-chain if there is a window, else with-base. */
+    /** The default is `newest-chain` if `pointInTimeWindowMs` is set, and `with-base` otherwise. */
     deltaRetention: z.enum(DELTA_RETENTIONS).exactOptional(),
     /** In a bucket with object lock, each garbage collection first extends the locks, as `etcd-ops protect` does. */
     extendLocks: z.boolean().exactOptional(),
     gcPeriodMs: periodMsSchema.default(parseDuration(SPEC_DEFAULTS['retention.gcPeriodMs'])),
-    /** Time between marking an object for removal and removing it. Readers that cannot write a hold have to finish within it. */
+    /**
+     * Time between marking an object for deletion and deleting it. A reader without write access cannot protect the objects that it reads,
+     * so it must finish within this time.
+     */
     graceMs: z
       .number()
       .int()

@@ -9,7 +9,10 @@ import type { ClusterSpec } from './cluster-spec.ts';
 export function storeOf(
   { name, store, destinations = [] }: ClusterSpec,
   destination: string | undefined,
-  remedy = { en: 'Name one of these, or none for its own store.', zh: '请指定其中之一；不指定则使用集群自己的存储。' },
+  remedy = {
+    en: 'Use one of these destinations, or omit the destination to use the primary store.',
+    zh: '请指定其中之一；不指定则使用主存储。',
+  },
 ): ClusterSpec['store'] {
   if (destination === undefined) return store;
   const found = destinations.find((one) => one.name === destination);
@@ -25,8 +28,8 @@ export function storeOf(
 }
 
 /**
- * Returns the stores that are local folders, although the user probably meant a remote one. `mistakenFor` is that remote place, such as
- * `s3://etcd-backups`.
+ * Returns the stores that are local directories, although the user probably meant a remote store. `mistakenFor` is that remote location,
+ * such as `s3://etcd-backups`.
  */
 export function mistakenFolders(
   spec: Pick<ClusterSpec, 'store' | 'destinations'>,
@@ -38,7 +41,10 @@ export function mistakenFolders(
   );
 }
 
-/** Returns a spec with another first store. The record in a destination is that of its source, so it names that very store as a destination. */
+/**
+ * Returns a copy of a spec with a different primary store. A spec that is read from a copy destination was written for the source, so it
+ * lists the new primary store among its destinations.
+ */
 export function storingIn(spec: ClusterSpec, store: ClusterSpec['store']): ClusterSpec {
   const destinations = spec.destinations?.filter((one) => storePlace(one.store) !== storePlace(store));
   return { ...spec, store, ...(destinations && { destinations }) };

@@ -25,7 +25,10 @@ export function typedNumber(schema: z.ZodNumber, parse: (text: string) => number
   return z.union([schema, textSchema]).transform(parseWith(parse)).pipe(schema);
 }
 
-/** Any time that a flag takes, such as `10 minutes ago`, as ISO 8601. One without a zone is in that of the reading process. */
+/**
+ * Accepts any time that a flag accepts, such as `10 minutes ago`, and converts it to ISO 8601. A time without a zone is read in the time
+ * zone of this process.
+ */
 export const typedTimeSchema = textSchema.transform(
   parseWith(
     (text) =>
@@ -33,7 +36,7 @@ export const typedTimeSchema = textSchema.transform(
   ),
 );
 
-/** Any duration that a flag takes, such as `2 weeks`, in the notation of Go. */
+/** Accepts any duration that a flag accepts, such as `2 weeks`, and converts it to Go's duration syntax. */
 export const typedDurationSchema = textSchema.transform(
   parseWith((text) => (DURATION_PATTERN.test(text) ? text : `${parseDuration(text)}ms`)),
 );

@@ -1,6 +1,9 @@
 import { z } from 'zod';
 
-/** The warnings of an answer: English texts, and the id and facts from which a client translates each. Services up to 0.2 send no ids. */
+/**
+ * The warnings of a reply. Each has an English text, and an id and values from which a client builds the translation. Services up to
+ * version 0.2 send no ids.
+ */
 export const warningsShape = {
   warnings: z.array(z.string()),
   warningFacts: z.array(z.object({ id: z.string(), facts: z.record(z.string(), z.unknown()) })).optional(),

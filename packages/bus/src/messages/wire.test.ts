@@ -39,9 +39,9 @@ import { verifyAnswerSchema, verifyRequestSchema } from './api/verify-api.ts';
 import { viewAnswerSchema, viewRequestSchema } from './api/view-api.ts';
 
 /**
- * The current encoding of all messages. Changing a schema makes this test fail, and raises the question whether services of the previous
- * version can still read the new messages, and vice versa. For a new optional field they can: update the hash. For any other change: raise
- * the message's `version`, keep reading the old one, and document it in docs/internals/MESSAGES.md.
+ * The current encoding of all messages. Changing a schema makes this test fail, so check whether services of the previous version can still
+ * read the new messages, and vice versa. For a new optional field or a changed description they can, so update the hash. For any other
+ * change, increment the message's `version`, keep reading the old version, and document it in docs/internals/MESSAGES.md.
  */
 const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   attempt: { schema: attemptSchema, hash: '894fad1ec3d54c05' },
@@ -50,17 +50,17 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'console-action': { schema: consoleActionSchema, hash: '71637709606c951f' },
   'console-user': { schema: consoleUserSchema, hash: 'f6583f5c320c097c' },
   'dead-letter': { schema: deadLetterSchema, hash: 'f007a9057e9c003a' },
-  'deleted-answer': { schema: deletedAnswerSchema, hash: '87aead1e574e0267' },
+  'deleted-answer': { schema: deletedAnswerSchema, hash: 'a99793b80f288544' },
   'deleted-request': { schema: deletedRequestSchema, hash: 'f1dd422753b95fb8' },
-  'deletion-watch': { schema: deletionWatchSchema, hash: '10f177dfcdc4b367' },
+  'deletion-watch': { schema: deletionWatchSchema, hash: '5b7ac0720319f7f5' },
   'diff-answer': { schema: diffAnswerSchema, hash: '09f1a79585915a74' },
   'diff-request': { schema: diffRequestSchema, hash: 'c6094bf1206ae68b' },
   'ended-session': { schema: endedSessionSchema, hash: '1894f2ead0066080' },
-  'fleet-answer': { schema: fleetAnswerSchema, hash: '7d5c0347575b60bb' },
+  'fleet-answer': { schema: fleetAnswerSchema, hash: '9461a05780234888' },
   'fleet-request': { schema: fleetRequestSchema, hash: '143bfffc43ef6a4e' },
   'get-answer': { schema: getAnswerSchema, hash: '0a7640eef3f3592b' },
   'get-request': { schema: getRequestSchema, hash: '32f42e2ff1672f94' },
-  'history-answer': { schema: historyAnswerSchema, hash: '9e3fae99b2d36700' },
+  'history-answer': { schema: historyAnswerSchema, hash: 'e65bb94c9931b2d1' },
   'history-request': { schema: historyRequestSchema, hash: 'dd7f624b4d7f1504' },
   instance: { schema: instanceSchema, hash: '5d3758a4553fd169' },
   job: { schema: jobSchema, hash: 'bcc06e6784d463c6' },
@@ -71,28 +71,28 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'list-request': { schema: listRequestSchema, hash: 'ad17a222ba96a20b' },
   'live-request': { schema: liveRequestSchema, hash: '019609d317372d9f' },
   'mirror-report': { schema: mirrorReportSchema, hash: '7cdb4529b8599c3a' },
-  notification: { schema: notificationSchema, hash: 'b6d600aed71e60a2' },
+  notification: { schema: notificationSchema, hash: 'ad20d8d18a1b282c' },
   owner: { schema: ownerSchema, hash: '923360088b45b482' },
   'pin-answer': { schema: pinAnswerSchema, hash: 'b4e02ed9fcb1f83d' },
   'pin-request': { schema: pinRequestSchema, hash: '3c5bceec5c5d3952' },
-  'plan-answer': { schema: planAnswerSchema, hash: 'e650210bf9dc39dd' },
+  'plan-answer': { schema: planAnswerSchema, hash: '14787bc532a8b4e4' },
   'plan-request': { schema: planRequestSchema, hash: '2f45c6609633edbb' },
   position: { schema: positionSchema, hash: '563b2ca8399fbaf2' },
   progress: { schema: progressSchema, hash: 'c925789461a8af3b' },
   'restore-answer': { schema: restoreAnswerSchema, hash: '396936743be57ace' },
   'restore-request': { schema: restoreRequestSchema, hash: '2f45c6609633edbb' },
-  'rollback-answer': { schema: rollbackAnswerSchema, hash: 'a514bfa2a18b2f3a' },
-  'rollback-request': { schema: rollbackRequestSchema, hash: '00dc51187b878908' },
+  'rollback-answer': { schema: rollbackAnswerSchema, hash: '1e422fac6dbed823' },
+  'rollback-request': { schema: rollbackRequestSchema, hash: '9bddb742a92a520a' },
   'settings-answer': { schema: settingsAnswerSchema, hash: '3999f553e5119f85' },
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
   'snapshot-answer': { schema: snapshotAnswerSchema, hash: '87d23fd2dad9d89b' },
   'snapshot-request': { schema: snapshotRequestSchema, hash: 'eb723afff573f903' },
-  'status-answer': { schema: statusAnswerSchema, hash: '5afabd470a27d273' },
+  'status-answer': { schema: statusAnswerSchema, hash: '924553dc98e011cf' },
   'status-request': { schema: statusRequestSchema, hash: 'f50b9acd7a8d14bb' },
   task: { schema: taskSchema, hash: '3f22533aef706607' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },
-  'undelete-answer': { schema: undeleteAnswerSchema, hash: 'c6a0d30d717fb7fd' },
-  'undelete-request': { schema: undeleteRequestSchema, hash: 'ff381790d86ed533' },
+  'undelete-answer': { schema: undeleteAnswerSchema, hash: '780012d121a378e0' },
+  'undelete-request': { schema: undeleteRequestSchema, hash: '623a190ac88b5f77' },
   'usage-answer': { schema: usageAnswerSchema, hash: 'a004adef62056256' },
   'usage-request': { schema: usageRequestSchema, hash: '3651177e868679a3' },
   'verify-answer': { schema: verifyAnswerSchema, hash: '9bd1771c372cd57a' },

@@ -3,7 +3,9 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { connectBus, type Bus } from '../connection.ts';
 import { readConnectionFile } from './start-private-server.ts';
 
-/** The relay shares its event loop with the caller, which may be a daemon that is starting its services. */
+/**
+ * The timeout is long because the relay shares its event loop with the caller, which may be a daemon that is busy starting its services.
+ */
 const CONNECT_TIMEOUT_MS = 60_000;
 
 /**
@@ -18,7 +20,7 @@ export async function connectToDaemon(stateDir: string, name: string): Promise<B
     client.on('error', () => client.destroy());
     const file = await readConnectionFile(stateDir);
     if (file === undefined || client.destroyed) return void client.destroy();
-    // The NATS client sends the token only after the server's greeting, so it gets this new one.
+    // The NATS client sends the token only after the server's greeting, so it will use the updated token.
     token = file.token;
     const { hostname, port } = new URL(file.url);
     const server = connect({ host: hostname, port: Number(port), noDelay: true });

@@ -8,14 +8,14 @@ const NAME = 'nats-server';
 const SYSTEM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/opt/homebrew/bin'];
 
 /**
- * Finds the program `nats-server`: `$ETCD_OPS_NATS_SERVER`, then on PATH, then below `$ETCD_OPS_TOOLS_DIR`, where it was fetched to.
+ * Finds the `nats-server` binary. It tries `$ETCD_OPS_NATS_SERVER`, then PATH, and then the downloaded tools in `$ETCD_OPS_TOOLS_DIR`.
  * @throws EtcdOpsError BINARY_MISSING
  */
 export async function findNatsServer(env: NodeJS.ProcessEnv = processEnv()): Promise<string> {
   const named = env['ETCD_OPS_NATS_SERVER'];
   if (named !== undefined && named !== '') {
     if (isExecutable(named)) return named;
-    throw missing(`ETCD_OPS_NATS_SERVER names ${named}, which is not a program`);
+    throw missing(`ETCD_OPS_NATS_SERVER is set to ${named}, which is not an executable file`);
   }
   const path = (env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
   for (const directory of [...path, ...SYSTEM_DIRECTORIES, ...(await toolDirectories(env['ETCD_OPS_TOOLS_DIR']))]) {
@@ -25,7 +25,10 @@ export async function findNatsServer(env: NodeJS.ProcessEnv = processEnv()): Pro
   throw missing('There is no nats-server on PATH');
 }
 
-/** Returns `<tools>/servers`, and then each `<tools>/deb/<suite>/usr/sbin`, beginning with the last by name, which is the newest Debian. */
+/**
+ * Returns `<tools>/servers`, and then each `<tools>/deb/<suite>/usr/sbin`. Suites are in reverse alphabetical order, which puts the newest
+ * Debian release first.
+ */
 async function toolDirectories(tools: string | undefined): Promise<string[]> {
   if (tools === undefined || tools === '') return [];
   const root = join(tools, 'deb');
@@ -39,7 +42,7 @@ function missing(message: string): EtcdOpsError {
     message,
     facts: { program: 'nats-server' },
     remedy: {
-      en: 'Install nats-server 2.9 or newer (since Debian 12: apt install nats-server), name it in ETCD_OPS_NATS_SERVER, or use a running one with --nats.',
+      en: 'Install nats-server 2.9 or newer (on Debian 12 and newer: apt install nats-server), set ETCD_OPS_NATS_SERVER to its path, or connect to a running server with --nats.',
       zh: '请安装 nats-server 2.9 或更新版本（Debian 12 起：apt install nats-server），用 ETCD_OPS_NATS_SERVER 指定其路径，或用 --nats 连接已有的服务器。',
     },
   });

@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { Socket } from 'node:net';
 
 /**
- * Starts `$1 -c $2` and ends it when stdin closes. The kernel closes the other end of that pipe when our process dies, even by SIGKILL, so
- * the server never outlives us; a plain child would continue as an orphan.
+ * A shell script that starts `$1 -c $2` and stops it when stdin closes. The kernel closes that pipe when our process dies, even by SIGKILL,
+ * so the server never outlives our process. A plain child process would keep running as an orphan.
  */
 const WRAPPER = [
   'exec 3<&0',
   '"$1" -c "$2" </dev/null 3<&- & c=$!',
   'trap "kill $c 2>/dev/null" TERM INT HUP',
-  // A server that hangs ignores SIGTERM, as 2.9.10 does after its disk was full.
+  // A hung server ignores SIGTERM, so it is killed after five seconds. nats-server 2.9.10 hangs after its disk has been full.
   'end() { kill $c; for i in 1 2 3 4 5; do sleep 1; kill -0 $c || return; done; kill -9 $c; }',
   '(cat <&3 >/dev/null; end 2>/dev/null) & w=$!',
   'wait $c; s=$?',

@@ -1,4 +1,6 @@
-/** The environment of this process. It is read only here, so that all other code can be given a different one. */
+/**
+ * Returns the environment variables of this process. They are read only here, so that callers can pass different values to all other code.
+ */
 export function processEnv(): NodeJS.ProcessEnv {
   return process.env;
 }

@@ -6,15 +6,15 @@ import { processStart as startByCore, UNKNOWN_START } from '@etcd-ops/core';
 const run = promisify(execFile);
 
 /**
- * Returns the start time of a process in a form that identifies it: pids are reused, (pid, start time) is not. Undefined when there is no
- * such process.
+ * Returns the start time of a process, or undefined if there is no such process. Pids are reused, but a pid and its start time together
+ * identify a process.
  */
 export async function processStart(pid: number): Promise<string | undefined> {
   const stat = await readOrUndefined(`/proc/${pid}/stat`);
   if (stat === undefined) return (await psField(pid, 'lstart=')) ?? (isOpaque(pid) ? UNKNOWN_START : undefined);
   // The name in parentheses may contain blanks and parentheses, so fields are counted from the last closing one.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  // A zombie has ended; its parent has not collected the exit status yet.
+  // A zombie process has already exited. Only its exit status has not been collected yet.
   if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
   const boot = (await readOrUndefined('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
   return `${boot}/${fields[19]}`;
@@ -27,7 +27,7 @@ export async function processCommand(pid: number): Promise<string | undefined> {
   return command === '' ? undefined : command.replaceAll('\0', ' ').trim();
 }
 
-/** Whether the process exists, on a system whose /proc cannot tell more about it. */
+/** Returns whether the process exists on a system where /proc gives no details about it. */
 export function isOpaque(pid: number): boolean {
   return startByCore(pid) === UNKNOWN_START;
 }

@@ -45,5 +45,5 @@ test(
 test('a stream that counts on from the mark of a removed message is refused', async () => {
   const list = () => [{ config: { name: 'EVENTS' }, state: { first_seq: 1, last_seq: 2 ** 62, messages: 3 } }];
   const bus = { jsm: async () => ({ streams: { list } }) } as unknown as Bus;
-  await expect(requireSoundStreams(bus)).rejects.toThrow('EVENTS has impossible sequences');
+  await expect(requireSoundStreams(bus)).rejects.toThrow('EVENTS has invalid sequence numbers');
 });

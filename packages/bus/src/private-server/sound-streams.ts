@@ -7,8 +7,9 @@ import { TASKS_STREAM } from '../names.ts';
 import { privateStorePath } from './start-private-server.ts';
 
 /**
- * Checks the sequences of all streams. Since 2.10, nats-server marks a removed message by a record with bit 62 in its sequence (`tbit` in
- * server/filestore.go). 2.9 takes that for the sequence itself and counts on from there, so the damage outlasts a return to a newer server.
+ * Checks that all streams have valid sequence numbers. Since 2.10, nats-server marks a deleted message with a record that has bit 62 set in
+ * its sequence (`tbit` in server/filestore.go). Version 2.9 reads that as a real sequence and continues counting from it, so the damage
+ * remains even after upgrading again.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
  */
 export async function requireSoundStreams(bus: Bus): Promise<void> {
@@ -17,8 +18,8 @@ export async function requireSoundStreams(bus: Bus): Promise<void> {
       if ([state.first_seq, state.last_seq, state.messages].every((count) => Number.isSafeInteger(count))) continue;
       throw new EtcdOpsError('BUS_FAILED', {
         message: {
-          en: `The stream ${config.name} has impossible sequences, as after a return to nats-server 2.9`,
-          zh: `stream ${config.name} 的序号不可能出现，例如在回退到 nats-server 2.9 之后`,
+          en: `The NATS stream ${config.name} has invalid sequence numbers, which can happen after a downgrade to nats-server 2.9`,
+          zh: `NATS stream ${config.name} 的序号无效，降级到 nats-server 2.9 之后可能出现这种情况`,
         },
       });
     }
@@ -28,8 +29,8 @@ export async function requireSoundStreams(bus: Bus): Promise<void> {
 }
 
 /**
- * Removes the files of the queue's consumers that the server could not restore, because it then refuses to create them again ("error
- * creating store for consumer"). They hold only the count of deliveries, so the tasks and the waiting changes stay.
+ * Deletes the files of task queue consumers that the server could not load, because the server would refuse to recreate them ("error
+ * creating store for consumer"). These files contain only delivery counts, so the tasks and the backlog are kept.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
  */
 export async function removeLostConsumers(bus: Bus, stateDir: string): Promise<void> {

@@ -10,11 +10,11 @@ import { isOpaque, processCommand } from './process-facts.ts';
 import { lockStateDir, type StateLock } from './state-lock.ts';
 
 export interface PrivateServerOptions {
-  /** Created if missing, mode 0700. Only one daemon can use a directory. */
+  /** The state directory, which is created with mode 0700 if it is missing. Only one daemon can use it at a time. */
   stateDir: string;
-  /** Default: findNatsServer. */
+  /** Path of the nats-server binary. By default, `findNatsServer` looks for it. */
   binary?: string;
-  /** For a single backup: the process accepts no requests. */
+  /** Set if the process takes a single backup and accepts no requests. */
   once?: boolean;
 }
 
@@ -28,7 +28,7 @@ export interface PrivateServer extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
-/** `<state>/nats.json`, mode 0600: lets the command line find the daemon's server. */
+/** The contents of `<state>/nats.json` (mode 0600), from which commands find the daemon's nats-server. */
 export const connectionFileSchema = z.object({
   version: z.literal(1),
   url: z.string(),
@@ -40,11 +40,17 @@ export const connectionFileSchema = z.object({
 });
 export type ConnectionFile = z.infer<typeof connectionFileSchema>;
 
-/** nats-server listens only when it has restored its streams. After a crash it reads them whole, which may be gigabytes on a slow disk. */
+/**
+ * nats-server accepts connections only after it has loaded its streams. After a crash it reads them completely, which may mean gigabytes
+ * from a slow disk.
+ */
 const START_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 10_000;
 const POLL_MS = 10;
-/** The default is three quarters of the free space at the start. After a full disk, that would not cover the limits of the streams. */
+/**
+ * A practically unlimited storage limit for JetStream. Its default is three quarters of the free disk space at startup, which on a nearly
+ * full disk would not cover the size limits of the streams.
+ */
 const RESERVED_BYTES_MAX = 2 ** 50;
 const LOG_BYTES_MAX = 10 * 1024 * 1024;
 
@@ -90,7 +96,8 @@ export function privateStorePath(stateDir: string): string {
 }
 
 /**
- * Removes all data of the private server. The next daemon gets a new writer id, and resumes from the repository.
+ * Deletes all data of the private nats-server. The next daemon gets a new identity for the repository's lease, and resumes from the
+ * repository.
  * @throws EtcdOpsError STATE_DIR_LOCKED
  */
 export async function removePrivateStore(stateDir: string): Promise<void> {
@@ -103,7 +110,7 @@ export async function removePrivateStore(stateDir: string): Promise<void> {
 }
 
 /**
- * Locks a state directory, and stops a server that has outlived its daemon there.
+ * Locks a state directory, and stops any orphaned nats-server that an earlier daemon left running there.
  * @throws EtcdOpsError STATE_DIR_LOCKED
  */
 export async function lockIdleStateDir(stateDir: string): Promise<StateLock> {
@@ -164,14 +171,17 @@ function config(paths: Paths, token: string): string {
     `pid_file: ${JSON.stringify(paths.pidFile)}`,
     `log_file: ${JSON.stringify(paths.log)}`,
     `logfile_size_limit: ${LOG_BYTES_MAX}`,
-    // By default, a client is dropped after 2 s without a sign-in, which a daemon that starts on a busy host can exceed.
+    // By default, the server drops a client that has not authenticated within 2 s. A daemon that starts on a busy host can take longer.
     `authorization { token: ${JSON.stringify(token)}, timeout: 60 }`,
     `jetstream { store_dir: ${JSON.stringify(paths.store)}, max_file_store: ${RESERVED_BYTES_MAX} }`,
     '',
   ].join('\n');
 }
 
-/** Stops a server that outlived its daemon because its wrapper was killed as well: it would write to the same store. */
+/**
+ * Stops a server that outlived its daemon because the wrapper script was killed too. That server would write to the same files as the new
+ * one.
+ */
 async function stopOrphan(paths: Paths): Promise<void> {
   const pid = await orphanPid(paths);
   if (pid === undefined) return;
@@ -189,7 +199,10 @@ async function stopOrphan(paths: Paths): Promise<void> {
   }
 }
 
-/** The pid file remains after a crash, and pids are reused: only a process with our configuration in its arguments counts. */
+/**
+ * Returns the pid of an orphaned server. The pid file remains after a crash and pids are reused, so the process must have our configuration
+ * file in its arguments.
+ */
 async function orphanPid(paths: Paths): Promise<number | undefined> {
   const pid = await readPid(paths.pidFile);
   if (pid === undefined) return undefined;
@@ -208,7 +221,7 @@ async function whenListening(paths: Paths, child: GuardedChild): Promise<{ url: 
   const listening = await pollUntil(probe, { everyMs: POLL_MS, timeoutMs: START_TIMEOUT_MS });
   if (typeof listening === 'object') return listening;
   const log = (await readFile(paths.log, 'utf8').catch(() => '')).slice(-2048);
-  const reason = child.running ? `did not listen within ${START_TIMEOUT_MS} ms` : 'ended at once';
+  const reason = child.running ? `did not listen within ${START_TIMEOUT_MS} ms` : 'exited during startup';
   throw new EtcdOpsError('BUS_FAILED', { message: `nats-server ${reason}. ${child.errors()}${log}`.trim() });
 }
 
@@ -245,7 +258,7 @@ function handle({ url, token, pid, child, lock, paths }: Parts): PrivateServer {
   let stopping: Promise<void> | undefined;
   const end = async () => {
     if (!(await child.terminate(STOP_TIMEOUT_MS))) {
-      // Kill the server first: its wrapper only relays signals.
+      // Kills the server first, because its wrapper script only forwards signals.
       if ((await orphanPid(paths)) === pid) process.kill(pid, 'SIGKILL');
       if (!(await child.terminate(STOP_TIMEOUT_MS))) child.kill();
     }

@@ -32,22 +32,24 @@ export async function lockStateDir(stateDir: string): Promise<StateLock> {
 }
 
 /**
- * Tries flock(2), which all containers of a machine see, and returns true if another process holds it. Node lacks that call, but a lock
- * belongs to the open file, so it stays with this process after flock(1) has ended. Without that program, only the lock file protects.
+ * Tries to lock the file with flock(2), which works across all containers on a machine. Returns true if another process holds the lock.
+ * Node has no such call, so the program flock(1) is run. The lock belongs to the open file, so this process keeps it after flock(1) exits.
+ * If that program is not installed, only the lock file protects the directory.
  */
 function isLockedByKernel(descriptor: number): boolean {
   const { status, stderr } = spawnSync('flock', ['-n', '3'], {
     stdio: ['ignore', 'ignore', 'pipe', descriptor],
     env: { PATH: '/usr/bin:/bin' },
   });
-  // A conflict is silent, unlike a file system without locks.
+  // A lock conflict prints nothing, whereas a file system without lock support prints an error.
   return status === 1 && stderr.length === 0;
 }
 
 /**
- * A lock is the file `daemon.lock.<n>` with its holder's pid and start time. It is stale when that process is gone, also after SIGKILL. A
- * stale lock is not removed but superseded by n + 1, which only one process can create: if stale files were removed first, a second process
- * could remove the new lock of the first. A process that finds a higher number after creating its own was late and yields to that holder.
+ * Creates the lock file `daemon.lock.<n>`, which contains the holder's pid and start time. A lock is stale once that process has exited,
+ * even by SIGKILL. A stale lock is not deleted but superseded by number n + 1, which only one process can create. If stale files were
+ * deleted first, a second process could delete the new lock of the first. A process that finds a higher number after creating its own file
+ * has lost the race and gives up its lock.
  */
 async function createLockFile(stateDir: string): Promise<StateLock> {
   const start = await processStart(process.pid);
@@ -95,7 +97,7 @@ async function lockNumbers(stateDir: string): Promise<number[]> {
   return names.flatMap((name) => LOCK_NAME.exec(name)?.[1] ?? []).map(Number);
 }
 
-/** The file appears with its whole content or not at all, so a partly written lock is never read. */
+/** Creates a lock file atomically, so that a partly written lock is never read. */
 async function createExclusively(stateDir: string, number: number, content: string): Promise<boolean> {
   const temporary = join(stateDir, `.daemon.lock.${randomUUID()}`);
   await writeFile(temporary, content, { mode: 0o600, flag: 'wx' });

@@ -8,7 +8,10 @@ import { PROBE_KEY, stateSubject } from '../names.ts';
 
 const TIMEOUT_MS = 5_000;
 
-/** Whether JetStream stores a message now. It turns itself off when a disk is full (`handleOutOfSpace` in server/jetstream.go). */
+/**
+ * Checks whether JetStream can store a message. JetStream disables itself when the disk is full (`handleOutOfSpace` in
+ * server/jetstream.go).
+ */
 export async function takesWrites(bus: Bus): Promise<boolean> {
   try {
     await bus.js.publish(stateSubject(PROBE_KEY), '{}', { timeout: stretched(TIMEOUT_MS) });
@@ -19,9 +22,9 @@ export async function takesWrites(bus: Bus): Promise<boolean> {
 }
 
 /**
- * Returns a function that tells whether the server has logged an error of its disk since the last call. After one failed write, nats-server
- * 2.15 drops every message to that stream until it is restarted, and tells only its log (`setWriteErr` in server/filestore.go,
- * `processJetStreamMsg` in server/stream.go). A probe does not show that, because the other streams may still work.
+ * Returns a function that checks whether the server has logged a disk error since the previous call. After one failed write, nats-server
+ * 2.15 drops every message to that stream until it is restarted, and reports this only in its log (`setWriteErr` in server/filestore.go,
+ * `processJetStreamMsg` in server/stream.go). A test write would not detect this, because the other streams may still work.
  */
 export function followDiskErrors(logFile: string): () => Promise<boolean> {
   let readTo = Infinity;
@@ -29,7 +32,7 @@ export function followDiskErrors(logFile: string): () => Promise<boolean> {
     try {
       const start = readTo;
       readTo = (await stat(logFile)).size;
-      // The first call skips the lines of earlier servers, and one after a rotation waits for the next line.
+      // The first call skips the lines of earlier servers. After a log rotation, reading resumes with the next new line.
       return start < readTo && DISK_ERRORS.test(await text(createReadStream(logFile, { start, end: readTo - 1 })));
     } catch {
       return false;

@@ -22,13 +22,14 @@ import {
 } from '../names.ts';
 
 /**
- * JetStream API subjects used by our own calls, grouped as roles are granted them. Stream names cannot be matched by a prefix, because a
- * wildcard covers a whole token. Roles with access to all event streams are therefore kept from the fixed streams by `deny`.
+ * The JetStream API subjects that etcd-ops uses, grouped into the permissions that roles are granted. A NATS wildcard matches a whole
+ * token, so stream names cannot be matched by a prefix. A role that needs all event streams is therefore allowed all streams, and `deny`
+ * rules exclude the shared streams.
  */
 
 const API = '$JS.API';
 
-/** Fixed streams shared by all clusters; all others are event streams. */
+/** The streams that all clusters share. All other streams are event streams. */
 const SHARED_STREAMS = [TASKS_STREAM, HISTORY_STREAM, DEAD_STREAM];
 const BUCKET_STREAMS = [CLUSTERS_BUCKET, OWNERS_BUCKET, STATE_BUCKET, JOBS_BUCKET].map(bucketStream);
 
@@ -38,7 +39,7 @@ export function readsBucket(bucket: string): string[] {
   return [
     `${API}.STREAM.INFO.${stream}`,
     `${API}.STREAM.MSG.GET.${stream}`,
-    // The client creates consumers of a bucket without a name, using the older of two subjects, which contains no filter.
+    // The client creates unnamed consumers for a bucket, using the older API subject, which contains no filter.
     `${API}.CONSUMER.CREATE.${stream}`,
     `${API}.CONSUMER.CREATE.${stream}.*.$KV.${bucket}.>`,
     `${API}.CONSUMER.INFO.${stream}.*`,
@@ -62,7 +63,10 @@ export const READS_INSTANCES = ['INFO', 'MSG.GET'].map(
   (verb) => `${API}.STREAM.${verb}.${bucketStream(OWNERS_BUCKET)}`,
 );
 
-/** Permissions to pull and settle the tasks of one kind. A worker may recreate its own consumer, when that has lost track of tasks. */
+/**
+ * Permissions to pull and acknowledge the tasks of one kind. A worker may also recreate its own consumer if the consumer has lost track of
+ * tasks.
+ */
 export function workerRights(kind: TaskKind): string[] {
   const durable = taskDurable(kind, ANY_POOL);
   return [
@@ -73,7 +77,7 @@ export function workerRights(kind: TaskKind): string[] {
     `${API}.CONSUMER.DELETE.${TASKS_STREAM}.${durable}`,
     `${API}.CONSUMER.MSG.NEXT.${TASKS_STREAM}.${durable}`,
     `$JS.ACK.${TASKS_STREAM}.${durable}.>`,
-    // Results and progress.
+    // The subjects on which the worker publishes results and progress.
     ...['done', 'dead', 'progress'].map((what) => `etcdops.${what}.${kind}.>`),
     ...['last', 'attempt'].map((what) => writesBucket(STATE_BUCKET, `${what}.${kind}`)),
   ];
@@ -95,7 +99,7 @@ export const READS_STREAM_INFO = `${API}.STREAM.INFO.*`;
 /** Permission to list the consumers of the tasks and the history, which shows whether each service runs. */
 export const LISTS_CONSUMERS = [TASKS_STREAM, HISTORY_STREAM].map((stream) => `${API}.CONSUMER.LIST.${stream}`);
 
-/** Permissions to read event streams by single messages and by own consumers. */
+/** Permissions to read event streams, both with single-message requests and with the role's own consumers. */
 export const READS_EVENTS = [
   READS_STREAM_INFO,
   `${API}.STREAM.MSG.GET.*`,
@@ -109,7 +113,7 @@ export const READS_EVENTS = [
 
 export const TRIMS_EVENTS = `${API}.STREAM.PURGE.*`;
 
-/** Permission to remove the event streams of removed clusters, and the streams that it must not reach. */
+/** Permission to delete the event streams of removed clusters, and the streams that must be excluded from that permission. */
 export const REMOVES_EVENTS = `${API}.STREAM.DELETE.*`;
 export const REMOVES_FIXED_STREAMS = [
   ...SHARED_STREAMS,
@@ -118,7 +122,10 @@ export const REMOVES_FIXED_STREAMS = [
   ...[USERS_BUCKET, ENDED_BUCKET].map(bucketStream),
 ].map((stream) => `${API}.STREAM.DELETE.${stream}`);
 
-/** Denies readers and trimmers of event streams access to the fixed streams; `own` are the kinds whose tasks the role processes. */
+/**
+ * Returns the subjects that deny a role with access to event streams any access to the shared streams. `own` lists the task kinds that the
+ * role processes.
+ */
 export function keepsOffSharedStreams(own: readonly TaskKind[]): string[] {
   const foreign = TASK_KINDS.filter((kind) => !own.includes(kind)).map((kind) => taskDurable(kind, ANY_POOL));
   const others = SHARED_STREAMS.filter((stream) => own.length === 0 || stream !== TASKS_STREAM);
@@ -152,7 +159,7 @@ export const READS_HISTORY = [
   `${API}.CONSUMER.DELETE.${HISTORY_STREAM}.*`,
 ];
 
-/** Permissions to share notifications (entries of the task history, and dead letters) with other replicas. */
+/** Permissions to consume the task history and dead letters for notifications, together with the other replicas of the service. */
 export const NOTIFIES = [
   [HISTORY_STREAM, DONE_SUBJECTS],
   [DEAD_STREAM, DEAD_SUBJECTS],

@@ -6,13 +6,16 @@ export type Credential = { password: string } | { nkey: string };
 export interface AccountsOptions {
   /** Roles without a credential get no user. */
   credentialOf: (role: Role) => Credential | undefined;
-  /** Changes the lines of a role's user. */
+  /** Lets the caller change the configuration lines of a role's user. */
   around?: (role: Role, lines: string[]) => string[];
   /** Comment lines at the top of the file. */
   comment?: readonly string[];
 }
 
-/** Maximum number of responses to one request. A task needs one each for progress, done and dead, and a few for the queue itself. */
+/**
+ * Maximum number of responses to one request. A task needs one each for its progress, result and dead letter, and a few for the queue
+ * itself.
+ */
 const RESPONSES_MAX = 4;
 
 /** Renders the accounts and their users in the syntax of nats-server 2.9 and newer. */
@@ -89,17 +92,17 @@ export interface TlsFiles {
 }
 
 export interface ServerOptions {
-  /** Unique within a NATS cluster. */
+  /** The server's name, which must be unique within a NATS cluster. */
   name: string;
   listen: string;
   /** The address for /healthz and /varz. Without it, the server has no monitoring endpoint. */
   monitorListen?: string;
   storeDir: string;
-  /** What all streams together may reserve. Default: three quarters of the free disk. */
+  /** The disk space that all streams together may reserve. The default is three quarters of the free disk space. */
   storeBytesMax?: number | undefined;
   /** Path of the accounts file, relative to this file. */
   accountsFile: string;
-  /** Clients must then use TLS; with `verifyClients` they also need a certificate of the CA. */
+  /** If set, clients must use TLS. With `verifyClients`, they also need a client certificate that the CA has signed. */
   tls?: TlsFiles & { verifyClients?: boolean };
   /** The other nodes. Without them, the server is standalone. */
   cluster?: {
@@ -107,7 +110,8 @@ export interface ServerOptions {
     routes: readonly string[];
     tls?: TlsFiles;
     /**
-     * The password of the user `ROUTES_OWNER`. A node sees all accounts, so without this or TLS anyone who reaches the port has all rights.
+     * The password of the user `ROUTES_OWNER`. A node has access to all accounts, so without this password or TLS, anyone who can reach the
+     * cluster port has full access.
      */
     password?: string | undefined;
     /** Route pooling is on by default, and turning it off needs nats-server 2.10. */
@@ -115,7 +119,7 @@ export interface ServerOptions {
   };
 }
 
-/** The user as which nodes connect to each other. */
+/** The user name with which NATS nodes connect to each other. */
 export const ROUTES_OWNER = 'routes';
 
 /** The setting that turns route pooling off. It is commented out, because nats-server 2.9 would not start with it. */

@@ -33,9 +33,9 @@ import {
 } from './js-api.ts';
 
 /**
- * The two NATS accounts. OPS holds user requests, the queue of restores and their records; CORE holds everything else. Permissions within
- * one account can be bypassed through the server itself, because it delivers the result of a consumer or a direct get to any subject of the
- * account (docs/internals/MESSAGES.md).
+ * The two NATS accounts. OPS has the user requests, the queue of restores and their records. CORE has everything else. Two accounts are
+ * needed because permissions within one account can be bypassed: the server delivers the result of a consumer or a direct get to any
+ * subject in the account (see docs/internals/MESSAGES.md).
  */
 export const ACCOUNTS = ['CORE', 'OPS'] as const;
 export type Account = (typeof ACCOUNTS)[number];
@@ -44,12 +44,12 @@ export interface Role {
   /** The NATS user. */
   name: string;
   account: Account;
-  /** Half a sentence for the documentation. */
+  /** What the role does, as a phrase for the generated documentation. */
   does: string;
   publish: readonly string[];
   publishDeny?: readonly string[];
   subscribe: readonly string[];
-  /** May answer requests, on whatever reply subject they name. */
+  /** Whether the role may answer requests, on any reply subject that a request names. */
   answers?: boolean;
 }
 
@@ -57,7 +57,7 @@ export interface Role {
 const METADATA_REQUESTS = ['list', 'status', 'plan', 'job', 'fleet', 'settings'].map(apiSubject);
 /** Read-only requests for the keys and values in backups, which may be secrets. Each page of an answer has its own subject. */
 const DATA_REQUESTS = ['get', 'history', 'diff', 'usage', 'deleted', 'page.>', 'view', 'view.>'].map(apiSubject);
-/** Requests that start or cancel work, but write neither to a running cluster nor over existing data. */
+/** Requests that start or cancel work, but never write to a running cluster or overwrite existing data. */
 const BACKUP_COMMANDS = ['restore', 'snapshot', 'verify', 'cancel', 'pin'].map(apiSubject);
 /** Requests that restorers carry out in a running cluster, with a credential that may write to it. */
 const LIVE_COMMANDS = ['undelete', 'rollback', 'live'].map(apiSubject);
@@ -66,7 +66,7 @@ const SERVICE_DISCOVERY = '$SRV.>';
 const PROGRESS = 'etcdops.progress.>';
 const RESULTS = ['etcdops.done.>', 'etcdops.dead.>'];
 
-/** The one request that CORE may send to OPS. It only reads, and the scheduler judges the problems of the fleet from its answer. */
+/** The only request that CORE may send to OPS. It is read-only, and the scheduler uses its reply to detect problems in the fleet. */
 export const SERVED_TO_CORE: readonly string[] = [apiSubject('fleet')];
 
 /** Prefix of the subjects on which a role receives answers. No other role may subscribe to it. */
@@ -74,7 +74,7 @@ export function inboxPrefix(role: string): string {
   return `_INBOX_${role.replaceAll(/[^A-Za-z0-9_-]/g, '_')}`;
 }
 
-/** The NATS users of all services and people, with the subjects that each may publish and subscribe to. */
+/** The NATS users for all services and human users, with the subjects that each may publish and subscribe to. */
 export const ROLES: readonly Role[] = [
   {
     name: 'scheduler',
@@ -98,7 +98,7 @@ export const ROLES: readonly Role[] = [
   {
     name: 'watcher',
     account: 'CORE',
-    does: 'writes events, queues fulls and deltas',
+    does: 'publishes events, queues full snapshots and deltas',
     publish: [
       'etcdops.events.*',
       enqueueRight('full'),
@@ -115,7 +115,7 @@ export const ROLES: readonly Role[] = [
   {
     name: 'uploader',
     account: 'CORE',
-    does: 'reads, trims and removes events, records the durable position',
+    does: 'reads, trims and deletes events, records the upload position',
     publish: [
       ...READS_EVENTS,
       TRIMS_EVENTS,
@@ -133,11 +133,11 @@ export const ROLES: readonly Role[] = [
     subscribe: [inboxOf('uploader')],
   },
   worker('garbage-collector', ['gc', 'copy'], 'runs garbage collections and copies'),
-  worker('maintainer', ['defrag', 'witness'], 'runs defragmentations, requests witnesses from members'),
+  worker('maintainer', ['defrag', 'witness'], 'runs defragmentations, records hashes from etcd members'),
   {
     name: 'restorer',
     account: 'CORE',
-    does: 'reads configurations and states, queues requested snapshots and proofs, runs proofs and merges',
+    does: 'reads configurations and states, queues requested snapshots and test restores, runs test restores and merges',
     publish: [
       READS_STREAM_INFO,
       ...LISTS_CONSUMERS,
@@ -248,7 +248,7 @@ export const ROLES: readonly Role[] = [
   {
     name: 'gateway-writer',
     account: 'OPS',
-    does: 'shows and changes running clusters for users of the console; only used if the service `gateway` has its secret',
+    does: 'shows and changes running clusters for users of the console; used only if the `gateway` service is given the secret of this user',
     publish: [...LIVE_COMMANDS, apiSubject('page.>')],
     subscribe: [inboxOf('gateway-writer')],
   },
@@ -261,7 +261,10 @@ export const ROLES: readonly Role[] = [
   },
 ];
 
-/** Progress from CORE is also visible in OPS. Restores are excluded, because CORE runs none: a service there cannot fake their progress. */
+/**
+ * The progress messages of CORE that are also visible in OPS. Restores are excluded: they never run in CORE, and a service there must not
+ * be able to fake their progress.
+ */
 export const SHOWN_IN_OPS: readonly string[] = TASK_KINDS.filter((kind) => kind !== 'restore').map(
   (kind) => `etcdops.progress.${kind}.>`,
 );
@@ -311,8 +314,8 @@ function inboxOf(role: string): string {
 }
 
 /**
- * Installations of 0.1 have secrets only for these roles: variables of nats-server, or volumes of compose. A later role without a secret gets
- * no user, instead of keeping NATS from starting after an update.
+ * The roles for which installations of version 0.1 have secrets, in environment variables of nats-server or in Compose volumes. A newer
+ * role without a secret gets no user, so that NATS still starts after an upgrade.
  */
 export const ROLES_OF_FIRST_VERSION: ReadonlySet<string> = new Set([
   'scheduler',

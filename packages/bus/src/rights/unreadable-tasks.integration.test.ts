@@ -22,7 +22,7 @@ test('a service without permission to purge the queue reports what the operator 
   await using operator = await connectAs(server, 'operator');
   await ensureTopology(operator, { part: 'core' });
   await using scheduler = await connectAs(server, 'scheduler');
-  // What it asks while the server is away is asked again only after the timeout.
+  // A request that is sent while the server is down is retried only after the timeout.
   await using bus = await connectAs(server, 'garbage-collector', 2_000);
   const refused = refusalsOf(bus);
   const events: TaskEvent[] = [];

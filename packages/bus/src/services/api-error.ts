@@ -5,7 +5,7 @@ import { onThisMachine } from '../local-failure.ts';
 import { refusalSchema } from '../messages/api/refusal.ts';
 import { failureSchema } from '../messages/failure.ts';
 
-/** Body of every error answer. The code is one of core's registry, or INTERNAL. */
+/** The body of every error reply. The code is one of the error codes defined in core, or INTERNAL. */
 export const apiErrorSchema = z.object({ error: refusalSchema });
 export type ApiErrorBody = z.infer<typeof apiErrorSchema>;
 
@@ -22,7 +22,10 @@ export function statusOf(body: ApiErrorBody): number {
   return ERROR_CODES[code].retriable ? 503 : 500;
 }
 
-/** Only messages of our own errors are sent: the text of any other error might contain a secret. */
+/**
+ * Builds the body of an error reply. Only the messages of our own errors are sent, because the text of any other error might contain a
+ * secret.
+ */
 export function errorBody(thrown: unknown): ApiErrorBody {
   const error = onThisMachine(firstFailure(thrown));
   if (isEtcdOpsError(error)) {
@@ -31,7 +34,7 @@ export function errorBody(thrown: unknown): ApiErrorBody {
   return { error: { code: 'INTERNAL', message: 'Unexpected error; the log of the service has the details.' } };
 }
 
-/** Header of an error answer: the facts of the failure as JSON, from which the caller builds its Chinese text. */
+/** A header of error replies. It contains the values in the error message as JSON, from which the caller builds the Chinese message. */
 export const FACTS_HEADER = 'Etcd-Ops-Facts';
 
 /** Recreates the remote error from an error answer. */

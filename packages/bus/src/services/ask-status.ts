@@ -3,11 +3,11 @@ import type { Bus } from '../connection.ts';
 import { statusAnswerSchema, type StatusAnswer } from '../messages/api/status-api.ts';
 import { callApi } from './call-api.ts';
 
-/** A restorer reads this many clusters well within the timeout of a request. */
+/** Number of clusters per page. A restorer reads this many well within the timeout of a request. */
 const PAGE_CLUSTERS = 100;
 
 /**
- * Returns the status of all clusters. It asks for pages, because a few hundred clusters exceed a message.
+ * Returns the status of all clusters. It is requested in pages, because the status of a few hundred clusters exceeds the NATS message size.
  * @throws EtcdOpsError as `callApi` does.
  */
 export async function askFleetStatus(bus: Bus): Promise<StatusAnswer> {
@@ -21,7 +21,7 @@ export async function askFleetStatus(bus: Bus): Promise<StatusAnswer> {
     }
     return status;
   } catch (error) {
-    // Restorers up to 0.5 refuse the fields of a page.
+    // Restorers up to version 0.5 reject the pagination fields.
     if (!isEtcdOpsError(error, 'USAGE')) throw error;
     return await ask({});
   }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { JobAnswer } from '../messages/api/job-api.ts';
 import { followJob } from './await-job.ts';
 
-/** `answerAt` returns undefined while the services are away. */
+/** `answerAt` returns undefined while the services are unreachable. */
 function follow(answerAt: (seconds: number) => object | undefined): Promise<unknown> {
   let nowMs = 0;
   const ask = async (): Promise<JobAnswer> => {

@@ -22,7 +22,7 @@ export const OUTAGE_MS_MAX = 120_000;
 export interface AwaitJobOptions {
   signal: AbortSignal;
   onProgress?: (progress: NonNullable<JobAnswer['progress']>) => void;
-  /** Called at each poll while the job goes on after a failure. */
+  /** Called at each poll while the job is being retried after a failure. */
   onFailure?: (failure: NonNullable<JobAnswer['failure']>) => void;
 }
 
@@ -54,7 +54,7 @@ export async function followJob(
     if (job?.state === 'failed' || job?.state === 'unknown') throw failureOf(job);
     if (job?.waitingFor?.reason !== 'store') storeReachableMs = monotonicMs(clock);
     else if (monotonicMs(clock) - storeReachableMs > OUTAGE_MS_MAX) {
-      throw failureOf(job, `still waits as job ${job.id}`);
+      throw failureOf(job, `is still queued as job ${job.id}`);
     }
     if (job?.failure !== undefined) options.onFailure?.(job.failure);
     if (job?.progress !== undefined) options.onProgress?.(job.progress);

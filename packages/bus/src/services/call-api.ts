@@ -8,9 +8,12 @@ import { apiErrorSchema, errorOf, FACTS_HEADER } from './api-error.ts';
 import { PLAIN_HEADER } from './request-text.ts';
 
 const TIMEOUT_MS = 12_000;
-/** These endpoints only read what NATS has recorded, so a request may be repeated. */
+/** These endpoints only read records in NATS, so their requests are safe to retry. */
 const REPEATABLE = new Set(['status', 'fleet', 'job']);
-/** The streams of a dead node have new leaders after four to nine seconds (`maxElectionTimeoutDefault` in nats-server's `raft.go`). */
+/**
+ * How long to retry during a leader election. The streams of a dead node elect new leaders after four to nine seconds
+ * (`maxElectionTimeoutDefault` in nats-server's `raft.go`).
+ */
 const ELECTION_MS = 12_000;
 const REPEAT_PAUSE_MS = 500;
 
@@ -66,11 +69,11 @@ async function callOnce<Answer>(
   }
   const answer = options.answer.safeParse(body, zodOptions());
   if (answer.success) return answer.data;
-  const text = `The answer of ${subject} does not follow its schema`;
+  const text = `The reply from ${subject} does not match its schema`;
   throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: text, cause: answer.error });
 }
 
-/** Whether no service answers requests to this endpoint, as opposed to one that does not answer in time. */
+/** Returns whether the error means that no service is subscribed to the endpoint, as opposed to a timeout. */
 export function isNotServed(error: unknown): boolean {
   if (!isEtcdOpsError(error, 'BUS_UNREACHABLE')) return false;
   if (error.facts['switchedOff'] !== undefined) return true;
@@ -81,7 +84,7 @@ function parse(subject: string, message: Msg): unknown {
   try {
     return JSON.parse(message.string());
   } catch (cause) {
-    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: `The answer of ${subject} is not JSON`, cause });
+    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: `The reply from ${subject} is not JSON`, cause });
   }
 }
 
@@ -89,8 +92,8 @@ function notServed(subject: string, cause: unknown): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: { en: `No service answers requests to ${subject}`, zh: `没有服务应答发往 ${subject} 的请求` },
     remedy: {
-      en: 'Start the service that answers them: the restorer, or `etcd-ops up`.',
-      zh: '请启动应答这些请求的服务：restorer 或 `etcd-ops up`。',
+      en: 'Start the restorer service, which answers these requests, or run `etcd-ops up`.',
+      zh: '请启动应答这些请求的 restorer 服务，或运行 `etcd-ops up`。',
     },
     cause,
   });

@@ -26,6 +26,6 @@ export function invalidRequest(
       ...(meant.length < unknown.length
         ? [`The fields of ${apiSubject(name)} are: ${known.join(', ') || 'none'}.`]
         : []),
-    ].join(' ') || 'Correct that, and send the request again.';
+    ].join(' ') || 'Correct the request, and send it again.';
   return { error: { code: 'USAGE', message: `The request is not valid${first}`, remedy, issues } };
 }

@@ -4,7 +4,7 @@ import type { Bus } from '../connection.ts';
 import { apiSubject } from '../names.ts';
 import { callApi } from './call-api.ts';
 
-/** Lost answers in a row before a read is given up. Asking for the same page again is harmless. */
+/** A read fails after this many consecutive lost replies. Requesting the same page again is harmless. */
 const ATTEMPTS_MAX = 3;
 
 export interface PageOptions<Page extends AnyPage> {
@@ -22,8 +22,8 @@ interface AnyPage {
 }
 
 /**
- * Sends a request to `etcdops.<endpoint>` and yields the pages of its answer. The restorer keeps a read that is not finished for a minute.
- * @throws EtcdOpsError as `callApi`.
+ * Sends a request to `etcdops.<endpoint>` and yields the pages of the reply. The restorer keeps an unfinished read open for a minute.
+ * @throws EtcdOpsError as `callApi` does.
  */
 export async function* readPages<Page extends AnyPage>(
   bus: Bus,
@@ -55,16 +55,22 @@ async function askAgain<Page>(bus: Bus, endpoint: string, answer: z.ZodType<Page
 
 function readerGone(cause: unknown): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
-    message: { en: 'The restorer that was reading does not answer any more', zh: '正在读取的 restorer 不再应答' },
+    message: {
+      en: 'The restorer that was reading the backups has stopped responding',
+      zh: '正在读取备份的 restorer 不再响应',
+    },
     remedy: {
-      en: 'Repeat the command: another restorer starts again.',
-      zh: '请重新执行命令：另一个 restorer 会从头开始。',
+      en: 'Run the command again. Another restorer will read the backups from the beginning.',
+      zh: '请重新执行命令，另一个 restorer 会从头读取备份。',
     },
     cause,
   });
 }
 
-/** Joins the parts of entries whose values were larger than a message. Base64 texts can be joined, because all but the last have no padding. */
+/**
+ * Joins the parts of entries whose values were larger than a NATS message. The base64 parts can be concatenated, because only the last part
+ * has padding.
+ */
 export async function* joinEntries<Entry extends { continues?: true }>(
   entries: AsyncIterable<Entry>,
   ...fields: readonly (keyof Entry & string)[]

@@ -6,18 +6,22 @@ import { apiSubject } from '../names.ts';
 import { failureOf } from '../tasks/failure-of.ts';
 import { errorBody, FACTS_HEADER, statusOf } from './api-error.ts';
 
-/** A restorer that serves a read sends its first page sooner, and `nats req` waits five seconds. */
+/**
+ * The delay before the error reply. It is longer than a restorer needs to send its first page, and shorter than the five-second timeout of
+ * `nats req`.
+ */
 const REFUSE_AFTER_MS = 4_000;
 
 /**
- * Answers an endpoint that is switched off in this process with what turns it on. Another restorer may serve it, so this
- * takes no request out of their queue group. It answers late, and a client takes only the first answer.
+ * Answers requests to an endpoint that is disabled in this process, with an error that explains how to enable it. Another restorer may
+ * serve the endpoint, so this subscription is outside their queue group and takes no requests from them. The error is sent after a delay,
+ * and a client uses only the first reply.
  */
 export function refuseUnanswered(bus: Bus, endpoint: string, remedy: LocalizedText): Disposable {
   const subject = apiSubject(endpoint);
   const error = new EtcdOpsError('BUS_UNREACHABLE', {
     message: {
-      en: `${subject} is switched off in this restorer, and no other has answered`,
+      en: `${subject} is disabled in this restorer, and no other restorer has answered`,
       zh: `此 restorer 未启用 ${subject}，也没有其他 restorer 应答`,
     },
     remedy,

@@ -2,8 +2,8 @@ import { tryParseJson } from '@etcd-ops/core';
 import { apiSubject } from '../names.ts';
 
 /**
- * Returns the command that sends a request. An apostrophe would end the shell's quotes, and `nats` reads `{{` as a template of Go
- * (`nats req --help`), so both are written as escapes of JSON.
+ * Returns the `nats req` command that sends a request. An apostrophe would end the shell's quoting, and `nats` reads `{{` as a Go template
+ * (`nats req --help`), so both are written as JSON escapes.
  */
 export function requestCommand(endpoint: string, request: object, flags: readonly string[] = []): string {
   const body = JSON.stringify(request)
@@ -13,13 +13,16 @@ export function requestCommand(endpoint: string, request: object, flags: readonl
 }
 
 /**
- * Parses the body of a request, or returns undefined if it is no JSON. A command that was copied from a reply on the screen still has the
- * backslashes of that reply's JSON, so it is read with them, too.
+ * Parses the body of a request, or returns undefined if it is not JSON. Backslash-escaped JSON is accepted too, because a command that a
+ * user copies from a JSON reply still has those backslashes.
  */
 export function parseRequestText(text: string): unknown {
   if (text === '') return {};
   return tryParseJson(text.startsWith(String.raw`{\"`) ? String(tryParseJson(`"${text}"`)) : text);
 }
 
-/** The header of a request whose sender words the answer itself. It spares the service the verdict, the correction and the zones. */
+/**
+ * The request header of clients that format the reply themselves. The service then skips the verdict, the suggested correction and the time
+ * zone conversion.
+ */
 export const PLAIN_HEADER = 'Etcd-Ops-Plain';

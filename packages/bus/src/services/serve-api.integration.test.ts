@@ -143,7 +143,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     });
     const raw = await bus.nc.request('etcdops.restore', 'no json', { timeout: 60_000 });
     expect(raw.headers?.get('Nats-Service-Error-Code')).toBe('400');
-    expect(raw.json()).toMatchObject({ error: { code: 'USAGE', message: 'The request is no JSON' } });
+    expect(raw.json()).toMatchObject({ error: { code: 'USAGE', message: 'The request is not valid JSON' } });
   });
 
   test('the Chinese text of a refusal reaches the caller', async (context) => {

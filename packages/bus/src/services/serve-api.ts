@@ -22,7 +22,7 @@ interface EndpointStats {
 
 interface ReceivedRequest {
   subject: string;
-  /** The fields as they were sent, before the schema has read them. */
+  /** The request body as it was sent, before schema validation. */
   body: unknown;
   /** The request has `PLAIN_HEADER`. */
   isPlain: boolean;
@@ -33,32 +33,34 @@ export interface AnsweredRequest {
   endpoint: ApiEndpoint;
   text: string;
   elapsedMs: number;
-  /** What its handler has thrown. */
+  /** The error that the request's handler threw. */
   failure?: Failure | undefined;
 }
 
 export interface ApiEndpoint<Request = unknown, Answer = unknown> {
   /** Last token of the subject: `restore` in `etcdops.restore`. */
   name: string;
-  /** Below `etcdops.`; default: the name. May end in a wildcard. */
+  /** The subject after `etcdops.`, which may end in a wildcard. The default is `name`. */
   subject?: string;
   description?: string;
   request: z.ZodType<Request>;
   answer: z.ZodType<Answer>;
-  /** Must answer soon: long work is queued, and the answer contains its id. */
+  /** Handles a request, and must return quickly. Long work is queued, and the reply contains the job's id. */
   handler(request: Request, context: ReceivedRequest & { signal: AbortSignal }): Promise<Answer>;
-  /** Is called before the reply to a request that is no JSON or does not fit the schema, which the handler never sees. */
+  /** Called before the reply to a request that is not JSON or does not match the schema. The handler never receives such a request. */
   onInvalid?(text: string, refusal: ApiErrorBody['error']): Promise<void>;
-  /** For an endpoint that may have to read a lot; default: the timeout of the service. */
+  /** A separate timeout for an endpoint that may have to read a lot. The default is the service's timeout. */
   timeoutMs?: number;
-  /** Returns the timeout of a request that needs another one than the endpoint's. */
+  /** Returns a timeout for this request, if it needs a different timeout than the endpoint's. */
   timeoutOf?(request: Request): number | undefined;
-  /** For an endpoint whose requests may wait: they count against this limit, and leave that of the service to the others. */
+  /**
+   * A separate concurrency limit for an endpoint whose requests may wait a long time. They then do not count against the service's limit.
+   */
   concurrentMax?: number;
 }
 
 export interface ServeApiOptions {
-  /** Default `etcdops`; shown by `nats micro ls`. */
+  /** The service name that `nats micro ls` shows. The default is `etcdops`. */
   name?: string;
   /** Semantic version. */
   version: string;
@@ -68,9 +70,9 @@ export interface ServeApiOptions {
   timeoutMs?: number;
   /** Maximum number of concurrent requests; default 64. */
   concurrentMax?: number;
-  /** Writes the JSON of an answer or a refusal for a person. If it fails, the plain one is sent. */
+  /** Formats a reply or an error as JSON for a human reader. If this function fails, the plain reply is sent. */
   word?: (reply: Record<string, unknown>, request: AnsweredRequest) => Promise<string>;
-  /** Receives the original error when the answer only says INTERNAL; for the log. */
+  /** Receives the original error for logging, when the reply says only INTERNAL. */
   onError?: (endpoint: string, error: unknown) => void;
 }
 
@@ -84,14 +86,14 @@ const CONCURRENT_MAX = 64;
 
 /** Derives the types of an endpoint from its schemas. */
 export function apiEndpoint<Request, Answer>(endpoint: ApiEndpoint<Request, Answer>): ApiEndpoint {
-  // The server parses each request with this very schema, so the handler receives the type it declares.
+  // The server parses each request with this same schema, so the handler receives the type that it declares.
   return endpoint;
 }
 
 /**
- * Serves `etcdops.<endpoint>` for `nats req` and the command line. Every request gets an answer: the result, or
- * `{error:{code,message,issues}}`. The client library would leave the caller of a rejected handler waiting for its timeout, and would send
- * the text of a thrown error. Handlers are therefore always wrapped.
+ * Serves `etcdops.<endpoint>` for `nats req` and the command line. Every request gets a reply: the result, or
+ * `{error:{code,message,issues}}`. All handlers are wrapped for this purpose. On its own, the client library would send no reply for a
+ * rejected promise, and would send the raw text of a thrown error.
  */
 export async function serveApi(bus: Bus, options: ServeApiOptions): Promise<ServedApi> {
   const { name = API_NAME, version, description, endpoints } = options;
@@ -182,9 +184,9 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
   limits.running--;
   if (!respond(message, worded ?? JSON.stringify(reply), failure, added)) {
     const tooLarge = new EtcdOpsError('LIMIT_EXCEEDED', {
-      message: `The answer of ${endpoint.name} is larger than the NATS server accepts (max_payload)`,
+      message: `The reply from ${endpoint.name} is larger than the NATS server accepts (max_payload)`,
       remedy: {
-        en: 'Ask for less, or raise max_payload of the NATS server.',
+        en: 'Request less data, or increase max_payload on the NATS server.',
         zh: '请缩小请求的范围，或调大 NATS 服务器的 max_payload。',
       },
     });
@@ -206,7 +208,7 @@ function respond(message: ServiceMsg, text: string, failure: ApiErrorBody | unde
     }
     return true;
   } catch (error) {
-    // Otherwise the connection is closed: the caller's request times out, other requests are not affected.
+    // Any other error means that the connection is closed. The caller's request times out, and other requests are not affected.
     return !(error instanceof NatsError && error.code === ErrorCode.MaxPayloadExceeded);
   }
 }
@@ -235,10 +237,10 @@ function parseBody(message: ServiceMsg): unknown {
   const body = parseRequestText(message.string());
   if (body !== undefined) return body;
   throw new EtcdOpsError('USAGE', {
-    message: { en: 'The request is no JSON', zh: '请求不是 JSON' },
+    message: { en: 'The request is not valid JSON', zh: '请求不是有效的 JSON' },
     remedy: {
-      en: 'Put names and texts in double quotes, and the whole request in single quotes.',
-      zh: '名称和文本请用双引号，整个请求请用单引号。',
+      en: 'Put field names and strings in double quotes, and the whole request in single quotes.',
+      zh: '字段名和字符串请用双引号，整个请求请用单引号。',
     },
   });
 }
@@ -246,7 +248,7 @@ function parseBody(message: ServiceMsg): unknown {
 function tooMany(concurrentMax: number): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
     message: `More than ${concurrentMax} requests at the same time`,
-    remedy: { en: 'Ask again in a moment.', zh: '请稍后再试。' },
+    remedy: { en: 'Try again shortly.', zh: '请稍后再试。' },
   });
 }
 
@@ -254,16 +256,16 @@ function tooLate(endpoint: string, timeoutMs: number): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
     message: `${endpoint} was not answered within ${timeoutMs} ms`,
     remedy: {
-      en: 'Ask again; the log of the service may name the cause of the delay.',
+      en: 'Try again. The log of the service may show the cause of the delay.',
       zh: '请重试；该服务的日志可能会给出延迟的原因。',
     },
   });
 }
 
 /**
- * Corrects the statistics of an endpoint. The library measures only until the handler returns, which for an asynchronous handler is before
- * the work, and counts only thrown errors, which our handlers never produce. Its counters are not part of its public interface: if they are
- * not found, its own values remain.
+ * Corrects the statistics of an endpoint. The library stops timing when the handler returns, which for an asynchronous handler is before
+ * the work is done. It also counts only thrown errors, and our wrapped handlers never throw. Its counters are not a public interface, so
+ * they are left unchanged if they cannot be found.
  */
 function noteAnswer(
   service: Service,
@@ -277,7 +279,7 @@ function noteAnswer(
   stats.average_processing_time = Math.round(stats.processing_time / Math.max(1, stats.num_requests));
   if (outcome.errorCode === undefined) return;
   stats.num_errors++;
-  // Only the code: readers of the statistics must not see the contents of other users' requests.
+  // Records only the error code, because readers of the statistics must not see the contents of other users' requests.
   stats.last_error = outcome.errorCode;
 }
 

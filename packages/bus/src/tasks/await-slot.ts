@@ -24,11 +24,14 @@ export interface WaitOptions {
 
 /** A shorter wait is neither recorded nor logged. */
 const POLL_MS = 1_000;
-/** The record of a waiting task is renewed this often, so an older one is that of a worker that has died. */
+/** The record of a waiting task is renewed at this interval, so an older record means that its worker has died. */
 export const WAIT_RECORD_MS = 30_000;
-/** How long a user's request may wait for its store. It must not take effect long after the user has given up. */
+/** How long a user's request may wait for an unreachable store. The request must not take effect long after the user has given up. */
 const REQUEST_OUTAGE_MS_MAX = 3_600_000;
-/** A task is offered to other instances less often each time, and a worker offers at most ten tasks a second. */
+/**
+ * How often a waiting task is offered to other instances. The interval grows with each delivery, and a worker offers at most ten tasks a
+ * second.
+ */
 const OFFER_MS = { perDelivery: 1_000, max: 30_000, perWaiting: 100 };
 
 /**
@@ -68,7 +71,8 @@ export async function awaitSlot(
         isFault !== recorded.isFault ||
         monotonicMs() - recorded.atMs >= WAIT_RECORD_MS
       ) {
-        // If NATS fails here, the next round tries again. Handing the task back without this record would cost an attempt.
+        // If this NATS call fails, the next iteration retries it. Returning the task to the queue without this record would count as a
+        // failed attempt.
         const since = await records
           .recordWaiting(task, obstacle, { isFirst: recorded === undefined, nowMs: now() })
           .catch(() => undefined);

@@ -14,12 +14,15 @@ export const CANCELLED_JOB: Failure = {
   facts: { by: 'request' },
 };
 
-/** Whether an entry of the task history is that of a cancelled job, which is no fault. */
+/** Returns whether an entry of the task history belongs to a cancelled job, which does not count as a failure. */
 export function isCancelledJob({ failure }: Pick<TaskResult, 'failure'>): boolean {
   return failure?.code === CANCELLED_JOB.code && failure.facts?.['by'] === 'request';
 }
 
-/** Aborts its signal when a user cancels the job. It polls the state bucket, which workers may read under the rights of every version. */
+/**
+ * Aborts its signal when a user cancels the job. It polls the state bucket, which workers may read with the NATS permissions of every
+ * version.
+ */
 export class CancelWatch implements Disposable {
   readonly #bus: Bus;
   readonly #task: Task;
@@ -44,7 +47,7 @@ export class CancelWatch implements Disposable {
     if ((await cancellations(this.#bus).get(cancellationKey(this.#task))) !== undefined) this.#cancel.abort();
   }
 
-  /** Removes the cancellation of a job that has ended. One that remains does no harm. */
+  /** Deletes the cancellation record of a job that has ended. A leftover record is harmless. */
   async forget(): Promise<void> {
     if (!this.signal.aborted) return;
     await cancellations(this.#bus)

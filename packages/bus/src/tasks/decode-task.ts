@@ -17,7 +17,7 @@ export function decodeTask<K extends Task['kind']>(kind: K, text: string): TaskO
     return new EtcdOpsError('BUS_MESSAGE_INVALID', { message: `The queue for ${kind} holds a ${task.kind} task` });
   } catch (cause) {
     if (isEtcdOpsError(cause, 'BUS_VERSION_UNKNOWN')) return cause;
-    const message = `The task does not follow its schema: ${cause instanceof Error ? cause.message : String(cause)}`;
+    const message = `The task does not match its schema: ${cause instanceof Error ? cause.message : String(cause)}`;
     return new EtcdOpsError('BUS_MESSAGE_INVALID', { message, cause });
   }
 }

@@ -5,9 +5,10 @@ import { taskSchema, type Task, type TaskInput } from '../messages/tasks/task.ts
 import { taskSubject } from '../names.ts';
 
 /**
- * accepted: queued.
- * busy: the cluster's previous task of this kind is still waiting or running.
- * duplicate: the message id was seen within the last two minutes, so another scheduler was first.
+ * The result of queueing a task:
+ * - `accepted`: the task was queued.
+ * - `busy`: the cluster's previous task of this kind is still waiting or running.
+ * - `duplicate`: NATS saw the same message id within the last two minutes, so another scheduler has already queued the task.
  */
 export type DispatchOutcome = 'accepted' | 'busy' | 'duplicate';
 
@@ -23,7 +24,7 @@ export async function dispatchTask(
 ): Promise<DispatchOutcome> {
   const parsed = taskSchema.safeParse(input);
   if (!parsed.success) {
-    const message = `A task of kind ${input.kind} does not follow its schema: ${parsed.error.message}`;
+    const message = `A task of kind ${input.kind} does not match its schema: ${parsed.error.message}`;
     throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message, cause: parsed.error });
   }
   const task = parsed.data;
@@ -36,7 +37,7 @@ export async function dispatchTask(
     return ack.duplicate ? 'duplicate' : 'accepted';
   } catch (error) {
     if (isSubjectOccupied(error)) return 'busy';
-    throw toBusError(error, `Dispatching a ${task.kind} of ${task.cluster}`);
+    throw toBusError(error, `Queueing a ${task.kind} task for ${task.cluster}`);
   }
 }
 

@@ -39,7 +39,7 @@ export async function ensureReader(bus: Bus, options: ReaderOptions): Promise<vo
       max_deliver: -1,
     });
   } catch (error) {
-    // Another version created it with other limits, which works as well.
+    // Another version of etcd-ops created the consumer with other limits. That consumer works too.
     if (isApiError(error, API_ERROR.consumerExists)) return;
     throw toBusError(error, `Preparing the consumer ${durable} of ${stream}`);
   }
@@ -54,7 +54,7 @@ export async function readBatch(
   options: ReaderOptions & { linesMax: number; waitMs: number; signal: AbortSignal },
 ): Promise<Batch> {
   const { stream, durable: consumer, linesMax, waitMs, signal } = options;
-  // First waits for one line, then fetches the others already there: a pull for many would wait until it is full.
+  // Waits for one message first, and then fetches any others that are ready, because a pull for a batch would wait until the batch is full.
   const first = await pull(bus, { stream, consumer, batch: 1, expiresMs: waitMs, signal });
   const rest =
     first.messages.length === 0 || linesMax === 1

@@ -36,7 +36,7 @@ function sendable(facts: FailureFacts): Record<string, string | number> {
   return sent;
 }
 
-/** Failure of a worker that ended without recording a cause. */
+/** Returns the failure to record for a worker that stopped without recording a cause. */
 export function vanished(): Failure {
   return {
     code: 'WORKER_VANISHED',

@@ -8,7 +8,10 @@ import { pull } from '../pull-request.ts';
 import { createReadingConsumer, deleteReadingConsumer } from '../reading-consumer.ts';
 
 const BATCH = 100;
-/** Enough for one full per minute during a week; for more, read the history itself. */
+/**
+ * Maximum number of history entries to search. It covers a week with one full snapshot per minute. Older entries must be read from the
+ * history directly.
+ */
 const LINES_MAX = 10_000;
 const CONSUMER_IDLE_MS = 10_000;
 

@@ -26,8 +26,8 @@ export async function poolsWithoutRestorer(bus: Bus, pools: readonly string[]): 
 }
 
 /**
- * The request that restores one member on its host. Every member gets the revision and the bump of the same plan: the members of a cluster
- * must begin with equal data.
+ * Builds the request that restores one member on its host. Every member gets the same revision and revision bump, because the members of a
+ * cluster must start with identical data.
  */
 export function hostRestoreRequest(
   { cluster, revision, timeline, bumped }: Pick<PlanAnswer, 'cluster' | 'revision' | 'timeline' | 'bumped'>,

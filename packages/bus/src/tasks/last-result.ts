@@ -3,13 +3,13 @@ import type { Bus } from '../connection.ts';
 import { taskResultSchema, type TaskResult } from '../messages/tasks/task-result.ts';
 import { HISTORY_STREAM } from '../names.ts';
 
-/** Returns the newest entry of the task history with a subject of `doneSubject`; undefined when there is none. */
+/** Returns the newest entry of the task history on a subject from `doneSubject`, or undefined if there is none. */
 export async function lastResult(bus: Bus, subject: string): Promise<TaskResult | undefined> {
   try {
     const message = await (await bus.jsm()).streams.getMessage(HISTORY_STREAM, { last_by_subj: subject });
     return taskResultSchema.safeParse(message.json()).data;
   } catch (error) {
     if (isApiError(error, API_ERROR.messageNotFound)) return undefined;
-    throw toBusError(error, `Reading the last line of ${subject}`);
+    throw toBusError(error, `Reading the last entry of ${subject}`);
   }
 }

@@ -10,7 +10,7 @@ export async function queuedTask(bus: Bus, address: TaskAddress): Promise<Task |
   return await readTask(bus, taskSubject(address), address.id);
 }
 
-/** Returns up to `countMax` restores of a pool that wait or run, of any cluster. */
+/** Returns up to `countMax` waiting or running restores of a pool, for any cluster. */
 export async function readQueuedRestores(bus: Bus, pool: string, countMax: number): Promise<TaskOf<'restore'>[]> {
   const jsm = await bus.jsm();
   const { state } = await jsm.streams
@@ -45,6 +45,6 @@ export async function hasQueuedTask(bus: Bus, lane: Omit<TaskAddress, 'id' | 'po
     });
     return Object.values(state.subjects ?? {}).some((count) => count > 0);
   } catch (error) {
-    throw toBusError(error, `Looking for a ${lane.kind} of ${lane.cluster} in the queue`);
+    throw toBusError(error, `Looking for a ${lane.kind} task of ${lane.cluster} in the queue`);
   }
 }

@@ -6,7 +6,7 @@ import { doneSubject } from '../names.ts';
 
 const DEADLINE_MS = 30_000;
 
-/** Adds an entry to the audit trail for a change that was made at once, without a task. */
+/** Adds an entry to the audit trail for a change that was made directly, without a queued task. */
 export async function recordChange(bus: Bus, result: TaskResult & { kind: 'undelete' | 'rollback' }): Promise<void> {
   const subject = doneSubject(result.kind, result.cluster);
   const body = JSON.stringify(taskResultSchema.parse(result));

@@ -1,6 +1,9 @@
 const PREFIX = 'again-';
 
-/** Returns the id for the scheduler's retry of a failed task. The id carries this mark, because a result does not include its task. */
+/**
+ * Returns the id for the scheduler's retry of a failed task. The retry is marked in the id, because a task result contains the id but not
+ * the task.
+ */
 export function repeatedTaskId(id: string): string {
   return `${PREFIX}${id}`;
 }

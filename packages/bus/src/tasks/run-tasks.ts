@@ -21,19 +21,25 @@ export interface RunTasksOptions<K extends Task['kind']> extends SlotOptions, Ta
   intake?: IntakeOptions;
   /** MUST be idempotent: the queue repeats tasks after crashes. */
   handler: TaskHandler<K>;
-  /** Finds unreported results, for work that leaves a trace and cannot be done twice. */
+  /** Finds the result of an earlier attempt that was never reported. It is needed for work that cannot be done twice, such as a restore. */
   findUnreported?: FindUnreported<K>;
-  /** Stops pulling. Running tasks may finish within `drainTimeoutMs`; the others are handed back. */
+  /**
+   * Aborting this signal stops the worker from pulling tasks. Running tasks get `drainTimeoutMs` to finish, and the others are returned to
+   * the queue.
+   */
   signal: AbortSignal;
-  /** Default `any`: tasks that may run on any host. */
+  /** The pool to serve. The default is `any`, which has the tasks that may run on any host. */
   pool?: string;
-  /** Default 5. An error that a retry cannot fix ends the task at once. */
+  /** Maximum number of attempts, by default 5. An error that a retry cannot fix fails the task immediately. */
   attemptsMax?: AttemptsMax;
-  /** Pause before attempt n + 1, or the first pause, doubled after each attempt up to a minute. Default 1 s. */
+  /**
+   * The retry backoff. A function returns the pause after attempt n. A number is the first pause, which doubles after each attempt up to a
+   * minute. The default is 1 s.
+   */
   backoffMs?: number | BackoffMs;
   /** The queue redelivers a task when its worker sends no heartbeat for this time; default 30 s. Handlers may run for any time. */
   ackWaitMs?: number;
-  /** Default 20 s. */
+  /** How long running tasks may continue after the stop signal. The default is 20 s. */
   drainTimeoutMs?: number;
   /** Worker name in the history; default: host and process id. */
   worker?: string;
@@ -55,13 +61,14 @@ const TROUBLE_PAUSE_MS = 500;
 const POLL_PERIOD_MS = 60_000;
 
 /**
- * Processes tasks of one kind until the signal is aborted; then resolves. A task passes these steps:
+ * Processes tasks of one kind, and resolves after the signal is aborted. Each task goes through these steps:
  *
- * 1. The worker pulls one task at a time, so that the queue deals them evenly to all instances. `task-intake.ts` sets the pace.
- * 2. `task-slots.ts` decides whether it may run. If not, it waits without a slot (`await-slot.ts`), and the worker pulls those behind it.
- *    The consumer's limit of unacknowledged messages bounds their number.
+ * 1. The worker pulls one task at a time, so that the queue distributes tasks evenly across all instances. `task-intake.ts` limits the
+ *    rate.
+ * 2. `task-slots.ts` decides whether the task may run. If not, the task waits without a slot (`await-slot.ts`), and the worker pulls the
+ *    next tasks. The consumer's limit of unacknowledged messages bounds the number of waiting tasks.
  * 3. `task-runner.ts` runs the handler, and records the outcome.
- * @throws EtcdOpsError when the bus refuses the consumer or was closed
+ * @throws EtcdOpsError if NATS refuses to create the consumer, or the connection was closed.
  */
 export async function runTasks<K extends Task['kind']>(bus: Bus, options: RunTasksOptions<K>): Promise<void> {
   if (!options.signal.aborted) await new TaskLoop(bus, options).run();
@@ -74,11 +81,11 @@ class TaskLoop<K extends Task['kind']> {
   readonly #abort = new AbortController();
   readonly #runner: TaskRunner<K>;
   readonly #intake: TaskIntake;
-  /** The tasks that wait or run, with the promise of their end. */
+  /** The waiting and running tasks, each with a promise that resolves when the task ends. */
   readonly #received = new Map<TaskDelivery, Promise<void>>();
   readonly #onEvent: (event: TaskEvent) => void;
   #consumer: Promise<string> | undefined;
-  /** State at the last check of the consumer: `disconnects` of the bus, and the time. */
+  /** The connection's `disconnects` count and the time at the last check of the consumer. */
   #ensuredAt = { disconnects: -1, ms: 0 };
 
   constructor(bus: Bus, options: RunTasksOptions<K>) {
@@ -114,7 +121,7 @@ class TaskLoop<K extends Task['kind']> {
     this.#signal.addEventListener('abort', onAbort, { once: true });
     if (this.#signal.aborted) onAbort();
     try {
-      // The work ends only by the signal, or with a permanent error.
+      // The loop ends only when the signal is aborted, or after a permanent error.
       await Promise.race([work, stopRequested.promise]);
       await this.#stop(work);
     } finally {
@@ -122,7 +129,9 @@ class TaskLoop<K extends Task['kind']> {
     }
   }
 
-  /** Creates the consumer. A permanent refusal ends the worker; an unreachable queue, or one that is electing its leader, is retried. */
+  /**
+   * Creates the consumer. A permanent error stops the worker. The call is retried while the queue is unreachable or is electing its leader.
+   */
   async #firstConsumer(): Promise<void> {
     while (!this.#signal.aborted) {
       const consumer = this.#ensureConsumer();
@@ -165,7 +174,7 @@ class TaskLoop<K extends Task['kind']> {
       for (const message of messages) await this.#handle(new TaskDelivery(this.#bus, message));
       if (end === 'gone') this.#onEvent({ type: 'consumer-gone' });
       if (end === 'lost') await rest(this.#signal);
-      // No task for a long time: check whether the queue is empty or the consumer has lost track of tasks.
+      // No task has arrived for a long time, so check whether the queue is empty or the consumer has lost track of tasks.
       if (end === 'empty') this.#consumer = undefined;
       return end !== 'gone';
     } catch (error) {
@@ -184,7 +193,7 @@ class TaskLoop<K extends Task['kind']> {
       this.#received.delete(delivery);
       settled.resolve();
     });
-    // It rejects only while the connection closes, which ends the next pull, too.
+    // The promise rejects only while the connection is closing, which also ends the next pull.
     this.#received.set(
       delivery,
       ended.catch(() => {}),
@@ -196,7 +205,7 @@ class TaskLoop<K extends Task['kind']> {
   #ensureConsumer(): Promise<string> {
     const { disconnects } = this.#bus;
     const ms = performance.now();
-    // A restarted server may have lost the tail of its queue, and this may become visible only later.
+    // A restarted server may have lost the newest messages of its queue, and the loss may become visible only later.
     const isOld = disconnects !== this.#ensuredAt.disconnects || ms - this.#ensuredAt.ms > POLL_PERIOD_MS;
     if (this.#consumer === undefined || isOld) {
       this.#ensuredAt = { disconnects, ms };

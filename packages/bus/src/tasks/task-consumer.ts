@@ -10,7 +10,7 @@ export interface TaskConsumerOptions {
   kind: TaskKind;
   pool: string;
   ackWaitMs: number;
-  /** Called when some tasks cannot be read and this service may not purge the queue, so that an operator has to. */
+  /** Called if some tasks cannot be read and this service has no permission to purge the queue. An operator must then purge it. */
   onUnreadable?: (error: EtcdOpsError) => void;
 }
 
@@ -32,10 +32,10 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
     deliver_policy: DeliverPolicy.All,
     replay_policy: ReplayPolicy.Instant,
     ack_wait: nanos(options.ackWaitMs),
-    // With a limit, the message would stay in the queue undelivered and block its cluster for ever.
+    // With a delivery limit, the message would stay in the queue undelivered, and block its cluster's tasks indefinitely.
     max_deliver: -1,
     max_ack_pending: ACK_PENDING_MAX,
-    // No `backoff`: it replaces ack_wait and breaks working() and delayed naks (bus.md part 1).
+    // `backoff` is not set, because it replaces ack_wait and breaks working() and delayed naks.
   } satisfies Partial<ConsumerConfig>;
   const jsm = await bus.jsm();
   const prepare = async (): Promise<string> => {
@@ -54,7 +54,7 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
     }
     return durable;
   };
-  // Another worker created it at the same moment, or the creation timed out: check again.
+  // Retries if another worker created the consumer concurrently, or if the creation timed out.
   const shouldRetry = (error: unknown) => isApiError(error, API_ERROR.consumerExists) || !isDefiniteRefusal(error);
   const retries = { shouldRetry, attemptsMax: TRIES_MAX, pauseMs: (attempt: number) => attempt * 100 };
   return await retry(prepare, retries).catch((error: unknown) => {
@@ -63,9 +63,9 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
 }
 
 /**
- * Purges the unreadable tasks, or reports them if permissions do not allow that. Roles of single services may not purge the queue, because
- * they share it with others, whose tasks they could not even put back. A recreated consumer delivers all readable tasks: only the subjects
- * of the unreadable ones stay occupied.
+ * Purges the unreadable tasks, or reports them if this role has no permission to purge. The roles of individual services may not purge the
+ * queue, because it also holds the tasks of other services, which they could not put back. A recreated consumer still delivers all readable
+ * tasks. Only the subjects of the unreadable tasks stay blocked.
  */
 async function purgeOrReport(bus: Bus, { kind, onUnreadable }: TaskConsumerOptions): Promise<void> {
   try {
@@ -74,7 +74,7 @@ async function purgeOrReport(bus: Bus, { kind, onUnreadable }: TaskConsumerOptio
     if (!(cause instanceof NatsError && cause.isPermissionError())) throw cause;
     const message = `${TASKS_STREAM} holds tasks that NATS can no longer read; they block new ${kind} tasks for their clusters`;
     const remedy = {
-      en: `As the operator of the account: \`nats stream purge ${TASKS_STREAM}\`. Scheduled tasks are dispatched again by themselves.`,
+      en: `Run \`nats stream purge ${TASKS_STREAM}\` as the operator user of the NATS account. Scheduled tasks are queued again automatically.`,
       zh: `请以该账户的 operator 身份执行 \`nats stream purge ${TASKS_STREAM}\`。定时任务会自动重新派发。`,
     };
     onUnreadable?.(new EtcdOpsError('BUS_FAILED', { message, remedy, cause }));

@@ -38,7 +38,7 @@ export class TaskDelivery {
     return this.#settled;
   }
 
-  /** Heartbeat: restarts the time until redelivery. */
+  /** Sends a heartbeat, which resets the redelivery timer. */
   working(): void {
     if (!this.#settled) this.#answer('+WPI');
   }

@@ -6,7 +6,7 @@ import type { WaitReason } from '../messages/tasks/waiting-for.ts';
 /** Task events for logs and metrics. */
 export type TaskEvent =
   | { type: 'waiting'; task: Task; reason: WaitReason; message: string }
-  /** The task no longer waits in this worker. */
+  /** The task has stopped waiting for a slot in this worker. */
   | { type: 'waited'; task: Task }
   | { type: 'cancelled'; task: Task }
   | { type: 'started'; task: Task; attempt: number }
@@ -14,13 +14,13 @@ export type TaskEvent =
   | { type: 'already-done'; task: Task }
   | { type: 'failed'; task: Task; attempt: number; failure: Failure; error: unknown; retryInMs: number }
   | { type: 'dead'; subject: string; attempts: number; failure: Failure }
-  /** The task was redelivered although its first worker is still running it: that worker is cut off from NATS. */
+  /** The task was redelivered although its first worker is still running it, because that worker has lost its connection to NATS. */
   | { type: 'left'; task: Task }
-  /** Handed back because this worker is stopping, another worker was faster, or the task's store is unreachable. */
+  /** The task was returned to the queue because this worker is stopping, another worker was faster, or the task's store is unreachable. */
   | { type: 'released'; subject: string }
   /** A NATS error outside the work itself; the task is redelivered. */
   | { type: 'bus-failed'; subject?: string; error: EtcdOpsError }
-  /** A later version wrote the task: it is left to a worker of that version. */
+  /** A newer version of etcd-ops wrote the task, so it is left to a worker of that version. */
   | { type: 'newer'; subject: string; error: EtcdOpsError }
   | { type: 'consumer-gone' }
   /** Unreadable tasks occupy their subjects, and this worker may not purge the queue. All other tasks are processed. */

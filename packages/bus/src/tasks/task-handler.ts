@@ -15,11 +15,13 @@ export interface TaskContext {
 }
 
 export interface TaskOutcome {
-  /** Facts for the history: keys, revisions, bytes. Must be valid JSON. */
+  /** Details for the task history, such as keys, revisions and bytes. They must be serializable as JSON. */
   summary?: Record<string, unknown>;
   /** False when there was nothing to do: such a task adds no entry to the task history. */
   changed?: boolean;
-  /** For work that was found done: the records get its own time, so that it does not look newer than it is. */
+  /**
+   * Set if the work had already been done earlier. The records then get this time, so that the work does not look more recent than it is.
+   */
   doneAtMs?: number;
 }
 
@@ -30,7 +32,7 @@ export type TaskHandler<K extends Task['kind']> = (
 ) => Promise<TaskOutcome | undefined>;
 
 /**
- * Looks for the result of an earlier worker that was killed before it could report. `working`: that worker is still running the task, and
- * only lost its connection to the queue. undefined: the task has to be run.
+ * Looks for the result of an earlier worker that was killed before it could report. It returns `working` if that worker is still running
+ * the task and has only lost its connection to the queue. It returns undefined if the task has to be run.
  */
 export type FindUnreported<K extends Task['kind']> = (task: TaskOf<K>) => Promise<TaskOutcome | 'working' | undefined>;

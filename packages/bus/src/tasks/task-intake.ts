@@ -2,9 +2,9 @@ import { performance } from 'node:perf_hooks';
 import { endsWithin } from '@etcd-ops/core';
 
 export interface IntakeOptions {
-  /** How many tasks a worker runs at once while they are quick. */
+  /** How many recently started tasks a worker runs at once. */
   tasks: number;
-  /** A task that takes longer no longer keeps the worker from pulling the next. */
+  /** After this time, a running task stops counting against the limit, so the worker can pull the next task. */
   patienceMs: number;
 }
 
@@ -13,8 +13,8 @@ const CPU_WEIGHT = 1 / 3;
 const POLL_MS = 50;
 
 /**
- * The clock for `patienceMs`: the event loop's idle time, plus a share of the CPU time. It stands still while the process is starved of
- * CPU, because more tasks would then only delay each other until their requests time out.
+ * The clock for `patienceMs`: the event loop's idle time, plus a share of the CPU time. The clock does not advance while the process is
+ * starved of CPU, because more tasks would then only delay each other until their requests time out.
  */
 function availableMs(): number {
   const { user, system } = process.cpuUsage();
@@ -35,7 +35,7 @@ export class TaskIntake {
     this.#options = options;
   }
 
-  /** Counts a task until `settled` resolves, or the patience is over. */
+  /** Counts a task until `settled` resolves or `patienceMs` has passed. */
   add(settled: Promise<void>): void {
     const counted: Promise<void> = this.#untilSettledOrSlow(settled).then(() => void this.#recent.delete(counted));
     this.#recent.add(counted);

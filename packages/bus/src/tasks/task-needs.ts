@@ -8,13 +8,15 @@ import type { Obstacle, SlotDemand, TaskSize } from './task-slots.ts';
 export interface TaskNeeds<K extends Task['kind']> {
   /** Returns the name of the task's store. Tasks of one store share its slots. By default each cluster counts as a store. */
   storeOf?: (task: TaskOf<K>) => string | undefined;
-  /** Returns what keeps the task from running. It is called often while a task waits, so it MUST NOT ask a server. */
+  /** Returns what prevents the task from running. It is called often while a task waits, so it MUST NOT make network requests. */
   obstacleOf?: (task: TaskOf<K>) => Obstacle | undefined;
   /** Whether the error was caused by an outage of the task's store. Such an attempt does not count. */
   confirmOutage?: (task: TaskOf<K>, error: unknown) => Promise<boolean>;
-  /** Whether to leave the task to another worker, whose machine has files that this one lacks. It MUST NOT ask a server. */
+  /**
+   * Returns whether to leave the task to another worker, whose machine has files that are missing here. It MUST NOT make network requests.
+   */
   isForOthers?: (task: TaskOf<K>) => boolean;
-  /** Whether another worker is to try the task after this error. Such an attempt does not count. */
+  /** Returns whether another worker should try the task after this error. The failed attempt is then not counted. */
   handsOver?: (task: TaskOf<K>, error: unknown) => Promise<boolean>;
   /** Estimates the size of the task. It MUST end within seconds. */
   measure?: (task: TaskOf<K>) => Promise<TaskSize>;

@@ -30,15 +30,15 @@ export class TaskRecords {
     this.#lastDone = lastDone(bus);
   }
 
-  /** Returns the recorded attempts at this very task. */
+  /** Returns the recorded attempts of the task with this id. */
   async attemptsAt(task: TaskAddress): Promise<Attempt | undefined> {
     const found = await readable(this.#attempts.get(attemptKey(task)));
     return found?.value.taskId === task.id ? found.value : undefined;
   }
 
   /**
-   * As `attemptsAt`, and removes the record of an earlier task, which NATS lost or whose worker died before removing it. `status` would show
-   * its failure for ever.
+   * Works like `attemptsAt`, but also deletes the leftover record of an earlier task, which NATS lost or whose worker died. Otherwise
+   * `status` would show the failure of that task indefinitely.
    */
   async takeOverAttempts(task: TaskAddress): Promise<Attempt | undefined> {
     const found = await readable(this.#attempts.get(attemptKey(task)));
@@ -62,7 +62,7 @@ export class TaskRecords {
     );
   }
 
-  /** Returns when this task first failed, or the first of those that were given up right before it. */
+  /** Returns when the current series of failures began. The series includes the tasks that failed permanently just before this task. */
   async readFailingSince(task: TaskAddress): Promise<string | undefined> {
     const attempt = await this.attemptsAt(task);
     // Restores are independent of each other, so an earlier failure does not count.
@@ -79,7 +79,10 @@ export class TaskRecords {
     await this.recordAttempt(task, { ...latest, released: latest.released + 1 }, nowMs);
   }
 
-  /** Returns since when the task has been waiting for this reason. The first record of a delivery counts it as released. */
+  /**
+   * Records that the task is waiting, and returns since when it has waited for this reason. The first call for a delivery counts that
+   * delivery as released.
+   */
   async recordWaiting(
     task: TaskAddress,
     { reason, message, failure }: Obstacle,
@@ -97,7 +100,7 @@ export class TaskRecords {
     return since;
   }
 
-  /** The delivery that has waited becomes an attempt. */
+  /** Records that a waiting task starts to run, so its delivery counts as an attempt. */
   async endWaiting(task: TaskAddress, nowMs: number): Promise<void> {
     const kept = withoutWaiting(await this.attemptsAt(task));
     await this.recordAttempt(task, { ...kept, released: Math.max(0, kept.released - 1) }, nowMs);
@@ -112,8 +115,8 @@ export class TaskRecords {
   }
 
   /**
-   * Ticks only move forward: a late repetition must not replace a newer tick with an older one. `before` is the entry read when the task
-   * began. If it is still current, no second read is needed.
+   * Records the last finished task. The recorded tick only moves forward, so a late redelivery cannot replace a newer tick. `before` is the
+   * entry that was read when the task began. If it is still current, no second read is needed.
    */
   async recordLastDone(task: Task, done: LastDone, before?: Stored<LastDone>): Promise<void> {
     const key = lastDoneKeyOf(task);
@@ -135,8 +138,8 @@ export class TaskRecords {
 
   async recordResult(result: TaskResult, task: Task): Promise<void> {
     const body = JSON.stringify(taskResultSchema.parse(result));
-    // Includes kind and cluster, because the tasks of one tick have the same id in all clusters, and the server drops a repeated message id
-    // whatever the subject.
+    // The message id includes the kind and cluster. Tasks of one tick have the same id in all clusters, and the server drops a duplicate
+    // message id regardless of its subject.
     const msgID = `${task.kind}/${task.cluster}/${task.id}/${result.ok ? 'done' : 'dead'}`;
     await this.#publish(doneSubject(task.kind, task.cluster), body, msgID);
   }
@@ -157,15 +160,19 @@ export class TaskRecords {
   }
 }
 
-/** Removes the waiting state from a record. If no attempt has failed, the failure was that of the awaited outage, and is removed too. */
+/**
+ * Removes the waiting state from a record. If no attempt has failed, the recorded failure only describes the outage that the task waited
+ * for, so it is removed too.
+ */
 export function withoutWaiting(record: AttemptState | undefined): AttemptState {
   const { attempts: count = 0, released = 0, failure } = record ?? {};
   return { attempts: count, released, ...(count > 0 && failure !== undefined ? { failure } : {}) };
 }
 
 /**
- * Returns whether the record of the last finished task covers this one. The queue may redeliver finished tasks: after a server crash, even
- * acknowledged ones. A tick in the future covers no earlier one, because it was done before the clock was set back.
+ * Returns whether the record of the last finished task shows that this task is already done. The queue may redeliver finished tasks, and
+ * after a server crash even acknowledged tasks. A recorded tick in the future is ignored, because it was written before the clock was set
+ * back.
  */
 export function isAlreadyDone(task: Task, last: LastDone | undefined, nowMs: number): boolean {
   if (last === undefined) return false;
@@ -184,7 +191,10 @@ function nextTick(before: string | undefined, { ok, tick, finishedAt }: LastDone
   return beforeMs >= Date.parse(tick) && beforeMs <= Date.parse(finishedAt) ? before : tick;
 }
 
-/** These documents are only additional information: one of another version must not stop the work. */
+/**
+ * Ignores a document that cannot be parsed. These documents are only supplementary, so a document of another version must not stop the
+ * work.
+ */
 async function readable<T>(found: Promise<Stored<T> | undefined>): Promise<Stored<T> | undefined> {
   try {
     return await found;

@@ -23,12 +23,12 @@ import type { FindUnreported, TaskOutcome, TaskHandler } from './task-handler.ts
 
 const CHECK_MS = 1_000;
 const NATS_PAUSE_MS = 1_000;
-/** Maximum number of attempts: some minutes, including the time that each may take to fail. */
+/** Maximum number of attempts at a NATS operation. They take a few minutes in total, including their timeouts. */
 const NATS_TRIES_MAX = 60;
 
 /**
- * Maximum number of attempts, optionally depending on the last finished task of the kind, and on the task. With Infinity the task stays in
- * the queue whatever its error is.
+ * Maximum number of attempts, which may depend on the task and on the last finished task of its kind. With Infinity, the task stays in the
+ * queue after any error.
  */
 export type AttemptsMax = number | ((lastDone: LastDone | undefined, task: Task) => number);
 
@@ -45,7 +45,7 @@ export interface TaskRunnerOptions<K extends Task['kind']> {
   worker: string;
   slots: TaskSlots;
   needs: TaskNeeds<K>;
-  /** Returns the waiting tasks to the queue. */
+  /** Aborting this signal returns the waiting tasks to the queue. */
   stopSignal: AbortSignal;
   /** Aborts the running handlers. */
   abortSignal: AbortSignal;
@@ -69,11 +69,17 @@ interface NextAttempt {
 
 /** Redelivery delay after a NATS error before the work started. It is not a failure of the task, so the delay is short. */
 const BUS_RETRY_MS = 1_000;
-/** A task that is left to others returns to this worker while they are busy, so it must not return at once. */
+/**
+ * Redelivery delay of a task that is left to other workers. While they are busy, the task comes back to this worker, so the delay prevents
+ * a busy loop.
+ */
 const HAND_OVER_MS = 500;
 /** Redeliveries tolerated while the first worker may still be running: one hour at 30 s each. */
 const ORPHAN_REDELIVERIES_MAX = 120;
-/** A task of a later version is left to workers of that version for half an hour, the time allowed for an upgrade. */
+/**
+ * Redelivery delay of a task from a newer version. The task is left to newer workers for half an hour, which is the time allowed for an
+ * upgrade.
+ */
 const NEWER_RETRY_MS = 15_000;
 const NEWER_DELIVERIES_MAX = 120;
 
@@ -92,7 +98,7 @@ export class TaskRunner<K extends Task['kind']> {
 
   /** `onWaiting` is called if the task cannot start now. */
   async run(delivery: TaskDelivery, onWaiting: () => void): Promise<void> {
-    // Heartbeat: without it the queue would redeliver the task to another worker, even while only the records are being read.
+    // Without a heartbeat, the queue would redeliver the task to another worker, even while this worker is only reading the records.
     const heartbeat = setInterval(() => delivery.working(), this.#options.ackWaitMs / 3);
     try {
       const task = decodeTask(this.#options.kind, delivery.text);
@@ -145,7 +151,7 @@ export class TaskRunner<K extends Task['kind']> {
     if (next !== undefined) await this.#work(received, next, claim);
   }
 
-  /** Reads the records of a task. Returns undefined if they settle it without another attempt. */
+  /** Reads the records of a task. Returns undefined if they show that no further attempt is needed. */
   async #prepare(received: Received<K>): Promise<NextAttempt | undefined> {
     const { delivery, task, cancel } = received;
     const [earlier, before] = await this.#withRetries(delivery, () =>
@@ -163,7 +169,7 @@ export class TaskRunner<K extends Task['kind']> {
     const attempt = Math.max(delivery.deliveries - (earlier?.released ?? 0), (earlier?.attempts ?? 0) + 1);
     const failure = earlier?.failure ?? vanished();
     const next = { attempt, earlier, before };
-    // Checked before the attempts are counted: finished work counts even if it was the last attempt allowed.
+    // This check comes before the attempt limit, so that work that finished in the last allowed attempt is still reported as done.
     const unreported = await this.#findUnreported(task, attempt - 1);
     if (unreported === 'working') await this.#leave(delivery, task);
     else if (unreported !== undefined) await this.#finish(received, unreported, next);
@@ -178,8 +184,8 @@ export class TaskRunner<K extends Task['kind']> {
   }
 
   /**
-   * No attempt begins while the record says that the task waits, so all deliveries since then were released. Old servers also count one that
-   * they try on the pull request of a stopped worker (nats-io/nats-server, pull request 5338).
+   * Reads the attempts of a task. No attempt begins while the record says that the task is waiting, so all deliveries since then count as
+   * released. Old servers also count a delivery to the pull request of a stopped worker (nats-io/nats-server, pull request 5338).
    */
   async #readAttempts({ delivery, task }: Received<K>): Promise<AttemptState | undefined> {
     const found = await this.#records.takeOverAttempts(task);
@@ -192,7 +198,7 @@ export class TaskRunner<K extends Task['kind']> {
   }
 
   async #findUnreported(task: TaskOf<K>, attempts: number): Promise<DoneWork | 'working' | undefined> {
-    // If the search fails, the handler meets the same error and reports it.
+    // If the search fails, the handler will hit the same error and report it.
     const poll = async () => await this.#options.findUnreported?.(task).catch(() => undefined);
     const found = this.#unreported.of(task) ?? (await this.#unreported.search(task, poll));
     if (found === 'working') return this.#unreported.countLeft(task) < ORPHAN_REDELIVERIES_MAX ? found : undefined;
@@ -242,7 +248,7 @@ export class TaskRunner<K extends Task['kind']> {
     };
     try {
       using _checks = setInterval(() => {
-        // A job counts as running even if its first request hangs.
+        // Publishes progress first, so that the job shows as running even if its first request hangs.
         if (isSilent && isRequested(task)) progress({ phase: 'start', bytesDone: 0 });
         claim.checkStore();
       }, CHECK_MS).unref();
@@ -271,12 +277,13 @@ export class TaskRunner<K extends Task['kind']> {
   ): Promise<void> {
     const { delivery, task, cancel } = received;
     const { abortSignal, stopSignal, needs, onEvent } = this.#options;
-    // Services stop in turn. A task that was handed back before this one's turn would be started again at once.
+    // Services are stopped one after another. A task that was returned to the queue before this service stops would be started again
+    // immediately.
     const isStopping = isEtcdOpsError(error, 'CANCELLED') && error.facts['stopping'] === 'process';
     if (isStopping && !stopSignal.aborted) await once(stopSignal, 'abort');
     // Other workers may have returned the task in the meantime because this one was running it.
     const latest = (await this.#records.attemptsAt(task).catch(() => undefined)) ?? earlier;
-    // Another worker may have received the task before this one left a trace, and finished first. The next delivery will show that.
+    // Another worker may have received the task before this worker wrote anything, and finished first. The next delivery finds that result.
     const isHandledElsewhere = async () => (await this.#findUnreported(task, attempt)) !== undefined;
     if (isStopping || abortSignal.aborted || (await isHandledElsewhere())) await this.release(delivery, task, latest);
     else if (cancel.signal.aborted) await this.#endCancelled(received, attempt);
@@ -294,7 +301,10 @@ export class TaskRunner<K extends Task['kind']> {
     else await this.#fail(delivery, task, attempt, { earlier: latest, lastDone: before?.value, error });
   }
 
-  /** A cancellation is no fault: it leaves no dead letter, and the cluster's last result of this kind stays. */
+  /**
+   * Ends a cancelled job. A cancellation is not a failure, so it creates no dead letter and does not replace the cluster's last result of
+   * this kind.
+   */
   async #endCancelled({ delivery, task, cancel }: Received<K>, attempt: number): Promise<void> {
     await this.#recordFailure(task, attempt, CANCELLED_JOB);
     await this.#records.forgetAttempts(task);
@@ -303,7 +313,7 @@ export class TaskRunner<K extends Task['kind']> {
     this.#options.onEvent({ type: 'cancelled', task });
   }
 
-  /** The work is durable at this point. The acknowledgement comes after all records are written. */
+  /** Records a successful task, whose work is already durable. The task is acknowledged only after all records are written. */
   async #finish(
     { delivery, task, cancel }: Received<K>,
     done: DoneWork,
@@ -341,7 +351,7 @@ export class TaskRunner<K extends Task['kind']> {
     const final = attempt >= attemptsMax || isPermanent;
     const retryInMs = final ? 0 : this.#options.backoffMs(attempt, failure);
     this.#options.onEvent({ type: 'failed', task, attempt, failure, error, retryInMs });
-    // Recorded first, so that a worker that gives up the task later can report the cause.
+    // The failure is recorded first, so that a worker that abandons the task later can report the cause.
     await this.#record(task, { attempts: attempt, released: earlier?.released ?? 0, failure });
     if (final) await this.#giveUp(delivery, task, attempt, failure);
     else delivery.nak(retryInMs);
@@ -350,7 +360,7 @@ export class TaskRunner<K extends Task['kind']> {
   #attemptsMax(lastDone: LastDone | undefined, task: Task): number {
     const { attemptsMax } = this.#options;
     const usual = typeof attemptsMax === 'number' ? attemptsMax : attemptsMax(lastDone, task);
-    // The scheduler retries these itself, and leaves the queue free for requests in between.
+    // The scheduler retries these tasks itself, so that the queue is free for user requests between the attempts.
     return isRepeatedTask(task.id) && usual < Infinity ? 1 : usual;
   }
 
@@ -441,9 +451,8 @@ export class TaskRunner<K extends Task['kind']> {
 }
 
 /**
- * Retries a NATS operation until it succeeds, as long as there is a connection. A bucket that is electing its leader is back soon, and a
- * task handed back in the meantime would count as attempted at its next delivery. Without a connection the queue redelivers the task to
- * another worker.
+ * Retries a NATS operation until it succeeds, as long as there is a connection. A bucket's leader election is short, and returning the task
+ * to the queue in the meantime would count as an attempt. Without a connection, the queue redelivers the task to another worker.
  * @throws the last error
  */
 async function whileConnected<T>(

@@ -2,15 +2,18 @@ import { monotonicMs, type Clock } from '@etcd-ops/core';
 import type { Failure } from '../messages/failure.ts';
 import type { WaitReason } from '../messages/tasks/waiting-for.ts';
 
-// Decides which of the tasks that a worker has received may run. Taking turns would not be fair, because slow tasks stay longest and so
-// collect all slots. Capacity is therefore reserved.
+// Decides which of the tasks that a worker has received may run. Each running task occupies a slot. Round-robin scheduling would not be
+// fair, because slow tasks run longest and would eventually occupy all slots. Some slots are therefore reserved.
 //
-// What always holds:
-// - No more than `concurrencyMax` tasks run, and fewer of each larger size. This bounds memory and disk, and leaves slots for small tasks.
-//   If scheduled tasks fill the first size limit, one request may run beyond it, because all their stores may have turned slow at once.
-// - The last slots of each limit are closed to a cluster that has a slot, to a store that has as many as are left, and to scheduled tasks of
-//   a cluster that was slow. Nothing is reserved for other clusters or stores if there are none.
-// - A task with an obstacle, such as an unreachable store, gets no slot, and loses the one that it has as soon as another task needs it.
+// These rules always hold:
+// - At most `concurrencyMax` tasks run at once, and larger tasks have lower limits. This bounds memory and disk use, and leaves slots for
+//   small tasks. If scheduled tasks fill the first size limit, one user request may exceed that limit, because all their stores may have
+//   become slow at once.
+// - The last slots of each limit are reserved. They are not given to a cluster that already has a slot, to a store that has as many slots
+//   as are still free, or to scheduled tasks of a cluster that was recently slow. If there is only one cluster or store, nothing is
+//   reserved for others.
+// - A blocked task, such as one whose store is unreachable, gets no slot. If it is already running, it loses its slot as soon as another
+//   task needs the slot.
 
 export interface SlotLimit {
   /** Maximum number of concurrent tasks. */
@@ -22,9 +25,12 @@ export interface SlotLimit {
 export interface SlotOptions extends SlotLimit {
   /** Further limits for the tasks above a size, by ascending size. */
   sizeLimits?: readonly (SlotLimit & { aboveBytes: number })[];
-  /** A task starts beside others only if the disk has room for all of them. */
+  /** If set, a task starts alongside other tasks only if there is enough free disk space for all of them. */
   usesDisk?: boolean;
-  /** The memory for all tasks, and the estimated need of one by its size. A task gets at most half of what is left, so a smaller one still fits. */
+  /**
+   * The memory available to all tasks, and a function that estimates a task's need from its size. A task gets at most half of the remaining
+   * memory, so that a smaller task still fits.
+   */
   memory?: { bytesMax: number; needOf: (taskBytes: number) => number };
   /** Whether the fleet has more than one cluster, and more than one store; default: both. */
   hasSeveral?: (what: 'clusters' | 'stores') => boolean;
@@ -50,7 +56,7 @@ export interface TaskSize {
 export interface SlotDemand {
   cluster: string;
   store: string;
-  /** A person or a program waits for the task. */
+  /** True if a user or a program requested the task and is waiting for it. */
   isRequested: boolean;
   createdMs: number;
   obstacle: () => Obstacle | undefined;
@@ -58,10 +64,12 @@ export interface SlotDemand {
   measure: () => Promise<TaskSize>;
 }
 
-/** A place in line that becomes a slot. Disposing gives up either. */
+/**
+ * A task's position in the waiting line, which becomes a slot when the task may run. Disposing the claim releases the position or the slot.
+ */
 export interface SlotClaim extends Disposable {
   readonly granted: Promise<void>;
-  /** Undefined once the slot is granted. */
+  /** What the task is waiting for, or undefined once it has a slot. */
   readonly obstacle: Obstacle | undefined;
   /** Resolves when the task may run, or is known to have to wait. */
   readonly decided: Promise<void>;
@@ -72,7 +80,7 @@ export interface SlotClaim extends Disposable {
 }
 
 interface Entry extends SlotDemand {
-  /** Infinity until it is measured. */
+  /** The size of the task, which is Infinity until it has been measured. */
   bytes: number;
   roomBytes: number;
   isSilent?: boolean;
@@ -94,15 +102,21 @@ interface Usage extends SlotLimit {
 }
 
 const REVIEW_MS = 500;
-/** A task is slow if it takes longer than this, plus a second for each megabyte. Its cluster counts as slow for ten minutes, or until a fast one. */
+/**
+ * A task is slow if it takes longer than `afterMs` plus a second per megabyte. Its cluster then counts as slow for ten minutes, or until
+ * one of its tasks is fast.
+ */
 const SLOW = { afterMs: 5_000, bytesPerMs: 1_000, remembersMs: 600_000 };
-/** This share of the memory is kept from slow clusters, and from stores that have a slot. */
+/** This share of the memory is reserved. Slow clusters, and stores that already have a slot, cannot use it. */
 const MEMORY_RESERVED = 1 / 3;
-/** A database is on the disk twice: as it is, and packed or rewritten. */
+/** A task needs disk space for two copies of a database: the original, and the compressed or rewritten copy. */
 const COPIES_ON_DISK = 2;
-/** An older task keeps retrying its store while no other needs its slot, so that a short outage does not cost a long upload. */
+/**
+ * A task that has run longer than this keeps retrying an unreachable store until another task needs its slot, so that a short outage does
+ * not abort a long upload.
+ */
 const YOUNG_MS = 30_000;
-/** Some calls to a store take no signal, so a preempted task loses its slot after this time even if it has not returned. */
+/** Some calls to a store cannot be aborted, so a preempted task loses its slot after this time even if it has not returned. */
 const PREEMPT_GRACE_MS = 2_000;
 
 export class TaskSlots {
@@ -172,7 +186,7 @@ export class TaskSlots {
     this.#isPolling = false;
   }
 
-  /** Starts each task that may run, and notes for each other what it waits for. */
+  /** Starts each task that may run, and records what each remaining task is waiting for. */
   #review(): void {
     const ready = new Set<Entry>();
     for (const entry of this.#waiting) {
@@ -228,7 +242,7 @@ export class TaskSlots {
         usage.running++;
         usage.hasRequest ||= entry.isRequested;
         usage.clusters.add(entry.cluster);
-        // The cause may be the cluster's etcd, which must not count against the other clusters of its store.
+        // A slow task may be caused by the cluster's etcd, so it must not count against the other clusters that use the same store.
         if (!this.#isDemoted(entry)) usage.byStore.set(entry.store, (usage.byStore.get(entry.store) ?? 0) + 1);
       }
       return usage;
@@ -258,11 +272,14 @@ export class TaskSlots {
     if (leftBytes - needOf(entry) >= Math.max(needOf(entry), reservedBytes)) return undefined;
     return {
       reason: 'memory',
-      message: 'The memory limit of the worker has no room for this task beside those that are running.',
+      message: 'The worker does not have enough memory for this task until other running tasks finish.',
     };
   }
 
-  /** Small tasks are not compared with larger ones, for which they must not wait. A task that is alone finds out by itself whether it fits. */
+  /**
+   * Checks whether the task must wait for disk space. Small tasks never wait for larger tasks. A task that runs alone checks the free disk
+   * space itself.
+   */
   #lackOfDiskSpace(entry: Entry): Obstacle | undefined {
     const smallMax = this.#smallBytesMax;
     if (this.#options.usesDisk !== true || smallMax === undefined) return undefined;
@@ -270,7 +287,10 @@ export class TaskSlots {
     const neededBytes = COPIES_ON_DISK * peers.reduce((sum, { bytes }) => sum + bytes, entry.bytes);
     if (peers.length === 0 || neededBytes <= entry.roomBytes) return undefined;
     if (neededBytes === Infinity) return { reason: 'slot', message: 'The sizes of the tasks are being determined.' };
-    return { reason: 'disk', message: 'The disk has no room for this task beside those that are running.' };
+    return {
+      reason: 'disk',
+      message: 'There is not enough free disk space for this task until other running tasks finish.',
+    };
   }
 
   async #measure(entry: Entry): Promise<void> {
@@ -309,7 +329,7 @@ export class TaskSlots {
 
 function lackOfSlots({ concurrencyMax, running, aboveBytes }: Usage): Obstacle {
   const size = aboveBytes < 0 ? '' : ` for tasks above ${aboveBytes / 2 ** 20} MiB`;
-  const rest = running < concurrencyMax ? ', and keeps the rest for other clusters and stores' : '';
+  const rest = running < concurrencyMax ? ', and reserves the rest for other clusters and stores' : '';
   return {
     reason: 'slot',
     message: `The worker uses ${Math.min(running, concurrencyMax)} of ${concurrencyMax} slots${size}${rest}.`,

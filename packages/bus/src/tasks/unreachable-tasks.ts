@@ -5,24 +5,25 @@ import type { Bus } from '../connection.ts';
 import { TASK_SUBJECTS, TASKS_STREAM } from '../names.ts';
 
 /**
- * The states of consumer and queue are read one after the other, and tasks come and go in between. A suspicion therefore counts only if it
- * is confirmed by this many checks.
+ * Number of checks that must agree before tasks count as unreachable. A single check can be wrong, because the consumer and the queue are
+ * read one after the other while tasks come and go.
  */
 const POLLS = 3;
 const POLL_PAUSE_MS = 200;
 
 /**
- * Why queued tasks are never delivered. `forgotten`: the consumer will not deliver the tasks, but a new one would. `unreadable`: the queue
- * counts tasks that it cannot read itself, or would store the next ones in that state.
+ * The reason why queued tasks are never delivered:
+ * - `forgotten`: the existing consumer will not deliver the tasks, but a new consumer would.
+ * - `unreadable`: the queue counts tasks that it cannot read, or would store the next tasks in that state.
  */
 export type Unreachable = 'forgotten' | 'unreadable';
 
 /**
- * Checks whether the queue contains, or will contain, tasks that their consumer never delivers. A standalone server that lost the newest
- * bytes of the queue in a power failure reuses the lost sequences. The consumer has its own record and treats them as already delivered.
- * The store of nats-server 2.9, whose index may be newer than its messages, treats them as deleted. The subjects would stay occupied for
- * ever.
- * @throws any error of the bus: without an answer the state is unknown.
+ * Checks whether the queue contains, or will contain, tasks that their consumer never delivers. A standalone server that lost its newest
+ * messages in a power failure reuses their sequences. The consumer keeps its own record, and treats the new tasks as already delivered.
+ * nats-server 2.9, whose index may be newer than its messages, treats them as deleted. In both cases, their subjects would stay blocked
+ * indefinitely.
+ * @throws any NATS error, because the state is unknown without an answer.
  */
 export async function findUnreachableTasks(
   bus: Bus,
@@ -53,8 +54,8 @@ async function checkOnce(
   if (consumer.delivered.stream_seq > state.last_seq) return indexOutlivesTail(bus) ? 'unreadable' : 'forgotten';
   if (oldest === undefined) return undefined;
   if (oldest.seq <= consumer.ack_floor.stream_seq) return 'forgotten';
-  // Every task in a work queue is either pending or delivered; any other was forgotten. Tasks counted in between were delivered before,
-  // have been delivered since, or are pending now.
+  // Every task in a work queue is either pending or delivered, so any other task was forgotten. The consumer is read again, because each
+  // task counted in between was delivered before, has been delivered since, or is pending now.
   const later = await jsm.consumers.info(TASKS_STREAM, durable);
   const deliveredSince = later.delivered.consumer_seq - consumer.delivered.consumer_seq;
   return stored <= consumer.num_ack_pending + deliveredSince + later.num_pending ? undefined : 'forgotten';

@@ -1,7 +1,7 @@
 import type { Task } from '../messages/tasks/task.ts';
 import type { TaskOutcome } from './task-handler.ts';
 
-/** Successfully finished work, for the records. */
+/** Describes successfully finished work, for the task records. */
 export interface DoneWork {
   attempt: number;
   startedMs: number;
@@ -13,8 +13,8 @@ export interface DoneWork {
 const REMEMBERED_MAX = 1_000;
 
 /**
- * Work of this process whose end was not yet reported to NATS. When such a task is redelivered, its result is reported, or the work
- * continues. It is not done again, which for a restore would not even be possible.
+ * Tracks the work of this process whose result has not been reported to NATS yet. If such a task is redelivered, its result is reported or
+ * the running work continues. The work is not repeated, which for a restore would not even be possible.
  */
 export class UnreportedWork {
   readonly #byTask = new Map<string, DoneWork | 'working'>();
@@ -43,8 +43,8 @@ export class UnreportedWork {
   }
 
   /**
-   * Searches for the work of other processes. Two deliveries of a task can arrive together, and a search may lock what it reads. So the
-   * second one leaves the task to the first.
+   * Searches for work that other processes have done on the task. Two deliveries of a task can arrive together, and a search may lock what
+   * it reads. The second delivery therefore leaves the task to the first.
    */
   async search<Found>(task: Task, find: () => Promise<Found>): Promise<Found | 'working'> {
     const key = keyOf(task);

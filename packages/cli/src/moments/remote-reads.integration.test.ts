@@ -137,13 +137,17 @@ test('restorers print what the command reads itself, for users with the right to
   const listed = await cli('at', ...reader, '--', process.execPath, '-e', LIST_NAMESPACES);
   expect(JSON.parse(listed)).toMatchObject({ items: [{ kind: 'Namespace', metadata: { resourceVersion: '7' } }] });
   const observer = await access('observer-ops');
-  await expect(cli('get', '/app/kept', ...observer)).rejects.toThrow(/refused the credentials or their permissions/);
+  await expect(cli('get', '/app/kept', ...observer)).rejects.toThrow(
+    /rejected the credentials, or the NATS user is missing a permission/,
+  );
   await expect(cli('get', '/app/kept', ...reader, '--revision', '999')).rejects.toThrow(/999/);
 
   const before = await etcd.etcdctl('get', '/app/', '--prefix');
   await etcd.etcdctl('del', '/app/', '--prefix');
   const back = ['undelete', '--prefix', '/app/', '--revision', '9', '--yes', '-o', 'json'];
-  await expect(cli(...back, ...reader)).rejects.toThrow(/refused the credentials or their permissions/);
+  await expect(cli(...back, ...reader)).rejects.toThrow(
+    /rejected the credentials, or the NATS user is missing a permission/,
+  );
   const operator = await access('operator-ops');
   expect(JSON.parse(await cli(...back, '--plan', ...operator))).toMatchObject({ returns: [{}, {}, {}], present: 0 });
   expect(JSON.parse(await cli(...back, ...operator))).toMatchObject({ written: 3, changedMeanwhile: [] });

@@ -201,7 +201,9 @@ test('an invalid schedule and a duplicate store are reported together with other
   expect(told).toContainEqual(expect.stringMatching(/the cluster prod: snapshots\.codec: /));
   expect(told).toContainEqual(expect.stringMatching(/the cluster prod: snapshots\.schedule: "61 /));
   expect(told).toContainEqual(expect.stringMatching(/the cluster test: eventBytesMax: /));
-  expect(told).toContainEqual(expect.stringMatching(/the cluster test: destinations\.0\.store: the same place/));
+  expect(told).toContainEqual(
+    expect.stringMatching(/the cluster test: destinations\.0\.store: must not be the same location/),
+  );
   expect(told).toHaveLength(4);
 });
 

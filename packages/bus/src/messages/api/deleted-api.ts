@@ -11,29 +11,32 @@ export const deletionIdSchema = z.string().min(1).max(64);
 /** `etcdops.deleted`: lists what was deleted, newest first. */
 export const deletedRequestSchema = z.strictObject({
   cluster: nameSchema,
-  /** A selection lists the deletions that removed any of its keys. */
+  /** If keys are selected, only the deletions that removed any of them are listed. */
   keys: z.array(keyTextSchema.min(1)).min(1).max(1_000).exactOptional(),
   ...selectionShape,
-  /** Default: a day before the newest backup. */
+  /** The start of the period to list. The default is a day before the newest backup. */
   since: isoTimeSchema.exactOptional(),
-  /** Also expired leases, events, and what controllers replace. */
+  /** Also lists routine deletions: expired leases, Kubernetes events, and objects that controllers replace. */
   routine: z.boolean().exactOptional(),
-  /** Default 50, 0 means all. */
+  /** Maximum number of deletions to list. The default is 50, and 0 means all. */
   limit: countSchema.exactOptional(),
   timeline: timelineSchema.exactOptional(),
   destination: nameSchema.exactOptional(),
 });
 export type DeletedRequest = z.infer<typeof deletedRequestSchema>;
 
-/** Whether a deletion is still in progress, is complete, or has some or all of its keys existing again (`back`). */
+/** Whether a deletion is still in progress, is complete, or is partly or fully undone (`back`) because its keys exist again. */
 const stateSchema = z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']);
 
-/** An accident is a group of deletions that closely followed each other. Its counts cover all of them, also those that are not listed. */
+/**
+ * An accident is a group of deletions that happened in quick succession. Its counts cover all these deletions, including those that are not
+ * listed.
+ */
 export const listedAccidentSchema = z.object({
-  id: deletionIdSchema.describe('for undelete --deletion'),
-  parts: countSchema.describe('number of its deletions'),
-  time: isoTimeSchema.describe('when the first one began'),
-  revision: revisionSchema.describe('the last one before it'),
+  id: deletionIdSchema.describe('the id to pass to undelete --deletion'),
+  parts: countSchema.describe('number of deletions in the group'),
+  time: isoTimeSchema.describe('when the first deletion began'),
+  revision: revisionSchema.describe('the last revision before the first deletion'),
   keys: countSchema,
   lasting: countSchema,
   back: countSchema,
@@ -41,32 +44,36 @@ export const listedAccidentSchema = z.object({
 });
 
 /**
- * One deletion as a user would see it, such as that of a namespace with all its objects. `definition` means a CRD. Of its `keys`, `lasting`
- * counts those that no controller recreates, and `back` counts the lasting ones that exist again.
+ * One deletion as a user would see it, such as the deletion of a namespace with all its objects. `definition` means a CRD. `keys` counts
+ * all deleted keys, `lasting` those that no controller recreates, and `back` the lasting keys that exist again.
  */
 export const listedDeletionSchema = z.object({
-  id: deletionIdSchema.describe('for undelete --deletion'),
-  time: isoTimeSchema.describe('when it began').exactOptional(),
-  before: isoTimeSchema.describe('instead of time: it began before then, possibly long before').exactOptional(),
+  id: deletionIdSchema.describe('the id to pass to undelete --deletion'),
+  time: isoTimeSchema.describe('when the deletion began').exactOptional(),
+  before: isoTimeSchema
+    .describe('replaces time if only an upper bound is known; the deletion may be much older')
+    .exactOptional(),
   what: z.enum(['namespace', 'definition', 'release', 'object', 'objects', 'key', 'keys']),
   name: keyTextSchema.describe(
-    'of the namespace, definition, Helm release, object or key; of several, their kinds or their prefix',
+    'name of the deleted namespace, CRD, Helm release, object or key; for several objects or keys, their kinds or their common prefix',
   ),
-  namespace: z.string().describe('of objects').exactOptional(),
-  registryPrefix: z.string().describe('of objects').exactOptional(),
+  namespace: z.string().describe('only for Kubernetes objects').exactOptional(),
+  registryPrefix: z.string().describe('only for Kubernetes objects').exactOptional(),
   kind: z.enum(DELETION_KINDS).describe('as in the result of undelete'),
-  keys: countSchema.describe('all that went, with what Kubernetes removed because of it'),
-  lasting: countSchema.describe('of these, those that no controller replaces'),
-  back: countSchema.describe('of the lasting ones, those that exist in the newest backup, with whichever value'),
-  state: stateSchema.describe('unknown: a gap follows it'),
-  examples: z.array(keyTextSchema).describe('its first keys'),
-  revision: revisionSchema.describe('the last one before it'),
+  keys: countSchema.describe('number of deleted keys, including cascading deletions by Kubernetes'),
+  lasting: countSchema.describe('number of deleted keys that no controller recreates'),
+  back: countSchema.describe('number of lasting keys that exist again in the newest backup, with any value'),
+  state: stateSchema.describe('unknown if the backups have a gap after the deletion'),
+  examples: z.array(keyTextSchema).describe('the first deleted keys'),
+  revision: revisionSchema.describe('the last revision before the deletion'),
   lastRevision: revisionSchema,
-  timeline: timelineSchema.describe('only of a deletion from before a restore').exactOptional(),
-  isRestorable: z.boolean().describe('false: the state before it is in no backup'),
+  timeline: timelineSchema.describe('only for a deletion that happened before a restore').exactOptional(),
+  isRestorable: z.boolean().describe('false if no backup has the state before the deletion'),
   isRoutine: z.boolean().exactOptional(),
-  pinnedUntil: isoTimeSchema.describe('the alarm keeps the state before it').exactOptional(),
-  accident: listedAccidentSchema.describe('if other deletions came just before or after it').exactOptional(),
+  pinnedUntil: isoTimeSchema.describe("when the alarm's pin on the state before the deletion expires").exactOptional(),
+  accident: listedAccidentSchema
+    .describe('the group of deletions, if others happened just before or after this one')
+    .exactOptional(),
 });
 export type ListedDeletionFacts = z.infer<typeof listedDeletionSchema>;
 
@@ -74,20 +81,23 @@ export const deletedListSchema = z.object({
   cluster: nameSchema,
   timeline: timelineSchema,
   timelineLeftOut: timelineSchema
-    .describe('an earlier timeline with changes of this time that the present one did not inherit')
+    .describe('an earlier timeline with changes in this period that the current timeline did not inherit')
     .exactOptional(),
   since: isoTimeSchema,
-  until: isoTimeSchema.describe('of the newest backup; what followed is not listed'),
-  revision: revisionSchema.describe('of the newest backup'),
-  total: countSchema.describe('with those beyond the limit'),
-  deltaBytes: countSchema.describe('what had to be read because no summary covers it'),
+  until: isoTimeSchema.describe('time of the newest backup; later deletions are not listed'),
+  revision: revisionSchema.describe('revision of the newest backup'),
+  total: countSchema.describe('number of deletions, including those beyond the limit'),
+  deltaBytes: countSchema.describe('size of the deltas that had to be read because they have no deletion summary'),
   deletions: z.array(listedDeletionSchema),
   gaps: z
     .array(
       z.object({
         first: revisionSchema,
         last: revisionSchema,
-        damaged: z.string().describe('the delta that cannot be read; absent: no delta has them').exactOptional(),
+        damaged: z
+          .string()
+          .describe('the delta that cannot be read; absent if no delta contains these revisions')
+          .exactOptional(),
       }),
     )
     .describe('revisions whose deletions are unknown'),

@@ -6,7 +6,7 @@ import { optionalWarningsShape } from '../warnings-shape.ts';
 /** A time, a revision, a revision with its timeline (`184467@2`), or `latest`. */
 const momentWordSchema = z.string().min(1).max(64);
 
-/** `etcdops.diff`: returns the keys that were created, changed and deleted between two moments. */
+/** `etcdops.diff`: returns the keys that were created, changed and deleted between two points in time. */
 export const diffRequestSchema = z.strictObject({
   cluster: nameSchema,
   from: momentWordSchema,
@@ -16,7 +16,7 @@ export const diffRequestSchema = z.strictObject({
   timeline: timelineSchema.exactOptional(),
   allowOlder: z.boolean().exactOptional(),
   destination: nameSchema.exactOptional(),
-  /** Also return the values of both sides. */
+  /** Also returns the old and new values. */
   values: z.boolean().exactOptional(),
 });
 export type DiffRequest = z.infer<typeof diffRequestSchema>;
@@ -24,7 +24,7 @@ export type DiffRequest = z.infer<typeof diffRequestSchema>;
 export const diffAnswerSchema = z.object({
   read: z.literal('diff'),
   ...optionalWarningsShape,
-  /** Only the first page describes the two sides. */
+  /** The two compared states. Only the first page has them. */
   from: comparedSideSchema.exactOptional(),
   to: comparedSideSchema.exactOptional(),
   /** The same fields as in `etcd-ops diff -o json`, in the order of the keys. */
@@ -33,7 +33,7 @@ export const diffAnswerSchema = z.object({
       key: keyTextSchema,
       change: z.enum(['created', 'changed', 'deleted']),
       revision: revisionSchema.exactOptional(),
-      /** Only this earlier timeline has the change; `latest` lacks it. */
+      /** Set if the change exists only on this earlier timeline, and is missing from `latest`. */
       timeline: timelineSchema.exactOptional(),
       bytes: z.number().int().min(0),
       before: valueSchema.exactOptional(),

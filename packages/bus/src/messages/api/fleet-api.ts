@@ -9,20 +9,25 @@ import { captureFactsSchema } from '../owner.ts';
 import { durableStateSchema, schedulesSchema, standingFailureSchema } from './status-api.ts';
 import { isoTimeSchema, nameSchema, revisionSchema } from '../tasks/task-base.ts';
 
-/** `server` is the host of the endpoint, or else the account or the region. */
+/** The location of a store. `server` is the host of its endpoint, or else its account or region. */
 const storeLocationSchema = z.object({ bucket: z.string(), server: z.string().exactOptional() });
 export type StoreLocation = z.infer<typeof storeLocationSchema>;
 
 /** `etcdops.fleet`: returns a status report for each cluster, in the order of their names. */
 export const fleetRequestSchema = z.strictObject({
-  /** `next` of the page before. */
+  /** The value of `next` from the previous page. */
   after: nameSchema.exactOptional(),
-  /** First checks the cached state of repositories against their stores: that of the named cluster, or with `true` the 20 oldest. */
+  /**
+   * Refreshes the cached state of repositories from their stores before answering. A name selects that cluster, and `true` selects the 20
+   * oldest cache entries.
+   */
   confirm: z.union([z.literal(true), nameSchema]).exactOptional(),
 });
 export type FleetRequest = z.infer<typeof fleetRequestSchema>;
 
-/** Says that readers of the repository keep garbage collection from removing full snapshots that were due at `since`. */
+/**
+ * Reports that readers of the repository prevent garbage collection from deleting full snapshots. The deletion has been due since `since`.
+ */
 export const blockedSchema = z.object({
   since: isoTimeSchema,
   fulls: z.number().int().min(0),
@@ -37,29 +42,29 @@ const finishedSchema = z.object({
   tick: isoTimeSchema.exactOptional(),
   bytes: z.number().min(0).exactOptional(),
   revision: revisionSchema.exactOptional(),
-  /** For a full, this is the size of its database. */
+  /** For a full snapshot, this is the size of its database. */
   plainBytes: z.number().min(0).exactOptional(),
-  /** It is set if a full lacks most keys of the previous one. */
+  /** Set if a full snapshot is missing most keys of the previous full snapshot. */
   lostKeys: z.object({ before: z.number(), now: z.number() }).exactOptional(),
-  /** It is set if a verification had no key for the backups. */
+  /** Set if a verification had no key to decrypt the backups. */
   isUnreadable: z.literal(true).exactOptional(),
-  /** It is set if readers keep garbage collection from removing objects that were due at `since`. */
+  /** Set if readers of the repository prevent garbage collection from deleting expired objects. */
   blocked: blockedSchema.exactOptional(),
   failure: failureSchema.exactOptional(),
 });
 
-/** The newest state that was compared with the cluster's own hashes. */
+/** The newest test restore, whose result is compared with hashes recorded from etcd. */
 const provenSchema = z.object({
   at: isoTimeSchema,
-  /** `failed`: a restore would not have given the state of the cluster. `open`: nothing to compare it with yet. */
+  /** `failed` means that a restore would not reproduce the cluster's data. `open` means that there is no hash to compare with yet. */
   verdict: z.string().max(32),
   revision: revisionSchema.exactOptional(),
   problem: z.string().max(4096).exactOptional(),
-  /** Duration of its restore; where an etcd was started on it, until the first write. */
+  /** Duration of the test restore. If etcd was started on the result, this includes the time until the first write. */
   recoveryMs: z.number().min(0).exactOptional(),
 });
 
-/** The alarms of deletions that are neither undone nor ended by releasing their pin. */
+/** The deletion alarms that are still open, because the deletion was not undone and its pin was not released. */
 const openAlarmsSchema = z.object({
   open: z.number().int().min(1),
   newest: deletionAlarmSchema
@@ -76,9 +81,9 @@ const openAlarmsSchema = z.object({
       release: true,
       objects: true,
     })
-    /** Without an id, several deletions added up to the alarm. */
+    /** The id is absent if several deletions together triggered the alarm. */
     .extend({ id: deletionAlarmSchema.shape.id.exactOptional() }),
-  /** The few alarms with the highest weight, and of equal ones the newest. Restorers up to 0.3 do not send them. */
+  /** The few most severe alarms, newest first among equally severe ones. Restorers up to version 0.3 do not send this field. */
   alarms: z.array(deletionAlarmSchema).exactOptional(),
 });
 
@@ -86,15 +91,18 @@ const storedBackupSchema = z.object({
   timeMs: z.number().min(0),
   revision: z.int().min(0),
   bytes: z.int().min(0),
-  /** The live keys of a full snapshot. */
+  /** Number of live keys in a full snapshot. */
   keys: z.int().min(0).exactOptional(),
 });
 
-/** Times are milliseconds since 1970. Zeros mean that the repository has none, and what is unknown is absent. */
+/**
+ * The last backups and test restores. Times are milliseconds since 1970. Zero means that the repository has none, and unknown values are
+ * absent.
+ */
 const lastStoredSchema = z.object({
   full: storedBackupSchema.exactOptional(),
   delta: storedBackupSchema.exactOptional(),
-  /** The last test restore that the cluster confirmed, of any timeline. */
+  /** Time of the last test restore, on any timeline, whose result matched the cluster's data. */
   provenMs: z.number().min(0).exactOptional(),
   proofFailedMs: z.number().min(0).exactOptional(),
   /** When the oldest timeline began. */
@@ -103,21 +111,23 @@ const lastStoredSchema = z.object({
   isRestored: z.boolean().exactOptional(),
 });
 
-/** What a restorer found when it last read the repository. Readers leave out a problem whose id they do not know. */
+/** What a restorer found when it last read the repository. Clients skip problems whose id they do not know. */
 const repositoryReadingSchema = z.object({
-  /** When the reading began. */
+  /** When the restorer began to read the repository. */
   at: isoTimeSchema,
-  /** After this time the reading is no evidence, unless it is confirmed. Restorers up to 0.5 send neither this nor `invariants`. */
+  /**
+   * After this time the result is outdated, unless it is refreshed. Restorers up to version 0.5 send neither this field nor `invariants`.
+   */
   expiresAt: isoTimeSchema.exactOptional(),
-  /** What the repository shows of `chain`, `keys` and `records`: `yes`, `no` or `unknown`. */
+  /** The results of the repository checks `chain`, `keys` and `records`. Each is `yes`, `no` or `unknown`. */
   invariants: z.record(z.string(), z.string()).exactOptional(),
-  /** The newest state that the store could restore then. */
+  /** The newest state that could be restored from the store at that time. */
   restorable: durableStateSchema.exactOptional(),
   /** The backups are encrypted, and the restorer has no key for them. */
   lacksKey: z.literal(true).exactOptional(),
   /** The newest backups are not encrypted. */
   isPlainText: z.literal(true).exactOptional(),
-  /** The newest successful proof, which may have been recorded from another host. */
+  /** The newest successful test restore, which another host may have recorded. */
   proven: provenSchema.exactOptional(),
   /** The last backups and test restores, for the metrics. Restorers up to 0.9 do not send them. */
   lastStored: lastStoredSchema.exactOptional(),
@@ -133,8 +143,8 @@ const repositoryReadingSchema = z.object({
 });
 
 /**
- * The backup status of one cluster. `capture` is the state of its watch, and `durable` the newest revision in its store. `last` has the
- * last finished task of each kind, and `proven` the last test restore.
+ * The backup status of one cluster. `capture` is the state of its watch, and `durable` is the newest uploaded revision. `last` has the last
+ * finished task of each kind, and `proven` the last test restore.
  */
 export const clusterReportSchema = z.object({
   cluster: nameSchema,
@@ -148,9 +158,9 @@ export const clusterReportSchema = z.object({
   proven: provenSchema.exactOptional(),
   /** Restorers up to 0.5 do not send the store. */
   store: storeLocationSchema.exactOptional(),
-  /** A backup of this or another cluster has failed at that server, and none was stored there since. */
+  /** Set if an upload to the store's server has failed, for any cluster, and no upload to that server has succeeded since. */
   storeOutage: z.object({ code: z.string(), at: isoTimeSchema }).exactOptional(),
-  /** The further stores. Everything that was stored before `copiedAt` is there. */
+  /** The secondary stores. Each has a copy of everything that was uploaded before its `copiedAt`. */
   destinations: z
     .array(
       z.object({
@@ -161,14 +171,14 @@ export const clusterReportSchema = z.object({
       }),
     )
     .exactOptional(),
-  /** The stores that are local folders, although their settings seem to mean a remote place. */
+  /** The stores that are local directories, although their settings look like a remote location. */
   mistakenFolders: z.array(z.object({ folder: z.string(), mistakenFor: z.string() })).exactOptional(),
-  /** The machines that cannot stand in for this cluster. Restorers up to 0.8 do not send them. */
+  /** The machines that cannot serve this cluster after a failover. Restorers up to version 0.8 do not send this field. */
   unableMachines: z.array(unableMachineSchema).exactOptional(),
-  /** Mirrors that reported within the last days. */
+  /** The mirrors that have reported their status in the last few days. */
   mirrors: z.array(mirrorReportSchema).exactOptional(),
   deletions: openAlarmsSchema.exactOptional(),
-  /** It is absent until the repository has been read. Restorers up to 0.3 never send it. */
+  /** The state of the repository. It is absent until the repository has been read, and restorers up to version 0.3 never send it. */
   repository: repositoryReadingSchema.exactOptional(),
   /** The notification channels that are failing. The field is absent if that is unknown. */
   undelivered: deliverySchema.shape.failures.exactOptional(),
@@ -178,7 +188,7 @@ export const clusterReportSchema = z.object({
 });
 export type ClusterReport = z.infer<typeof clusterReportSchema>;
 
-/** A NATS node that has not held a current copy of some stream for the last `forMs`. */
+/** A NATS node whose replica of at least one stream has been out of date for `forMs`. */
 const natsNodeSchema = z.object({ node: z.string(), isDown: z.boolean(), forMs: z.number().min(0) });
 export type DegradedNode = z.infer<typeof natsNodeSchema>;
 
@@ -189,13 +199,18 @@ export const fleetAnswerSchema = z.object({
   clusters: z.array(clusterReportSchema),
   /** As in `etcdops.status`, but up to half a minute old. */
   services: z.record(z.string(), z.boolean()).exactOptional(),
-  /** The NATS nodes that are down or behind. It is absent while that is unknown, and from restorers up to 0.7. */
+  /**
+   * The NATS nodes that are down or lagging. The field is absent if their state is unknown, and restorers up to version 0.7 do not send it.
+   */
   degradedNodes: z.array(natsNodeSchema).exactOptional(),
-  /** For a request with `confirm`, it says whether the stores answered in time. */
+  /** For a request with `confirm`: whether the stores responded in time. */
   confirmed: z.boolean().exactOptional(),
-  /** `forgotten` has the clusters that the fleet had before it was rebuilt, and is absent while that is unknown. */
+  /**
+   * The outcome of the last `apply`. `forgotten` lists the clusters that the fleet had before it was rebuilt, and is absent if they are
+   * unknown.
+   */
   lastApply: lastApplySchema.extend({ forgotten: z.array(z.string()).exactOptional() }).exactOptional(),
-  /** Name to ask for the next page with; absent on the last one. */
+  /** The value to send as `after` for the next page. It is absent on the last page. */
   next: nameSchema.exactOptional(),
 });
 export type FleetAnswer = z.infer<typeof fleetAnswerSchema>;

@@ -10,16 +10,16 @@ import {
 } from './read-api.ts';
 import { nameSchema, revisionSchema } from '../tasks/task-base.ts';
 
-/** `etcdops.get`: returns keys and values as they were at a moment. */
+/** `etcdops.get`: returns keys and values as they were at a point in time. */
 export const getRequestSchema = z.strictObject({
   cluster: nameSchema,
   ...keysShape,
   /** The exclusive end of the range that begins at `key`. */
   end: keyTextSchema.exactOptional(),
-  /** `key` and all after it. */
+  /** Selects `key` and all keys after it. */
   fromKey: z.boolean().exactOptional(),
   ...readMomentShape,
-  /** The moment before the newest deletion of the selected objects. */
+  /** Reads the state just before the most recent deletion of the selected objects. */
   beforeDeleteSelected: z.literal(true).exactOptional(),
   keysOnly: z.boolean().exactOptional(),
   countOnly: z.boolean().exactOptional(),
@@ -40,7 +40,7 @@ export const getAnswerSchema = z.object({
       /** These are absent with `keysOnly`. */
       createRevision: revisionSchema.exactOptional(),
       version: revisionSchema.exactOptional(),
-      /** Lower-case hex; absent without a lease. */
+      /** The lease id in lower-case hex. It is absent if the key has no lease. */
       lease: z.string().max(16).exactOptional(),
       value: valueSchema.exactOptional(),
       continues: continuesSchema,

@@ -5,10 +5,13 @@ import { optionalWarningsShape } from '../warnings-shape.ts';
 
 /** What a write did to a Kubernetes object. */
 export const changeNoteShape = {
-  managers: z.array(z.string()).describe('field managers that wrote it: programs, not people').exactOptional(),
+  managers: z
+    .array(z.string())
+    .describe('the field managers that made the change; these are programs, not users')
+    .exactOptional(),
   fields: z
     .array(z.object({ path: z.string(), before: z.string().exactOptional(), after: z.string().exactOptional() }))
-    .describe('the first fields that differ; of a Secret without values')
+    .describe('the first fields that changed; the values of a Secret are omitted')
     .exactOptional(),
   moreFields: z.number().int().min(1).exactOptional(),
 };
@@ -17,16 +20,16 @@ export const changeNoteShape = {
 export const historyRequestSchema = z.strictObject({
   cluster: nameSchema,
   ...keysShape,
-  /** Only later revisions. */
+  /** Returns only revisions after this time. */
   since: isoTimeSchema.exactOptional(),
-  /** Only up to this time or revision. */
+  /** Returns only revisions up to this time or revision. */
   time: isoTimeSchema.exactOptional(),
   revision: revisionSchema.min(1).exactOptional(),
   timeline: timelineSchema.exactOptional(),
   destination: nameSchema.exactOptional(),
-  /** Also return the values. */
+  /** Also returns the values. */
   values: z.boolean().exactOptional(),
-  /** False leaves out the managers and changed fields of objects, which is quicker. */
+  /** If false, the field managers and changed fields of Kubernetes objects are omitted, which is faster. */
   fields: z.boolean().exactOptional(),
 });
 export type HistoryRequest = z.infer<typeof historyRequestSchema>;
@@ -43,7 +46,7 @@ export const historyAnswerSchema = z.object({
       /** It is set only for a revision from before a restore. */
       timeline: timelineSchema.exactOptional(),
       time: isoTimeSchema.exactOptional(),
-      /** It replaces `time` if only an upper bound is known. The revision may be much older. */
+      /** Replaces `time` if only an upper bound of the time is known. The revision may be much older. */
       before: isoTimeSchema.exactOptional(),
       key: keyTextSchema,
       change: z.enum(['put', 'delete']),

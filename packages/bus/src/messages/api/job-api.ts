@@ -4,7 +4,7 @@ import { progressSchema } from '../tasks/progress.ts';
 import { isoTimeSchema, nameSchema } from '../tasks/task-base.ts';
 import { waitingForSchema } from '../tasks/waiting-for.ts';
 
-/** `etcdops.job` returns the state of a request, by the id from its answer or by its cluster. */
+/** `etcdops.job`: returns the state of a job, which is a queued request. The job is selected by its id or by its cluster. */
 export const jobRequestSchema = z.strictObject({
   id: nameSchema.exactOptional(),
   cluster: nameSchema.exactOptional(),
@@ -12,7 +12,10 @@ export const jobRequestSchema = z.strictObject({
 });
 export type JobRequest = z.infer<typeof jobRequestSchema>;
 
-/** `etcdops.cancel` takes only an id, because the newest job of a cluster may be somebody else's. It answers like `etcdops.job`. */
+/**
+ * `etcdops.cancel`: cancels a job, and answers like `etcdops.job`. It accepts only an id, because the newest job of a cluster may belong to
+ * another user.
+ */
 export const cancelRequestSchema = z.strictObject({ id: nameSchema });
 
 export const jobAnswerSchema = z.object({
@@ -21,26 +24,30 @@ export const jobAnswerSchema = z.object({
   cluster: nameSchema,
   acceptedAt: isoTimeSchema,
   /**
-   * waiting: in the queue, no progress reported yet. running: a worker reported progress. retrying: an attempt failed, another will follow.
-   * done, failed: finished. unknown: neither in the queue nor on record any more.
+   * The state of the job:
+   * - `waiting`: it is queued, and no progress was reported yet.
+   * - `running`: a worker has reported progress.
+   * - `retrying`: an attempt failed, and another will follow.
+   * - `done` or `failed`: it has finished.
+   * - `unknown`: it is not in the queue, and there is no record of it any more.
    */
   state: z.enum(['waiting', 'running', 'retrying', 'done', 'failed', 'unknown']),
-  /** The host of the worker, once it has begun. The directories of a restore are there. */
+  /** The host of the worker, once the job has started. A restore writes its directories on this host. */
   host: z.string().exactOptional(),
   /** Failed attempts so far. */
   attempts: z.number().int().min(0),
   waitingFor: waitingForSchema.exactOptional(),
-  /** Set until the worker has ended a cancelled job. Its state is then `failed`, with the code CANCELLED. */
+  /** Set from the cancellation until the worker has stopped the job. The state then becomes `failed`, with the code CANCELLED. */
   cancelRequestedAt: isoTimeSchema.exactOptional(),
   /** The latest progress report. */
   progress: progressSchema.exactOptional(),
   finishedAt: isoTimeSchema.exactOptional(),
-  /** Facts that depend on the kind: revisions, bytes, directories. */
+  /** Details that depend on the kind of job, such as revisions, bytes and directories. */
   summary: z.record(z.string(), z.unknown()).exactOptional(),
   failure: failureSchema.exactOptional(),
-  /** The zone in which the time of a restore was typed. */
+  /** The time zone in which the user entered the time of a restore. */
   zone: z.string().exactOptional(),
-  /** For a request by cluster: its other recent jobs, restores first. */
+  /** If the job was selected by cluster: the cluster's other recent jobs, restores first. */
   others: z
     .array(z.object({ id: nameSchema, kind: nameSchema, acceptedAt: isoTimeSchema, state: z.string() }))
     .exactOptional(),

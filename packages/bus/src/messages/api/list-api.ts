@@ -26,13 +26,16 @@ export const listAnswerSchema = z.object({
       bytes: z.number().int().min(0),
       /** When the cluster was last seen in this state or an earlier one; absent when no time is known. */
       seenAt: isoTimeSchema.exactOptional(),
-      /** Why it was taken. `compact` and `import` fulls are made from other backups, so they prove nothing. */
+      /**
+       * Why the snapshot was taken. Snapshots with the cause `compact` or `import` are derived from other backups, so they cannot be used
+       * to verify those backups.
+       */
       cause: z.string().exactOptional(),
       etcdVersion: z.string().exactOptional(),
       codec: z.string().exactOptional(),
-      /** Taken from a member without a quorum: writes that the cluster acknowledged may be missing. */
+      /** The snapshot was taken from a member without quorum, so writes that the cluster acknowledged may be missing. */
       stale: z.boolean().exactOptional(),
-      /** A later full contains every revision of this one. */
+      /** A later full snapshot contains every revision of this snapshot. */
       superseded: z.boolean().exactOptional(),
     }),
   ),

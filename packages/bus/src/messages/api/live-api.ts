@@ -36,7 +36,7 @@ export type LiveRequest = z.infer<typeof liveRequestSchema>;
 /** The JSON in an answer: either the call's result, or the console's error code for why the call was refused. */
 export const liveOutcomeSchema = z.union([
   z.object({ refused: z.string().max(64) }),
-  // JSON has no field for a call that returns nothing.
+  // The field is optional, because JSON omits it for a call that returns nothing.
   z.object({ answer: z.unknown().exactOptional() }),
 ]);
 export type LiveOutcome = z.infer<typeof liveOutcomeSchema>;

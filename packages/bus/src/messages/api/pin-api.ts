@@ -7,13 +7,13 @@ export const pinRequestSchema = z.strictObject({
   cluster: nameSchema,
   revision: revisionSchema.min(1).exactOptional(),
   timeline: timelineSchema.exactOptional(),
-  /** A word for the moment, which `snapshot` takes in other requests. */
+  /** A name for the pinned point in time. Other requests accept this name in their `snapshot` field. */
   name: z.string().min(1).max(200).exactOptional(),
-  /** For later readers; required for a new pin without a name. */
+  /** Why the pin was created. It is required for a new pin without a name. */
   reason: z.string().min(1).max(1_000).exactOptional(),
   /** When the pin expires. By default it never does. */
   until: isoTimeSchema.exactOptional(),
-  /** The end of the pin's id, chosen by a client that may repeat the request: an existing pin with it is returned. */
+  /** The suffix of the pin's id. A client sets it to make retries safe: if a pin with this suffix exists, that pin is returned. */
   tag: z
     .string()
     .regex(/^[0-9a-f]{8}$/)

@@ -5,11 +5,11 @@ import { nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.t
 import { warningsShape } from '../warnings-shape.ts';
 
 /**
- * `etcdops.plan`: returns what a restore would fetch and choose, without doing it. Takes the same request as the restore; directories are
- * checked if given.
+ * `etcdops.plan`: a dry run that returns what a restore would download and which settings it would choose. It takes the same request as
+ * `etcdops.restore`, and checks the directories if any are given.
  */
 export const planRequestSchema = restoreRequestSchema;
-/** A request as programs send it, to either subject: its revision is a number. */
+/** A plan or restore request as programs send it, with a numeric revision. */
 export type PlanRequest = z.infer<typeof planRequestSchema> & { revision?: number };
 
 export const planAnswerSchema = z.object({
@@ -25,9 +25,9 @@ export const planAnswerSchema = z.object({
   /** The host whose directories were checked. The restore may run on another host of its pool. */
   host: z.string().exactOptional(),
   expectedDbBytes: z.number().int().min(0),
-  /** The members of the restored cluster; absent where the request names neither directories nor `allMembers`. */
+  /** The members of the restored cluster. The field is absent if the request has neither directories nor `allMembers`. */
   initialCluster: z.string().exactOptional(),
-  /** Names another restore of the cluster from the last hour, whose reply may have come too late. */
+  /** Mentions another restore of the cluster from the last hour, whose reply the client may have missed because of a timeout. */
   earlier: z.string().exactOptional(),
   ...restoreChosenShape,
   ...warningsShape,

@@ -3,14 +3,17 @@ import { keySchema, namespaceSchema } from '../restore-target.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
 import { warningsShape } from '../warnings-shape.ts';
 
-/** A key: text, or all its bytes as `\x2f` if they are not text. As in `etcdctl get --hex`, and in the JSON of the commands. */
+/**
+ * An etcd key as text. If the key is not valid text, all its bytes are escaped like `\x2f`, as in `etcdctl get --hex` and the JSON output
+ * of the commands.
+ */
 export const keyTextSchema = z.string().max(4 * 65_536);
 /** Bytes in base64. */
 export const valueSchema = z.string();
 
 const wordsSchema = z.array(z.string().min(1).max(1_024)).min(1).max(100);
 
-/** Selects keys, with the names of the flags: one key or a prefix, or objects of Kubernetes. */
+/** Selects one key, a prefix, or Kubernetes objects. The fields are named like the command-line flags. */
 export const keysShape = {
   key: keyTextSchema.exactOptional(),
   /** All keys with this prefix; an empty one means every key. */
@@ -23,7 +26,7 @@ export const keysShape = {
   registryPrefix: wordsSchema.exactOptional(),
 };
 
-/** Selects the moment, which is the point in the backed-up history to read. The default is the newest. Fields are named like the flags. */
+/** Selects the point in time to read from the backups. The default is the newest. The fields are named like the command-line flags. */
 export const readMomentShape = {
   revision: revisionSchema.min(1).exactOptional(),
   time: isoTimeSchema.exactOptional(),
@@ -36,12 +39,12 @@ export const readMomentShape = {
   destination: nameSchema.exactOptional(),
 };
 
-/** The moment that was read. */
+/** Describes the point in time that was read. */
 export const momentFactsSchema = z.object({
   cluster: nameSchema,
   timeline: timelineSchema,
   revision: revisionSchema,
-  /** Reads at any revision from here on are exact. */
+  /** Reads at this revision or any later revision are exact. */
   compactRevision: revisionSchema,
   /** Time by which the revision had been reached. */
   reached: isoTimeSchema.exactOptional(),
@@ -59,9 +62,9 @@ export const comparedSideSchema = z.object({
 
 /** Fields of every page of an answer. */
 export const pageShape = {
-  /** Subject to ask for the next page, with an empty request; absent on the last one. Valid for a minute. */
+  /** The subject to which an empty request is sent for the next page. It is valid for a minute, and absent on the last page. */
   next: z.string().max(512).exactOptional(),
-  /** The page is not ready, because the moment is still being opened: ask for `next`. */
+  /** Set if the page is not ready, because the point in time is still being loaded. The client then requests `next`. */
   progress: z
     .object({ phase: z.string().max(64), bytesDone: z.number().min(0), bytesTotal: z.number().min(0) })
     .exactOptional(),

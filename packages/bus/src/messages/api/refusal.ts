@@ -1,8 +1,8 @@
 import { z } from 'zod';
 
-/** The request to send in place of a refused one. */
+/** A corrected request that the user can send instead of the rejected request. */
 const correctionSchema = z.object({
-  /** Names every difference from the refused request. */
+  /** Describes every difference from the rejected request. */
   note: z.string(),
   command: z.string(),
   subject: z.string(),
@@ -11,19 +11,20 @@ const correctionSchema = z.object({
 export type Correction = z.infer<typeof correctionSchema>;
 
 /**
- * Why a request failed. The console and the operator pass `message` and `remedy` on to users who may know only some clusters. So only
- * `clusters` and `correction`, which no release passes on, may name another cluster than the request does.
+ * Describes why a request failed. The console and the operator show `message` and `remedy` to users who may have access to only some
+ * clusters, so these fields must not name any other cluster than the requested one. Only `clusters` and `correction` may, because no
+ * release shows them to those users.
  */
 export const refusalSchema = z.object({
   code: z.string(),
   message: z.string(),
   remedy: z.string().exactOptional(),
-  /** The first known names, if the request has none of them. */
+  /** The first known cluster names, if the request does not name a known cluster. */
   clusters: z.array(z.string()).exactOptional(),
   /** How many names `clusters` leaves out. */
   moreClusters: z.int().exactOptional(),
   correction: correctionSchema.exactOptional(),
-  /** What is wrong with which field of the request. */
+  /** The validation errors, each with the path of the invalid field. */
   issues: z.array(z.object({ path: z.string(), message: z.string() })).exactOptional(),
 });
 export type Refusal = z.infer<typeof refusalSchema>;

@@ -10,7 +10,10 @@ import { refusalSchema } from './refusal.ts';
 const { dataDirs, initialCluster, token, maxFetchers, bumpRevision, quotaBackendBytes, onlyPrefix } =
   restoreOptionsShape;
 
-/** At most one of these fields; none means the latest state. `beforeDelete` with `prefix: true` is the same as `beforeDeletePrefix`. */
+/**
+ * Selects the point in time to restore. At most one of these fields may be set, and the default is the latest state. `beforeDelete` with
+ * `prefix: true` is the same as `beforeDeletePrefix`.
+ */
 const momentShape = {
   revision: typedRevisionSchema.exactOptional(),
   time: typedTimeSchema.exactOptional(),
@@ -24,19 +27,19 @@ const momentShape = {
 
 const requestShape = {
   cluster: nameSchema,
-  /** Chosen by a client that may repeat the request, so that it is done once; default: a new one. */
+  /** An idempotency key: a request that is retried with the same id runs only once. By default a new id is generated. */
   id: z.uuid().exactOptional(),
   ...momentShape,
   pool: nameSchema.exactOptional(),
   /** Maximum wait for a restorer to become available; default 15m. */
   startWithin: typedDurationSchema.exactOptional(),
-  /** The reply waits for the end of the job. */
+  /** Delays the reply until the job has finished. */
   wait: z.boolean().exactOptional(),
-  /** Restores every member, with start files and a new token. Without `initialCluster`, they are those that the backups record. */
+  /** Restores every member, with start files and a new cluster token. Without `initialCluster`, the member list comes from the backups. */
   allMembers: z.boolean().exactOptional(),
-  /** The member to restore; default: the only one in `initialCluster`, or `default`. */
+  /** The member to restore. The default is the only member in `initialCluster`, or else the name `default`. */
   name: nameSchema.exactOptional(),
-  /** With `allMembers` or `name`, `{name}` stands for the member, as for the command. */
+  /** The data directory. With `allMembers` or `name`, `{name}` is replaced by the member's name, as on the command line. */
   dataDir: pathSchema.exactOptional(),
   walDir: pathSchema.exactOptional(),
   initialAdvertisePeerUrls: z.string().min(1).max(65_536).exactOptional(),
@@ -57,35 +60,41 @@ const requestShape = {
 };
 
 /**
- * `etcdops.restore`, and `etcdops.plan`, which returns what the same request would do. Fields are named like the flags of `etcd-ops
- * restore`. An unknown field is refused, because a mistyped `revison` must not restore something else.
+ * The request of `etcdops.restore`, and of its dry run `etcdops.plan`. Fields are named like the flags of `etcd-ops restore`. An unknown
+ * field is rejected, because a typo such as `revison` must not restore the wrong revision.
  */
 export const restoreRequestSchema = z.strictObject(requestShape, {
   error(issue) {
     const name =
       issue.code === 'unrecognized_keys' ? issue.keys.find((key) => COMMAND_ONLY_OPTIONS.has(key)) : undefined;
-    return name && `"${name}" exists only for the command: ${COMMAND_ONLY_OPTIONS.get(name)}`;
+    return name && `"${name}" is available only on the command line: ${COMMAND_ONLY_OPTIONS.get(name)}`;
   },
 });
 export type RestoreRequest = z.infer<typeof restoreRequestSchema>;
 
-/** Progress and result follow under this id. Restorers of 0.5 and before send only the first three fields. */
+/**
+ * The reply to a restore request. Progress and the result are published under its `id`. Restorers up to version 0.5 send only the first
+ * three fields.
+ */
 export const restoreAnswerSchema = z.object({
   id: nameSchema,
   target: restoreTargetSchema,
   /** The restore counts as failed if no restorer of its pool has become available by then. */
   startBefore: isoTimeSchema.exactOptional(),
-  /** The instant that `time` was read as. */
+  /** The absolute time to which the request's `time` was resolved. */
   time: isoTimeSchema.exactOptional(),
-  /** As in `etcdops.job`. Only `done` means that the data is there. */
+  /** As in `etcdops.job`. Only `done` means that the data has been restored. */
   state: z.string().exactOptional(),
   /** As in `etcdops.job`. */
   host: z.string().exactOptional(),
   /** Why the state is `failed`, in the form of every error of the API. */
   error: refusalSchema.exactOptional(),
-  /** Those of the plan. Once the job is done, `summary` has them all, and only that of missing changes is repeated here. */
+  /**
+   * The warnings of the plan. Once the job is done, `summary` has all warnings, and only the warning about missing changes is repeated
+   * here.
+   */
   warnings: z.array(z.string()).exactOptional(),
-  /** Names another restore of the cluster from the last hour, whose reply may have come too late. */
+  /** Mentions another restore of the cluster from the last hour, whose reply the client may have missed because of a timeout. */
   earlier: z.string().exactOptional(),
   /** The command that shows the job. */
   follow: z.string().exactOptional(),

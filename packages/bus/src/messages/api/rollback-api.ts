@@ -8,37 +8,47 @@ import { undeleteReportShape } from '../undelete-report.ts';
 /** Categories of deletions that can destroy data, such as those of namespaces. A rollback needs an explicit permission for each. */
 const guardedSchema = z.array(z.enum(GUARDED));
 
-/** The options of a rollback. The command, NATS, HTTP and the operator's tasks all take them from here. */
+/** The options of a rollback. The command line, the NATS API, the HTTP API and the operator's tasks all share this definition. */
 export const rollbackOptionsShape = {
   ...undoOptionsShape,
-  allowDelete: guardedSchema.exactOptional().describe('Allows deletions that may take data with them.'),
-  keep: guardedSchema.exactOptional().describe('Does not delete these, nor what they would go with.'),
-  withoutPin: z.boolean().exactOptional().describe('Writes without pinning the present, so it cannot be undone.'),
+  allowDelete: guardedSchema
+    .exactOptional()
+    .describe('Allows the deletions in these categories, which may destroy data.'),
+  keep: guardedSchema
+    .exactOptional()
+    .describe('Keeps the objects in these categories, and any object whose deletion would also delete them.'),
+  withoutPin: z
+    .boolean()
+    .exactOptional()
+    .describe('Does not pin the current state first, so the rollback cannot be undone.'),
   pinSeconds: z
     .int()
     .min(1)
     .max(9_000_000_000)
     .exactOptional()
-    .describe('How long the present stays pinned. Default: 7 days.'),
+    .describe('How long the state before the rollback stays pinned. Default: 7 days.'),
   waitSeconds: z
     .int()
     .min(0)
     .max(86_400)
     .exactOptional()
-    .describe('The limit of each wait, for the backups and for finalizers. Default: 120.'),
+    .describe('The timeout of each wait for the backups to catch up or for finalizers to finish. Default: 120.'),
 };
 export type RollbackRequestOptions = z.infer<z.ZodObject<typeof rollbackOptionsShape>>;
 
-/** `etcdops.rollback`: plans how to make keys equal to a past moment, and writes that when the plan is confirmed. */
+/** `etcdops.rollback`: plans the writes that revert keys to an earlier point in time, and applies the plan once it is confirmed. */
 export const rollbackRequestSchema = z.strictObject({
   cluster: nameSchema,
   ...undoSelectionShape,
-  /** A Helm release of the one `namespace`. */
+  /** Selects a Helm release. `namespace` must then name exactly one namespace. */
   release: z.string().min(1).max(253).exactOptional(),
   ...readMomentShape,
-  /** Instead of a moment: undoes the newest change of the one selected key or object. */
+  /** Undoes the most recent change of the single selected key or object. It is given instead of a point in time. */
   lastChange: z.boolean().exactOptional(),
-  /** What the user typed for `time`. An interrupted rollback to `10m` goes on to the same revision, although `time` has moved. */
+  /**
+   * The text that the user entered for `time`. It lets an interrupted rollback to a relative time such as `10m` resume with the same
+   * revision.
+   */
   timeText: z.string().min(1).max(200).exactOptional(),
   ...rollbackOptionsShape,
   /** Number of changes that get a diff; default: none. Diffs contain values, except those of Secrets. */
@@ -55,14 +65,14 @@ export const rollbackReportShape = {
   time,
   before,
   missingReferences: sharedShape.missingReferences,
-  continues: isoTimeSchema.exactOptional().describe('when the interrupted rollback began that this one finishes'),
+  continues: isoTimeSchema.exactOptional().describe('start time of the interrupted rollback that this run resumes'),
   registryPrefixes,
   otherRegistries: sharedShape.otherRegistries,
   otherCluster,
   unpinnable: z
     .boolean()
     .exactOptional()
-    .describe('these backups do not follow the cluster, so they cannot keep its present'),
+    .describe('these backups do not receive the changes of this cluster, so its current state cannot be pinned'),
   terminating,
   skipsTerminating: sharedShape.skipsTerminating,
   heldNamespaces: sharedShape.heldNamespaces,
@@ -76,19 +86,25 @@ export const rollbackReportShape = {
       z.object({
         key: keyTextSchema,
         action: z.enum(['create', 'revert', 'delete']),
-        orphaned: z.boolean().exactOptional().describe('without ownerReferences'),
+        orphaned: z.boolean().exactOptional().describe('written without its ownerReferences'),
         guessedTtlSeconds: returns.element.shape.guessedTtlSeconds,
-        leased: z.boolean().exactOptional().describe('it has a lease now, or had one then'),
-        guard: z.enum(GUARDED).exactOptional().describe('the confirmation that its deletion needs'),
+        leased: z.boolean().exactOptional().describe('the key has a lease now, or had one at the point in time'),
+        guard: z.enum(GUARDED).exactOptional().describe('the category that must be confirmed to delete this key'),
         goesWith: keyTextSchema
           .exactOptional()
-          .describe('Kubernetes deletes it with this namespace, definition or owner'),
-        waitsFor: z.array(z.string()).exactOptional().describe('the finalizers that run before it is gone'),
-        diff: z.array(z.string()).exactOptional().describe('lines that begin with - for now and + for afterwards'),
+          .describe('Kubernetes deletes the object together with this namespace, CRD or owner'),
+        waitsFor: z
+          .array(z.string())
+          .exactOptional()
+          .describe('the finalizers that must finish before the object is deleted'),
+        diff: z
+          .array(z.string())
+          .exactOptional()
+          .describe('diff lines: - marks the current value, + the value after the rollback'),
       }),
     )
-    .describe('in the order of writing'),
-  confirm: guardedSchema.exactOptional().describe('deletions that need a confirmation of their own'),
+    .describe('in the order in which they are written'),
+  confirm: guardedSchema.exactOptional().describe('categories of deletions that need a separate confirmation'),
   present,
   leftOut,
   claims,
@@ -102,21 +118,21 @@ export const rollbackReportShape = {
       command: z.string().exactOptional(),
     })
     .exactOptional()
-    .describe('the pinned state before the first write: a rollback of the same keys to it undoes this one'),
+    .describe('the pinned state before the first write; roll the same keys back to it to undo this rollback'),
   written: sharedShape.written,
   changedMeanwhile: sharedShape.changedMeanwhile,
-  verified: sharedShape.verified.describe('changes that held when they were read back'),
+  verified: sharedShape.verified.describe('number of changes that were confirmed by reading them back'),
   vanished: sharedShape.vanished,
   changedAgain: sharedShape.changedAgain,
   remaining: z
     .array(z.object({ key: keyTextSchema, waitsFor: z.array(z.string()) }))
     .exactOptional()
-    .describe('deleted, but Kubernetes has not removed them yet'),
+    .describe('deleted objects that Kubernetes has not removed yet'),
 };
 
 export const rollbackAnswerSchema = z.object({
   read: z.literal('rollback'),
-  /** These are on the first page. */
+  /** Only the first page has these fields. */
   moment: momentFactsSchema.exactOptional(),
   plan: undeleteAnswerSchema.shape.plan,
   ...rollbackReportShape,

@@ -6,15 +6,18 @@ export const settingsRequestSchema = z.strictObject({ cluster: nameSchema });
 
 export const settingsAnswerSchema = z.object({
   cluster: nameSchema,
-  /** `file`: registered by `apply` or `up`; `operator`: on its own. */
+  /** `file` if `apply` or `up` registered the cluster from a file, and `operator` if the cluster was registered individually. */
   managedBy: z.enum(['file', 'operator']),
-  /** Directories of the restorer that answers, below which requested restores may write. */
+  /** The directories under which the answering restorer may write restores. */
   restoreRoots: z.array(z.string()),
-  /** Members whose name is also that of a pool with a restorer, as on their own hosts; absent unless there are several. */
+  /**
+   * The members for which a restorer pool of the same name is running, as when each member's host has a restorer. The field is absent
+   * unless there are several.
+   */
   memberPools: z.array(nameSchema).max(64).exactOptional(),
   settings: z.array(
     z.object({
-      /** As in the file of clusters: `snapshots.schedule`. */
+      /** The name of the setting as in the clusters file, such as `snapshots.schedule`. */
       name: z.string(),
       value: z.string().max(4_096),
       isDefault: z.boolean(),

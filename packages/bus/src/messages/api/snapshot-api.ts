@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { nameSchema } from '../tasks/task-base.ts';
 
-/** `etcdops.snapshot`: takes a full now, or flushes the waiting events into a delta. */
+/** `etcdops.snapshot`: takes a full snapshot now, or uploads the backlog as a delta. */
 export const snapshotRequestSchema = z.strictObject({
   cluster: nameSchema,
   kind: z.enum(['full', 'delta']).default('full'),
-  /** A recovery waits for the full, so it is not paced. */
+  /** Disables I/O throttling, because a recovery is waiting for this full snapshot. */
   urgent: z.literal(true).exactOptional(),
-  /** Chosen by a client that may repeat the request, so that it is done once; default: a new one. */
+  /** An idempotency key: a request that is retried with the same id runs only once. By default a new id is generated. */
   id: z.uuid().exactOptional(),
 });
 export type SnapshotRequest = z.infer<typeof snapshotRequestSchema>;

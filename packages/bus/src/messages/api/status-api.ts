@@ -13,7 +13,7 @@ export const statusRequestSchema = z.strictObject({
   cluster: nameSchema.exactOptional(),
   /** Asks for a page of at most this many clusters, in the order of their names. */
   limit: z.number().int().min(1).exactOptional(),
-  /** `next` of the page before. */
+  /** The value of `next` from the previous page. */
   after: nameSchema.exactOptional(),
   /** Asks only for the verdict and `lines`. */
   short: z.boolean().exactOptional(),
@@ -25,17 +25,17 @@ export const standingFailureSchema = failureSchema.extend({
   /** `capture`, or the kind of the task. */
   of: z.string().min(1).max(64),
   at: isoTimeSchema,
-  /** When the series of failures began, of which `at` is the latest. */
+  /** When the series of failures began. `at` is the time of the latest failure. */
   since: isoTimeSchema.exactOptional(),
   /** Attempts so far, if the task is retried. */
   attempts: z.number().int().min(1).exactOptional(),
 });
 
-/** The schedules in a cluster's spec; the client calculates the next ticks. */
+/** The schedules in a cluster's spec. The client calculates the next run times from them. */
 export const schedulesSchema = z.object({
   timezone: z.string(),
   full: z.string(),
-  /** 0: no deltas. */
+  /** 0 means that deltas are disabled. */
   deltaPeriodMs: z.number().int().min(0),
   gcPeriodMs: z.number().int().min(1),
   /** Absent when defragmentation is off. */
@@ -46,69 +46,82 @@ export const schedulesSchema = z.object({
 export const durableStateSchema = z.object({ timeline: timelineSchema, revision: revisionSchema, at: isoTimeSchema });
 
 export const oldRestoresSchema = z.object({
-  host: z.string().describe('of the restorer that has answered'),
+  host: z.string().describe('host of the restorer that answered'),
   count: z.int(),
   bytes: z.int(),
   largest: z.array(
     z.object({
       path: z.string(),
       bytes: z.int(),
-      command: z.string().exactOptional().describe('removes it; absent if an etcd has used it'),
+      command: z
+        .string()
+        .exactOptional()
+        .describe('the command that deletes this restore; absent if etcd has been started on it'),
     }),
   ),
 });
 
 const verdictSchema = z.object({
-  /** The worst state of the services and the clusters. Only evidence makes it `well`. */
+  /** The worst state among the services and clusters. A state that could not be checked is never `well`. */
   state: z.enum(['critical', 'warning', 'unknown', 'well']),
   message: z.string(),
-  /** The most urgent ones. Those of one cause are joined. */
+  /** The most urgent problems. Problems with the same cause are merged. */
   problems: z.array(z.object({ id: z.string(), severity: z.string(), message: z.string(), advice: z.string() })),
 });
 export type Verdict = z.infer<typeof verdictSchema>;
 
 export const statusAnswerSchema = z.object({
-  /** It is on the first page, and covers all pages. Restorers up to 0.8 send none. */
+  /** The overall verdict for all pages. Only the first page has it, and restorers up to version 0.8 do not send it. */
   verdict: verdictSchema.exactOptional(),
   /** The short form has a line for each cluster, in place of `clusters`. */
   lines: z.array(z.string()).exactOptional(),
-  /** Names further requests for a person. */
+  /** Suggests further requests to the user. */
   hint: z.string().exactOptional(),
-  /** The restores that have been on the disk for over a day. Only the first page for all clusters has them. */
+  /**
+   * The restored directories that have been on disk for over a day. They are listed only on the first page of a request for all clusters.
+   */
   oldRestores: oldRestoresSchema.exactOptional(),
   /** Whether each service runs, by name. Services whose state could not be determined are absent. */
   services: z.record(z.string(), z.boolean()).exactOptional(),
   clusters: z.array(
     z.object({
       cluster: nameSchema,
-      /** It is set only while NATS shows no services. If NATS has lost its data, the fleet is rebuilt from this store. */
+      /**
+       * The cluster's store, set only while NATS shows no running services. If NATS has lost its data, the fleet is rebuilt from this
+       * store.
+       */
       store: z.record(z.string(), z.unknown()).exactOptional(),
       owner: ownerSchema.exactOptional(),
       /** Where the next delta begins. */
       position: positionSchema.exactOptional(),
       durable: durableStateSchema.exactOptional(),
-      /** Events waiting in NATS. */
+      /** The backlog in the cluster's event stream. */
       events: z
         .object({ messages: z.number().int(), bytes: z.number().int(), lastSequence: z.number().int() })
         .exactOptional(),
       /** Last finished task by kind. */
       last: z.record(z.string(), lastDoneSchema),
-      /** Additional stores from the spec. */
+      /** The secondary stores in the cluster's spec. */
       destinations: z
         .array(
           z.object({
             name: nameSchema,
             store: z.string().max(2048),
-            /** The last copy. Its tick is that of the last successful copy: everything stored before that tick is in the destination. */
+            /**
+             * The last copy task. Its `tick` is the scheduled time of the last successful copy, so everything uploaded before that time has
+             * been copied.
+             */
             last: lastDoneSchema.exactOptional(),
-            /** Time from that tick to the newest object in the cluster's store; absent before the first successful copy. */
+            /**
+             * Time between the last successful copy and the newest object in the primary store. It is absent until a copy has succeeded.
+             */
             behindMs: z.number().min(0).exactOptional(),
           }),
         )
         .exactOptional(),
-      /** The machines that cannot stand in for this cluster. Restorers up to 0.8 do not send them. */
+      /** The machines that cannot serve this cluster after a failover. Restorers up to version 0.8 do not send this field. */
       unableMachines: z.array(unableMachineSchema).exactOptional(),
-      /** Mirrors that reported within the last days. */
+      /** The mirrors that have reported their status in the last few days. */
       mirrors: z.array(mirrorReportSchema).exactOptional(),
       deletions: standingAlarmsSchema.exactOptional(),
       schedules: schedulesSchema.exactOptional(),
@@ -116,7 +129,7 @@ export const statusAnswerSchema = z.object({
       failures: z.array(standingFailureSchema).exactOptional(),
     }),
   ),
-  /** Name to ask for the next page with; absent on the last one. */
+  /** The value to send as `after` for the next page. It is absent on the last page. */
   next: nameSchema.exactOptional(),
 });
 export type StatusAnswer = z.infer<typeof statusAnswerSchema>;

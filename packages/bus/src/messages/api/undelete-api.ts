@@ -6,7 +6,7 @@ import { undeleteReportShape } from '../undelete-report.ts';
 
 const { key: _key, ...selectionShape } = keysShape;
 
-/** The name of a kubeconfig that restorers have; never a path. */
+/** The name of a kubeconfig that is configured on the restorers. It is never a path. */
 export const kubeTargetSchema = z.string().regex(/^[A-Za-z0-9][\w.-]{0,62}$/);
 
 /** Selects the keys of an undelete or a rollback. */
@@ -19,14 +19,17 @@ const riskSchema = z.union([z.enum(ACCEPTABLE), z.templateLiteral(['encryption-k
 
 /** The options that undelete and rollback share. */
 export const undoOptionsShape = {
-  generated: z.boolean().exactOptional().describe('Includes what controllers recreate.'),
-  orphans: z.boolean().exactOptional().describe('Writes objects whose owner is gone without their ownerReferences.'),
+  generated: z.boolean().exactOptional().describe('Also includes objects that controllers recreate.'),
+  orphans: z
+    .boolean()
+    .exactOptional()
+    .describe('Also restores objects whose owner no longer exists, and removes their ownerReferences.'),
   cancelDeletion: z
     .boolean()
     .exactOptional()
-    .describe('Takes claims and volumes out of a deletion that is only pending.'),
+    .describe('Cancels the pending deletion of PersistentVolumeClaims and PersistentVolumes.'),
   accept: z
-    // The template makes one pattern of the union, because a CustomResourceDefinition cannot have alternatives.
+    // The template literal turns the union into a single pattern, because a CustomResourceDefinition schema cannot have alternatives.
     .array(z.templateLiteral([riskSchema]))
     .exactOptional()
     .describe('Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`.'),
@@ -34,40 +37,45 @@ export const undoOptionsShape = {
     .enum(['renew', 'leave-out'])
     .exactOptional()
     .describe(
-      'Keys that had a lease get a new one, which is the default, or are left out. Only an explicit `renew` lets a rollback take a key from another live lease.',
+      'Whether keys that had a lease get a new lease (the default) or are skipped. A rollback detaches a key from another live lease only if `renew` is set explicitly.',
     ),
   leaseUnknownTtlSeconds: z
     .int()
     .min(1)
     .max(9_000_000_000)
     .exactOptional()
-    .describe('The TTL of a lease whose own TTL is in no backup.'),
-  allowOtherCluster: z.boolean().exactOptional().describe('Writes although the backups are of another cluster.'),
+    .describe('The TTL to use for a lease whose original TTL is not in any backup.'),
+  allowOtherCluster: z.boolean().exactOptional().describe('Writes even if the backups belong to another cluster.'),
 };
 
-/** The options of an undelete, named like its flags. The command, NATS, HTTP and the operator's tasks all take them from here. */
+/**
+ * The options of an undelete, named like its flags. The command line, the NATS API, the HTTP API and the operator's tasks all share this
+ * definition.
+ */
 export const undeleteOptionsShape = {
   toPrefix: keyTextSchema
     .min(1)
     .exactOptional()
-    .describe('Restores below this prefix, which replaces the selected one or is put before each key.'),
+    .describe(
+      'Restores the keys under this prefix. It replaces the selected prefix, or else is prepended to each key.',
+    ),
   toNamespace: z
     .string()
     .min(1)
     .max(63)
     .exactOptional()
-    .describe('Restores the objects of one namespace into this one, as new objects.'),
+    .describe('Restores the objects of one namespace into this namespace, as new objects.'),
   kubeTarget: kubeTargetSchema
     .exactOptional()
     .describe(
-      'Restores through the API server of this name, which the restorers or the console have, instead of etcd.',
+      'Restores through the named Kubernetes API server instead of writing to etcd. The name must be configured on the restorers or the console.',
     ),
-  overwrite: z.boolean().exactOptional().describe('Also reverts keys that exist with another value.'),
+  overwrite: z.boolean().exactOptional().describe('Also overwrites existing keys that have a different value.'),
   ...undoOptionsShape,
 };
 export type UndeleteRequestOptions = z.infer<z.ZodObject<typeof undeleteOptionsShape>>;
 
-/** Names deletions instead of a moment. A selection then narrows them. */
+/** Selects deletions to undo, instead of a point in time. A key selection then limits which of their keys are restored. */
 export const deletionsShape = {
   deletion: z
     .string()
@@ -75,21 +83,31 @@ export const deletionsShape = {
     .max(4_096)
     .exactOptional()
     .describe(
-      'Undoes the deletion or accident with this id, or several whose ids are separated by commas. A selection narrows them.',
+      'Undoes the deletion, or group of deletions, with this id. Separate several ids with commas. A key selection limits which keys are restored.',
     ),
-  since: isoTimeSchema.exactOptional().describe('Undoes all deletions from this time on, except routine ones.'),
+  since: isoTimeSchema
+    .exactOptional()
+    .describe('Undoes all deletions since this time, except routine deletions such as expired leases.'),
 };
 
-/** A special value for `write`. It only protects the endangered volumes, which is safe even if the plan has changed. */
+/**
+ * A special value for `write` that only protects the volumes that Kubernetes is about to delete. This is safe even if the plan has changed.
+ */
 export const ONLY_VOLUMES = '0'.repeat(64);
 
 /** The fields with which a client confirms a plan, so that it is applied. */
 export const writeShape = {
-  /** The `plan` of an earlier answer: writes it, if the cluster still gives the same plan. Without it, nothing is written. */
+  /**
+   * The `plan` value of an earlier reply. That plan is applied if planning again gives the same result. Without this field, nothing is
+   * written.
+   */
   write: digestSchema.unwrap().exactOptional(),
-  /** Plans with what the backups have now, to find the endangered volumes. Of such a plan, only `ONLY_VOLUMES` can be written. */
+  /**
+   * Plans without waiting for the backups to catch up, to find the volumes at risk quickly. Such a plan can be applied only with
+   * `ONLY_VOLUMES`.
+   */
   atOnce: z.boolean().exactOptional(),
-  /** The audit trail names this user. The restorer does not check it. */
+  /** The user name for the audit trail. The restorer does not verify it. */
   user: z.string().min(1).max(4_096).exactOptional(),
 };
 
@@ -106,18 +124,18 @@ export type UndeleteRequest = z.infer<typeof undeleteRequestSchema>;
 
 export const undeleteAnswerSchema = z.object({
   read: z.literal('undelete'),
-  /** These are on the first page. */
+  /** Only the first page has these fields. */
   moment: momentFactsSchema.exactOptional(),
   /** Identifies the plan, for `write`. */
   plan: digestSchema.unwrap().exactOptional(),
-  /** What `kubeTarget` may name for this cluster. */
+  /** The valid values of `kubeTarget` for this cluster. */
   kubeTargets: z.array(z.string()).exactOptional(),
   ...undeleteReportShape,
   ...pageShape,
   progress: pageShape.progress
     .unwrap()
     .extend({
-      /** While keys are being written. */
+      /** Set while keys are being written. */
       keysDone: z.number().int().min(0).exactOptional(),
       keysTotal: z.number().int().min(0).exactOptional(),
     })

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
 
 /**
- * `etcdops.verify`: `quick` checks names and sizes, `read` reads every byte, `prove` rebuilds what a restore would build and hashes it.
- * Without revision, snapshot or all, it covers the chains that a restore of the newest state uses.
+ * `etcdops.verify`: verifies backups. `quick` checks names and sizes, `read` reads every byte, and `prove` runs a test restore and hashes
+ * the result. Without `revision`, `snapshot` or `all`, it verifies the chains that are needed to restore the newest state.
  */
 export const verifyRequestSchema = z.strictObject({
   cluster: nameSchema,
@@ -12,11 +12,11 @@ export const verifyRequestSchema = z.strictObject({
   snapshot: z.string().min(1).max(1_000).exactOptional(),
   all: z.literal(true).exactOptional(),
   timeline: timelineSchema.exactOptional(),
-  /** Chosen by a client that may repeat the request, so that it is done once; default: a new one. */
+  /** An idempotency key: a request that is retried with the same id runs only once. By default a new id is generated. */
   id: z.uuid().exactOptional(),
 });
 export type VerifyRequest = z.infer<typeof verifyRequestSchema>;
 
-/** Sent at once; `etcdops.job` returns the result. */
+/** The reply is sent immediately. `etcdops.job` returns the result later. */
 export const verifyAnswerSchema = z.object({ id: nameSchema });
 export type VerifyAnswer = z.infer<typeof verifyAnswerSchema>;

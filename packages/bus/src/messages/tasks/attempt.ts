@@ -4,12 +4,13 @@ import { isoTimeSchema, nameSchema } from './task-base.ts';
 import { waitingForSchema } from './waiting-for.ts';
 
 /**
- * The stored count of a task's failed attempts. JetStream's own delivery count cannot serve, because it decreases when a server is killed.
+ * The stored count of a task's failed attempts. JetStream's own delivery count cannot be used, because it decreases when a server is
+ * killed.
  */
 export const attemptSchema = z.object({
   version: z.literal(1),
   taskId: nameSchema,
-  /** Attempts that failed, or whose worker vanished. */
+  /** Number of attempts that failed, or whose worker disappeared. */
   attempts: z.number().int().min(0),
   /** Deliveries that only waited, or that a stopping worker handed back. They do not count as attempts. */
   released: z.number().int().min(0),

@@ -2,10 +2,10 @@ import { z } from 'zod';
 import { failureSchema } from '../failure.ts';
 import { isoTimeSchema } from './task-base.ts';
 
-/** A task that was given up, so that its subject is free again. */
+/** A dead letter: a task that failed permanently and was removed from the queue, so that the next task can use its subject. */
 export const deadLetterSchema = z.object({
   version: z.literal(1),
-  /** The original task; for an undecodable one, its first bytes as text. */
+  /** The original task. If the task cannot be decoded, this is its first bytes as text. */
   task: z.unknown(),
   subject: z.string().max(1024),
   /** Sequence of the task in the work queue. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { taskBaseShape } from './task-base.ts';
 
-/** Makes one delta of the events up to a sequence of the cluster's event stream. */
+/** Uploads the events of a cluster's event stream, up to a given sequence, as one delta. */
 export const deltaTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('delta'),

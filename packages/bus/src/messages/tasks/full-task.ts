@@ -7,13 +7,13 @@ export const fullTaskSchema = z.object({
   kind: z.literal('full'),
   cause: z.enum(['schedule', 'first', 'request', 'gap', 'fork', 'delta-bytes', 'auth-change', 'catch-up', 'proof']),
   /**
-   * For a `catch-up`: the last captured revision L. Later rows also become deltas, extracted from the snapshot, if the snapshot is not
-   * compacted beyond L.
+   * For a `catch-up`: the last captured revision. The changes after it are extracted from the snapshot and uploaded as deltas, unless the
+   * snapshot is compacted beyond this revision.
    */
   after: revisionSchema.exactOptional(),
-  /** The full only shortens a long chain, and its manifest says so. */
+  /** The full snapshot is taken only to shorten a long chain, and its manifest marks it as interim. */
   interim: z.literal(true).exactOptional(),
-  /** A recovery waits for the full, so it is not paced. */
+  /** Disables I/O throttling, because a recovery is waiting for this full snapshot. */
   urgent: z.literal(true).exactOptional(),
 });
 export type FullTask = z.infer<typeof fullTaskSchema>;

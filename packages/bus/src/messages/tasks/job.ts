@@ -3,7 +3,7 @@ import { failureSchema } from '../failure.ts';
 import { restoreTargetSchema } from '../restore-target.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
-/** A request made over the API: enough to find its task and the result for a week. */
+/** The record of an API request. It is kept for a week, so that the request's task and result can be found. */
 export const jobSchema = z.object({
   version: z.literal(1),
   id: nameSchema,
@@ -13,13 +13,13 @@ export const jobSchema = z.object({
   acceptedAt: isoTimeSchema,
   /** For a restore: when it expires unless a restorer of its pool has become available. */
   startBefore: isoTimeSchema.exactOptional(),
-  /** For a restore to a time: the name or the offset of the zone in which it was typed. */
+  /** For a restore to a time: the name or offset of the time zone in which the user entered the time. */
   zone: z.string().exactOptional(),
-  /** For a restore that is being planned: its task is queued by this time, or never. */
+  /** For a restore that is being planned: the deadline for queueing its task. After it, the task is never queued. */
   queueBefore: isoTimeSchema.exactOptional(),
   /** For a restore that was refused without a task: the reason. */
   refusal: failureSchema.exactOptional(),
-  /** For a restore with an id of the client: the moment that it means, and a digest by which a repetition is recognised. */
+  /** For a restore with a client-supplied id: the resolved point in time, and a digest that identifies a retry of the same request. */
   request: z.object({ target: restoreTargetSchema, digest: z.string() }).exactOptional(),
 });
 export type Job = z.infer<typeof jobSchema>;

@@ -1,11 +1,14 @@
 import { z } from 'zod';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
-/** The last finished task of a kind for a cluster. It makes each tick run once, even if the queue repeats the task. */
+/**
+ * The last finished task of a kind for a cluster. This record ensures that each scheduled run (tick) happens once, even if the queue
+ * redelivers the task.
+ */
 export const lastDoneSchema = z.object({
   version: z.literal(1),
   taskId: nameSchema,
-  /** The newest tick that is done; kept when a task without a tick follows. */
+  /** The newest scheduled time whose task has finished. An unscheduled task leaves it unchanged. */
   tick: isoTimeSchema.exactOptional(),
   finishedAt: isoTimeSchema,
   ok: z.boolean(),

@@ -11,7 +11,7 @@ export const progressSchema = z.object({
   bytesDone: z.number().min(0),
   bytesTotal: z.number().min(0).exactOptional(),
   bytesPerSecond: z.number().min(0).exactOptional(),
-  /** For a restore: the chosen revision, once it is known. Other members must request the same one. */
+  /** For a restore: the chosen revision, once it is known. The restores of the other members must request the same revision. */
   revision: z.number().int().min(0).exactOptional(),
   timeline: z.number().int().min(1).exactOptional(),
   /** The host of the worker. */

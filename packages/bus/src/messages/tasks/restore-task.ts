@@ -6,13 +6,16 @@ import { isoTimeSchema, nameSchema, taskBaseShape } from './task-base.ts';
 import { CHANGES_SINCE, type RestoreChanges } from '../restore-changes.ts';
 
 /**
- * The highest version of a restore task. Readers skip unknown fields, and a worker that skipped `leases: drop` would restore something
- * else. A task that uses fields added after version 1 therefore has a higher version (`versionOfRestore`); older workers leave it to
- * newer ones.
+ * The highest version of a restore task. Readers skip unknown fields, and a worker that skipped `leases: drop` would restore the wrong
+ * data. A task that uses fields added after version 1 therefore has a higher version (`versionOfRestore`), and older workers leave the task
+ * to newer workers.
  */
 export const RESTORE_TASK_VERSION = 7;
 
-/** Restores into data directories below the worker's configured roots. Contains names only: the store comes from the spec. */
+/**
+ * Restores into data directories under the worker's configured restore roots. The task has no store settings, because those come from the
+ * cluster's spec.
+ */
 export const restoreTaskSchema = z.object({
   ...taskBaseShape,
   version: z.literal([1, 2, 3, 4, 5, 6, RESTORE_TASK_VERSION]),
@@ -21,15 +24,18 @@ export const restoreTaskSchema = z.object({
   to: restoreTargetSchema,
   /** A worker that becomes available after this time does not start the task, because it has expired for the client. */
   startBefore: isoTimeSchema.exactOptional(),
-  /** Set if the request was already answered with this error. The worker then only records the failure, so that job and reply agree. */
+  /**
+   * Set if the request was already answered with this error. The worker then only records the failure, so that the job's state matches the
+   * reply.
+   */
   refusal: failureSchema.exactOptional(),
-  /** Set if the request named no directory. A worker that lacks this restore root puts its own first one in its place. */
+  /** Set if the request named no directory. A worker that does not have this restore root uses its own first root instead. */
   defaultRoot: pathSchema.exactOptional(),
   ...restoreOptionsShape,
 });
 export type RestoreTask = z.infer<typeof restoreTaskSchema>;
 
-/** Returns the lowest version whose workers do what the task says. */
+/** Returns the lowest task version that supports all options of this task. */
 export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTask['version'] {
   const { to, destination, snapshotFile, target, startFiles, verify } = task;
   const isNewMoment = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);

@@ -25,7 +25,7 @@ export const taskBaseShape = {
   cluster: nameSchema,
   /** `any`, or the pool label of the hosts that may run the task. */
   pool: nameSchema.default('any'),
-  /** Scheduled time of the task; it runs at most once per tick. */
+  /** The scheduled time of the task, called its tick. A task runs at most once per tick. */
   tick: isoTimeSchema.exactOptional(),
   createdAt: isoTimeSchema,
 };

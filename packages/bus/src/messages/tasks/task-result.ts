@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { failureSchema } from '../failure.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
-/** An entry of the task history: what a task changed, or that it was given up. */
+/** An entry of the task history. It records what a task changed, or that the task failed permanently. */
 export const taskResultSchema = z.object({
   version: z.literal(1),
   taskId: nameSchema,
@@ -14,7 +14,7 @@ export const taskResultSchema = z.object({
   finishedAt: isoTimeSchema,
   attempt: z.number().int().min(1),
   ok: z.boolean(),
-  /** Facts that depend on the kind: keys written, revisions, bytes. */
+  /** Details that depend on the kind of task, such as the keys written, revisions and bytes. */
   summary: z.record(z.string(), z.unknown()),
   failure: failureSchema.exactOptional(),
   /** Name of the process that ran the task. */

@@ -29,16 +29,19 @@ const gcTaskSchema = z.object({
   cause: z.enum(['schedule', 'full', 'request']),
 });
 
-/** Merges the small deltas of past windows. */
+/** Merges the small deltas of time windows that have ended. */
 const mergeTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('merge'),
   cause: z.enum(['schedule', 'request']),
-  /** Instead, merges the newest full and its deltas into an interim full. A restorer of 0.2 ignores this, and reports no `base`. */
+  /**
+   * Merges the newest full snapshot and its deltas into an interim full snapshot instead. A restorer of version 0.2 ignores this field, and
+   * reports no `base`.
+   */
   interim: z.literal(true).exactOptional(),
 });
 
-/** Requests a hash of the running cluster's contents, if one is available for free or the spec allows the cost. */
+/** Records a hash of the running cluster's data, if etcd has already computed one or the spec allows computing one. */
 const witnessTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('witness'),

@@ -3,14 +3,18 @@ import { revisionSchema, taskBaseShape, timelineSchema } from './task-base.ts';
 
 /**
  * Verifies a cluster's backups, chain by chain. A chain is a full snapshot with the deltas after it. `quick` checks names and sizes, and
- * `read` reads every byte. `prove` rebuilds and hashes the database in scratch space, and records the result in the repository.
+ * `read` reads every byte. `prove` runs a test restore in a temporary directory, hashes the database, and records the result in the
+ * repository.
  */
 export const verifyTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('verify'),
   cause: z.enum(['schedule', 'request']),
   depth: z.enum(['quick', 'read', 'prove']),
-  /** Chains to verify: those that a restore of the newest state uses, all, the chain of one full, or the one that yields a revision. */
+  /**
+   * The chains to verify: those needed to restore the newest state, all chains, the chain of one full snapshot, or the chain that restores
+   * a given revision.
+   */
   scope: z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('newest') }),
     z.object({ kind: z.literal('all'), timeline: timelineSchema.exactOptional() }),

@@ -6,7 +6,7 @@ export const WAIT_REASONS = ['store', 'slot', 'memory', 'disk', 'restore'] as co
 export type WaitReason = (typeof WAIT_REASONS)[number];
 
 export const waitingForSchema = z.object({
-  /** One of `WAIT_REASONS`, or `worker` while none has received the task. It is no enum, so that later versions can add reasons. */
+  /** One of `WAIT_REASONS`, or `worker` until a worker has received the task. It is not an enum, so that newer versions can add reasons. */
   reason: z.string().min(1).max(64),
   message: z.string().max(4096),
   since: isoTimeSchema,
