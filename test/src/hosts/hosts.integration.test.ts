@@ -24,7 +24,7 @@ describe(
       expect(await cluster.values()).toEqual(['new', 'new', 'new']);
       const members = await askMember(first.endpoint, (member) => member.memberList());
       expect(members.map(({ isLearner }) => isLearner)).toEqual([false, false, false]);
-      await expect(cluster.recover('undo')).rejects.toThrow('has joined since');
+      await expect(cluster.recover('undo')).rejects.toThrow('joined the cluster afterwards');
     });
 
     test('keeps a snapshot until a replacement ends, and moves the data of its member alone', async () => {
@@ -112,7 +112,7 @@ describe(
       await host.systemctl('stop');
       await expect(cluster.recover('quorum')).rejects.toMatchObject({
         code: 'ETCD_AUTH',
-        remedy: expect.stringContaining('Run the same command again, with --user'),
+        remedy: expect.stringContaining('Run the same command again with --resume, and add --user'),
       });
     });
 

@@ -60,7 +60,7 @@ test(
     await using rest = survivor.paste(
       `${commandIn(begun, 'recover quorum')} --yes --member-config ${scratch.file('etcd.env')}`,
     );
-    await rest.printed('waiting until all members run');
+    await rest.printed('waiting for all members to start');
     runPrintedCommands(rest.errors(), scratch);
     for (const { member } of hosts) await operator.startFrom(scratch.file('start', member.name, 'etcd.env'));
     expect((await rest.result).exitCode, rest.errors()).toBe(0);

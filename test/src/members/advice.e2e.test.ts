@@ -48,7 +48,7 @@ describe('members with other data', skipFor(missingServers()), () => {
     expectStep(running, /^Stop etcd/);
     await etcd.kill();
     const made = await runCli([...printedCommand(running.stderr), '--yes', '-o', 'json']);
-    expect(made.stderr).toMatch(/is not used: it differs from the backups/);
+    expect(made.stderr).toMatch(/is not used: its data differs from the backups/);
     // The log has checksums, and still holds the write that followed the backup.
     expect(JSON.parse(made.stdout)).toMatchObject({ revision: 3 });
   });
@@ -84,7 +84,7 @@ describe('members with other data', skipFor(missingServers()), () => {
     await etcd.members[1]!.kill();
     const { stderr } = await runCli(['recover', 'quorum', ...once.slice(2)]);
     expect(stderr).toContain(
-      `the last state of ${etcd.endpoint} is not backed up, because it differs from the backups`,
+      `the last state of ${etcd.endpoint} is not backed up, because its data differs from the backups`,
     );
   });
 });

@@ -185,7 +185,7 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     const shell = production.shell('newMachine');
     const first = await shell.paste(`${repair} --start-files ${scratch.file('start')} ${dataDirs}`).result;
     expectStep(first, /^Stop etcd/);
-    expect(first.stderr).toMatch(/kubeadm's in \S+ are assumed.*--member-config/);
+    expect(first.stderr).toMatch(/kubeadm's paths in \S+ are assumed.*--member-config/);
     await operator.stop('m3');
     const files = Object.entries({ CERT: tls.certFile, KEY: tls.keyFile, TRUSTED_CA: tls.caFile });
     await writeFile(
@@ -197,7 +197,7 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     expectFailure(impatient, { code: 'ETCD_UNREACHABLE', exitCode: 8, remedy: /run the same command again/ });
     const token = readdirSync(shell.home).find((name) => name.startsWith('recovered-'));
     await using last = shell.paste(next);
-    await last.printed('waiting until all members run');
+    await last.printed('waiting for all members to start');
     expect(last.errors()).toContain(`continuing the interrupted recovery ${token}`);
     // The scripts are pasted twice, and move the old data aside once.
     for (let times = 0; times < 2; times++) runPrintedCommands(last.errors(), scratch);

@@ -19,12 +19,12 @@ export function expectStep({ exitCode, stderr }: { exitCode: number | null; stde
 
 /** True once `recover quorum` has printed all commands and waits for the members. */
 export function isWaiting(stderr: string): boolean {
-  return stderr.includes('waiting until all members run');
+  return stderr.includes('waiting for all members to start');
 }
 
 /** Runs the commands that `recover quorum` has printed for the hosts. */
 export function runPrintedCommands(stderr: string, scratch: TempDir): void {
-  const [, commands] = /For each host:\n(.*?)\netcd-ops: /s.exec(stderr)!;
+  const [, commands] = /Run the script for each host:\n(.*?)\netcd-ops: /s.exec(stderr)!;
   const bin = scratch.file('imitations');
   mkdirSync(bin, { recursive: true });
   for (const [name, text] of Object.entries(IMITATIONS)) {

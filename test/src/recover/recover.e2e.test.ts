@@ -213,7 +213,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     await untilServing([etcd.endpoints[2]!], access);
     await Promise.all([etcd.members[0]!.kill(), etcd.members[1]!.kill()]);
     const refused = await recover(['quorum']);
-    expect(refused.stderr).toContain('stored the last state of the live member');
+    expect(refused.stderr).toContain('backed up the last state of the running member');
     expectStep(refused, /--initial-cluster m1=\S+,m2=\S+,m3=/);
     await etcd.kill();
     await rm(plans[0]!.dataDir, { recursive: true });
@@ -238,7 +238,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     await etcd.restart();
     const ended = await last;
     expect(ended.exitCode, ended.stderr).toBe(0);
-    expect(ended.stderr).toMatch(/all members run, with equal data \(HashKV at revision \d+\)\n$/);
+    expect(ended.stderr).toMatch(/all members are running and have the same data \(HashKV at revision \d+\)\n$/);
 
     expect(acknowledged.length).toBeGreaterThan(100);
     const keys = (await etcd.etcdctl(USER, 'get', 'w/', '--prefix', '--keys-only')).split('\n');

@@ -35,7 +35,7 @@ const recoverQuorum: Repair = async ({ etcd, repository, scratch }) => {
     `--client-urls=m1=${etcd.endpoint}`,
   ];
   await using command = startCli(['recover', 'quorum', '--yes', ...repository.flags, ...flags, ...more]);
-  await command.printed('waiting until all members run');
+  await command.printed('waiting for all members to start');
   await etcd.restart();
   const { exitCode, stderr } = await command.result;
   expect(exitCode, stderr).toBe(0);

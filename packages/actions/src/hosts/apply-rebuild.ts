@@ -33,16 +33,16 @@ import { fetchMemberList, probeLeader, writeRecord, type MemberHost } from './me
 import { describeRebuild, type RebuildPlan } from './plan-rebuild.ts';
 import { removePlaceholderLearner, addPlaceholderLearner } from './placeholder-learner.ts';
 
-/** A standby takes over from a daemon on a lost host after about three minutes. */
+/** Timeout for the first backup after a recovery. If the daemon's host is lost, failover to a standby takes about three minutes. */
 const BACKUPS_MS_MAX = 600_000;
 const COMPARE_MS_MAX = 60_000;
 /** Moves a host's old data aside and the new data into place. The recovery's `token` names the folder in which the new data is staged. */
 const SWAP = 'swap "$data/$token" "$token"';
 
 /**
- * Carries out `recover cluster`, `recover quorum` or `recover undo` on the members' hosts over SSH. Each step is first saved in a `record`
- * on every host, so that the same request can resume after any failure.
- * @throws EtcdOpsError HOST_*, ETCD_*, PROOF_FAILED, BACKUP_STALE, those of a restore, CANCELLED.
+ * Runs `recover cluster`, `recover quorum` or `recover undo` on the members' hosts over SSH. Before each step, the progress is saved in a
+ * `record` on every host, so that the same request can resume after any failure.
+ * @throws EtcdOpsError HOST_*, ETCD_*, PROOF_FAILED, BACKUP_STALE, the errors of a restore, CANCELLED.
  */
 export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Promise<HostsResult> {
   await using scratch = await makeScratch(context.tempDir);
@@ -73,7 +73,7 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
     },
   });
   await context.onRecord?.(recordAt('done'));
-  // The old disks may have been empty, so that only the restored data shows Kubernetes.
+  // The old data directories may have been empty. In that case, only the restored data shows that this etcd belongs to Kubernetes.
   const mayHideKubernetes =
     steps.includes('swap') &&
     !plan.isKubernetes &&
@@ -91,7 +91,10 @@ interface Run {
   wait: Wait;
 }
 
-/** Clears up after the recovery that this one replaces. A swap that it has begun is finished, because its data may be the newest. */
+/**
+ * Cleans up after the unfinished recovery that this recovery replaces. If that recovery had begun to replace the members' data, the
+ * replacement is completed, because its data may be the newest.
+ */
 async function cleanUpPrevious({ site: { record: earlier }, record, hosts }: RebuildPlan): Promise<void> {
   if (earlier === undefined || earlier.token === record.token) return;
   const { token, step } = earlier;
@@ -123,14 +126,14 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
             const clusterId = identity?.clusterId;
             if (clusterId !== undefined && clusterId !== (previousClusterId(record) ?? clusterId)) {
               return await report(run, {
-                en: `the disk of ${host.name} is not used: it holds the cluster ${clusterId.toString(16)}`,
-                zh: `不使用 ${host.name} 的磁盘：它属于集群 ${clusterId.toString(16)}`,
+                en: `the data directory of ${host.name} is not used: it belongs to the cluster ${clusterId.toString(16)}`,
+                zh: `不使用 ${host.name} 的数据目录：它属于集群 ${clusterId.toString(16)}`,
               });
             }
             if (entries.includes('member') && mayBeLater(identity, plan.restore?.plan.timeline, plan.known)) {
               return await report(run, {
-                en: `the disk of ${host.name} is not used: it may continue a later timeline`,
-                zh: `不使用 ${host.name} 的磁盘：它可能属于更晚的时间线`,
+                en: `the data directory of ${host.name} is not used: it may belong to a later timeline`,
+                zh: `不使用 ${host.name} 的数据目录：它可能属于更晚的时间线`,
               });
             }
             const failures = await fetchData(host, copyOf(host, plan, scratch), progress('fetch', 0));
@@ -158,8 +161,8 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
     'await-backups': {
       async once() {
         await report(run, {
-          en: 'etcd is back, and takes writes; only its backups are awaited',
-          zh: 'etcd 已恢复并可以写入；现在只等待其备份',
+          en: 'etcd is running again and accepts writes; waiting for its first backup',
+          zh: 'etcd 已恢复并可以写入；正在等待它的第一个备份',
         });
         await awaitBackups(run);
       },
@@ -167,7 +170,10 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
   };
 }
 
-/** Copies the data from before the recovery that is undone. A host that had started another cluster by then is skipped. */
+/**
+ * Copies to this machine the old data that the recovery being undone had moved aside. A host is skipped if its old data belongs to another
+ * cluster.
+ */
 async function fetchKeptData(run: Run, copying: Copying): Promise<void> {
   const { plan, record, scratch } = run;
   const { keptAs, previousId } = record.undoes!;
@@ -183,7 +189,7 @@ async function fetchKeptData(run: Run, copying: Copying): Promise<void> {
   });
 }
 
-/** Returns the steps that put the old data back. A host that had no data stays stopped, because its etcd would begin an empty cluster. */
+/** Returns the steps that put the old data back. A host that had no data stays stopped, because its etcd would start an empty cluster. */
 function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
   const { plan, record, wait } = run;
   const started = new Set<MemberHost>();
@@ -199,8 +205,8 @@ function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
         await removeStaged(host, record);
         if ((await host.change('[ ! -e "$data/member" ] || echo found')) === '') {
           return await report(run, {
-            en: `${host.name} had no data, and is not started`,
-            zh: `${host.name} 原本没有数据，因此不启动`,
+            en: `${host.name} is not started, because it had no data before the recovery`,
+            zh: `${host.name} 在恢复之前没有数据，因此不启动`,
           });
         }
         await startService(host, host.etcd.service);
@@ -221,7 +227,7 @@ function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
         });
         if (hasMajority()) return;
         await report(run, {
-          en: 'these hosts alone are no quorum of the old cluster',
+          en: 'these hosts are too few to form a quorum of the old cluster',
           zh: '仅凭这些主机，旧集群达不到法定人数',
         });
       },
@@ -232,7 +238,10 @@ function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
   };
 }
 
-/** Waits until all hosts have joined the new cluster. The first failure ends all waits, because the others may never get a quorum. */
+/**
+ * Waits until all hosts have joined the new cluster. The first failure cancels all waits, because the remaining members may never reach a
+ * quorum.
+ */
 async function awaitMembers({ plan, record, wait }: Run): Promise<void> {
   const ended = new AbortController();
   const shared = { ...wait, signal: AbortSignal.any([wait.signal, ended.signal]) };
@@ -255,7 +264,7 @@ async function compare(run: Run): Promise<void> {
   const access = site.accessTo(hosts);
   await removePlaceholderLearner(site, hosts, record.absent, context);
   const cluster = { clusterId: newClusterId(record), members: record.members, startRevision: record.raisedTo! };
-  // All members have just run, so one that is missing now was cut off.
+  // All members were running in the previous step, so a member that is missing here has lost its connection.
   const { equal } = await compareNewMembers(cluster, access, {
     ...wait,
     timeoutMs: Math.min(wait.timeoutMs, COMPARE_MS_MAX),
@@ -276,7 +285,7 @@ function uncompared({ en, zh }: LocalizedText, code: ErrorCode = 'ETCD_UNREACHAB
       zh: `新成员已启动，但无法比较：${zh}`,
     },
     remedy: {
-      en: 'Run the same command again, with --user if etcd has authentication, and with --resume. It restores nothing a second time.',
+      en: 'Run the same command again with --resume, and add --user if etcd has authentication enabled. The data is not restored a second time.',
       zh: '请加上 --resume 重新执行同一命令；若 etcd 启用了认证，请加上 --user。它不会再次恢复数据。',
     },
   });
@@ -291,10 +300,13 @@ async function awaitBackups({ plan: { known }, record, wait: { timeoutMs, signal
   const id = newClusterId(record);
   if (list && (await pollUntil(async () => clusterIdsOf(await list(true)).includes(id), polling))) return;
   throw new EtcdOpsError('BACKUP_STALE', {
-    message: { en: 'The cluster is back, but no backup of it has arrived', zh: '集群已恢复，但尚未收到它的备份' },
+    message: {
+      en: 'The cluster is running again, but no new backup has been uploaded yet',
+      zh: '集群已恢复，但尚未上传新的备份',
+    },
     remedy: (say) => ({
-      en: `Look at ${say.command('status')}, and start a daemon if none runs. With --resume, the same command then only checks again.`,
-      zh: `请查看 ${say.command('status')}；若没有守护进程在运行，请启动一个。此后加上 --resume，同一命令只会重新检查。`,
+      en: `Check ${say.command('status')}, and start a daemon if none is running. Then run the same command with --resume, which only repeats this check.`,
+      zh: `请查看 ${say.command('status')}；若没有守护进程在运行，请启动一个。然后加上 --resume 重新执行同一命令，它只会重复这项检查。`,
     }),
   });
 }

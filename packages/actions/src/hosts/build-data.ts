@@ -24,7 +24,10 @@ import type { HostsContext } from './hosts-request.ts';
 import type { MemberHost } from './member-host.ts';
 import type { RebuildPlan } from './plan-rebuild.ts';
 
-/** A snapshot file does not show which revision its cluster reached later. This is the bump that OpenShift's restore uses. */
+/**
+ * The revision bump for a restore from a snapshot file, which does not show what revision the cluster reached later. OpenShift's restore
+ * uses the same value.
+ */
 const BUMP_OF_FILES = 1_000_000_000;
 
 /** Returns the local folder that holds the copy of a host's old data directory. */
@@ -33,9 +36,9 @@ export function copyOf(host: MemberHost, { hosts }: RebuildPlan, scratch: string
 }
 
 /**
- * Builds the database that all members get in a recovery, in the local folder `scratch`. Its source is the backups or, for a lost quorum or
- * an undo, the newest usable copy of the members' data directories ("disks"). Its revision is bumped to `raisedTo`, above any that clients
- * may have seen.
+ * Builds the database that all members receive in a recovery, in the local directory `scratch`. The source is the backups. For a lost
+ * quorum or an undo, it can also be the newest usable copy of a member's data directory (a "disk"). The revision is bumped to `raisedTo`,
+ * which is higher than any revision that clients may have seen.
  */
 export async function buildData(
   plan: RebuildPlan,
@@ -60,7 +63,7 @@ export async function buildData(
     ? planSafeBump(inventory, { revision: seen, nowMs: Date.now() }).revision
     : seen + BUMP_OF_FILES;
   const raisedTo = Math.max(safe, restore.bumped?.revision ?? 0);
-  // During an upgrade, the cluster has the version of its oldest member.
+  // During an etcd upgrade, the cluster version is the lowest version among the members.
   const [target] = hosts.flatMap(({ disk }) => targetOfVersion(disk.version ?? '') ?? []).toSorted();
   const dataDir = join(scratch, 'new');
   const report = await applyClusterRestore(
@@ -73,9 +76,9 @@ export async function buildData(
       dataDirs: [{ member: members[0]!.name, dataDir }],
       initialCluster: members,
       token,
-      // The new token gives the cluster another id, so its term may begin anew.
+      // The new cluster token gives the cluster a new id, so the raft term can start over.
       raftTerm: RESTORED_TERM,
-      // Each host syncs its own copy.
+      // This local file needs no fsync, because each host syncs the copy that it receives.
       isDurable: false,
       receipt: { id: token, resultOf: describeRestore },
     },
@@ -111,11 +114,11 @@ async function planNewestDisk(
   const copies = hosts.map((host) => copyOf(host, plan, scratch)).filter((path) => existsSync(path));
   if (restore !== undefined && copies.length + fromDataDirs.length === 0) return undefined;
   const search = {
-    // Where disks differ and nothing decides, the one that the user names wins.
+    // If the data directories differ and neither a majority nor the backups settle it, the directory that the user specified is used.
     ...(fromDataDirs.length === 0 || restore === undefined
       ? { named: [...copies, ...fromDataDirs], usual: [] }
       : { named: fromDataDirs, usual: copies }),
-    // The backups continue the recovery that is undone, so they would contradict the older disks.
+    // The newest backups contain the data of the recovery that is being undone, so they would contradict the older data directories.
     backups: record.undoes === undefined ? (known.backups as RestoreBackups) : undefined,
     timeline: restore?.plan.timeline,
     ofBackups: restore,
@@ -142,7 +145,7 @@ async function planNewestDisk(
     await context.onProgress({ kind: 'note', text: message });
     return undefined;
   }
-  // The last note compares the chosen disk with the backups, which an undo does not use.
+  // The last note compares the chosen data directory with the backups. An undo does not use the backups, so it omits that note.
   for (const note of choice.notes.slice(0, record.undoes && -1)) {
     await context.onProgress({ kind: 'note', text: named(note) });
   }

@@ -16,13 +16,13 @@ import type { HostRecord } from '@etcd-ops/health/recovery';
 import { runScript } from './host-shell.ts';
 import type { MemberHost } from './member-host.ts';
 
-/** The restored database on this machine. All members get the same one, and differ only in their logs. */
+/** The restored database on this machine. All members get the same database, and only their raft logs differ. */
 export interface BuiltData {
   database: string;
   bytes: number;
   /** The checksum has the format of `cksum`. */
   checksum: string;
-  /** The text of a small file in `member`, by which a resumed recovery recognises the data that it has put there. */
+  /** The content of a small marker file in `member`, by which a resumed recovery recognises the data that it has already installed. */
   receipt: string;
   target: EtcdTarget;
 }
@@ -36,10 +36,10 @@ const CHUNK_BYTES = 1024 * 1024;
 const SEND_BYTES = 256 * 1024;
 
 /**
- * This script receives a member's new database on its standard input, writes the raft files beside it, and prints its checksum. It
- * takes no lock, because the folder belongs to this call alone, and a transfer that hangs must not block the next call. The file is
- * synced while it arrives, because an etcd that still runs on that disk would wait behind one large sync. Without `-d`, the `sync`
- * of Rust's coreutils flushes all disks.
+ * This script receives a member's new database on its standard input, writes the raft files beside it, and prints its checksum. It takes no
+ * lock, because no other run uses the directory, and a transfer that hangs must not block the next run. The file is synced during the
+ * transfer, because one large sync at the end would stall an etcd that is still running on that disk. `sync` needs `-d`, because the Rust
+ * version of coreutils otherwise flushes all disks.
  */
 const RECEIVE = `umask 022; mkdir -p -m 700 "$data"; umask 077
 mkdir -p "$data/$token/member/snap" "$data/$token/member/wal"; cd "$data/$token/member"
@@ -53,8 +53,8 @@ sync snap/* wal/* ./* . .. "$data"
 cksum <snap/db`;
 
 /**
- * Copies the restored database to a host, into `<data dir>/<token>`, so that it can later replace the old data by a rename.
- * @throws EtcdOpsError PROOF_FAILED if the host reads back other bytes; HOST_*.
+ * Copies the restored database to `<data dir>/<token>` on a host, so that a rename can later replace the old data with it.
+ * @throws EtcdOpsError PROOF_FAILED if the checksum on the host differs; HOST_*.
  */
 export async function sendData(
   host: MemberHost,
@@ -68,7 +68,8 @@ export async function sendData(
   const [wal, snap] = [files.wal.toString('base64'), files.snap.toString('base64')];
   async function* chunks(): AsyncGenerator<Buffer> {
     await using file = await open(database);
-    // All hosts are served at once, so each gets one buffer. ssh holds enough to keep sending while it is filled again.
+    // The data is sent to all hosts in parallel, so each host gets only one buffer. ssh buffers enough data to keep sending during a
+    // refill.
     const buffer = Buffer.allocUnsafeSlow(SEND_BYTES);
     for (let bytes; (bytes = (await file.read(buffer)).bytesRead) > 0; onBytes(bytes)) yield buffer.subarray(0, bytes);
   }
@@ -107,7 +108,10 @@ export function keptFolders({ dataDir, logDir }: MemberHost, token: string): Mem
   return { member, wal: logDir === undefined ? `${member}/wal` : `${logDir}.lost-${token}` };
 }
 
-/** Copies the data and the log of a stopped member into one data directory here. Returns the failures of files that its disk cannot read. */
+/**
+ * Copies the database and the WAL of a stopped member into one data directory on this machine. Returns an error for each file that cannot
+ * be read from the member's disk.
+ */
 export async function fetchData(
   host: MemberHost,
   to: string,

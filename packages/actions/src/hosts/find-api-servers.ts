@@ -8,20 +8,24 @@ import type { MemberHost } from './member-host.ts';
 import { hostOfUrl } from './reach/destinations.ts';
 
 export interface KubernetesFacts {
-  /** It is also true if the search did not finish, because the precautions for Kubernetes lose no data of others. */
+  /**
+   * True if the data belongs to Kubernetes. Also true if the search did not finish, because the precautions for Kubernetes cause no data
+   * loss for other applications.
+   */
   isKubernetes: boolean;
   /**
-   * The addresses of API servers on other hosts, which a recovery cannot stop. It is empty if the data is of Kubernetes but no API server
-   * was found anywhere, or if the search did not finish. It is undefined if there is nothing to warn about.
+   * The addresses of API servers on other hosts, which a recovery cannot stop. The list is empty if the data belongs to Kubernetes but no
+   * API server was found anywhere, or if the search did not finish. It is undefined if there is nothing to warn about.
    */
   otherApiServers: string[] | undefined;
 }
 
-/** This line sorts before all keys. */
+/** The output line that marks an unfinished search. It sorts before all keys. */
 const UNFINISHED = '+unfinished';
 /**
- * Each API server keeps the key `<prefix>/masterleases/<its address>`. Searching the file needs no quorum, no user and no knowledge of the
- * prefix. In a stored KeyValue, the byte 0x10 follows the key: it is the tag of `create_revision`. A status above 2 is not from grep.
+ * This script searches the database file for the key `<prefix>/masterleases/<address>`, which each API server maintains. Searching the file
+ * needs no quorum, no login and no knowledge of the prefix. In a stored KeyValue, the key is followed by the byte 0x10, which is the tag of
+ * `create_revision`. An exit status above 2 does not come from grep.
  */
 const FIND_KEYS = String.raw`{ timeout 60 grep -saozE "/(masterleases/[0-9a-f.:]+|namespaces/kube-system)$(printf '\020')" "$data/member/snap/db" ||
   [ $? -le 2 ] || printf '\n%s\n' ${UNFINISHED}; } | tr '\0\020' '\n\n' | sort -u | head -n 100`;

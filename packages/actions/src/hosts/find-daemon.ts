@@ -4,16 +4,16 @@ import { fetchParts } from './inspect/survey-host.ts';
 import type { MemberHost } from './member-host.ts';
 
 /**
- * This script prints the state of the backup daemon's unit, and the host's uptime. The start of process 1, in hundredths of a
- * second, also dates a host that shares its kernel (proc_pid_stat(5)).
+ * This script prints the state of the backup daemon's unit, and the host's uptime. The uptime is counted from the start of process 1, which
+ * is in hundredths of a second (proc_pid_stat(5)). That is also correct for a host that shares its kernel, such as a container.
  */
 const INSPECT = `part daemon service; systemctl is-active etcd-ops-snapshot.service 2>/dev/null || :
 part daemon uptime; awk 'NR == 1 { up = $1 } NR == 2 { print up - $22 / 100 }' "$root/proc/uptime" "$root/proc/1/stat" 2>/dev/null || :`;
 
 /**
  * Returns whether a backup daemon will back up the recovered cluster, so that the recovery can wait for that backup. `writers` are the
- * daemons' heartbeat records in the store. A record outlives its host by some minutes, and a standby has none, so the hosts are asked, too.
- * `isAllNew` means that every host replaces a lost one.
+ * heartbeat records of active daemons in the store. The hosts are checked too, because a record remains for some minutes after its host is
+ * lost, and a standby has no record. `isAllNew` means that every host replaces a lost host.
  * @param lost The members that are left out or replaced.
  */
 export async function findDaemon(
@@ -38,7 +38,7 @@ export async function findDaemon(
     if (state !== undefined) {
       return state.bootedAtMs > modifiedAtMs;
     }
-    // A daemon with a loopback endpoint runs beside a member, and none of the hosts here is its own.
+    // A daemon with a loopback endpoint runs on the host of a member, but on none of the hosts that this recovery has reached.
     const isBesideMember = endpoints.some((url) => /\/\/(?:127\.0\.0\.1|localhost|\[::1\]):/.test(url));
     return lost.some(({ name }) => name === host || isBesideMember);
   };

@@ -22,7 +22,8 @@ export interface AbsentMember {
  * Connects to the host of every member before a recovery, and adds it to `site`. Members are taken from the request, the backups, the last
  * recovery's record and any running etcd, because an overlooked member would keep the old cluster alive. Returns the members that have no
  * usable host and are left out.
- * @throws EtcdOpsError HOST_UNREACHABLE without consent to leave one out; DATA_DIR_IN_USE if its etcd runs; HOST_*, USAGE.
+ * @throws EtcdOpsError HOST_UNREACHABLE if the user has not confirmed that a member may be left out; DATA_DIR_IN_USE if the etcd of such a
+ * member is running; HOST_*, USAGE.
  */
 export async function findHosts(
   site: HostSite,
@@ -55,26 +56,26 @@ export async function findHosts(
     const all = [...listed(), ...(isConfigUsed ? configured() : []), ...hosts.flatMap(configuredMembers)];
     return all.filter((one) => one.name !== '' && !replaced.some((member) => isSameMember(member, one)));
   });
-  // A named host that does not answer may be a member which no list has.
+  // An unreachable host from --ssh may run a member that is missing from every member list.
   if (site.unreached.length > missing.length) {
     throw new EtcdOpsError('HOST_UNREACHABLE', {
       message: failureTexts(combineFailures(site.unreached)).message,
       remedy: {
-        en: 'If a named host no longer belongs to the cluster, give --ssh without it.',
-        zh: '若某台指定的主机已不属于该集群，请给出不含它的 --ssh。',
+        en: 'If one of these hosts no longer belongs to the cluster, remove it from --ssh.',
+        zh: '若其中某台主机已不属于该集群，请把它从 --ssh 中去掉。',
       },
     });
   }
-  // kubeadm's first host lists only itself, however many have joined since.
+  // With kubeadm, the settings of the first host list only that host, even if other members have joined since.
   if (listed().length === 0 && missing.length === 0 && site.hosts.length === 1 && site.hosts[0]!.facts.way === 'pod') {
     const own = `${site.hosts[0]!.name}=${site.hosts[0]!.peerUrls[0]}`;
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Neither a backup nor a running etcd lists the members',
-        zh: '备份和运行中的 etcd 都没有给出成员列表',
+        en: 'The members of the cluster are unknown, because no backup and no running etcd lists them',
+        zh: '无法得知集群的成员：备份和运行中的 etcd 都没有给出成员列表',
       },
       remedy: {
-        en: `Name all hosts with --ssh. If this is the only one, add --initial-cluster ${own}.`,
+        en: `List all hosts with --ssh. If this is the only host, add --initial-cluster ${own}.`,
         zh: `请用 --ssh 给出全部主机。若只有这一台，请加上 --initial-cluster ${own}。`,
       },
     });
@@ -93,9 +94,9 @@ export async function findHosts(
 
 interface Absence extends AbsentMember {
   needsConsent?: boolean;
-  /** Its peer port is open. */
+  /** True if the member's peer port is open. */
   isRunning?: boolean;
-  /** Its host answers, but cannot take part. */
+  /** Set if the member's host is reachable, but cannot take part in the recovery. */
   failure?: EtcdOpsError;
 }
 
@@ -134,12 +135,12 @@ function stillRunning(absences: readonly Absence[], { ssh }: RebuildRequest): Et
   const { en, zh } = describeAbsent(absences);
   return new EtcdOpsError('DATA_DIR_IN_USE', {
     message: {
-      en: `etcd runs on ${running.join(', ')}, and cannot be stopped from here. No usable host was found for ${en}`,
+      en: `etcd is running on ${running.join(', ')}, and cannot be stopped from this machine. No usable host was found for ${en}`,
       zh: `etcd 正在 ${running.join('、')} 上运行，且无法从本机停止。以下成员没有可用的主机：${zh}`,
     },
     remedy: {
-      en: `Name the hosts with --ssh ${hosts}, or stop etcd there. Nothing was changed.`,
-      zh: `请用 --ssh ${hosts} 指定这些主机，或在那里停止 etcd。未改动任何内容。`,
+      en: `Nothing was changed. Specify the hosts with --ssh ${hosts}, or stop etcd on them.`,
+      zh: `未改动任何内容。请用 --ssh ${hosts} 指定这些主机，或停止其上的 etcd。`,
     },
   });
 }
@@ -176,11 +177,11 @@ function withoutConsent(
     message: describeRisk(open),
     wayOut: {
       manual: manual('check-hosts', {
-        en: `Bring each host back, or name it with --ssh ${names[0]}=user@host.`,
+        en: `Make each host reachable again, or specify its address with --ssh ${names[0]}=user@host.`,
         zh: `请恢复这些主机，或用 --ssh ${names[0]}=user@host 指定。`,
       }),
       command: runCommand(words, {
-        en: 'To go on without hosts that are off for certain',
+        en: 'If you are sure that these hosts are off, continue without them',
         zh: '若确认主机已停机，并在没有它们的情况下继续',
       }),
     },

@@ -8,15 +8,16 @@ import type { MemberHost } from './member-host.ts';
 
 export interface V2Finding {
   host: MemberHost;
-  /** The first top-level names. Empty if the v2 API is on, but its keys could not be read. */
+  /** The first few top-level v2 keys. Empty if the v2 API is enabled, but its keys could not be read. */
   names: string[];
   /** Set if the keys are in `member.lost-<keptAs>`, the old data that an undo restores. */
   keptAs: string | undefined;
 }
 
 /**
- * Looks for keys of etcd's v2 API, which a recovery would lose because snapshots do not contain them. Asks the members that serve the v2
- * API for its keys, and reads the raft log of those that do not answer. With `keptAs`, it reads the data that this recovery has kept instead.
+ * Looks for keys of etcd's v2 API, which a recovery would lose because snapshots do not contain them. It queries the members that serve the
+ * v2 API, and reads the raft log of members that do not respond. With `keptAs`, it reads the old data that the recovery with this token has
+ * moved aside instead.
  */
 export async function findV2Keys(
   site: HostSite,
@@ -43,14 +44,17 @@ async function readFromDisk(
   { signal, tempDir }: HostsContext,
 ): Promise<string[]> {
   await using scratch = await makeScratch(tempDir);
-  // A young member has no raft snapshot, so nothing else would create this folder.
+  // A new member has no raft snapshot yet, so the copy would not create this directory.
   await makeDirectories(`${scratch.path}/member/snap`, 0o700);
   const folders = keptAs === undefined ? currentFolders(host) : keptFolders(host, keptAs);
   await fetchData(host, scratch.path, { signal, onBytes() {} }, { ...folders, isLogOnly: true });
   return v2NamesOf(await readV2Keys({ dataDir: scratch.path, signal }));
 }
 
-/** Says how to save the keys from the data directory or, with `keptAs`, from the folder to which a recovery has moved them. */
+/**
+ * Returns a warning that explains how to save the v2 keys from the data directory or, with `keptAs`, from the directory to which a recovery
+ * has moved them.
+ */
 export function warningOfFinding({ host, names }: V2Finding, keptAs: string | undefined): Warning {
   const { member, wal } = keptAs === undefined ? { member: host.dataDir, wal: host.logDir } : keptFolders(host, keptAs);
   return v2Warning(names, { host: host.shell.label, dataDir: member, walDir: host.logDir && wal });

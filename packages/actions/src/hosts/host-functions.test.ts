@@ -129,6 +129,6 @@ describe('the steps of a host', skipFor(missingHostPrograms()), () => {
     first[Symbol.dispose]();
     await runScript(host, 'flock "$root/run/etcd-ops-recover.lock" true');
     using _second = await lockHost(host);
-    await expect(step(first)).rejects.toThrow('taken over');
+    await expect(step(first)).rejects.toThrow('taken its lock');
   });
 });

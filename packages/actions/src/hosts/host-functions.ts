@@ -2,36 +2,38 @@ import { RECEIPT_NAME } from '@etcd-ops/core';
 import { DISABLE_FILE, JOIN_FILE } from './inspect/read-units.ts';
 import { FIND_FUNCTIONS, PARKED } from './inspect/survey-host.ts';
 
-/** The first line of a manifest that is in place only while its member joins. */
+/** The first line of the temporary manifest that a member uses while it joins the cluster. */
 export const JOIN_MARK = '# etcd-ops: only until this member has joined';
 
 /**
- * The shell functions with which a recovery stops etcd on a host and swaps its data, both over `--ssh` and in generated scripts. Each can
- * be repeated after an interruption at any point. A static pod is stopped by parking it: its manifest moves to a sibling folder.
- * They read the variables `data` (the data directory), `log` (a separate WAL directory, or empty), `peer` (the peer URL) and `owner`.
+ * The shell functions with which a recovery stops etcd on a host and replaces (swaps) its data, both over `--ssh` and in generated scripts.
+ * Each function can be repeated after an interruption at any point. A static pod is stopped by moving its manifest to a sibling directory,
+ * which the code calls parking.
+ * The functions read the shell variables `data` (the data directory), `log` (a separate WAL directory, or empty), `peer` (the peer URL) and
+ * `owner`.
  */
 export const SWAP_FUNCTIONS = String.raw`${FIND_FUNCTIONS}
 fail() { printf '%s\n' "$*" >&2; exit 1; }
-# An etcd whose data was deleted is known by its peer URL.
+# An etcd whose data was deleted is recognised by its peer URL.
 etcd_processes() {
   processes etcd | while read -r process; do
     if tr '\0' '\n' <"$process/cmdline" | grep -qxF -e "--initial-advertise-peer-urls=$peer"; then basename "$process"; fi
     for file in "$process"/fd/*; do if [ "$file" -ef "$data/member/snap/db" ]; then basename "$process"; fi; done
   done 2>/dev/null
 }
-# etcd locks its database, also from a container.
+# etcd locks its database file, even when it runs in a container.
 etcd_runs() { { [ -f "$data/member/snap/db" ] && ! flock -n "$data/member/snap/db" true; } || [ -n "$(etcd_processes)" ]; }
 # Pods of a hosted control plane run the same programs, so only processes in the host's network namespace count.
 host_processes() {
   processes "$1" | while read -r process; do if [ "$process/ns/net" -ef /proc/self/ns/net ]; then basename "$process"; fi; done
 }
-# end_pods NAME COMMAND...: ends the processes of parked pods, which the command lists. A kubelet that has not reached an API server since
-# its start neither stops nor forgets a removed pod (deletePod in pkg/kubelet), so it is restarted. Other containers run on.
+# end_pods NAME COMMAND...: ends the processes of stopped pods, which the command lists. A kubelet that has not reached an API server since
+# its start does not stop or clean up a removed pod (deletePod in pkg/kubelet), so the kubelet is restarted. Other containers keep running.
 end_pods() {
   what=$1 quiet=0 tries=0; shift
   kubelet=$(systemctl show -p ActiveState kubelet 2>/dev/null || :)
   if [ "$kubelet" = ActiveState=active ]; then systemctl reset-failed kubelet; systemctl restart kubelet; else kubelet=; fi
-  # A container may just be starting, so it has to stay away for two seconds.
+  # A container may be just starting, so no process may appear for two seconds.
   while [ $quiet -lt 4 ]; do
     pids=$("$@") quiet=$((quiet + 1))
     if [ -n "$pids" ]; then
@@ -52,7 +54,7 @@ start_pod() {
   if [ -e "$parked/$(basename "$1")" ]; then mv -f "$parked/$(basename "$1")" "$1"; sync "$(dirname "$1")"; fi
   rmdir "$parked" 2>/dev/null || :
 }
-# The folders of the data and the log stay, because they may be mounted disks.
+# The data directory and the WAL directory themselves are not moved, because they may be mount points.
 move_log() { for file in "$1"/*.wal "$1"/*.tmp "$1"/*.broken; do [ ! -e "$file" ] || mv "$file" "$2/"; done; sync "$1" "$2"; }
 set_log_aside() {
   [ -n "$log" ] && [ ! -e "$log.$1" ] || return 0
@@ -66,8 +68,8 @@ set_aside() {
   if [ -e "$data/member" ]; then mv -T "$data/member" "$data/member.$1"; fi
 }
 has_data() { grep -qsF "\"$1\"" "$data/member/${RECEIPT_NAME}"; }
-# label_like FOLDER PATH: a moved file keeps its SELinux label, so it is given that of the folder, as etcd's own files are.
-# Some file systems, such as NFS, have one label for all files, and refuse this.
+# label_like FOLDER PATH: gives PATH the SELinux label of FOLDER, as etcd's own files have it. A moved file would keep its old label.
+# Some file systems, such as NFS, have one label for all files and reject the change.
 label_like() { [ ! -e "$root/sys/fs/selinux/enforce" ] || chcon -R --reference="$1/" "$2" || :; }
 # swap FOLDER TOKEN
 swap() {
@@ -86,7 +88,10 @@ swap() {
 }
 `;
 
-/** A drop-in disables a unit: its start condition fails while the drop-in exists, so the unit stays stopped after a reboot. */
+/**
+ * The shell functions for `--ssh`, which can also stop and start systemd units. A drop-in disables a unit: its start condition fails while
+ * the drop-in exists, so the unit stays stopped after a reboot.
+ */
 export const HOST_FUNCTIONS = String.raw`${SWAP_FUNCTIONS}
 drop_ins() { disable=$root/etc/systemd/system/$1.d/${DISABLE_FILE} join=$root/run/systemd/system/$1.d/${JOIN_FILE}; }
 put() { mkdir -p "$(dirname "$1")"; next=$(dirname "$1")/.etcd-ops-next; (umask 077; cat >"$next"); sync "$next"; mv -f "$next" "$1"; sync "$(dirname "$1")"; }
@@ -94,17 +99,17 @@ stop_unit() {
   drop_ins "$1"; rm -f "$join"
   printf '[Unit]\nConditionPathExists=!%s\n' "$disable" | put "$disable"; chmod 644 "$disable"
   systemctl daemon-reload
-  # An etcd without a quorum can hang in its shutdown for minutes. Each write that it has acknowledged is on its disk already.
+  # An etcd without a quorum can hang in its shutdown for minutes. Killing it is safe, because every acknowledged write is already on disk.
   timeout 3 systemctl stop -- "$1" || { systemctl kill -s KILL -- "$1" || :; systemctl stop -- "$1"; }
 }
-# etcd reports its start only once there is a quorum, so this must not wait for it.
+# etcd notifies systemd of its start only once there is a quorum, so this function must not wait for the start.
 launch_unit() { systemctl daemon-reload; systemctl reset-failed -- "$1" 2>/dev/null || :; systemctl start --no-block -- "$1"; }
 start_unit() {
   drop_ins "$1"; rm -f "$join" "$disable"; rmdir "$(dirname "$join")" "$(dirname "$disable")" 2>/dev/null || :
   sync "$root/etc/systemd/system"
   launch_unit "$1"
 }
-# put_back KEPT TOKEN: undoes a swap, or any beginning of one.
+# put_back KEPT TOKEN: undoes a swap, even an incomplete one.
 put_back() {
   ! etcd_runs || fail "etcd still runs on $data, so its data stays in place"
   if [ -n "$log" ]; then

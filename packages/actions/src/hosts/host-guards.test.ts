@@ -154,7 +154,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
     ] as const) {
       expect(await outcomeOf('backups', visit, consent), `${visit}, ${consent}`).toBe(outcome);
     }
-    // A named host that is silent may be a member which no list has.
+    // An unreachable host from --ssh may run a member that is missing from every member list.
     expect(await outcomeOf('backups', 'unreachable', 'by name', 1)).toBe('without m2');
     expect(await outcomeOf('backups', 'unreachable', 'by name', 2)).toBe('HOST_UNREACHABLE');
     await setListening(true);
@@ -187,9 +187,9 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
   test('etcd counts as stopped only if its port refuses', async () => {
     await setListening(true);
     const host = hostWith(String);
-    await expect(stopEtcd(host)).rejects.toThrow('is not seen to be closed');
+    await expect(stopEtcd(host)).rejects.toThrow(/could not be confirmed that \S+ is closed/);
     host.ports.peer.shell = { ...shell, spawn: () => shell.spawn(['false']) };
-    await expect(stopEtcd(host)).rejects.toThrow('is not seen to be closed');
+    await expect(stopEtcd(host)).rejects.toThrow(/could not be confirmed that \S+ is closed/);
   });
 
   test('no controller starts before its API server is ready', async () => {

@@ -12,8 +12,8 @@ const RUN_LOCK = '"$root/run/etcd-ops-recover.lock"';
 const AWAIT_STEP = 'exec 8>>"$root/run/etcd-ops-step.lock"; flock -w 300 8';
 
 /**
- * This script takes the host's recovery lock, and holds it while heartbeats arrive. The lock ends with the connection, or 90 s after
- * the last heartbeat. A step of a killed command may still run, so that is awaited.
+ * This script takes the host's recovery lock, and holds it while heartbeats arrive. The lock is released when the connection closes, or 90
+ * s after the last heartbeat. The script also waits for any step of a killed command that is still running.
  */
 const ACQUIRE_LOCK = `for program in flock timeout bash cksum; do command -v $program >/dev/null || { echo "$program is missing" >&2; exit 1; }; done
 umask 077; mkdir -p "$root/run"; exec 9>>${RUN_LOCK}
@@ -23,9 +23,12 @@ printf %s "$holder" >${RUN_LOCK}
 echo locked
 exec bash --norc -c 'while read -r -t 90; do :; done'`;
 
-/** Begins each step that changes a host. A command that has lost its lock, to a reboot or to another command, changes nothing more. */
+/**
+ * This script runs before each step that changes a host. It stops a command that has lost its lock, because the host rebooted or another
+ * command took the lock.
+ */
 export const WHILE_LOCKED = `${AWAIT_STEP}
-[ "$(cat ${RUN_LOCK} 2>/dev/null)" = "$holder" ] || { echo 'the host has restarted, or another recovery has taken over' >&2; exit 1; }
+[ "$(cat ${RUN_LOCK} 2>/dev/null)" = "$holder" ] || { echo 'the host has restarted, or another recovery has taken its lock' >&2; exit 1; }
 `;
 
 /**
@@ -41,7 +44,7 @@ export async function lockHost(shell: HostShell): Promise<HostLock> {
     const other = /^held (.*) #/.exec(answer)?.[1] ?? '?';
     throw new EtcdOpsError('RECOVERY_RUNNING', {
       message: {
-        en: `Another recovery works on ${shell.label} (${other})`,
+        en: `Another recovery is running on ${shell.label} (${other})`,
         zh: `另一次恢复正在操作 ${shell.label}（${other}）`,
       },
     });

@@ -14,7 +14,7 @@ export interface Wait {
 const API_SERVER = 'kube-apiserver';
 /** The components are listed in the order in which they start. */
 const KUBERNETES = [API_SERVER, 'kube-controller-manager', 'kube-scheduler'];
-/** Linux keeps this many characters of a program's name. */
+/** Linux truncates the name of a process to this many characters. */
 const COMM_LENGTH = 15;
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 2_000;
@@ -28,7 +28,7 @@ export function apiServersOf(host: MemberHost): HostService[] {
   return kubernetesOf(host).filter((service) => programOf(service) === API_SERVER);
 }
 
-/** Stops the control plane of a host, and waits until its processes are gone. All other pods run on. */
+/** Stops the control plane of a host, and waits until its processes are gone. All other pods keep running. */
 export async function stopKubernetes(host: MemberHost): Promise<void> {
   const services = kubernetesOf(host).toReversed();
   for (const { kind, id } of services) await host.change(`stop_${kind} "$id"`, { id });
@@ -36,7 +36,7 @@ export async function stopKubernetes(host: MemberHost): Promise<void> {
   if (pods.length > 0) await host.change('end_pods Kubernetes host_processes "$names"', { names: pods.join('|') });
 }
 
-/** Stops etcd, and observes that its process, its lock and its port are gone. */
+/** Stops etcd, and verifies that its process has exited, its database is unlocked and its port is closed. */
 export async function stopEtcd(host: MemberHost): Promise<void> {
   const { kind, id } = host.etcd.service;
   const stop = kind === 'pod' ? 'stop_pod "$id"; end_pods etcd etcd_processes' : 'stop_unit "$id"';
@@ -44,7 +44,7 @@ export async function stopEtcd(host: MemberHost): Promise<void> {
   if ((await probePort(host.ports.peer)) === 'refuses') return;
   const { url } = host.ports.peer;
   throw failedOn(host.shell, {
-    en: `${id} was stopped, but ${url} is not seen to be closed`,
+    en: `${id} was stopped, but it could not be confirmed that ${url} is closed`,
     zh: `已停止 ${id}，但未能确认 ${url} 已关闭`,
   });
 }
@@ -54,15 +54,15 @@ export async function startService(host: MemberHost, { kind, id }: HostService):
 }
 
 /**
- * Starts the Kubernetes control plane of a host. Controllers act on what they read, so they start once their API server is ready.
- * Without `wait`, there is no quorum to wait for.
+ * Starts the Kubernetes control plane of a host. The controllers start only after their API server is ready, because they act on what they
+ * read. `wait` is undefined if etcd has no quorum, and nothing is then waited for.
  */
 export async function startKubernetes(host: MemberHost, wait: Wait | undefined): Promise<void> {
   for (const service of kubernetesOf(host)) {
     await startService(host, service);
     if (wait === undefined || programOf(service) !== API_SERVER) continue;
     const flags = flagsOfWords(service.words);
-    // Where anonymous requests are refused, the server accepts the certificate with which it calls the kubelets.
+    // If the API server rejects anonymous requests, it still accepts the client certificate that it uses for the kubelets.
     const paths = ['certificate', 'key'].map((part) => service.onHost(flags.get(`kubelet-client-${part}`) ?? '/'));
     const files = await readHostFiles(host.shell, flags.get('anonymous-auth') === 'false' ? paths : [], wait.signal);
     const [cert, key] = paths.map((path = '') => files.get(path));
@@ -85,7 +85,7 @@ export async function awaitEtcd(
   });
 }
 
-/** Polls until a service is ready. Fails after the timeout, or earlier if the host is cut off or the systemd unit has failed. */
+/** Polls until a service is ready. Fails after the timeout, or earlier if the host becomes unreachable or the systemd unit has failed. */
 export async function awaitService(
   host: MemberHost,
   service: HostService,
@@ -115,7 +115,7 @@ function notReady({ shell: { label } }: MemberHost, service: HostService, { en, 
   return new EtcdOpsError('ETCD_UNREACHABLE', {
     message: { en: `${label}: ${name} ${en}`, zh: `${label}：${name} ${zh}` },
     remedy: {
-      en: `\`${log}\` on that host shows why. Then run the same command again.`,
+      en: `Run \`${log}\` on that host to find the cause. Then run the same command again.`,
       zh: `在该主机上执行 \`${log}\` 可查看原因。然后重新执行同一命令。`,
     },
   });

@@ -6,23 +6,26 @@ import { shellWord } from '@etcd-ops/texts';
 
 /** A shell that runs programs on a host, locally or over SSH. */
 export interface HostShell {
-  /** What messages call the host. */
+  /** The name of the host in messages. */
   readonly label: string;
-  /** The words that make a command run as root; empty where it does anyway. */
+  /** The command prefix that runs a command as root. Empty if the shell already runs as root. */
   readonly sudo: readonly string[];
-  /** `sudo -S` reads it from the standard input, so it is in no command line. */
+  /** The sudo password. `sudo -S` reads it from the standard input, so it never appears in a command line. */
   readonly sudoPassword?: string;
-  /** Where the system's folders are found, if not at `/`. */
+  /** The directory that contains the system directories, if that is not `/`. */
   readonly root?: string;
-  /** The texts that a recovery is going to write to a blank host, by their paths. An inspection sees them as if they were there. */
+  /**
+   * The contents of the files that a recovery is going to write to a blank host, by path. An inspection treats these files as if they
+   * already existed.
+   */
   readonly plannedFiles?: ReadonlyMap<string, string>;
   spawn(words: readonly string[]): ChildProcessWithoutNullStreams;
 }
 
 export interface ScriptOptions {
-  /** Variables of the script. Names and paths reach it only in this way, so they stay text. */
+  /** Shell variables for the script. Names and paths are passed only in this way, so that the shell never interprets them as code. */
   values?: Readonly<Record<string, string | number | undefined>>;
-  /** Each chunk is sent before the next one is asked for, so its buffer may be used again. */
+  /** The script's standard input. Each chunk is sent before the next chunk is requested, so its buffer may be reused. */
   input?: AsyncIterable<Uint8Array>;
   /** Receives the standard output, which is then not returned. */
   output?: Writable;
@@ -30,22 +33,23 @@ export interface ScriptOptions {
 }
 
 /**
- * A script travels as one line of the standard input. So it is in no command line, no login shell interprets it, and a connection that
- * breaks cannot run half of it. Earlier lines are skipped, because sudo leaves the password unread if it no longer needs one.
+ * The command that reads a script as one line of its standard input, and runs it. In this way, the script appears in no command line, no
+ * login shell interprets it, and a broken connection cannot run half of it. Earlier lines are skipped, because sudo leaves the password
+ * line unread if it needs no password.
  */
 const RUN_SCRIPT_LINE = [
   'sh',
   '-c',
   'while IFS= read -r line; do case $line in "set -eu"*) eval "$(printf %b "$line")"; exit ;; esac; done; exit 1',
 ];
-/** Each script prints this first, on both outputs. Anything before it comes from the login, such as an `echo` in `.bashrc`. */
+/** Each script first prints this marker on stdout and stderr. Any earlier output comes from the login, such as an `echo` in `.bashrc`. */
 const OUTPUT_MARKER = ':etcd-ops-output:';
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 const ERROR_CHARACTERS_MAX = 2_000;
 /** The exit status of ssh for its own failures. */
 const SSH_FAILED = 255;
 
-/** Returns a shell that runs commands on this machine, with the rights of this process. */
+/** Returns a shell that runs commands on this machine, with the permissions of this process. */
 export function localShell(): HostShell {
   return { label: 'localhost', sudo: [], spawn: ([program, ...words]) => spawn(program!, words) };
 }
@@ -58,19 +62,19 @@ export function assignments(values: NonNullable<ScriptOptions['values']>): strin
 
 export interface StartedScript {
   child: ChildProcessWithoutNullStreams;
-  /** The standard output, without that of the login. */
+  /** The script's standard output, without anything that the login printed. */
   stdout: Readable;
-  /** Resolves at the script's end, with its failure if it had one. */
+  /** Resolves when the script exits: to its error if it failed, and otherwise to undefined. */
   ended: Promise<EtcdOpsError | undefined>;
 }
 
-/** Starts a POSIX script that ends at its first failure, and leaves its standard input open. */
+/** Starts a POSIX shell script that exits at its first failure. The script's standard input is left open. */
 export function startScript(shell: HostShell, script: string, values: ScriptOptions['values'] = {}): StartedScript {
   const child = shell.spawn([...shell.sudo, ...RUN_SCRIPT_LINE]);
   const marker = `printf ${OUTPUT_MARKER}; printf ${OUTPUT_MARKER} >&2`;
   const password = shell.sudo.length > 0 && shell.sudoPassword !== undefined ? `${shell.sudoPassword}\n` : '';
   const text = `set -eu\n${marker}\nexport LC_ALL=C\n${assignments({ root: shell.root, ...values })}${script}`;
-  // A script that ends before it has read everything is judged by its exit status.
+  // Write errors are ignored: if a script exits before it has read all input, its exit status decides whether it failed.
   child.stdin
     .on('error', () => undefined)
     .write(`${password}${text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`);
@@ -88,7 +92,7 @@ export function startScript(shell: HostShell, script: string, values: ScriptOpti
     child.once('close', (status) => resolve(status === 0 ? undefined : failureOf(shell, status, errors)));
   });
   const stdout = skipLoginOutput();
-  // The reader of `stdout` sees a failure.
+  // The error is ignored here, because the code that reads `stdout` receives it.
   pipeline(child.stdout, stdout).catch(() => undefined);
   return { child, stdout, ended };
 }
@@ -131,7 +135,7 @@ export async function runScript(shell: HostShell, script: string, options: Scrip
   return received.value;
 }
 
-/** Waits for the first output of a script that goes on running. */
+/** Waits for the first output of a script that keeps running. */
 export async function firstOutput({ stdout, ended }: StartedScript): Promise<string> {
   const said = new Promise<string>((resolve) => stdout.once('data', (part) => resolve(String(part))));
   const first = await Promise.race([said, ended]);
@@ -139,7 +143,7 @@ export async function firstOutput({ stdout, ended }: StartedScript): Promise<str
   return first ?? '';
 }
 
-/** Closes the pipes, too, because a shared ssh connection keeps them open after its client has ended. */
+/** Ends a script and closes its pipes, because a shared ssh connection keeps the pipes open after the ssh client has exited. */
 export function endScript({ child }: StartedScript): void {
   for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
   child.kill();
@@ -160,7 +164,7 @@ async function textOf(stream: Readable): Promise<string> {
   for await (const part of stream.setEncoding('utf8')) {
     text += part as string;
     if (text.length > OUTPUT_BYTES_MAX) {
-      throw new EtcdOpsError('LIMIT_EXCEEDED', { message: 'A host answered with more than 16 MiB of text' });
+      throw new EtcdOpsError('LIMIT_EXCEEDED', { message: 'A script on a host printed more than 16 MiB of output' });
     }
   }
   return text;
@@ -177,7 +181,7 @@ function failureOf({ label }: HostShell, status: number | null, errors: string):
     .replaceAll(/\p{Cc}/gu, ' ');
   const isCut = status === SSH_FAILED || status === null;
   const silent = isCut
-    ? { en: 'the connection broke', zh: '连接中断' }
+    ? { en: 'the connection was lost', zh: '连接中断' }
     : { en: `exit code ${status}`, zh: `退出码 ${status}` };
   return new EtcdOpsError(isCut ? 'HOST_UNREACHABLE' : 'HOST_FAILED', {
     message: { en: `${label}: ${said || silent.en}`, zh: `${label}：${said || silent.zh}` },

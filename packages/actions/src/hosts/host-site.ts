@@ -17,26 +17,29 @@ import { routePorts } from './reach/route-ports.ts';
 /** What is found at an SSH destination: a member's host, a `blank` host that has no etcd set up, or an error. */
 export type HostProbe = { host: MemberHost } | { blank: HostShell; why?: LocalizedText } | { failure: EtcdOpsError };
 
-/** Cloned machines share their machine id, and containers share the boot id of their kernel, so no single value identifies a host. */
+/**
+ * This script prints several values that together identify a host. No single value is enough, because cloned machines share their machine
+ * id, and containers share the boot id of their kernel.
+ */
 const IDENTIFY = `echo "$root"; uname -n
 cat "$root/etc/machine-id" /proc/sys/kernel/random/boot_id 2>/dev/null || :
 readlink /proc/self/ns/net || :`;
 
 /**
- * The SSH connections to a cluster's hosts during one `recover` command. It starts from the hosts that `--ssh` names, and finds those of
- * the other members. Each host is locked against other recoveries before it is inspected, so the findings stay true.
+ * The SSH connections to a cluster's hosts during one `recover` command. It starts from the hosts in `--ssh`, and finds the hosts of the
+ * other members. Each host is locked against other recoveries before it is inspected, so that the results of the inspection stay valid.
  */
 export class HostSite implements AsyncDisposable {
-  /** The named ones come first. */
+  /** The hosts that were found. Those from `--ssh` come first. */
   readonly hosts: MemberHost[] = [];
-  /** Why named hosts did not answer. */
+  /** The errors of the hosts from `--ssh` that were unreachable. */
   readonly unreached: EtcdOpsError[] = [];
   readonly #named: NamedHost[];
   readonly #request: HostsRequest;
   readonly #context: HostsContext;
   readonly #opened = new AsyncDisposableStack();
   readonly #visits = new Map<string, Promise<HostProbe>>();
-  /** Several destinations may lead to one machine, which is locked and inspected once. */
+  /** The inspection result of each machine. Several SSH destinations may lead to one machine, which is locked and inspected only once. */
   readonly #machines = new Map<string, Promise<HostProbe>>();
   #blankHosts: BlankHosts | undefined;
   #connecting: Promise<unknown> = Promise.resolve();
@@ -52,8 +55,8 @@ export class HostSite implements AsyncDisposable {
   }
 
   /**
-   * Connects to the named hosts. An unreachable one is reported later, together with its member.
-   * @throws EtcdOpsError HOST_* unless one of them has an etcd; RECOVERY_RUNNING.
+   * Connects to the hosts from `--ssh`. An unreachable host is reported later, together with its member.
+   * @throws EtcdOpsError HOST_* unless one of the hosts has an etcd; RECOVERY_RUNNING.
    */
   async enter(known: readonly MemberSpec[], blankHosts?: BlankHosts): Promise<void> {
     this.#blankHosts = blankHosts;
@@ -75,13 +78,13 @@ export class HostSite implements AsyncDisposable {
     throw new EtcdOpsError('HOST_UNREACHABLE', {
       message: failureTexts(combineFailures([first.failure, ...this.unreached])).message,
       remedy: {
-        en: 'Name a host at which `ssh` logs in. Talos has no ssh: follow docs/operations/distributions.md#talos.',
+        en: 'Specify a host that you can log in to with `ssh`. Talos has no ssh: follow docs/operations/distributions.md#talos.',
         zh: '请指定一台可以用 `ssh` 登录的主机。Talos 没有 ssh：请按 docs/operations/distributions.md#talos 操作。',
       },
     });
   }
 
-  /** Finds the host of a member. Without peer URLs, the name decides, which may also be a name of its machine. */
+  /** Finds the host of a member. A member without peer URLs is matched by its name, which may also be the hostname of its machine. */
   async locate(member: MemberSpec): Promise<HostProbe> {
     const isIt = (host: MemberHost): boolean =>
       member.peerUrls.length === 0 ? host.name === member.name : isSameMember(host, member);
@@ -100,7 +103,7 @@ export class HostSite implements AsyncDisposable {
       visit = await this.#visit(destination, member.peerUrls);
       if ('host' in visit && this.hosts.includes(visit.host)) {
         if (isByName || isIt(visit.host)) return visit;
-        // A member may have the name of another member's machine.
+        // The name of this member may be the hostname of another member's machine, so the search continues.
         continue;
       }
       if (!('failure' in visit) || visit.failure.code !== 'HOST_UNREACHABLE') break;
@@ -118,7 +121,7 @@ export class HostSite implements AsyncDisposable {
     return { failure: failedOn(visit.host.shell, text) };
   }
 
-  /** Locates members until the hosts that were found list no further one. Returns those without a host. */
+  /** Finds the hosts of members until the hosts that were found list no further member. Returns the members that have no usable host. */
   async locateAll(members: () => readonly MemberSpec[]): Promise<{ member: MemberSpec; visit: HostProbe }[]> {
     const sought: { member: MemberSpec; visit: HostProbe }[] = [];
     for (;;) {
@@ -173,7 +176,7 @@ export class HostSite implements AsyncDisposable {
     const { connect, signal, isInteractive } = this.#context;
     const connected = this.#connecting.then(() => connect(destination, signal, this.#named[0]?.destination));
     if (isInteractive === true) {
-      // Ctrl-C at one prompt also cancels the logins that wait behind it.
+      // Ctrl-C at one login prompt also cancels the logins that are queued after it.
       this.#connecting = connected.catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       });

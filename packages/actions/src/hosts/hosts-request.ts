@@ -15,12 +15,12 @@ import type { Connect } from './reach/connect-host.ts';
 export interface HostsRequest {
   /** SSH destinations, as `user@host` or `member=user@host`. */
   ssh: readonly string[];
-  /** Members whose hosts the user declares to be off, so that the recovery may leave them out. */
+  /** Members whose hosts the user has confirmed to be off, so that the recovery may leave them out. */
   stopped?: readonly string[] | undefined;
   allowOtherCluster?: boolean | undefined;
-  /** The timeout of each single wait. */
+  /** The timeout for each individual wait. */
   timeoutMs: number;
-  /** The plan is only shown, so no host is locked. */
+  /** True if the plan is only shown. No host is then locked. */
   isPreview?: boolean | undefined;
 }
 
@@ -28,39 +28,39 @@ export interface HostsRequest {
 export interface RebuildRequest extends HostsRequest, ResumeChoice {
   action: HostAction;
   wanted: WantedRestore;
-  /** The flags that chose the state, as they were typed. A call with the same ones continues an interrupted one. */
+  /** The flags that selected the state to restore, as the user typed them. A run with the same flags resumes an interrupted run. */
   targetFlags: readonly string[];
-  /** Members beyond those that the backups and the hosts know. */
+  /** Additional members that are listed neither in the backups nor on the hosts. */
   initialCluster?: string | undefined;
-  /** Copies of further data directories, on this machine. */
+  /** Paths on this machine with copies of additional data directories. */
   fromDataDirs?: readonly string[] | undefined;
 }
 
 export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onProgress'> {
   connect: Connect;
-  /** The bucket is read as it was at this time (`--store-as-of`), so the recovery cannot wait for a new backup. */
+  /** Set if the bucket is read as it was at this earlier time (`--store-as-of`). The recovery then cannot wait for a new backup. */
   storeAsOfMs?: number | undefined;
-  /** ssh may prompt on the terminal, so the hosts are connected one at a time. */
+  /** True if ssh may prompt on the terminal. The hosts are then connected one at a time. */
   isInteractive?: boolean | undefined;
-  /** Asks the user whether hosts that do not answer are off. Without it, only `stopped` leaves a host out. */
+  /** Asks the user whether unreachable hosts are off. Without this callback, only the hosts in `stopped` are left out. */
   confirmStopped?: ((risk: LocalizedText) => Promise<boolean>) | undefined;
-  /** The user of etcd, and a certificate that replaces those of the hosts. */
+  /** The etcd login, and a client certificate to use instead of the certificates on the hosts. */
   credentials: Pick<EtcdAccess, 'auth' | 'maintenanceAuth' | 'tls'>;
-  /** This is called once, if the keys of the backups do not decrypt the files of a blank host. */
+  /** Asks for the recovery key. It is called once, if the available encryption keys cannot decrypt the files of a blank host. */
   obtainRecoveryKey?: (opens: (key: Identities) => Promise<boolean>) => Promise<Identities | undefined>;
-  /** This is called when all hosts have recorded a step or the end. */
+  /** Called when all hosts have saved the record of a step, or of the end of the recovery. */
   onRecord?: ((record: HostRecord) => Promise<void>) | undefined;
   onRestoreProgress?: OnRestoreProgress | undefined;
 }
 
 export const hostsResultSchema = z.object({
   isPlan: z.boolean(),
-  token: z.string().describe('of the new cluster'),
-  isContinued: z.boolean().describe('an interrupted call has begun it'),
-  steps: z.array(z.enum(STEP_NAMES)).describe('those of this call'),
+  token: z.string().describe('the initial cluster token of the new cluster'),
+  isContinued: z.boolean().describe('whether this run resumes an interrupted recovery'),
+  steps: z.array(z.enum(STEP_NAMES)).describe('the steps of this run'),
   hosts: z.array(
     z.object({
-      name: z.string().describe('of the member'),
+      name: z.string().describe('the name of the member'),
       host: z.string(),
       service: z.string().describe('the systemd unit, or the manifest of the static pod'),
       version: z.string().optional(),
@@ -70,20 +70,23 @@ export const hostsResultSchema = z.object({
       files: z
         .array(z.object({ path: z.string(), state: z.enum(['new', 'same', 'replaced', 'skipped']) }))
         .optional()
-        .describe('what a blank host gets from the backups'),
+        .describe('the files that are restored from the backups to a host without etcd'),
     }),
   ),
-  absent: z.array(z.string()).describe('members that are left out'),
-  replaced: z.array(z.string()).describe('recorded members that hosts at new addresses stand in for'),
-  revision: z.int().optional().describe('of the restored state'),
+  absent: z.array(z.string()).describe('members that are left out of the new cluster'),
+  replaced: z.array(z.string()).describe('members that are replaced by hosts at new addresses'),
+  revision: z.int().optional().describe('the revision of the restored state'),
   raisedTo: z.int().optional(),
   freshness: backupFreshnessSchema.optional(),
   otherApiServers: z
     .array(z.string())
     .optional()
-    .describe('addresses of API servers that are not stopped; empty: none is known'),
-  v2Keys: z.array(z.string()).optional().describe('the first names of the v2 API, which the new cluster lacks'),
+    .describe('addresses of API servers that the recovery does not stop; empty if their addresses are unknown'),
+  v2Keys: z
+    .array(z.string())
+    .optional()
+    .describe('the first top-level keys of the v2 API, which the new cluster does not have'),
   ...warningsShape,
-  backups: z.enum(['continue', 'unknown']).optional().describe('continue, or unknown: no daemon was known to run'),
+  backups: z.enum(['continue', 'unknown']).optional().describe('continue, or unknown if no running daemon was found'),
 });
 export type HostsResult = z.infer<typeof hostsResultSchema>;

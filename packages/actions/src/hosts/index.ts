@@ -1,24 +1,29 @@
 /**
- * Recovers a cluster on its own hosts, from a machine that has only ssh and the backups.
+ * Recovers an etcd cluster on its own hosts over SSH (`etcd-ops recover ... --ssh`). The machine that runs the command needs only ssh and
+ * access to the backups.
  *
- * 1. `host-site.ts` connects to each host, locks it, and inspects how etcd runs there (`inspect/`). `reach/` then routes the etcd clients of this
- *    process through the hosts, with the hosts' certificates.
- * 2. `plan-rebuild.ts` checks everything that can be checked, and chooses the steps from the table in `host-steps.ts`.
- *    `plan-resume.ts` judges an unfinished recovery, and `plan-undo.ts` plans the way back.
- * 3. `apply-rebuild.ts` gives each step its work. What a host does is in `host-functions.ts`, which the printed scripts share.
+ * 1. `host-site.ts` connects to each host, locks it, and inspects how etcd runs there (`inspect/`). `reach/` then tunnels the etcd
+ *    connections of this process through the hosts, using the hosts' certificates.
+ * 2. `plan-rebuild.ts` runs all checks that are possible in advance, and chooses the steps. `plan-resume.ts` decides whether to resume an
+ *    unfinished recovery, and `plan-undo.ts` plans `recover undo`.
+ * 3. `apply-rebuild.ts` implements each step. The shell code that runs on a host is in `host-functions.ts`. The scripts that are generated
+ *    for a recovery without SSH use the same code.
  *
- * After the loss of all hosts, `control-plane/` gives blank ones their files back, and `stand-ins.ts` accepts hosts at new addresses.
+ * If all hosts were lost, `control-plane/` restores the control plane files to blank (newly installed) hosts, and `stand-ins.ts` lets hosts
+ * at new addresses replace lost members.
  *
- * `replace-member.ts` runs the plan of `recover member` instead, and starts the member with `join-host.ts`.
+ * `replace-member.ts` runs `recover member` over SSH, and starts the replaced member with `join-host.ts`.
  *
- * This always holds:
- * - A step begins only when the one before it is complete on all hosts, and each host has stored the *record* that says so.
- * - A stopped service is *disabled*, so it stays stopped when its host boots. A manifest is parked, and a unit gets a drop-in.
- * - An unfinished recovery continues by default only while the cluster is as it was left.
+ * Guarantees:
+ * - A step begins only after the previous step is complete on all hosts, and each host has saved this progress in its *record*.
+ * - A stopped service is *disabled*, so it stays stopped when its host reboots. The manifest of a static pod is moved to another directory
+ *   (*parked*), and a systemd unit gets a drop-in.
+ * - By default, an unfinished recovery is resumed only if the cluster has not changed since the interruption.
  * - No data is moved while an etcd uses it, and old data is never deleted.
- * - Each recovery has a new *token*, which names its folders and gives the cluster a new id. Data of two attempts therefore never mixes.
- * - A member whose host does not answer is *absent*. It is left out only with consent, and gets no vote in the new cluster.
- * - Scripts, names and keys travel through pipes. Keys of the hosts are never written to this machine.
+ * - Each recovery has a new *token*, which names its directories and gives the cluster a new id. Data from two attempts is therefore never
+ *   mixed.
+ * - A member whose host is unreachable is *absent*. It is left out only if the user confirms that, and it has no vote in the new cluster.
+ * - Scripts, names and private keys are sent through pipes. The hosts' private keys are never written to disk on this machine.
  */
 export { applyRebuild } from './apply-rebuild.ts';
 export { findEncryptionConfig } from './control-plane/find-encryption-config.ts';

@@ -11,7 +11,10 @@ import { parseManifest } from './inspect/read-pods.ts';
 import { isSameMember, type MemberHost, type RunningCluster } from './member-host.ts';
 import { hostOfUrl } from './reach/destinations.ts';
 
-/** The configuration file for a join. It is kept in the data directory, which etcd can read even from a container. */
+/**
+ * The temporary configuration file with which a member joins. It is written to the data directory, which etcd can read even from a
+ * container.
+ */
 const JOIN_CONFIG = 'etcd-ops-join.yml';
 
 const START = {
@@ -20,8 +23,8 @@ const START = {
 };
 
 /**
- * Starts a member that the cluster has just added. etcd reads the initial cluster only while it has no data, so the host's configuration is
- * overridden for this one start, and is then in use again. The API server of the host stays stopped.
+ * Starts a member that has just been added to the cluster. etcd reads the initial cluster settings only when it has no data, so the host's
+ * configuration is overridden for this one start, and applies again afterwards. The API server of the host stays stopped.
  */
 export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: Wait): Promise<void> {
   const { etcd } = host;
@@ -42,14 +45,17 @@ export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: 
   await host.change(START[kind as keyof typeof START], { id, text });
   const hasJoined = (seen: RunningCluster): boolean => seen.members.some((one) => one.id === own.id && one.name !== '');
   await awaitEtcd(host, wait, hasJoined);
-  // The kubelet restarts a pod whose manifest changes. That must be over before the member gets its vote.
+  // The kubelet restarts a pod when its manifest changes. That restart must be complete before the member is promoted to a voter.
   if (kind === 'pod') await stopEtcd(host);
   if (config !== undefined) await host.change(`rm ${file}`);
   await startService(host, etcd.service);
   await awaitEtcd(host, wait, hasJoined);
 }
 
-/** Returns the manifest or the drop-in with which a member joins, and the configuration file that it names, if etcd runs with one. */
+/**
+ * Returns the manifest or the systemd drop-in with which a member joins. If etcd uses a configuration file, the temporary version of that
+ * file is returned too.
+ */
 export function joinSettings(
   { service, flags, configText, name }: HostEtcd,
   members: readonly MemberSpec[],
@@ -60,14 +66,14 @@ export function joinSettings(
     ['initial-cluster-state', 'existing'],
     ...discovery.map((flag): [string, string] => [flag, '']),
   ]);
-  // Like etcd, a silent parser ignores all that follows the first document.
+  // With `logLevel: 'silent'`, the parser ignores everything after the first document, as etcd does.
   const options = { version: '1.1', uniqueKeys: false, logLevel: 'silent' } as const;
   const config = configText === undefined ? undefined : parseDocument(configText, options);
   for (const [key, value] of changes) config?.set(key, value);
   const added = config
     ? [['config-file', posix.join(flags.get('data-dir') ?? `${name}.etcd`, JOIN_CONFIG)] as const]
     : [...changes];
-  // The last flag of a name counts, but etcd refuses a flag that a variable sets, too.
+  // If a flag is repeated, etcd uses its last value. But etcd rejects a flag that is also set by an environment variable.
   const words = added.map(([flag, value]) => `--${flag}=${value}`);
   const variables = added.map(([flag]) => `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`);
   const text =
@@ -112,7 +118,7 @@ export function kubeadmSteps({ name, peerUrls }: MemberSpec, healthyHost: Member
   ]);
   const flags = shellLine(['--node-name', name, '--apiserver-advertise-address', hostOfUrl(peerUrls[0]!)]);
   return {
-    en: `The host of ${name} is blank, so kubeadm has to set it up. As root on ${healthyHost.name}:\n${commands}\nThen, as root on ${name}, run the \`kubeadm join\` that this prints, and add:\n  ${flags}\nThis command waits for that.`,
-    zh: `${name} 的主机是空白的，需要由 kubeadm 配置。请以 root 在 ${healthyHost.name} 上执行：\n${commands}\n然后以 root 在 ${name} 上执行其输出的 \`kubeadm join\`，并加上：\n  ${flags}\n本命令会等待其完成。`,
+    en: `The host of ${name} has no etcd set up, so you must join it with kubeadm. As root on ${healthyHost.name}, run:\n${commands}\nThis prints a \`kubeadm join\` command. Run it as root on ${name}, with these additional flags:\n  ${flags}\netcd-ops waits until the member has joined.`,
+    zh: `${name} 的主机上没有配置 etcd，需要用 kubeadm 将其加入集群。请以 root 在 ${healthyHost.name} 上执行：\n${commands}\n然后以 root 在 ${name} 上执行其输出的 \`kubeadm join\`，并加上：\n  ${flags}\netcd-ops 会等待该成员加入。`,
   };
 }

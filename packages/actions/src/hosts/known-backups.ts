@@ -14,9 +14,12 @@ import type { HostsContext } from './hosts-request.ts';
 import type { HostDisk } from './inspect/read-disk.ts';
 import type { MemberHost } from './member-host.ts';
 
-/** What the backups say about the cluster. */
+/** The information about the cluster that is recorded in the backups. */
 export interface KnownBackups {
-  /** A failure counts only where the backups are needed, so a recovery can be finished or undone without the store. */
+  /**
+   * The backups, or the error from opening them. The error is thrown only when the backups are needed, so a recovery can be finished or
+   * undone while the store is unreachable.
+   */
   backups: RestoreBackups | EtcdOpsError;
   inventory: Inventory | undefined;
   recorded: RecordedCluster | undefined;
@@ -36,7 +39,7 @@ export async function readKnownBackups({ openBackups, signal }: HostsContext): P
   return { backups, inventory, recorded: recordedCluster(writers), clusterIds: clusterIdsOf(inventory), writers };
 }
 
-/** Returns the cluster ids of all fulls. It leaves out 0, which an import records when the id is unknown. */
+/** Returns the cluster ids of all full snapshots. It omits the id 0, which an import records when the real id is unknown. */
 export function clusterIdsOf({ timelines }: Pick<Inventory, 'timelines'>): bigint[] {
   return timelines
     .flatMap(({ fulls }) => fulls.map(({ manifest }) => BigInt(`0x${manifest.clusterId}`)))
@@ -44,10 +47,11 @@ export function clusterIdsOf({ timelines }: Pick<Inventory, 'timelines'>): bigin
 }
 
 /**
- * Returns whether a data directory may belong to a later timeline than the restored one, so that their revisions cannot be compared. A new
- * timeline begins when the cluster's history diverges, as when etcd restarts empty. `identity` has the ids from the directory's WAL.
- * The cluster id alone is not enough, because kubeadm's first member keeps it when it restarts empty. The former members then still hold
- * the earlier timeline.
+ * Returns whether a data directory may belong to a later timeline than the one being restored, in which case their revisions cannot be
+ * compared. A new timeline begins when the cluster's history diverges, for example when etcd restarts with an empty data directory.
+ * `identity` has the ids from the directory's WAL.
+ * The cluster id alone is not enough, because kubeadm's first member keeps that id when it restarts empty. The other members then still
+ * have the data of the earlier timeline.
  */
 export function mayBeLater(
   identity: HostDisk['identity'],
@@ -64,8 +68,8 @@ export function mayBeLater(
 }
 
 /**
- * Refuses hosts that hold the data of another cluster. Two clusters may have the same names and addresses in different networks, so the id
- * in each host's log is checked.
+ * Rejects hosts that have the data of another cluster. Two clusters may have the same names and addresses in different networks, so the
+ * cluster id in each host's WAL is checked.
  * @throws EtcdOpsError DATA_DIR_FOREIGN
  */
 export function refuseOtherCluster(
@@ -85,12 +89,12 @@ export function refuseOtherCluster(
     const [found, wanted] = [id, ids.at(-1)!].map((one) => one.toString(16));
     throw new EtcdOpsError('DATA_DIR_FOREIGN', {
       message: {
-        en: `${shell.label}: ${dataDir} holds the cluster ${found}, not ${wanted}`,
+        en: `${shell.label}: ${dataDir} belongs to the cluster ${found}, not ${wanted}`,
         zh: `${shell.label}：${dataDir} 属于集群 ${found}，而不是 ${wanted}`,
       },
       remedy: {
-        en: 'Check --ssh, --bucket and --cluster-name. If etcd has only started anew there, add --allow-other-cluster. Nothing was changed.',
-        zh: '请检查 --ssh、--bucket 与 --cluster-name。若 etcd 只是在那里重新初始化了，请加上 --allow-other-cluster。未改动任何内容。',
+        en: 'Nothing was changed. Check --ssh, --bucket and --cluster-name. If the hosts are correct and etcd was only reinitialized on them, add --allow-other-cluster.',
+        zh: '未改动任何内容。请检查 --ssh、--bucket 与 --cluster-name。若主机无误，只是其上的 etcd 被重新初始化了，请加上 --allow-other-cluster。',
       },
     });
   }

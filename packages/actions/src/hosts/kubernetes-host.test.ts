@@ -135,12 +135,12 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
     const withEtcd = (changes: Partial<HostEtcd>): HostFacts => ({ ...facts, etcd: { ...etcd, ...changes } });
     const runBy = (program: string) => withEtcd({ service: { ...etcd.service, kind: 'unit', words: [program] } });
     for (const [seen, reason] of [
-      [{ ...facts, isKubeletRunning: false }, 'the kubelet does not run'],
+      [{ ...facts, isKubeletRunning: false }, 'the kubelet is not running'],
       [{ ...facts, way: 'container' }, 'runs in a container'],
       [withEtcd({ flags: new Map([['force-new-cluster', 'true']]) }), 'sets force-new-cluster'],
-      [withEtcd({ dataDir: '/data/$(NAME)' }), 'do not show its folders'],
-      [withEtcd({ walDir: undefined }), 'do not show its folders'],
-      [withEtcd({ walDir: `${etcd.dataDir}/member/log` }), 'do not show its folders'],
+      [withEtcd({ dataDir: '/data/$(NAME)' }), 'cannot be determined from its settings'],
+      [withEtcd({ walDir: undefined }), 'cannot be determined from its settings'],
+      [withEtcd({ walDir: `${etcd.dataDir}/member/log` }), 'cannot be determined from its settings'],
       [withEtcd({ tls: { server: {}, peer: { keyFile: scratch.file('key') } } }), 'key, which is missing'],
       [runBy(scratch.file('etcd')), 'etcd is missing'],
       [runBy(host.shell.write('bin/start', '#!/bin/sh\n')), 'by a script'],

@@ -17,19 +17,19 @@ import { findDuplicateManifests } from './inspect/read-pods.ts';
 import { readHostFiles } from './inspect/survey-host.ts';
 import { getFromPort, type Port } from './reach/dial-from-host.ts';
 
-/** A host whose etcd can be stopped, given other data, and started. */
+/** A host on which a recovery can stop etcd, replace its data, and start it again. */
 export interface MemberHost extends MemberSpec {
   shell: HostShell;
   facts: HostFacts;
   etcd: HostEtcd;
   dataDir: string;
-  /** Set if the log has a folder of its own. */
+  /** The WAL directory, if it is separate from the data directory. */
   logDir: string | undefined;
   disk: HostDisk;
   ports: { client: Port; peer: Port };
-  /** What its etcd said during the inspection; undefined if it did not run. */
+  /** The cluster id and members that the host's etcd reported during the inspection. Undefined if etcd was not running. */
   running: RunningCluster | undefined;
-  /** Set for a blank host, which gets the files of its control plane from the backups. */
+  /** Set for a blank (newly installed) host, whose control plane files are restored from the backups. */
   restoredFiles?: {
     files: (PlacedFile & { state: FileState })[];
     skipped: string[];
@@ -42,21 +42,21 @@ export interface MemberHost extends MemberSpec {
 
 export interface RunningCluster {
   clusterId: bigint;
-  /** A member publishes its name and client URLs through raft, so they show that it has been part of a quorum. */
+  /** The member list. A member publishes its name and client URLs through raft, so a member that has them has been part of a quorum. */
   members: (MemberSpec & { id: bigint; clientUrls: string[]; isLearner: boolean })[];
 }
 
 export interface Examination {
   /** The holder of the host's lock; undefined for a plan that is only shown. */
   holder: string | undefined;
-  /** A client certificate of the user, which replaces that of the host. */
+  /** A client certificate that the user has provided. It is used instead of the host's certificate. */
   tls: EtcdTlsAccess | undefined;
   signal: AbortSignal;
 }
 
 /**
- * Checks that a recovery can manage the etcd of an inspected host, and returns the host with the state of its disk.
- * @throws EtcdOpsError HOST_UNSUPPORTED; HOST_FAILED if etcd could not start there, or could not be observed.
+ * Checks that a recovery can manage the etcd of an inspected host, and returns the host with the state of its data directory.
+ * @throws EtcdOpsError HOST_UNSUPPORTED; HOST_FAILED if etcd would not start on the host, or if its state could not be checked.
  */
 export async function examineHost(
   shell: HostShell,
@@ -124,7 +124,7 @@ export function ownPort(
     return { shell, url, tls: { secureContext: createSecureContext(texts), rejectUnauthorized: false } };
   } catch {
     throw failedOn(shell, {
-      en: `the certificate for ${url} is damaged, or does not fit its key`,
+      en: `the certificate for ${url} is damaged, or does not match its private key`,
       zh: `用于 ${url} 的证书已损坏，或与其私钥不匹配`,
     });
   }
@@ -147,20 +147,23 @@ export async function fetchMemberList({ ports }: Pick<MemberHost, 'ports'>): Pro
   const answer = await getFromPort(ports.peer, '/members');
   const id = answer?.headers['x-etcd-cluster-id'];
   if (answer?.statusCode !== 200 || id === undefined) return undefined;
-  // The ids are numbers of 64 bits, which JSON.parse would round.
+  // The ids are 64-bit integers, which JSON.parse would round.
   const members = membersSchema.parse(JSON.parse(answer.body.replaceAll(/\{"id":(\d+)/g, '{"id":"$1"')));
   return { clusterId: BigInt(`0x${String(id)}`), members };
 }
 
 /**
- * Returns whether a member has a leader, according to its metrics, which need no login. An etcd older than 3.6 that has had no
- * quorum since its start does not answer.
+ * Returns whether a member has a leader, according to its metrics, which need no login. Before etcd 3.6, a member does not respond if it
+ * has had no quorum since it started.
  */
 export async function probeLeader({ ports }: Pick<MemberHost, 'ports'>): Promise<boolean> {
   return /^etcd_server_has_leader 1$/m.test((await getFromPort(ports.client, '/metrics'))?.body ?? '');
 }
 
-/** The record of the host's other etcd gets a file of its own, so that its recovery can still be finished or undone. */
+/**
+ * If the last recovery on this host was for a different etcd, this script moves its record to a separate file, so that it can still be
+ * finished or undone.
+ */
 const KEEP_OTHER_RECORD = `if [ -n "$other" ] && grep -qsF "$other" "$root${RECORD_FILE}"; then
   put "$root${RECORD_FOLDER}/$other.json" <"$root${RECORD_FILE}"
 fi
@@ -184,7 +187,7 @@ export function failedOn({ label }: HostShell, { en, zh }: LocalizedText): EtcdO
   return new EtcdOpsError('HOST_FAILED', { message: { en: `${label}: ${en}`, zh: `${label}：${zh}` } });
 }
 
-/** Reports the failures of several hosts at once, with the code and the remedy of the first. */
+/** Combines the errors of several hosts into one error, with the code and the remedy of the first. */
 export function combineFailures(failures: readonly EtcdOpsError[]): EtcdOpsError {
   const texts = [...new Set(failures)].map((failure) => failureTexts(failure));
   if (texts.length === 1) return failures[0]!;
@@ -198,15 +201,16 @@ export function combineFailures(failures: readonly EtcdOpsError[]): EtcdOpsError
 }
 
 /**
- * Checks hosts whose etcd is going to be stopped. A copied manifest of Kubernetes is parked with its original, so it only gets a warning.
- * @throws EtcdOpsError HOST_FAILED for a copy of the manifest of etcd, which would keep it running.
+ * Checks for duplicate manifests on hosts whose etcd is going to be stopped. A duplicate manifest of a Kubernetes component causes only a
+ * warning, because it is moved together with its original.
+ * @throws EtcdOpsError HOST_FAILED for a duplicate of etcd's manifest, which would keep etcd running.
  */
 export function checkManifests(hosts: readonly MemberHost[]): LocalizedText[] {
   const copiesOf = (programs: RegExp): EtcdOpsError[] =>
     hosts.flatMap(({ shell, facts }) => {
       const paths = findDuplicateManifests(facts.services, programs);
       const text = {
-        en: `${paths.join(' and ')} define the same pod, and the kubelet reads every file there; move the copy out of that folder`,
+        en: `${paths.join(' and ')} define the same pod, and the kubelet reads every file in that directory; move the copy elsewhere`,
         zh: `${paths.join(' 与 ')} 定义了同一个 Pod，而 kubelet 会读取该目录中的所有文件；请把副本移出该目录`,
       };
       return paths.length === 0 ? [] : failedOn(shell, text);
@@ -222,7 +226,7 @@ function obstacleOf(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | und
   const { service, flags, dataDir, tls } = facts.etcd!;
   if (facts.way === 'pod' && !facts.isKubeletRunning) {
     return {
-      en: 'the kubelet does not run, so nothing would stop or start etcd',
+      en: 'the kubelet is not running, so the etcd pod cannot be stopped or started',
       zh: 'kubelet 未运行，因此无法停止或启动 etcd',
     };
   }
@@ -230,13 +234,13 @@ function obstacleOf(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | und
   if (!disk.isWritable) return { en: `${dataDir} is read-only`, zh: `${dataDir} 是只读的` };
   if (/^[1t]/i.test(flags.get('force-new-cluster') ?? '')) {
     return {
-      en: `${service.id} sets force-new-cluster, with which this member would leave the others at its start`,
+      en: `${service.id} sets force-new-cluster, so this member would form a cluster of its own when it starts`,
       zh: `${service.id} 设置了 force-new-cluster，该成员启动时会脱离其他成员`,
     };
   }
   if (tls.server.caFile && facts.client?.tls && !facts.client.tls.certFile && !given?.certFile) {
     return {
-      en: `no valid certificate beside ${tls.server.certFile} may be used by a client; renew it, or give --cert and --key`,
+      en: `no valid client certificate was found in the directory of ${tls.server.certFile}; renew the certificates, or pass --cert and --key`,
       zh: `${tls.server.certFile} 旁没有可供客户端使用的有效证书；请续期，或给出 --cert 和 --key`,
     };
   }
@@ -253,7 +257,7 @@ const OTHER_WAYS: Readonly<Record<string, LocalizedText>> = {
   container: { en: 'etcd runs in a container', zh: 'etcd 在容器中运行' },
   process: { en: 'etcd is started by hand or by a script', zh: 'etcd 由手工或脚本启动' },
   settings: {
-    en: 'the settings of etcd do not show its folders and addresses',
+    en: 'the directories and addresses of etcd cannot be determined from its settings',
     zh: '无法从 etcd 的设置得知其目录和地址',
   },
   none: { en: 'no static pod and no systemd unit runs etcd', zh: '没有运行 etcd 的静态 Pod 或 systemd unit' },

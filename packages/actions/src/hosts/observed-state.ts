@@ -11,7 +11,9 @@ import type { KnownBackups } from './known-backups.ts';
 import { probeLeader, type MemberHost } from './member-host.ts';
 import type { StandIns } from './stand-ins.ts';
 
-/** What `etcd-ops recover --ssh` has found on the hosts (`site`) and in the backups (`known`). Its plan is made from this. */
+/**
+ * The state that `etcd-ops recover --ssh` has found on the hosts (`site`) and in the backups (`known`). The plan is based on this state.
+ */
 export interface ObservedState {
   request: RebuildRequest;
   site: HostSite;
@@ -22,7 +24,7 @@ export interface ObservedState {
   standIns: StandIns;
   /** The statuses of the members that answer. */
   statuses: MemberStatus[];
-  /** The newest revision of a running member. */
+  /** The highest revision among the running members. */
   liveRevision: number | undefined;
 }
 
@@ -31,7 +33,7 @@ export interface StepPlan {
   record: HostRecord;
   steps: StepName[];
   isContinued: boolean;
-  /** The planned restore from the backups. It is absent if no new data is built, or if there are only data directories to build from. */
+  /** The planned restore from the backups. Absent if no new data is built, or if data directories are the only source for it. */
   restore?: PlannedRestore | undefined;
   notes?: LocalizedText[];
 }
@@ -48,8 +50,9 @@ export async function fetchStatuses(site: HostSite, signal: AbortSignal): Promis
 }
 
 /**
- * Checks that a majority of all known members share one member list and have a leader. A leader alone proves nothing, because a member that
- * restarted empty leads its own cluster. A member without a status is probed, because it may only be slow or require a login.
+ * Checks that a majority of all known members share one member list and have a leader. Having a leader is not enough, because a member that
+ * restarted empty is the leader of its own cluster. A member that returned no status is probed, because it may only be slow or require a
+ * login.
  */
 export async function probeQuorum({ site: { hosts }, absent, statuses }: ObservedState): Promise<boolean> {
   const isMajority = ({ length }: readonly unknown[]): boolean => 2 * length > hosts.length + absent.length;

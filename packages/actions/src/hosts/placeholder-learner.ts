@@ -5,12 +5,12 @@ import type { HostSite } from './host-site.ts';
 import type { HostsContext, HostsRequest } from './hosts-request.ts';
 import { isSameMember, type MemberHost, type RunningCluster } from './member-host.ts';
 
-/** etcd changes its members only once all have been connected for five seconds. */
+/** Timeout for a membership change. etcd accepts such a change only after all members have been connected for five seconds. */
 const CHANGE_MS_MAX = 60_000;
 
 /**
- * Returns whether a member is a placeholder: a learner that never starts, and stands for a member that a recovery left out. It has
- * no vote, and makes `status` report that member as missing.
+ * Returns whether a member is a placeholder: a learner that never starts, and represents a member that a recovery left out. A placeholder
+ * has no vote, and makes `status` report the member as missing.
  */
 export function isPlaceholderLearner(
   member: Pick<RunningCluster['members'][number], 'name' | 'isLearner' | 'peerUrls'>,
@@ -20,8 +20,8 @@ export function isPlaceholderLearner(
 }
 
 /**
- * Adds a placeholder for the first missing member, because etcd accepts one learner at a time. Reports the command that recovers
- * each missing member.
+ * Adds a placeholder for the first missing member only, because etcd accepts one learner at a time. For each missing member, reports the
+ * command that recovers it.
  */
 export async function addPlaceholderLearner(
   site: HostSite,
@@ -40,7 +40,7 @@ export async function addPlaceholderLearner(
     await performStep({ kind: 'add-learner', ...missing[0]! }, cluster, session, CHANGE_MS_MAX);
   }
   for (const { name } of missing) {
-    const text = { en: `as soon as the host of ${name} is back`, zh: `${name} 的主机恢复后，请立即执行` };
+    const text = { en: `as soon as the host of ${name} is reachable again`, zh: `${name} 的主机恢复后，请立即执行` };
     await context.onProgress({ kind: 'command', text, words: ['recover', 'member', name, '--ssh', ssh.join(',')] });
   }
 }

@@ -35,19 +35,20 @@ import { planUndo } from './plan-undo.ts';
 import { requireUser } from './require-user.ts';
 import { findStandIns, isUnused, refuseRunningOriginals } from './stand-ins.ts';
 
-/** Disposing of it releases the hosts. */
+/** The plan of a recovery over SSH. Disposing of the plan releases the locks on the hosts. */
 export interface RebuildPlan extends ObservedState, StepPlan, KubernetesFacts, AsyncDisposable {
   hosts: MemberHost[];
   v2: V2Finding | undefined;
-  /** Those of the restore and of the stored files. The step `build` adds what only the restored data shows. */
+  /** The warnings about the restore and the backed-up files. The `build` step adds warnings that depend on the restored data. */
   warnings: Warning[];
 }
 
 /**
- * Inspects all hosts over SSH, and plans to replace the data of all members. The action `cluster` restores a backup, `quorum` takes the
- * newest state of the members' disks and the backups, and `undo` returns to the data from before the last recovery. An interrupted recovery
- * is resumed from the `record` that it left on the hosts. Changes nothing.
- * @throws EtcdOpsError HOST_*, RECOVERY_RUNNING, DATA_DIR_*, NOTHING_TO_DO, IDENTITY_MISSING, DISK_FAILED, those of a restore plan.
+ * Inspects all hosts over SSH, and plans to replace the data of all members. The action `cluster` restores a backup, `quorum` uses the
+ * newest state from the members' data directories and the backups, and `undo` returns to the data from before the last recovery. An
+ * interrupted recovery is resumed from the `record` that it left on the hosts. Changes nothing.
+ * @throws EtcdOpsError HOST_*, RECOVERY_RUNNING, DATA_DIR_*, NOTHING_TO_DO, IDENTITY_MISSING, DISK_FAILED, the errors of planning a
+ * restore.
  */
 export async function planRebuild(request: RebuildRequest, context: HostsContext): Promise<RebuildPlan> {
   await using opened = new AsyncDisposableStack();
@@ -106,7 +107,10 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   };
 }
 
-/** Returns the warnings of a recovery. Once it `isDone`, the keys of the v2 API are in the folder of the old data. */
+/**
+ * Returns the warnings of a recovery. If `isDone` is set, the warning about v2 keys refers to the directory to which the old data was
+ * moved.
+ */
 export function rebuildWarnings({ warnings, v2, record }: RebuildPlan, isDone: boolean): Warning[] {
   const open = warnings.filter(({ id }) => !isDone || id !== 'encryptionKeysUnread');
   return v2 === undefined ? open : [...open, warningOfFinding(v2, v2.keptAs ?? (isDone ? record.token : undefined))];
@@ -174,7 +178,8 @@ async function planRecovery(
   await refuseRunningOriginals(standIns);
   const isHalted = hosts.some(({ facts }) => facts.services.some(({ isDisabled }) => isDisabled));
   if (action === 'quorum' && !isHalted && (await probeQuorum(observed))) {
-    // readLastState throws if the cluster can be repaired without an outage. If the members cannot be queried, that cannot be ruled out.
+    // readLastState throws if the cluster can be repaired without an outage. If the members cannot be queried, such a repair may still be
+    // possible.
     const { cluster } = await readLastState(site.accessTo(hosts), context.signal);
     if (isEtcdOpsError(cluster)) throw cluster;
   }
@@ -262,8 +267,8 @@ async function planBackups(
 }
 
 /**
- * Returns the id of the cluster that is being replaced, which decides whose data directories may be used. That is normally the id in the
- * backups, unless an earlier recovery has made a cluster that is not backed up yet.
+ * Returns the id of the cluster that is being replaced. Only data directories of that cluster may be used. It is normally the id in the
+ * backups, unless an earlier recovery has created a cluster that is not backed up yet.
  */
 function idOfDisks(
   { site: { hosts, record }, known }: ObservedState,
@@ -280,7 +285,7 @@ function idOfDisks(
 }
 
 /**
- * Refuses a host whose disk has no room for this many bytes of new data.
+ * Rejects a host that does not have enough free disk space for this many bytes of new data.
  * @throws EtcdOpsError HOST_FAILED
  */
 export function refuseFullHost({ shell, dataDir, disk }: MemberHost, bytes: number): void {
@@ -301,11 +306,14 @@ async function refuseFullDisks(
   if (freeBytes >= needed) return;
   throw new EtcdOpsError('DISK_FAILED', {
     message: noRoom(dirname(scratch.path), needed, freeBytes),
-    remedy: { en: 'Name a larger disk with --temp-dir.', zh: '请用 --temp-dir 指定更大的磁盘。' },
+    remedy: { en: 'Use --temp-dir to choose a directory on a larger disk.', zh: '请用 --temp-dir 指定更大的磁盘。' },
   });
 }
 
 function noRoom(folder: string, neededBytes: number, freeBytes: number): LocalizedText {
   const [needed, free] = [formatBytes(neededBytes), formatBytes(freeBytes)];
-  return { en: `${folder} needs ${needed}, and has ${free} free`, zh: `${folder} 需要 ${needed}，但只剩 ${free}` };
+  return {
+    en: `${folder} needs ${needed} of disk space, but only ${free} is free`,
+    zh: `${folder} 需要 ${needed} 磁盘空间，但只剩 ${free}`,
+  };
 }

@@ -16,10 +16,11 @@ import { isSameMember, type MemberHost } from './member-host.ts';
 import type { ObservedState, StepPlan } from './observed-state.ts';
 
 /**
- * Decides what to do about an unfinished recovery that the hosts have recorded. `none` means to start afresh, and `interrupted` that it is
- * safe to resume. `diverged` means that the cluster may have changed since, so the user must choose.
- * The turning point is the swap, the step that replaces the members' data. `record.wish` has the flags that chose the state to restore.
- * @throws EtcdOpsError RECOVERY_RUNNING if that one has to be finished first, because the hosts may have data of two clusters.
+ * Decides what to do about an unfinished recovery that is recorded on the hosts. `none` means that a new recovery starts, and `interrupted`
+ * that it is safe to resume. `diverged` means that the cluster may have changed since, so the user must choose.
+ * The decision depends on whether the recovery has reached the swap, which is the step that replaces the members' data. `record.wish` has
+ * the flags that selected the state to restore.
+ * @throws EtcdOpsError RECOVERY_RUNNING if the unfinished recovery must be finished first, because the hosts may have data of two clusters.
  */
 export function judgeUnfinished(observed: ObservedState, nowMs: number): UnfinishedState {
   const { request, site } = observed;
@@ -29,7 +30,7 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
   const command = ['recover', action, ...stateFlags(record), '--ssh', request.ssh.join(',')];
   if (request.stopped?.length) command.push('--stopped', request.stopped.join(','));
   const time = record.updatedAt === undefined ? '' : ` (${formatTime(record.updatedAt)})`;
-  const en = `recover ${action} was interrupted in its step ${record.step}${time}`;
+  const en = `recover ${action} was interrupted at the step ${record.step}${time}`;
   const zh = `recover ${action} 在步骤 ${record.step}${time} 被中断`;
   const isSwapped = hasSwapped(record.step);
   const isRepeated = action === request.action && record.wish.join('\0') === request.targetFlags.join('\0');
@@ -41,18 +42,23 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
     if (!isMixed && request.resume !== true) return { kind: 'none' };
     throw new AdvisedError('RECOVERY_RUNNING', {
       message: { en, zh },
-      wayOut: { command: runCommand([...command, '--resume'], { en: 'Finish it first', zh: '请先完成它' }) },
+      wayOut: {
+        command: runCommand([...command, '--resume'], { en: 'Finish that recovery first', zh: '请先完成那次恢复' }),
+      },
     });
   }
   if (isUnchanged) return { kind: 'interrupted' };
-  // Before the swap, all steps are repeated, and only the moment of --time is carried over.
+  // Before the swap, all steps are repeated. Only the point in time that --time selected is carried over.
   if (!isSwapped && request.wanted.to.kind !== 'time') return { kind: 'interrupted' };
   if (isSwapped && planResume(observed) === undefined) return { kind: 'none' };
   const message = { en: `${en}, and the cluster may have changed since`, zh: `${zh}，此后集群可能已有变化` };
   return { kind: 'diverged', message, command };
 }
 
-/** Returns the rest of a recovery that was interrupted in or after its swap; undefined if the data has to be built again. */
+/**
+ * Returns the remaining steps of a recovery that was interrupted during or after the swap. Returns undefined if the data has to be built
+ * again.
+ */
 export function planResume({ site: { record, hosts } }: ObservedState): StepPlan | undefined {
   if (record === undefined || record.step === 'done' || !hasSwapped(record.step)) return undefined;
   const hasNewData = ({ disk }: MemberHost): boolean =>
@@ -73,7 +79,7 @@ export function wasInUse(observed: ObservedState, record: HostRecord): boolean {
   return hasServed(record) || (hasSwapped(record.step) && hasWritten && !isHalted(observed));
 }
 
-/** Whether a recovery still keeps the quorum of etcd stopped, or all API servers. */
+/** Returns whether a recovery still keeps a majority of the etcd members stopped, or all API servers. */
 function isHalted({ site: { hosts } }: ObservedState): boolean {
   const apiServers = hosts.flatMap(apiServersOf);
   return (
@@ -83,8 +89,8 @@ function isHalted({ site: { hosts } }: ObservedState): boolean {
 }
 
 /**
- * Returns whether the cluster may have taken writes since the record was made. If its revision is unknown, only a failed start rules that
- * out.
+ * Returns whether the cluster may have accepted writes since the record was saved. If the cluster's revision is unknown, writes can be
+ * ruled out only if etcd failed to start.
  */
 function mayHaveWritten({ liveRevision, site: { hosts } }: ObservedState, record: HostRecord): boolean {
   if (liveRevision !== undefined) {

@@ -16,15 +16,15 @@ import { planResume, wasInUse } from './plan-resume.ts';
 
 /**
  * Plans `etcd-ops recover undo`, which returns to the data that the last recovery kept on each host as `member.lost-<keptAs>`. Normally
- * that folder is moved back. If Kubernetes has used the recovered cluster, the data is restored with a bumped revision instead, and
- * `record.undoes` marks such an undo.
- * @throws EtcdOpsError NOTHING_TO_DO; USAGE if that data is gone, or the members have changed.
+ * that directory is moved back. If Kubernetes has used the recovered cluster, the data is restored with a bumped revision instead, and
+ * `record.undoes` is set.
+ * @throws EtcdOpsError NOTHING_TO_DO; USAGE if the old data is gone, or the members have changed.
  */
 export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernetes: boolean }): StepPlan {
   const { record, hosts } = observed.site;
   if (record === undefined || (typedAction(record) === 'undo' && record.step === 'done')) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
-      message: { en: 'These hosts have no recovery that could be undone', zh: '这些主机上没有可以撤销的恢复' },
+      message: { en: 'There is no recovery to undo on these hosts', zh: '这些主机上没有可以撤销的恢复' },
     });
   }
   if (record.action === 'undo') return { record, steps: stepsLeft('undo', record.step as StepName), isContinued: true };
@@ -38,7 +38,7 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
   if (undoes === undefined && !hasSwapped(record.step) && record.keptAs === record.token) {
     return { record: undo, steps: stepsLeft('undo', 'start-etcd'), isContinued: false };
   }
-  // A host that an unfinished undo has left out was a member of the recovered cluster from its start.
+  // A host that an unfinished undo has left out has not joined later: it was one of the original members of the recovered cluster.
   const own = [...record.members, ...(undoes ? record.absent : [])];
   const isOwn = (host: MemberHost): boolean => own.some((member) => isSameMember(host, member));
   const joined = hosts.find(
@@ -59,21 +59,21 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
   throw new EtcdOpsError('USAGE', {
     message: joined
       ? {
-          en: `${joined.name} has joined since, so the recovery cannot be undone`,
+          en: `The recovery cannot be undone, because ${joined.name} joined the cluster afterwards`,
           zh: `${joined.name} 已在此后加入，因此无法撤销该恢复`,
         }
-      : { en: `No host has the old data (${kept})`, zh: `没有任何主机保留旧数据（${kept}）` },
+      : { en: `None of the hosts has the old data (${kept})`, zh: `没有任何主机保留旧数据（${kept}）` },
     remedy: {
-      en: '`etcd-ops recover cluster --time` returns to an earlier state of the backups.',
-      zh: '`etcd-ops recover cluster --time` 可以回到备份中较早的状态。',
+      en: 'To restore an earlier point in time from the backups, run `etcd-ops recover cluster --time`.',
+      zh: '要从备份恢复到较早的时间点，请执行 `etcd-ops recover cluster --time`。',
     },
   });
 }
 
 /**
- * Plans an undo that raises the revision. The caches of Kubernetes ignore changes below the highest revision that they have seen. So
- * the kept data is not put back as it is, but restored into a new cluster with a raised revision. As in a recovery, that
- * cluster is made without the members whose hosts are off.
+ * Plans an undo that bumps the revision. Kubernetes caches ignore changes below the highest revision that they have seen. So the old data
+ * is not moved back unchanged, but restored into a new cluster with a bumped revision. As in a recovery, members whose hosts are off are
+ * left out of that cluster.
  */
 function planRaisingUndo(
   earlier: HostRecord,
@@ -107,7 +107,7 @@ function planRaisingUndo(
 function describeFallingRevision({ absent }: HostRecord): LocalizedText {
   const names = absent.map(({ name }) => name);
   return {
-    en: `The revision will fall, because the old data must stay unchanged for ${names.join(', ')} to rejoin. Afterwards, restart all kubelets and controllers, and the API servers on other hosts.`,
+    en: `The revision will decrease, because the old data must stay unchanged so that ${names.join(', ')} can rejoin. Afterwards, restart all kubelets and controllers, and the API servers on other hosts.`,
     zh: `revision 将会回落，因为旧数据必须保持原样，${names.join('、')} 才能重新加入。之后请重启所有 kubelet、控制器，以及其他主机上的 API server。`,
   };
 }

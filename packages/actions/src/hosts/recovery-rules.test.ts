@@ -267,7 +267,7 @@ test('hosts that were left out are never the cluster that a member joins, and on
 
   others[1].folders.set('member', first.data!);
   expect(await plan({ action: 'undo', targetFlags: [] })).toMatchObject({
-    message: expect.stringMatching(/^m3 has joined/),
+    message: expect.stringMatching(/^The recovery cannot be undone, because m3 joined/),
   });
 });
 
@@ -456,7 +456,7 @@ test('no undo moves the data away when the old one is gone', async () => {
   const { record } = await runCall({ action: 'cluster', targetFlags: [] });
   for (const host of hosts) host.folders.delete(`member.lost-${record.token}`);
   expect(await plan({ action: 'undo', targetFlags: [] })).toMatchObject({
-    message: expect.stringMatching(/^No host has the old data/),
+    message: expect.stringMatching(/^None of the hosts has the old data/),
   });
 });
 
@@ -480,7 +480,7 @@ test('the plan of an undo says that the revision of Kubernetes will fall', async
   await recoverKubernetes();
   for (const host of hosts) host.record!.absent = [{ name: 'm4', peerUrls: ['http://m4.invalid:2380'] }];
   const { notes } = await runCall({ action: 'undo', targetFlags: [] });
-  expect(notes).toMatchObject([{ en: expect.stringMatching(/revision will fall.* m4 /) }]);
+  expect(notes).toMatchObject([{ en: expect.stringMatching(/revision will decrease.* m4 /) }]);
 });
 
 test('an undo that rebuilds the kept data looks for v2 keys there', async () => {

@@ -32,9 +32,9 @@ import { refuseFullHost } from './plan-rebuild.ts';
 import { removePlaceholderLearner, isPlaceholderLearner, addPlaceholderLearner } from './placeholder-learner.ts';
 
 export interface ReplaceRequest extends HostsRequest {
-  /** Names, ids or peer URLs. */
+  /** The members to replace, as names, ids or peer URLs. */
   members: readonly string[];
-  /** `URL` or `name=URL`, for a blank host with a new address. */
+  /** The new peer URLs, as `URL` or `name=URL`, for a newly installed host with a new address. */
   peerUrls?: readonly string[] | undefined;
   hash: HashMode;
 }
@@ -46,13 +46,13 @@ interface Replacement {
   request: ReplaceRequest;
   site: HostSite;
   targets: Target[];
-  /** The healthy hosts: those on which the cluster runs, apart from the targets. */
+  /** The healthy hosts: all hosts that run the cluster, except those of the members to replace. */
   sound: MemberHost[];
 }
 
-/** Disposing of it releases the hosts. */
+/** The plan of a member replacement over SSH. Disposing of the plan releases the locks on the hosts. */
 export interface ReplacePlan extends Replacement, AsyncDisposable {
-  /** The changes of the member list. Absent while an interrupted start or another member's placeholder has to be cleared first. */
+  /** The changes to the member list. Absent if an interrupted join, or the placeholder of another member, has to be dealt with first. */
   changes: MemberRecoveryPlan | undefined;
   result: MemberRecoveryResult;
 }
@@ -100,7 +100,7 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
     cluster.members.some((member) => isPlaceholderLearner(member, othersAbsent(found))) ||
     targets.some(({ host }) => host !== undefined && isJoining(host, cluster));
   const planned = isDeferred ? undefined : await orError(() => planChanges(found, context));
-  // A call that was interrupted after the promotion has only left something to clear up.
+  // If a run was interrupted after the promotion, only the cleanup remains.
   const hasRemains =
     sound.some(({ disk }) => disk.hasSnapshot) || othersAbsent(found).length < (site.record?.absent.length ?? 0);
   if (isEtcdOpsError(planned) && !(planned.code === 'NOTHING_TO_DO' && hasRemains)) throw planned;
@@ -110,7 +110,7 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
     isPlan: true,
     member: members[0]!,
     members,
-    why: 'an earlier call has left steps to do',
+    why: 'an interrupted run has left steps unfinished',
     steps: isDeferred ? ['start', 'promote'] : [],
     alsoRemoved: [],
   };
@@ -118,7 +118,7 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
   return { ...found, changes, result, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** Runs `recover member`, and does its steps on the hosts. After any failure, the same request continues. */
+/** Runs `recover member`, including its steps on the hosts. After any failure, repeating the request resumes the work. */
 export async function applyReplacement(plan: ReplacePlan, context: HostsContext): Promise<MemberRecoveryResult> {
   const { request, site, targets, sound } = plan;
   const wait = { timeoutMs: request.timeoutMs, signal: context.signal };
@@ -133,7 +133,7 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   const result = isEtcdOpsError(changes)
     ? plan.result
     : await applyMemberRecovery(changes, memberContext(plan, context));
-  // The alert for the other absent members depends on the learner, so it must not wait for an API server.
+  // The alert for the other absent members depends on the placeholder learner, so adding it must not wait for an API server to start.
   await onEach(
     [addPlaceholderLearner(site, sound, absent, request, context), ...hosts.map((host) => startKubernetes(host, wait))],
     (work) => work,
@@ -161,7 +161,7 @@ async function findTarget(
   const listed = all.find(({ name, id, peerUrls }) => [name, id?.toString(16), ...peerUrls].includes(word));
   const name =
     listed?.name || (all.find((one) => one.name !== '' && listed && isSameMember(one, listed))?.name ?? word);
-  // A host that the user names may have a new address.
+  // A host that the user has specified may have a new address.
   const ofHost = site.hosts.find((host) => host.name === name)?.peerUrls;
   const peerUrls = urlsOf(word, request.peerUrls) ?? ofHost ?? listed?.peerUrls ?? [];
   const visit = await site.locate({ name, peerUrls });
@@ -170,10 +170,13 @@ async function findTarget(
     const names = [...new Set(all.map((one) => one.name).filter(Boolean))];
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `There is no member ${word}; there are ${names.join(', ')}`,
+        en: `There is no member ${word}; the members are ${names.join(', ')}`,
         zh: `没有成员 ${word}；现有成员为 ${names.join('、')}`,
       },
-      remedy: { en: 'If it was removed already, add its --peer-urls.', zh: '若它已被移除，请加上其 --peer-urls。' },
+      remedy: {
+        en: 'If the member has already been removed, pass its peer URLs with --peer-urls.',
+        zh: '若该成员已被移除，请用 --peer-urls 给出其 peer URL。',
+      },
     });
   }
   if ('failure' in visit) throw visit.failure;
@@ -182,8 +185,8 @@ async function findTarget(
 }
 
 /**
- * Returns the hosts, apart from the targets, that run the current cluster. Hosts that were left out of a recovery may have revived
- * the old cluster, which no member must join.
+ * Returns the hosts that run the current cluster, except those of the members to replace. Hosts that were left out of a recovery may have
+ * restarted the old cluster, which no member must join.
  */
 function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], { ssh }: ReplaceRequest): MemberHost[] {
   const running = hosts.filter((host) => host.running !== undefined);
@@ -196,20 +199,20 @@ function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], {
   const words = ['recover', 'quorum', '--ssh', ssh.join(',')];
   throw new AdvisedError('MEMBER_CHANGE_REFUSED', {
     message: {
-      en: 'No other member of the cluster runs on a host that answers',
+      en: 'None of the reachable hosts runs another member of the cluster',
       zh: '在有响应的主机上，没有该集群的其他成员在运行',
     },
     wayOut: { command: runCommand(words, { en: 'If most members are lost', zh: '若多数成员已丢失' }) },
   });
 }
 
-/** Returns whether an interrupted call has given this host the data of a listed member, and has left some of its services stopped. */
+/** Returns whether an interrupted run has given this host the data of a listed member, and has left some of its services stopped. */
 function isJoining({ facts, disk: { identity } }: MemberHost, { members }: RunningCluster): boolean {
   return facts.services.some(({ isDisabled }) => isDisabled) && members.some(({ id }) => id === identity?.memberId);
 }
 
 /**
- * Returns the members that an earlier recovery left out, except those that are replaced now. A learner that never starts is kept in the
+ * Returns the members that an earlier recovery left out, except those that this run replaces. A learner that never starts is kept in the
  * member list as a placeholder for them, so that they are reported as missing.
  */
 function othersAbsent({ site, targets }: Replacement): MemberSpec[] {
@@ -256,8 +259,8 @@ function memberContext(found: Replacement, context: HostsContext): MemberRecover
         return await context.onProgress({ kind: 'instructions', text: kubeadmSteps(target, sound[0]!) });
       }
       const text = {
-        en: `stopping ${name}, moving its old data aside, and starting it anew`,
-        zh: `正在停止 ${name}，移开其旧数据并重新启动`,
+        en: `stopping ${name}, moving its old data aside, and starting it with an empty data directory`,
+        zh: `正在停止 ${name}，移开其旧数据，并用空的数据目录重新启动`,
       };
       await context.onProgress({ kind: 'note', text });
       const isAdded = (seen?: RunningCluster) =>
@@ -272,10 +275,12 @@ function memberContext(found: Replacement, context: HostsContext): MemberRecover
 }
 
 const KEEP = `umask 077; mkdir -p "$root${RECORD_FOLDER}"; file=$root${SNAPSHOT_FILE}
-[ "$(df -Pk "$root${RECORD_FOLDER}" | awk 'NR == 2 { print $4 }')" -gt "$kib" ] || { echo "no room for $file" >&2; exit 1; }
+[ "$(df -Pk "$root${RECORD_FOLDER}" | awk 'NR == 2 { print $4 }')" -gt "$kib" ] || { echo "not enough disk space for $file" >&2; exit 1; }
 cat >"$file"; sync "$file"`;
 
-/** Saves a snapshot on a healthy host until the member is back, because a workstation may have no right to write to the bucket. */
+/**
+ * Saves a snapshot on a healthy host until the member has rejoined, because a workstation may not have permission to write to the bucket.
+ */
 async function keepSnapshot(
   { site, sound }: Replacement,
   { endpoints }: WantedFull,

@@ -6,14 +6,14 @@ import type { HostsContext } from './hosts-request.ts';
 import type { ObservedState } from './observed-state.ts';
 
 const MAY_NEED_USER = {
-  en: 'etcd has authentication. Unless a certificate of the hosts has the role root, the final comparison needs --user.',
+  en: 'etcd has authentication enabled. The final comparison of the members needs --user, unless a certificate on the hosts has the root role.',
   zh: 'etcd 启用了认证。除非主机上的某个证书具有 root 角色，否则最后的比较需要 --user。',
 };
 
 /**
- * Checks early that a recovery can log in to a cluster with authentication, because its last step compares the members' HashKV, which needs
- * the role root. Without credentials, the hosts' certificates may or may not do, so a warning for the plan is returned.
- * @throws EtcdOpsError ETCD_AUTH if it certainly could not, unless the plan is only shown.
+ * Checks in advance that a recovery can log in to a cluster with authentication. The last step compares the members' HashKV, which requires
+ * the root role. If no credentials are given, the hosts' certificates may or may not be sufficient, so a warning for the plan is returned.
+ * @throws EtcdOpsError ETCD_AUTH if the login would certainly fail, unless the plan is only shown.
  */
 export async function requireUser(
   observed: ObservedState,
@@ -27,16 +27,19 @@ export async function requireUser(
   const words = ['recover', action, ...targetFlags, '--ssh', ssh.join(','), ...choices, '--user', 'root'];
   throw new AdvisedError('ETCD_AUTH', {
     message: {
-      en: 'etcd has authentication, so the new members could not be compared without a user',
+      en: 'etcd has authentication enabled, so a user is required to compare the members after the recovery',
       zh: 'etcd 启用了认证，没有用户就无法比较新成员',
     },
     wayOut: {
-      command: runCommand(words, { en: 'Nothing was changed. Name a user', zh: '未改动任何内容。请指定用户' }),
+      command: runCommand(words, { en: 'Nothing was changed. Specify a user', zh: '未改动任何内容。请指定用户' }),
     },
   });
 }
 
-/** Checks whether etcd refuses the host's client certificate as a login with the role root. Such a login needs --client-cert-auth. */
+/**
+ * Checks whether etcd rejects the host's client certificate as a login with the root role. Logging in with a certificate requires
+ * --client-cert-auth.
+ */
 async function probeRejection({ site }: ObservedState, signal: AbortSignal): Promise<boolean> {
   const host = site.hosts.find(({ running }) => running !== undefined) ?? site.hosts[0]!;
   if (!/^[1t]/i.test(host.etcd.flags.get('client-cert-auth') ?? '')) return true;

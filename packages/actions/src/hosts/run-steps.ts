@@ -1,12 +1,12 @@
 import type { StepName } from '@etcd-ops/health/recovery';
 
-/** What a step does: once, or on all hosts at the same time. */
+/** The work of a step. It runs either once, or on all hosts in parallel. */
 export type StepWork<Host> = { once: () => Promise<unknown> } | { each: (host: Host) => Promise<unknown> };
 
 export interface StepRun<Host> {
   hosts: readonly Host[];
   work: Readonly<Partial<Record<StepName, StepWork<Host>>>>;
-  /** Stores on a host that all earlier steps are complete on all hosts. */
+  /** Records on a host that all earlier steps are complete on all hosts. */
   record: (host: Host, step: StepName | 'done') => Promise<void>;
   onStep: (step: StepName) => void | Promise<void>;
 }
@@ -26,7 +26,7 @@ export async function runSteps<Host>(steps: readonly StepName[], run: StepRun<Ho
 }
 
 /**
- * Runs `work` on all items in parallel. Unlike `Promise.all`, it fails only when all parts have ended, so that none is still at work
+ * Runs `work` on all items in parallel. Unlike `Promise.all`, it rejects only after all calls have ended, so that no call is still running
  * when the locks are released.
  */
 export async function onEach<Item, Result>(

@@ -15,8 +15,8 @@ export interface StandIns {
 }
 
 /**
- * Matches new hosts to the members that were `recorded` with the backups. A new host replaces the member of the same name, or the one that
- * `--ssh member=host` names. If all hosts are new and their settings mention no recorded member, they replace all members.
+ * Matches new hosts to the members that were `recorded` with the backups. A new host replaces the member of the same name, or the member
+ * that `--ssh member=host` specifies. If all hosts are new and their settings mention no recorded member, they replace all members.
  */
 export function findStandIns(
   site: Pick<HostSite, 'hosts' | 'record'>,
@@ -24,7 +24,7 @@ export function findStandIns(
   { action, ssh }: Pick<RebuildRequest, 'action' | 'ssh'>,
 ): StandIns {
   const members = recorded?.members ?? [];
-  // After a data loss, the backups may list only a member that restarted empty, and have the others as former ones.
+  // After a data loss, the backups may list only a member that restarted empty. The other members are then recorded as former members.
   const isRecorded = (one: MemberSpec): boolean =>
     [...members, ...(recorded?.former ?? [])].some((member) => isSameMember(member, one));
   const hosts = site.hosts.filter(
@@ -52,7 +52,10 @@ export function configuredMembers({ running, etcd }: MemberHost): MemberSpec[] {
   return running?.members ?? (text === undefined ? [] : parseInitialCluster(text));
 }
 
-/** Whether a stand-in has no data to lose: its etcd was never written to, or an interrupted call has accepted it already. */
+/**
+ * Returns whether a replacement host has no data to lose: nothing was ever written to its etcd, or an interrupted run has already accepted
+ * the host.
+ */
 export function isUnused({ disk }: MemberHost, statuses: readonly MemberStatus[]): boolean {
   const status = statuses.find(({ memberId }) => memberId === disk.identity?.memberId);
   return status === undefined ? disk.record !== undefined && disk.record.step !== 'done' : status.revision <= 1;
@@ -70,12 +73,12 @@ export async function refuseRunningOriginals({ hosts, replaced }: StandIns): Pro
   if (running.length > 0) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
       message: {
-        en: `New hosts would replace members that still run: ${running.join(', ')}`,
+        en: `New hosts would replace members that are still running: ${running.join(', ')}`,
         zh: `新主机将要替代的成员仍在运行：${running.join('、')}`,
       },
       remedy: {
-        en: 'Check --ssh, or stop etcd on the old hosts. Rehearse in a network that does not reach them. Nothing was changed.',
-        zh: '请检查 --ssh，或停止旧主机上的 etcd。演练请在无法访问它们的网络中进行。未改动任何内容。',
+        en: 'Nothing was changed. Check --ssh, or stop etcd on the old hosts. For a recovery drill, use a network from which the old hosts are unreachable.',
+        zh: '未改动任何内容。请检查 --ssh，或停止旧主机上的 etcd。恢复演练请在无法访问旧主机的网络中进行。',
       },
     });
   }

@@ -9,8 +9,9 @@ export function newestOf({ timeline }: SettledQuorumRequest): { kind: 'latest'; 
 }
 
 /**
- * Checks that `recover quorum` could restore on this host, before the user is told to stop the surviving members. It needs writable
- * directories and the decryption key. Having no backup is accepted, because a survivor's data can be used instead.
+ * Checks that `recover quorum` could restore on this host, before the user is asked to stop the surviving members. A restore needs writable
+ * directories and the decryption key. The check also passes if there is no backup, because the data of a surviving member can be used
+ * instead.
  * @throws EtcdOpsError IDENTITY_MISSING, USAGE, STORE_..., CANCELLED.
  */
 export async function checkRebuild(
@@ -33,7 +34,7 @@ export async function checkRebuild(
  */
 export function checkPlaces({ owner, dataDir = '.' }: SettledQuorumRequest, stateDir: string): void {
   if (owner !== undefined) parseOwner(owner);
-  // The directories of the members may exist below a parent that is not writable.
+  // With `{name}`, each member has its own directory, which may already exist below a parent that is not writable.
   if (!dataDir.includes('{name}')) requireCreatable(dataDir, '--data-dir');
   requireCreatable(stateDir, '--state-dir');
 }

@@ -7,22 +7,23 @@ import { DirectoryStates } from './directory-states.ts';
 import { newestDataDir, type DataDirSearch } from './newest-data-dir.ts';
 import { planDirectoryRestore } from './restore-directory.ts';
 
-/** The data directories and the backups, of which a new cluster gets the newest state. */
+/** The data directories and the backups. The new cluster gets the newest state among them. */
 export interface StateSources extends Omit<DataDirSearch, 'states'> {
-  /** Undefined if the directories are not to be compared with any. */
+  /** The backups. Undefined if the data directories must not be compared with any backups. */
   backups: RestoreBackups | undefined;
   /** The timeline (unbroken history of revisions) in the backups to which the directories belong. */
   timeline: number | undefined;
-  /** The planned restore of the backups, if they have a state. */
+  /** The planned restore from the backups, if they contain a restorable state. */
   ofBackups: PlannedRestore | undefined;
   wanted: WantedRestore;
 }
 
 /**
- * Chooses the data for a cluster that is rebuilt after a lost quorum. The old members' data directories may hold writes that were never
- * backed up, so the newest usable one wins if it is ahead of the backups. Otherwise this returns `ofBackups`. `notes` explain the choice.
- * @param opened Takes the temporary files that the plan needs.
- * @throws EtcdOpsError of `newestDataDir`.
+ * Chooses the data for a cluster that is rebuilt after a lost quorum. The old members' data directories may contain writes that were never
+ * backed up, so the newest usable directory is chosen if it is ahead of the backups. Otherwise this returns `ofBackups`. `notes` explain
+ * the choice.
+ * @param opened Receives the temporary files that the plan needs, and deletes them when it is disposed.
+ * @throws EtcdOpsError the errors of `newestDataDir`.
  */
 export async function chooseNewestState(
   { backups, timeline, ofBackups, wanted, ...search }: StateSources,

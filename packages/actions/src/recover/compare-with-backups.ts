@@ -12,7 +12,7 @@ import type { RestoreBackups } from '../restore/restore-request.ts';
 export interface BackupsContext {
   signal: AbortSignal;
   openBackups: () => Promise<RestoreBackups>;
-  /** A comparison builds a database from the backups in this folder. */
+  /** The temporary directory in which the comparison builds a database from the backups. */
   tempDir?: string | undefined;
 }
 
@@ -48,9 +48,9 @@ export async function compareWithBackups(
     return proofs.flatMap(({ comparisons = [] }) => comparisons).find((one) => one.with === 'cluster');
   });
   if (isEtcdOpsError(found) || found === undefined || found.outcome === 'unusable') {
-    const why = (isEtcdOpsError(found) ? found.message : found?.reason) ?? 'they cannot be read here';
+    const why = (isEtcdOpsError(found) ? found.message : found?.reason) ?? 'the backups cannot be read on this machine';
     const reason = {
-      en: `it cannot be compared with the backups at revision ${end}: ${why}`,
+      en: `its data cannot be compared with the backups at revision ${end}: ${why}`,
       zh: `无法在 revision ${end} 与备份比较（${why}）`,
     };
     return { value: 'unknown', reason };
@@ -58,10 +58,16 @@ export async function compareWithBackups(
   return found.outcome === 'equal'
     ? {
         value: 'yes',
-        reason: { en: `it equals the backups up to revision ${end}`, zh: `截至 revision ${end}，其数据与备份相同` },
+        reason: {
+          en: `its data matches the backups up to revision ${end}`,
+          zh: `截至 revision ${end}，其数据与备份相同`,
+        },
       }
     : {
         value: 'no',
-        reason: { en: `it differs from the backups at revision ${end}`, zh: `在 revision ${end}，其数据与备份不同` },
+        reason: {
+          en: `its data differs from the backups at revision ${end}`,
+          zh: `在 revision ${end}，其数据与备份不同`,
+        },
       };
 }

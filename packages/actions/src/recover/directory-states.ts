@@ -29,9 +29,9 @@ export interface MemberPaths {
 
 /** The newest state of a stopped member. */
 export interface DirectoryState extends MemberPaths {
-  /** Undefined if the log is lost, because only the log names the cluster. */
+  /** The cluster id. Undefined if the WAL is lost, because only the WAL records the id. */
   clusterId: bigint | undefined;
-  /** The directory's own database, which its log continues, or the snapshot file that was salvaged. */
+  /** The database file: either the directory's own database, to which its WAL still has to be applied, or a salvaged snapshot file. */
   database: string;
   info: StoreInfo;
   revision: number;
@@ -40,7 +40,9 @@ export interface DirectoryState extends MemberPaths {
   salvage?: Salvage;
 }
 
-/** The newest backed-up revision, and the auth state of the full snapshot below it. Older manifests do not record that state. */
+/**
+ * The newest backed-up revision, and the auth state of the full snapshot that it is based on. Older manifests do not record the auth state.
+ */
 export interface BackupsEnd {
   revision: number;
   users: { authRevision?: number | undefined; authEnabled?: boolean | undefined };
@@ -48,7 +50,10 @@ export interface BackupsEnd {
 
 type Comparison = Awaited<ReturnType<typeof compareWithBackups>>;
 
-/** An older full needs more of the log, so it helps only where a newer one is damaged or of another log. */
+/**
+ * Number of full snapshots to try. An older snapshot needs more of the WAL, so it helps only if a newer snapshot is damaged or belongs to a
+ * different raft log.
+ */
 const FULLS_MAX = 3;
 
 /**
@@ -61,14 +66,20 @@ export class DirectoryStates implements AsyncDisposable {
   readonly #scratch = new AsyncDisposableStack();
   readonly #comparisons = new Map<DirectoryState, Comparison>();
 
-  /** @param timeline The one that the directories continue. Later ones, as of an etcd that came back empty, say nothing about them. */
+  /**
+   * @param timeline The timeline to which the directories belong. Later timelines, such as that of an etcd that restarted empty, are
+   * ignored.
+   */
   constructor(backups: RestoreBackups | undefined, context: Omit<BackupsContext, 'openBackups'>, timeline = Infinity) {
     this.#backups =
       backups?.kind === 'repository' ? { ...backups, inventory: upTo(timeline, backups.inventory) } : backups;
     this.#context = context;
   }
 
-  /** An intact directory is read in place, unless its log changes users: a restore takes only keys and leases from a log. */
+  /**
+   * Returns the state of an intact directory. It is read in place, unless its WAL contains changes to users, because a restore applies only
+   * keys and leases from a WAL.
+   */
   async ofIntact(dataDir: string, facts: DataDirFacts): Promise<DirectoryState> {
     const salvaged = facts.authChangesAhead > 0 ? (await this.salvage({ dataDir })).state : undefined;
     if (salvaged !== undefined) return salvaged;
@@ -79,7 +90,7 @@ export class DirectoryStates implements AsyncDisposable {
     return { dataDir, clusterId, database, info: readStoreInfo(file), revision: startRevision, end };
   }
 
-  /** @throws EtcdOpsError DISK_FAILED, CANCELLED; those of the store. */
+  /** @throws EtcdOpsError DISK_FAILED, CANCELLED; the errors of the store. */
   async salvage(
     { dataDir, walDir }: MemberPaths,
     isDatabaseDistrusted = false,
@@ -107,20 +118,23 @@ export class DirectoryStates implements AsyncDisposable {
     return { salvage, state: { ...state, salvage } };
   }
 
-  /** Returns a reason to distrust a state: it differs from the backups, or it has a CORRUPT alarm and the backups cannot confirm it. */
+  /**
+   * Returns a reason not to trust a state: it differs from the backups, or it has a CORRUPT alarm and the backups cannot confirm its data.
+   */
   async doubtAbout(state: DirectoryState): Promise<LocalizedText | undefined> {
     const { value, reason } = await this.#compare(state);
     const isAlarmed = restsOnDatabase(state) && state.info.alarms.some(({ alarm }) => alarm === 'CORRUPT');
     return value === 'no' ? reason : isAlarmed && value !== 'yes' ? DIRECTORY_TEXTS.corruptAlarm : undefined;
   }
 
-  /** Whether a state is proved to have the rows of the backups, up to their end. */
+  /** Returns whether a state was verified to have the same rows as the backups, up to the newest backed-up revision. */
   async isConfirmed(state: DirectoryState): Promise<boolean> {
     return (await this.#compare(state)).value === 'yes';
   }
 
   /**
-   * If a state's database is distrusted, tries to rebuild the state from the raft log without it. Otherwise returns the state unchanged.
+   * If the database of a state cannot be trusted, tries to rebuild the state from the raft log without that database. Otherwise returns the
+   * state unchanged.
    */
   async withoutDoubtfulDatabase(state: DirectoryState): Promise<DirectoryState> {
     if (!restsOnDatabase(state) || (await this.doubtAbout(state)) === undefined) return state;
@@ -142,7 +156,7 @@ export class DirectoryStates implements AsyncDisposable {
     return comparison;
   }
 
-  /** Yields the newest fulls that still have the raft index of their cluster, which `compact` replaces. */
+  /** Yields the newest full snapshots that still have the raft index of their cluster. `compact` replaces that index. */
   async *#fulls(clusterId: bigint | undefined, scratchDir: string): AsyncGenerator<{ key: string; path: string }> {
     const backups = this.#backups;
     const { signal, tempDir } = this.#context;
@@ -164,14 +178,17 @@ export class DirectoryStates implements AsyncDisposable {
   }
 }
 
-/** Compares a data directory with the end of the backups by revision, and by auth state if the revisions are equal. */
+/** Returns whether a data directory is newer than the backups. It compares the revisions, and the auth state if the revisions are equal. */
 export function isNewerThanBackups(state: DirectoryState, end: BackupsEnd | undefined): boolean {
   return (
     end === undefined || state.revision > end.revision || (state.revision === end.revision && hasNewerUsers(state, end))
   );
 }
 
-/** etcd begins at auth revision 1, and raises it with every change except `auth enable`. */
+/**
+ * Returns whether a state has newer users and roles than the backups. etcd starts at auth revision 1, and increments it with every change
+ * except `auth enable`.
+ */
 export function hasNewerUsers({ info }: Pick<DirectoryState, 'info'>, { users }: BackupsEnd): boolean {
   const lead = Number(info.authRevision) - Math.max(users.authRevision ?? 1, 1);
   return lead > 0 || (lead === 0 && info.authEnabled && users.authEnabled !== true);

@@ -9,76 +9,76 @@ const entriesText = (count: number): string => `${count} ${count === 1 ? 'entry'
 
 const SOURCES: Readonly<Record<SalvagedState['source']['kind'], (name: string, entries: number) => LocalizedText>> = {
   database: (name, entries) => ({
-    en: `${basename(name)} and ${entriesText(entries)} of its log`,
-    zh: `${basename(name)} 及其日志中的 ${entries} 个条目`,
+    en: `${basename(name)} and ${entriesText(entries)} of its WAL`,
+    zh: `${basename(name)} 及其 WAL 中的 ${entries} 个条目`,
   }),
   'previous-commit': (name, entries) => ({
-    en: `${basename(name)} before its last commit, and ${entriesText(entries)} of its log`,
-    zh: `${basename(name)} 最后一次提交之前的状态，及其日志中的 ${entries} 个条目`,
+    en: `${basename(name)} before its last commit, and ${entriesText(entries)} of its WAL`,
+    zh: `${basename(name)} 最后一次提交之前的状态，及其 WAL 中的 ${entries} 个条目`,
   }),
   log: (_, entries) => ({
-    en: `the first ${entriesText(entries)} of its log, which begins with the cluster`,
-    zh: `其日志（始于集群创建之时）的前 ${entries} 个条目`,
+    en: `the first ${entriesText(entries)} of its WAL, which goes back to the creation of the cluster`,
+    zh: `其 WAL（始于集群创建之时）的前 ${entries} 个条目`,
   }),
   backup: (name, entries) => ({
-    en: `the backup ${name} and ${entriesText(entries)} of its log`,
-    zh: `备份 ${name} 及其日志中的 ${entries} 个条目`,
+    en: `the backup ${name} and ${entriesText(entries)} of its WAL`,
+    zh: `备份 ${name} 及其 WAL 中的 ${entries} 个条目`,
   }),
   deltas: (revision, entries) => ({
-    en: `the backups, which end at revision ${revision}, and ${entriesText(entries)} of its log, which overlap them`,
-    zh: `备份（止于 revision ${revision}）及其日志中与之衔接的 ${entries} 个条目`,
+    en: `the backups, which end at revision ${revision}, and ${entriesText(entries)} of its WAL, which overlap them`,
+    zh: `备份（止于 revision ${revision}）及其 WAL 中与之衔接的 ${entries} 个条目`,
   }),
 };
 
 const DOUBTS: Readonly<Record<keyof Doubts, (count: number) => LocalizedText>> = {
   patchRelease: (count) => ({
-    en: `${formatNumberOf(count, 'transaction')} that only earlier patch releases of this etcd accept may have been acknowledged, and were applied`,
+    en: `the WAL has ${formatNumberOf(count, 'transaction')} that only earlier patch releases of this etcd version accept. The writes may have been acknowledged, so they were applied`,
     zh: `有 ${count} 个事务只被该 etcd 较早的补丁版本接受；它们可能已被确认，因此已应用`,
   }),
   failedRead: (count) => ({
-    en: `the log cannot tell what etcd did with ${formatNumberOf(count, 'transaction')} whose read fails: before 3.7, only the member on which the client waits refuses those. They were left out, so check the newest keys`,
-    zh: `无法从日志得知 etcd 如何处理了 ${count} 个读取失败的事务：3.7 之前，只有客户端正在等待的成员会拒绝它们。这些事务未被应用，请检查最新的 key`,
+    en: `the WAL does not show whether etcd applied ${formatNumberOf(count, 'transaction')} with a failing read: before etcd 3.7, only the member that serves the client rejects such a transaction. The writes were not applied, so check the newest keys`,
+    zh: `无法从 WAL 得知 etcd 如何处理了 ${count} 个读取失败的事务：3.7 之前，只有客户端所连接的成员会拒绝它们。这些事务未被应用，请检查最新的 key`,
   }),
   duringAlarm: (count) => ({
-    en: `the log cannot tell what etcd did with ${formatNumberOf(count, 'request')} during an alarm: before 3.6, that depends on its restarts and its patch release. Check the newest keys`,
-    zh: `无法从日志得知 etcd 如何处理了告警期间的 ${count} 个请求：3.6 之前，这取决于它是否重启过及其补丁版本。请检查最新的 key`,
+    en: `the WAL does not show whether etcd applied ${formatNumberOf(count, 'request')} during an alarm: before etcd 3.6, that depends on the patch release and on whether etcd was restarted. Check the newest keys`,
+    zh: `无法从 WAL 得知 etcd 如何处理了告警期间的 ${count} 个请求：3.6 之前，这取决于它是否重启过及其补丁版本。请检查最新的 key`,
   }),
   reversedRange: (count) => ({
-    en: `the log cannot tell whether etcd permitted ${formatNumberOf(count, 'transaction')} with a range that ends before it begins. The writes were applied, so check the newest keys`,
-    zh: `无法从日志得知 etcd 是否允许了 ${count} 个范围终点在起点之前的事务。相应写入已应用，请检查最新的 key`,
+    en: `the WAL does not show whether etcd permitted ${formatNumberOf(count, 'transaction')} with a range that ends before it begins. The writes were applied, so check the newest keys`,
+    zh: `无法从 WAL 得知 etcd 是否允许了 ${count} 个范围终点在起点之前的事务。相应写入已应用，请检查最新的 key`,
   }),
   repeatedGrant: (count) => ({
-    en: `the log cannot tell whether etcd replaced a permission or added a second one for ${formatNumberOf(count, 'grant')} to a role with several permissions on one key. Check the roles and the newest keys`,
-    zh: `有 ${count} 次授权的角色在同一个 key 上有多条权限，无法从日志得知 etcd 是替换了其中一条还是新增了一条。请检查角色和最新的 key`,
+    en: `the WAL has ${formatNumberOf(count, 'grant')} to a role with several permissions on one key, and does not show whether etcd replaced a permission or added another. Check the roles and the newest keys`,
+    zh: `有 ${count} 次授权的角色在同一个 key 上有多条权限，无法从 WAL 得知 etcd 是替换了其中一条还是新增了一条。请检查角色和最新的 key`,
   }),
   unknownLease: (count) => ({
-    en: `the log uses ${formatNumberOf(count, 'lease')} whose grant is not recorded. Those writes were applied, with a TTL of 60 seconds`,
-    zh: `日志用到了 ${count} 个没有授予记录的 lease。相应写入已应用，TTL 为 60 秒`,
+    en: `the WAL uses ${formatNumberOf(count, 'lease')} whose grant is not recorded. The writes were applied, with a TTL of 60 seconds`,
+    zh: `WAL 用到了 ${count} 个没有授予记录的 lease。相应写入已应用，TTL 为 60 秒`,
   }),
   unknownUsers: (count) => ({
-    en: `users or roles changed in a lost part of the log, so the older permissions decided about ${formatNumberOf(count, 'request')}. Check the users and the newest keys`,
-    zh: `用户或角色在日志已丢失的部分中有过更改，因此 ${count} 个请求按较旧的权限判定。请检查用户和最新的 key`,
+    en: `users or roles changed in a lost part of the WAL, so the older permissions were used to check ${formatNumberOf(count, 'request')}. Check the users and the newest keys`,
+    zh: `用户或角色在 WAL 已丢失的部分中有过更改，因此 ${count} 个请求按较旧的权限判定。请检查用户和最新的 key`,
   }),
 };
 
 const MAY_BE_STORED = {
-  en: 'the backups may hold some of those entries, because their place in the log could not be proved',
-  zh: '无法证实备份在日志中的位置，因此其中一些条目可能已在备份中',
+  en: 'the backups may contain some of those entries, because it could not be determined where in the WAL the backups end',
+  zh: '无法确定备份止于 WAL 中的哪个位置，因此其中一些条目可能已在备份中',
 };
 
-/** What `recover quorum` and `ensure` say about the data directories of stopped members. */
+/** The messages of `recover quorum` and `ensure` about the data directories of stopped members. */
 export const DIRECTORY_TEXTS = {
-  corruptAlarm: { en: 'it has the alarm CORRUPT', zh: '它存在 CORRUPT 告警' },
-  running: { en: 'an etcd runs on it', zh: '有 etcd 正在使用它' },
-  empty: { en: 'it holds no data of etcd', zh: '其中没有 etcd 的数据' },
-  outvoted: { en: 'it holds other data than the other directories', zh: '其数据与其他目录不同' },
-  nothingProved: { en: 'no consistent state can be proved from it', zh: '无法从中证实任何一致的状态' },
+  corruptAlarm: { en: 'it has a CORRUPT alarm', zh: '它存在 CORRUPT 告警' },
+  running: { en: 'a running etcd is using it', zh: '有 etcd 正在使用它' },
+  empty: { en: 'it contains no etcd data', zh: '其中没有 etcd 的数据' },
+  outvoted: { en: 'its data differs from the other directories', zh: '其数据与其他目录不同' },
+  nothingProved: { en: 'no consistent state can be recovered from it', zh: '无法从中恢复出任何一致的状态' },
   unknownCluster: {
-    en: 'its log is lost, so nothing shows whose data it holds; name it with --from-data-dir if it is of this cluster',
-    zh: '其日志已丢失，无法得知它属于哪个集群；若它属于本集群，请用 --from-data-dir 指定',
+    en: 'its WAL is lost, so it is unknown which cluster the data belongs to; if it belongs to this cluster, specify it with --from-data-dir',
+    zh: '其 WAL 已丢失，无法得知它属于哪个集群；若它属于本集群，请用 --from-data-dir 指定',
   },
   noSource: {
-    en: 'the data directory of a stopped member can take the place of the backups, also a damaged one: --from-data-dir <a copy on this host>',
+    en: 'instead of the backups, you can use the data directory of a stopped member, even if it is damaged: --from-data-dir <a copy on this host>',
     zh: '已停止成员的数据目录（即使已损坏）可以代替备份：--from-data-dir <本机上的副本>',
   },
   unreadable: (why: string) => ({ en: `it cannot be read (${why})`, zh: `无法读取（${why}）` }),
@@ -87,8 +87,8 @@ export const DIRECTORY_TEXTS = {
     zh: `${dataDir} 已损坏（${reason}）`,
   }),
   tornLog: (dataDir: string, revision: number) => ({
-    en: `the log of ${dataDir} ends in a record that was not written whole. If its disk lost more than that record, writes after revision ${revision} are missing`,
-    zh: `${dataDir} 的日志以一条未写完的记录结尾。若其磁盘丢失的不止这条记录，revision ${revision} 之后的写入即已缺失`,
+    en: `the WAL of ${dataDir} ends with a partly written record. If the disk lost more than that record, writes after revision ${revision} are missing`,
+    zh: `${dataDir} 的 WAL 以一条未写完的记录结尾。若其磁盘丢失的不止这条记录，revision ${revision} 之后的写入即已缺失`,
   }),
   notUsed: (dataDir: string, why: LocalizedText) => ({
     en: `${dataDir} is not used: ${why.en}`,
@@ -97,7 +97,7 @@ export const DIRECTORY_TEXTS = {
   onlyThere: (dataDir: string, used: number, revision: number) => {
     const command = `\`${shellLine(['etcd-ops', 'get', '--prefix', '', '--data-dir', dataDir])}\``;
     return {
-      en: `${dataDir} has the revisions ${used + 1} to ${revision}, which are only there and will not be in the new cluster; ${command} reads its keys`,
+      en: `the revisions ${used + 1} to ${revision} exist only in ${dataDir}, and will not be in the new cluster; ${command} reads the keys in that directory`,
       zh: `revision ${used + 1} 至 ${revision} 只存在于 ${dataDir}，新集群中不会有它们；可用 ${command} 读取其中的 key`,
     };
   },
@@ -110,7 +110,7 @@ export const DIRECTORY_TEXTS = {
     zh: `将使用数据目录 ${dataDir}：其 revision 为 ${revision}，而备份止于 ${ofBackups}`,
   }),
   newerUsers: (dataDir: string, revision: number) => ({
-    en: `the data directory ${dataDir} is used: it has revision ${revision} like the backups, and the newest users and roles`,
+    en: `the data directory ${dataDir} is used: it has the same revision as the backups, ${revision}, and the newest users and roles`,
     zh: `将使用数据目录 ${dataDir}：其 revision 与备份同为 ${revision}，且用户和角色是最新的`,
   }),
   backupsAreNewest: (dataDir: string, revision: number, ofBackups: number) => ({
@@ -118,11 +118,11 @@ export const DIRECTORY_TEXTS = {
     zh: `将使用备份：备份止于 revision ${ofBackups}，而 ${dataDir} 的 revision 为 ${revision}`,
   }),
   usersLeftBehind: (dataDir: string) => ({
-    en: `${dataDir} has newer users and roles than the backups, and they are not restored: check them, and whether authentication is enabled`,
+    en: `${dataDir} has newer users and roles than the backups, and they are not restored: check the users, the roles, and whether authentication is enabled`,
     zh: `${dataDir} 中的用户和角色比备份新，但不会被恢复：请检查它们，以及认证是否已启用`,
   }),
   noDirectory: (revision: number) => ({
-    en: `the backups end at revision ${revision}. The data directory of a stopped member may hold later writes, also a damaged one. They are lost unless it is named: --from-data-dir <a copy on this host>`,
+    en: `the backups end at revision ${revision}. The data directory of a stopped member may contain later writes, even if it is damaged. Those writes are lost unless you specify the directory: --from-data-dir <a copy on this host>`,
     zh: `备份止于 revision ${revision}。已停止成员的数据目录（即使已损坏）中可能有更新的写入；若不指定，这些写入将丢失：--from-data-dir <本机上的副本>`,
   }),
   noScratch: (dataDir: string, tempDir: string) => ({
@@ -131,13 +131,13 @@ export const DIRECTORY_TEXTS = {
       zh: `无法在 ${tempDir} 中重建 ${dataDir} 的状态`,
     },
     remedy: {
-      en: 'It needs room for two copies of the database. Name another directory with --temp-dir; nothing was changed.',
-      zh: '需要能容纳两份数据库的空间。请用 --temp-dir 指定其他目录；未改动任何内容。',
+      en: 'Nothing was changed. The rebuild needs disk space for two copies of the database. Choose another directory with --temp-dir.',
+      zh: '未改动任何内容。重建需要能容纳两份数据库的磁盘空间。请用 --temp-dir 指定其他目录。',
     },
   }),
 } satisfies Record<string, LocalizedText | ((...facts: never[]) => LocalizedText | Record<string, LocalizedText>)>;
 
-/** Says how far the state of a salvaged directory reaches, from what it was proved, and what it lacks. */
+/** Describes the state that was salvaged from a damaged directory: its revision, the sources it was built from, and what is missing. */
 export function describeSalvage(
   dataDir: string,
   { state, missing, mayBeStored, disagreement }: Salvage,
@@ -148,16 +148,16 @@ export function describeSalvage(
   const { info, source, appliedEntries, doubts } = state;
   const from = SOURCES[source.kind](source.name, appliedEntries);
   const proved = {
-    en: `${dataDir} still holds revision ${info.revision}, from ${from.en}`,
-    zh: `${dataDir} 仍含有 revision ${info.revision}，来源：${from.zh}`,
+    en: `${dataDir} was salvaged up to revision ${info.revision}, from ${from.en}`,
+    zh: `已从 ${dataDir} 抢救出截至 revision ${info.revision} 的数据，来源：${from.zh}`,
   };
   const whole = {
-    en: `the log was applied up to its last entry, ${missing.lastIndex}, and no file shows a later one`,
-    zh: `日志已应用到最后一个条目 ${missing.lastIndex}，没有文件显示还有更晚的条目`,
+    en: `the WAL was applied up to its last entry, ${missing.lastIndex}, and no file indicates a later entry`,
+    zh: `WAL 已应用到最后一个条目 ${missing.lastIndex}，没有文件显示还有更晚的条目`,
   };
   const openEnd = {
-    en: `the end of the log is damaged or lost, so writes after revision ${info.revision} may be missing`,
-    zh: `日志的末尾已损坏或丢失，revision ${info.revision} 之后的写入可能缺失`,
+    en: `the end of the WAL is damaged or lost, so writes after revision ${info.revision} may be missing`,
+    zh: `WAL 的末尾已损坏或丢失，revision ${info.revision} 之后的写入可能缺失`,
   };
   const inDoubt = (Object.entries(doubts) as [keyof Doubts, number][]).map(([reason, count]) => DOUBTS[reason](count));
   const end = missing.isEndKnown ? (gap.length === 0 ? [whole] : []) : [openEnd];
@@ -173,13 +173,13 @@ function describeDisagreement({ about, revision, trusted }: NonNullable<Salvage[
   const choice = {
     database: { en: 'The database is used, because etcd itself wrote it', zh: '数据库由 etcd 自己写入，因此以它为准' },
     log: {
-      en: 'The log is used, because the database is damaged or incomplete there',
-      zh: '数据库在该处已损坏或不完整，因此以日志为准',
+      en: 'The WAL is used, because that part of the database is damaged or incomplete',
+      zh: '数据库在该处已损坏或不完整，因此以 WAL 为准',
     },
   }[trusted];
   return {
-    en: `its database and the replay of its log disagree ${where.en}. ${choice.en}`,
-    zh: `其数据库与日志的重放结果${where.zh}不一致。${choice.zh}`,
+    en: `its database and the replay of its WAL disagree ${where.en}. ${choice.en}`,
+    zh: `其数据库与 WAL 的重放结果${where.zh}不一致。${choice.zh}`,
   };
 }
 
@@ -193,7 +193,7 @@ function describeGap({
   const shown = keys.slice(0, KEYS_SHOWN).map((key) => JSON.stringify(key.slice(0, KEY_CHARACTERS_SHOWN)));
   const named = keys.length === 0 ? '' : ` (${[...shown, ...(keys.length > KEYS_SHOWN ? ['...'] : [])].join(', ')})`;
   return {
-    en: `the entries ${appliedIndex + 1} to ${lastIndex} of the log are missing from it: ${unreadableEntries} cannot be read, and the others, which follow the gap, hold ${formatNumberOf(unappliedWrites, 'write')}${named}`,
-    zh: `其中缺少日志的第 ${appliedIndex + 1} 至 ${lastIndex} 个条目：${unreadableEntries} 个无法读取，其余位于缺口之后，含 ${unappliedWrites} 次写入${named}`,
+    en: `the WAL entries ${appliedIndex + 1} to ${lastIndex} were not applied: ${unreadableEntries} cannot be read, and the readable entries after them contain ${formatNumberOf(unappliedWrites, 'write')}${named}`,
+    zh: `WAL 的第 ${appliedIndex + 1} 至 ${lastIndex} 个条目未被应用：${unreadableEntries} 个无法读取，其后可读的条目含 ${unappliedWrites} 次写入${named}`,
   };
 }

@@ -8,15 +8,15 @@ import { fileName } from '../start-files/member-file-name.ts';
 
 export interface RestoredMember {
   member: MemberSpec;
-  /** Where the new data is: on this host, or on that of the member. */
+  /** The path of the restored data, either on this machine or on the member's host. */
   made: string;
   /** etcd expects the data at this path. If it is undefined, the host's settings decide. */
   place: string | undefined;
 }
 
 /**
- * Finds the member's static pod, and completes `data` and `log` from that or from the unit. A script runs without etcd-ops, so it reads only
- * plain paths, and refuses what it cannot resolve.
+ * This shell code finds the member's static pod, and fills in `data` and `log` from the pod or from the systemd unit. The script runs
+ * without etcd-ops, so it understands only plain paths, and fails for a path that it cannot resolve.
  */
 const FIND_SETTINGS = String.raw`pod= manifest= folder=$(manifest_folder)
 if [ -n "$folder" ]; then
@@ -41,10 +41,10 @@ folder_of() {
   found=$(setting "$1" "$2")
   case $found in '') return ;; [!/]* | *'$'*) fail "etcd has --$1 $found: $3" ;; esac
   [ -z "$pod" ] || tr -d "\"'" <"$manifest" | sed -n 's/^.* path: *//p' | grep -qxF -e "$found" -e "$(dirname "$found")" ||
-    fail "$pod has $found at another path of the host: $3"
+    fail "$pod mounts $found from a different path on the host: $3"
   realpath -ms "$found"
 }
-[ -n "$data" ] || data=$(folder_of data-dir ETCD_DATA_DIR 'name it with --start-data-dir, or use recover quorum --ssh')
+[ -n "$data" ] || data=$(folder_of data-dir ETCD_DATA_DIR 'specify it with --start-data-dir, or use recover quorum --ssh')
 [ -n "$data" ] || data=$root$usual
 [ -n "$log" ] || log=$(folder_of wal-dir ETCD_WAL_DIR 'set log= in this script')
 [ "$log" != "$data/member/wal" ] || log=
@@ -54,25 +54,25 @@ const EXCHANGE = String.raw`[ -n "$new" ] || new=$data/$token
 if ! has_data "$token"; then
   [ -d "$new/member" ] || fail "the new data is missing: $new"
   if [ -z "$log" ] && [ -d "$data/member/snap" ] && [ ! -e "$data/member/wal" ]; then
-    echo "warning: $data has no log; an etcd with --wal-dir needs log= in this script" >&2
+    echo "warning: $data has no WAL; if etcd uses --wal-dir, set log= in this script" >&2
   fi
-  # A host that has returned may have started its old etcd. If it still runs, the swap refuses.
+  # A host that has rebooted may have started its old etcd. The swap fails if that etcd is still running.
   if [ -n "$pod" ]; then stop_pod "$pod"; end_pods etcd etcd_processes
   elif systemctl stop etcd && etcd_runs; then sleep 2; fi
-  # The new data gets the owner of the old. A new disk gets the user of the unit, or the owner of the data.
+  # The new data gets the same owner as the old data. On a new disk, it gets the user of the unit, or else keeps its owner.
   if [ -e "$data/member" ] || [ ! -O "$data" ]; then owner=$(stat -L -c %u:%g "$data"); else owner=$(unit User); fi
   [ -n "$owner" ] || owner=$(stat -c %u:%g "$new")
   swap "$new" "$token"
 fi
-# etcd reports its start only once there is a quorum, so this must not wait for it.
+# etcd notifies systemd of its start only once there is a quorum, so this script must not wait for the start.
 if [ -n "$pod" ]; then start_pod "$pod"; else systemctl start --no-block etcd; fi
 `;
 
 /**
- * For `recover quorum` without `--ssh`, the user runs a generated script for each member. Returns the script that puts the restored data of
- * a member into place on its host. It can be repeated, after an interruption and after etcd has started: the old data is moved aside once,
- * and the new data is never replaced by a copy of an earlier state. `isOnHosts` means that the data was restored on that host, and need not
- * be copied. `token` identifies the recovery.
+ * Returns the script that installs the restored data of a member on its host. For `recover quorum` without `--ssh`, the user runs one such
+ * script for each member. The script can be repeated, both after an interruption and after etcd has started: the old data is moved aside
+ * only once, and the new data is never replaced by a copy of an earlier state. `isOnHosts` means that the data was restored on the member's
+ * host, and need not be copied. `token` identifies the recovery.
  */
 export function hostScript(
   { member, made, place }: RestoredMember,
@@ -93,7 +93,7 @@ set -e
 
 on_host() {
 ${ssh} sh -es "$1" <<'ON_THE_HOST'
-# The folder of etcd's --wal-dir, if neither its static pod nor its unit shows it.
+# Set this to etcd's --wal-dir, if that setting is neither in the static pod nor in the systemd unit.
 log=
 ${assignments(values)}
 ${SWAP_FUNCTIONS}
@@ -111,7 +111,7 @@ ${isOnHosts ? '' : copy}on_host exchange
 export function nextSteps(scripts: readonly string[]): LocalizedText {
   const commands = shellSequence(scripts.map((path) => `  sh ${shellWord(path)}`));
   return {
-    en: `\nThese scripts put the data into place over ssh, and start etcd. The old data is moved aside, never deleted.\nThey read --wal-dir from the static pod or the unit; if it is set elsewhere, enter it as log= in each script. For each host:\n${commands}`,
+    en: `\nThese scripts install the restored data over ssh, and start etcd. The old data is moved aside, never deleted.\nThe scripts read --wal-dir from the static pod or the systemd unit; if it is set elsewhere, enter it as log= in each script. Run the script for each host:\n${commands}`,
     zh: `\n以下脚本通过 ssh 将数据放到位并启动 etcd。旧数据只移开，不删除。\n脚本从静态 Pod 或 unit 中读取 --wal-dir；若它设置在别处，请填入各脚本的 log=。请为每台主机执行：\n${commands}`,
   };
 }
@@ -120,7 +120,7 @@ export function nextSteps(scripts: readonly string[]): LocalizedText {
 export function stepsWithoutData(members: readonly string[]): LocalizedText {
   const names = members.join(', ');
   return {
-    en: `the data made here for ${names} was deleted: its script fails on a host without a copy of it.\n  If most members run, replace each one without data: etcd-ops recover member <name>\n  Otherwise, stop all new members and run the same command again: it makes new data.`,
+    en: `the data that was restored on this machine for ${names} has been deleted, so the script fails unless the host already has a copy.\n  If most members are running, replace each member that has no data: etcd-ops recover member <name>\n  Otherwise, stop all new members and run the same command again to restore the data again.`,
     zh: `本机上为 ${names} 生成的数据已被删除：主机上没有副本时，其脚本会失败。\n  如果多数成员已运行，请逐个更换没有数据的成员：etcd-ops recover member <成员名>\n  否则请停止所有新成员，再重复执行同一命令，重新生成数据。`,
   };
 }

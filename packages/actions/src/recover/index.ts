@@ -1,17 +1,21 @@
 /**
- * The three repairs. Each has a plan that only reads and checks, and a run that observes its outcome.
+ * Implements `etcd-ops recover space`, `recover member` and `recover quorum`. Each repair has a plan, which only reads and checks, and an
+ * apply step, which makes the changes and verifies the result.
  *
- * - `space` takes a full, compacts what the backups have, defragments each member, disarms the alarm and tests a write.
- * - `member` takes a full, removes the lost members, and lets each join as a learner (`recovery-order.ts`). The member list shows how far an
- *   interrupted call has come, and the backups know the name and addresses of a member that it removed.
- * - `quorum` takes several calls. While old members may run, it stores their last state (`last-state.ts`) and asks to stop them
- *   (`old-members.ts`). Then it restores the newest state of the backups or a data directory for all members, writes the scripts for their
- *   hosts, and compares them (`new-cluster.ts`). A record in the state directory lets a later call continue (`quorum-record.ts`).
+ * - `space` takes a full snapshot, compacts the history that is already backed up, defragments each member, disarms the NOSPACE alarm and
+ *   tests a write.
+ * - `member` takes a full snapshot, removes the lost members, and adds each one back as a learner (`recovery-order.ts`). After an
+ *   interruption, the member list shows which steps are done, and the backups have the name and addresses of a removed member.
+ * - `quorum` needs several runs of the command. While old members may still be running, it backs up their last state (`last-state.ts`) and
+ *   asks the user to stop them (`old-members.ts`). It then restores the newest state, from the backups or a data directory, for all
+ *   members. It writes a script for each host, and compares the new members once they run (`new-cluster.ts`). A record in the state
+ *   directory lets a later run resume (`quorum-record.ts`).
  *
- * What always holds:
- * - No cluster is built while a listed, recorded or former member answers. A silent member counts as off only on the operator's word.
- * - The operator is asked to stop a survivor only after the key and the directories were checked (`check-rebuild.ts`).
- * - A new cluster gets a new token, so that old members cannot join it. Old data is moved aside, and never deleted.
+ * Guarantees:
+ * - No new cluster is built while any current, recorded or former member responds. A member that does not respond counts as stopped only if
+ *   the user confirms it.
+ * - The user is asked to stop a surviving member only after the decryption key and the directories were checked (`check-rebuild.ts`).
+ * - A new cluster gets a new initial cluster token, so that old members cannot join it. Old data is moved aside, and never deleted.
  */
 export { planQuorumRecovery, type QuorumContext, type QuorumPlan } from './plan-quorum.ts';
 export {

@@ -19,7 +19,7 @@ import type { RestoreBackups } from '../restore/restore-request.ts';
 import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
 
 export interface LastState {
-  /** The old cluster, or why no member of it can be asked. */
+  /** The state of the old cluster, or the error if none of its members could be queried. */
   cluster: Assessment | EtcdOpsError;
   /** The snapshot to take of the surviving members, or a text that says why none is taken. */
   backup: WantedFull | LocalizedText;
@@ -27,21 +27,21 @@ export interface LastState {
 
 /**
  * Assesses the surviving members of a cluster before a quorum recovery, and decides whether to back up their last state.
- * @throws EtcdOpsError NOTHING_TO_DO while it has a quorum and can be repaired; ETCD_TLS, ETCD_AUTH, ETCD_NO_LOGIN when a member refuses
- * us: it runs, and its last state may be newer than the backups.
+ * @throws EtcdOpsError NOTHING_TO_DO if the cluster has a quorum and can be repaired; ETCD_TLS, ETCD_AUTH, ETCD_NO_LOGIN if a member
+ * rejects the connection, because that member is running and its last state may be newer than the backups.
  */
 export async function readLastState(access: EtcdAccess, signal: AbortSignal): Promise<LastState> {
   const { cluster, isWithoutUser } = await askOldMembers(access, signal);
   if (isEtcdOpsError(cluster)) {
     const isRefused = cluster.code === 'ETCD_WRONG_CLUSTER' || isAccessFailure(cluster);
-    // TLS files that cannot be read fail also where nothing listens.
+    // Unreadable TLS files cause the same error even if no etcd is listening, so the ports are checked first.
     if (isRefused && (await findListeningAddresses(access.endpoints)).length > 0) throw cluster;
     // Unreachable members are expected in a recovery, so only other errors are reported in detail.
     if (cluster.code === 'ETCD_UNREACHABLE') {
-      return { cluster, backup: { en: 'no old member answers', zh: '没有旧成员应答' } };
+      return { cluster, backup: { en: 'no old member responds', zh: '没有旧成员应答' } };
     }
     const { en, zh } = failureTexts(cluster).message;
-    return { cluster, backup: { en: `no old member can be asked (${en})`, zh: `无法访问任何旧成员（${zh}）` } };
+    return { cluster, backup: { en: `no old member can be queried (${en})`, zh: `无法访问任何旧成员（${zh}）` } };
   }
   const { quorum, equal, majority, votes, alarms, members, facts } = cluster;
   const isUndecided = equal.value === 'no' && majority.length === 0;
@@ -55,7 +55,8 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
   const refused = accessFailureOf(cluster);
   if (refused !== undefined) throw refused;
   if (isUndecided || (isCorrupt && majority.length < 2)) {
-    const en = 'the last state of the live members is not backed up, because none is known to be sound';
+    const en =
+      'the last state of the running members is not backed up, because none of them is known to have intact data';
     return { cluster, backup: { en, zh: '无法确定哪个存活成员的数据完好，因此不备份其最后状态' } };
   }
   const asked = equal.value === 'no' ? majority : [...members, ...(members.length === 0 ? facts.endpoints : [])];
@@ -64,9 +65,9 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
 }
 
 /**
- * Narrows the endpoints for a last snapshot to the survivors whose HashKV does not contradict the backups. Without a majority to compare
- * with, a damaged member's data would otherwise become the newest backup.
- * @returns undefined when none is left.
+ * Limits the endpoints for a last snapshot to the surviving members whose HashKV does not contradict the backups. Without a majority to
+ * compare with, a damaged member's data would otherwise become the newest backup.
+ * @returns undefined if no endpoint is left.
  */
 export async function withoutDamaged(
   wanted: WantedFull,
@@ -85,8 +86,8 @@ export async function withoutDamaged(
     }
     const command = '`etcd-ops snapshot --once --allow-stale`';
     notes.push({
-      en: `the last state of ${endpoint} is not backed up, because ${reason.en}; if you trust it more, store it with ${command}`,
-      zh: `未备份 ${endpoint} 的最后状态：${reason.zh}；若你更信任它，请用 ${command} 保存`,
+      en: `the last state of ${endpoint} is not backed up, because ${reason.en}; if you trust this member more than the backups, back it up with ${command}`,
+      zh: `未备份 ${endpoint} 的最后状态：${reason.zh}；若你认为该成员比备份更可信，请用 ${command} 备份`,
     });
   }
   return endpoints.length === 0 ? undefined : { ...wanted, endpoints };

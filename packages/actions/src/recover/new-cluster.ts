@@ -17,15 +17,18 @@ import { pollCluster } from '../members/member-context.ts';
 import { clusterIdOf, type QuorumRecord } from './quorum-record.ts';
 
 /**
- * The state of the cluster that `recover quorum` has built. `absent`: it is not seen to run. `starting`: some members run, and it has taken
- * no write yet. `running`: it has a quorum. `over`: it was in service, and has lost its quorum again.
+ * The state of the cluster that `recover quorum` has built.
+ * - `absent`: no running member was found.
+ * - `starting`: some members are running, and the cluster has accepted no write yet.
+ * - `running`: the cluster has a quorum.
+ * - `over`: the cluster was in service, and has lost its quorum again.
  */
 export type NewClusterState = 'absent' | 'starting' | 'running' | 'over';
 
 export interface NewCluster {
   clusterId: bigint;
   members: readonly MemberSpec[];
-  /** Revision with which its members begin. */
+  /** The revision at which the new members start. */
   startRevision: number;
 }
 
@@ -35,8 +38,8 @@ export function newClusterOf(record: QuorumRecord): NewCluster {
 }
 
 /**
- * Returns the connection settings for the new cluster. They keep the recorded addresses of its members, because the given endpoint may be a
- * lost host.
+ * Returns the connection settings for the new cluster. They include the recorded addresses of its members, because the endpoint that the
+ * user gave may be a lost host.
  */
 function accessTo({ clusterId, members }: NewCluster, { recorded, ...access }: EtcdAccess): EtcdAccess {
   if (recorded === undefined) return access;
@@ -46,8 +49,8 @@ function accessTo({ clusterId, members }: NewCluster, { recorded, ...access }: E
 
 /**
  * Probes whether the new cluster of a quorum recovery has been started, and returns its state.
- * @throws EtcdOpsError DATA_DIR_IN_USE when members of another cluster answer as well, or when an etcd runs that may belong to either
- * cluster; ETCD_AUTH, ETCD_TLS when its members refuse the user or the certificates.
+ * @throws EtcdOpsError DATA_DIR_IN_USE if members of another cluster respond as well, or if a running etcd may belong to either cluster;
+ * ETCD_AUTH, ETCD_TLS if the new members reject the user or the certificates.
  */
 export async function findNewCluster(
   wanted: NewCluster,
@@ -62,13 +65,13 @@ export async function findNewCluster(
   // The new cluster may have reached its first quorum just now, so its client URLs are tried again.
   const again = await probeClientUrls(wanted, access, signal);
   if (!isEtcdOpsError(again)) return again;
-  // Members run, and refuse the user or the certificates.
+  // An error that is not retriable means that members are running, but reject the user or the certificates.
   if (!again.retriable) throw again;
   return state;
 }
 
 /**
- * Returns the failure when no member answers a request for its status.
+ * Determines the state of the new cluster from its client URLs. Returns the error if no member responds to a status request.
  * @throws EtcdOpsError DATA_DIR_IN_USE
  */
 async function probeClientUrls(
@@ -88,14 +91,14 @@ async function probeClientUrls(
   if (statuses.length === 0) return isEtcdOpsError(facts) ? facts : 'running';
   const own = statuses.filter((status) => status.clusterId === clusterId);
   if (own.length === 0) return 'absent';
-  // A leader has a quorum, also where the login fails or the other members cannot be reached from here.
+  // If there is a leader, the cluster has a quorum, even if the login fails or the other members are unreachable from this machine.
   if (own.some(({ leaderId }) => leaderId !== 0n)) return 'running';
   return Math.max(...own.map(({ revision }) => revision)) > startRevision ? 'over' : 'starting';
 }
 
 /**
- * Determines the state of the new cluster from its peer URLs. An etcd older than 3.6 that has found no quorum since its start
- * answers no client, and can be recognised only on its peer URL.
+ * Determines the state of the new cluster from its peer URLs. Before etcd 3.6, a member that has had no quorum since it started does not
+ * respond to clients, and can be recognised only on its peer URL.
  */
 async function probePeerUrls(
   { clusterId, members }: NewCluster,
@@ -123,8 +126,8 @@ async function readStatuses(access: EtcdAccess, signal: AbortSignal): Promise<Me
 }
 
 /**
- * Waits until all members run, and compares their data.
- * @throws EtcdOpsError ETCD_UNREACHABLE after the timeout; DATA_DIR_IN_USE when an old member has returned; PROOF_FAILED; CANCELLED.
+ * Waits until all members are running, and compares their data.
+ * @throws EtcdOpsError ETCD_UNREACHABLE after the timeout; DATA_DIR_IN_USE if an old member is running again; PROOF_FAILED; CANCELLED.
  */
 export async function compareNewMembers(
   wanted: NewCluster,
@@ -143,7 +146,7 @@ export async function compareNewMembers(
       if (facts.clusterId !== clusterId) return oldMembersRunningError(members);
       const old = facts.endpoints.find(({ failure }) => failure?.code === 'ETCD_WRONG_CLUSTER');
       if (old !== undefined) return old.failure;
-      // One that has started and is connected to the others runs, even if its client URL cannot be reached from here.
+      // A member that has started and is connected to its peers counts as running, even if its client URL is unreachable from this machine.
       missing = members
         .filter((member) => !hasVote(member) || (member.status === undefined && member.clientUrls.length === 0))
         .map(({ word }) => word);
@@ -156,7 +159,7 @@ export async function compareNewMembers(
     if (value !== 'no') return cluster;
     throw new AdvisedError('PROOF_FAILED', {
       message: {
-        en: `The members of the new cluster hold different data: ${reason.en}`,
+        en: `The members of the new cluster have different data: ${reason.en}`,
         zh: `新集群各成员的数据不一致：${reason.zh}`,
       },
       wayOut: wayOutOf(cluster, 'member-differs', 'members-differ'),
@@ -174,7 +177,7 @@ function notStarted(missing: readonly string[], timeoutMs: number): EtcdOpsError
       zh: `${names} 未在 ${Math.round(timeoutMs / 1_000)} 秒内启动`,
     },
     remedy: {
-      en: 'Run the script for each host; then run the same command again: it compares the members.',
+      en: 'Run the script for each host. Then run the same command again to compare the members.',
       zh: '请为每台主机执行其脚本，然后重新执行同一命令：它会比较各成员。',
     },
   });
@@ -182,9 +185,12 @@ function notStarted(missing: readonly string[], timeoutMs: number): EtcdOpsError
 
 function besideOld(cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_IN_USE', {
-    message: { en: `An old member runs beside the new cluster: ${cause.message}`, zh: '有旧成员与新集群同时在运行' },
+    message: {
+      en: `An old member is running alongside the new cluster: ${cause.message}`,
+      zh: '有旧成员与新集群同时在运行',
+    },
     remedy: {
-      en: 'Stop etcd on its host, and run the script for that host; then run the same command again.',
+      en: "Stop etcd on the old member's host, and run the script for that host. Then run the same command again.",
       zh: '请在其主机上停止 etcd，并执行该主机的脚本；然后重新执行同一命令。',
     },
   });
@@ -193,30 +199,30 @@ function besideOld(cause: EtcdOpsError): EtcdOpsError {
 function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_IN_USE', {
     message: {
-      en: `An etcd runs at ${peerUrls.join(', ')}, but answers no client, and does not say whether it belongs to the old or the new cluster`,
+      en: `An etcd is running at ${peerUrls.join(', ')}, but does not respond to clients, so it is unknown whether it belongs to the old or the new cluster`,
       zh: `${peerUrls.join('、')} 上有 etcd 在运行，但它不响应客户端，也无法确定它属于旧集群还是新集群`,
     },
     remedy: {
-      en: 'Stop an old member. New ones answer once most of them run: start the others with their scripts. Then run the same command again.',
+      en: 'If it is an old member, stop it. A new member responds only once a majority is running, so start the other members with their scripts. Then run the same command again.',
       zh: '若是旧成员，请停止它。新成员要在多数启动之后才会响应：请用各自的脚本启动其余成员，然后重新执行同一命令。',
     },
   });
 }
 
 /**
- * Builds the error for old members that run again. It prefers those that answer, because their member list also has stopped and replaced
- * ones.
+ * Builds the error for old members that are running again. It lists the members that respond, if there are any, because the old member list
+ * also includes stopped and replaced members.
  */
 function oldMembersRunningError(members: readonly MemberFacts[]): EtcdOpsError {
   const answering = members.filter(({ status }) => status !== undefined);
   const endpoints = (answering.length === 0 ? members : answering).flatMap(({ endpoint }) => endpoint ?? []);
   return new EtcdOpsError('DATA_DIR_IN_USE', {
     message: {
-      en: `An old member runs again at ${endpoints.join(', ')}: together with others it could form a second cluster`,
+      en: `An old member is running again at ${endpoints.join(', ')}, and could form a second cluster with other old members`,
       zh: `旧成员又在 ${endpoints.join('、')} 上运行：它可能与其他旧成员组成第二个集群`,
     },
     remedy: {
-      en: 'Stop etcd there, and run the script for that host; then run the same command again.',
+      en: 'Stop etcd on that host, and run the script for the host. Then run the same command again.',
       zh: '请停止那里的 etcd，并执行该主机的脚本；然后重新执行同一命令。',
     },
   });

@@ -22,7 +22,7 @@ test(
     expect(notes.map(({ en }) => en)).toEqual(
       expect.arrayContaining([
         `${dataDir} is not used: its hash differs`,
-        expect.stringContaining(`${dataDir} has the revisions 3 to 4, which are only there`),
+        expect.stringContaining(`the revisions 3 to 4 exist only in ${dataDir}`),
       ]),
     );
   },

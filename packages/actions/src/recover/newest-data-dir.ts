@@ -16,12 +16,12 @@ import { describeSalvage, DIRECTORY_TEXTS as TEXTS } from './directory-texts.ts'
 import { describeChoice } from './restore-directory.ts';
 
 export interface DataDirSearch {
-  /** Directories that the operator has named: one of them must be usable. */
+  /** The directories that the user has specified. At least one of them must be usable. */
   named: readonly string[];
-  /** Where the members keep their data; used if it is there on this host. */
+  /** The members' usual data directories. Each is used if it exists on this host. */
   usual: readonly string[];
   states: DirectoryStates;
-  /** The end of the backups; undefined without any. */
+  /** The newest backed-up state. Undefined if there are no backups. */
   newest: (BackupsEnd & { clusterId: bigint | undefined }) | undefined;
 }
 
@@ -32,11 +32,12 @@ export interface DataDirChoice {
 }
 
 /**
- * Chooses the stopped member's data directory from which to rebuild a cluster, as raft chooses a leader: by the term and then the index of
- * the last log entry. That log has every acknowledged write that any of them has. A damaged directory competes with the state that can be
- * salvaged from it. A directory is passed over if the backups or most other directories contradict it. Nothing is written to them.
- * @throws EtcdOpsError DATA_DIR_BROKEN when directories were named and none is usable; PROOF_FAILED when they differ and nothing decides;
- * DATA_DIR_IN_USE, DATA_DIR_FOREIGN, DISK_FAILED.
+ * Chooses the stopped member's data directory from which to rebuild a cluster. Directories are ranked as raft ranks candidates for leader:
+ * by the term and then the index of the last log entry. The best log therefore has every acknowledged write that any of the directories
+ * has. A damaged directory is ranked by the state that can be salvaged from it. A directory is skipped if the backups or most other
+ * directories contradict it. Nothing is written to the directories.
+ * @throws EtcdOpsError DATA_DIR_BROKEN if directories were specified and none is usable; PROOF_FAILED if they differ and it cannot be
+ * determined which is correct; DATA_DIR_IN_USE, DATA_DIR_FOREIGN, DISK_FAILED.
  */
 export async function newestDataDir(search: DataDirSearch, signal: AbortSignal): Promise<DataDirChoice> {
   const { states, newest } = search;
@@ -76,8 +77,8 @@ export async function newestDataDir(search: DataDirSearch, signal: AbortSignal):
 }
 
 /**
- * Orders data directories by raft term, index and revision. A database without a log may have no term, but its entries are all committed,
- * so its index is enough.
+ * Orders data directories by raft term, index and revision. A database without a WAL may have no term, but all its entries are committed,
+ * so comparing its index is enough.
  */
 function newestFirst(left: DirectoryState, right: DirectoryState): number {
   const terms = left.end.term === undefined || right.end.term === undefined ? 0 : right.end.term - left.end.term;
@@ -85,8 +86,9 @@ function newestFirst(left: DirectoryState, right: DirectoryState): number {
 }
 
 /**
- * Detects that the top-ranked directory is from an etcd that restarted on an empty disk, which can have the old cluster id and any term.
- * Its log then lacks committed entries of another directory. Entries in backups or in an intact database are always committed.
+ * Detects whether the top-ranked directory is from an etcd that restarted on an empty disk. Such an etcd can have the old cluster id and
+ * any term, but its log is missing entries that are committed in another directory. Entries in backups or in an intact database are always
+ * committed.
  */
 async function hasRestartedEmpty(
   first: DirectoryState,
@@ -106,7 +108,7 @@ async function readCandidates(
   notes: LocalizedText[],
   signal: AbortSignal,
 ): Promise<DirectoryState[]> {
-  // Without a backup, nothing tells whose data an unnamed directory holds.
+  // Without a backup, there is no cluster id to check a directory against, so only the directories that the user specified are used.
   const unnamed = newest?.clusterId === undefined ? [] : usual.map((path) => resolve(path));
   const candidates: DirectoryState[] = [];
   let expected = newest?.clusterId;
@@ -139,7 +141,10 @@ async function readCandidates(
   return candidates;
 }
 
-/** Returns the state of a directory with data, or why it cannot be used; undefined for an unnamed directory without data. */
+/**
+ * Returns the state of a data directory, or the reason why it cannot be used. Returns undefined for an empty directory that the user did
+ * not specify.
+ */
 async function inspectCandidate(
   dataDir: string,
   isNamed: boolean,
@@ -151,19 +156,22 @@ async function inspectCandidate(
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-    // The directory usually belongs to the user of etcd.
+    // This is usually a permission error, because the directory belongs to the user that runs etcd.
     return TEXTS.unreadable(describeError(error));
   }
   if (state.kind === 'healthy' || state.kind === 'broken') return state;
   if (state.kind !== 'running') return isNamed ? TEXTS.empty : undefined;
   if (!isNamed) return TEXTS.running;
-  throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd runs on ${dataDir}`, facts: { path: dataDir } });
+  throw new EtcdOpsError('DATA_DIR_IN_USE', {
+    message: `A running etcd is using ${dataDir}`,
+    facts: { path: dataDir },
+  });
 }
 
 /**
- * Returns whether more directories agree with a candidate than differ from it. Where no majority decides, the operator does, by naming only
- * one side.
- * @throws EtcdOpsError PROOF_FAILED when nothing decides.
+ * Returns whether more directories match a candidate than differ from it. If there is no majority, the user must decide, by specifying only
+ * the directories that are correct.
+ * @throws EtcdOpsError PROOF_FAILED if neither a majority nor the backups show which directory is correct.
  */
 async function isBackedByMost(
   candidate: DirectoryState,
@@ -176,7 +184,8 @@ async function isBackedByMost(
   }: Pick<DataDirSearch, 'states' | 'newest'> & { named: ReadonlySet<string>; signal: AbortSignal },
 ): Promise<boolean> {
   const [agreeing, differing]: [DirectoryState[], DirectoryState[]] = [[candidate], []];
-  // The backups cannot be compared with a database that ends before them, but they settle a difference from one that they confirm.
+  // A database that is older than the backups cannot be compared with them. But if it differs from a candidate that matches the backups,
+  // the candidate is correct.
   const settledTo = newest !== undefined && (await states.isConfirmed(candidate)) ? newest.revision : 0;
   for (const other of all.filter((one) => one !== candidate)) {
     const isEqual = await areEqual(candidate, other, signal);
@@ -190,7 +199,10 @@ async function isBackedByMost(
   return lead > 0;
 }
 
-/** Compares two databases up to the end of the older one; undefined when the other has compacted beyond it. */
+/**
+ * Compares two databases up to the last revision of the older one. Returns undefined if the newer database is compacted beyond that
+ * revision.
+ */
 async function areEqual(one: DirectoryState, other: DirectoryState, signal: AbortSignal): Promise<boolean | undefined> {
   const revision = Math.min(one.info.revision, other.info.revision);
   const compactRevision = Math.max(one.info.compactRevision, other.info.compactRevision);
@@ -205,11 +217,11 @@ function noneUsable(notes: readonly LocalizedText[], newest: BackupsEnd | undefi
   const next =
     newest === undefined
       ? manual('choose-data', {
-          en: 'There is no backup either: name the directory of another member, or check --bucket and --cluster-name.',
+          en: 'There is no backup either. Specify the data directory of another member, or check --bucket and --cluster-name.',
           zh: '也没有备份：请给出其他成员的目录，或检查 --bucket 与 --cluster-name。',
         })
       : manual('choose-data', {
-          en: `Name the directory of another member, or omit --from-data-dir to use the backups alone, which end at revision ${newest.revision}.`,
+          en: `Specify the data directory of another member, or omit --from-data-dir to use only the backups, which end at revision ${newest.revision}.`,
           zh: `请给出其他成员的目录，或去掉 --from-data-dir 只使用备份（止于 revision ${newest.revision}）。`,
         });
   const message = { en: notes.map(({ en }) => en).join('; '), zh: notes.map(({ zh }) => zh).join('；') };
@@ -219,11 +231,11 @@ function noneUsable(notes: readonly LocalizedText[], newest: BackupsEnd | undefi
 function undecided({ dataDir }: DirectoryState, differing: readonly DirectoryState[]): EtcdOpsError {
   const others = differing.map((one) => one.dataDir).join(', ');
   const choose = manual('choose-data', {
-    en: 'Compare them with `etcd-ops get --data-dir`, and name only the sound one with --from-data-dir.',
+    en: 'Compare the directories with `etcd-ops get --data-dir`, and pass only the intact one to --from-data-dir.',
     zh: '请用 `etcd-ops get --data-dir` 比较它们，并用 --from-data-dir 只指定完好的那一个。',
   });
   const message = {
-    en: `${dataDir} holds other data than ${others}, and neither a majority nor the backups show which is damaged`,
+    en: `The data in ${dataDir} differs from ${others}, and neither a majority nor the backups show which directory is damaged`,
     zh: `${dataDir} 与 ${others} 的数据不同，且多数和备份都无法表明哪一个已损坏`,
   };
   return new AdvisedError('PROOF_FAILED', { message, wayOut: { manual: choose } });
@@ -232,12 +244,12 @@ function undecided({ dataDir }: DirectoryState, differing: readonly DirectorySta
 function foreign(dataDir: string, clusterId: bigint, expected: bigint): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_FOREIGN', {
     message: {
-      en: `${dataDir} is the data of cluster ${clusterId.toString(16)}, not of ${expected.toString(16)}`,
+      en: `${dataDir} belongs to the cluster ${clusterId.toString(16)}, not ${expected.toString(16)}`,
       zh: `${dataDir} 是集群 ${clusterId.toString(16)} 的数据，而不是 ${expected.toString(16)} 的`,
     },
     remedy: {
-      en: 'Check --from-data-dir, --bucket and --cluster-name; nothing was touched.',
-      zh: '请检查 --from-data-dir、--bucket 与 --cluster-name；未改动任何内容。',
+      en: 'Nothing was changed. Check --from-data-dir, --bucket and --cluster-name.',
+      zh: '未改动任何内容。请检查 --from-data-dir、--bucket 与 --cluster-name。',
     },
     facts: { path: dataDir },
   });

@@ -22,15 +22,15 @@ function judge(answers: AddressAnswer[], more: Partial<OldCluster> = {}, others:
 test('a member without an answer counts as stopped only if the operator names it', () => {
   expect(judge([])).toBeUndefined();
   const dead: AddressAnswer[] = ['refuses', 'silent', 'silent'];
-  expect(judge(dead)?.message).toMatch(/^No answer from m2 \(\S+\), m3 \(\S+: .*firewall/);
-  expect(judge(dead, { stopped: ['m2'] })?.message).toMatch(/^No answer from m3 /);
+  expect(judge(dead)?.message).toMatch(/^No response from m2 \(\S+\), m3 \(\S+: .*firewall/);
+  expect(judge(dead, { stopped: ['m2'] })?.message).toMatch(/^No response from m3 /);
   expect(judge(dead, { stopped: ['m2', 'm3'] })).toBeUndefined();
-  expect(() => judge(dead, { stopped: ['m2', 'm4'] })).toThrow('there is no member m4; there are m1, m2, m3');
+  expect(() => judge(dead, { stopped: ['m2', 'm4'] })).toThrow('there is no member m4; the members are m1, m2, m3');
 });
 
 test('a member that runs is refused, whatever the operator says', () => {
   const stopped = ['m1', 'm2', 'm3', 'http://m1:2380'];
-  const says = /still runs at http:\/\/m1:2380:/;
+  const says = /still running at http:\/\/m1:2380,/;
   expect(judge(['listens'], { stopped })?.message).toMatch(says);
   // A firewall drops its peer port, but it has just answered a client.
   expect(judge(['silent'], { stopped, answering: ['http://m1:2380'] })?.message).toMatch(says);
@@ -38,7 +38,7 @@ test('a member that runs is refused, whatever the operator says', () => {
 
 test('the remedy is the next command, and stops no cluster that may have a quorum', () => {
   expect(judge(['listens', 'refuses', 'silent'])?.remedy).toMatch(
-    /^Stop etcd on every host, .* hosts of m3, .* `etcd-ops recover quorum --initial-cluster m1=\S+,m2=\S+,m3=\S+ --stopped m3`\.$/,
+    /^Stop etcd on every host, .* hosts of m3 are off\. .* `etcd-ops recover quorum --initial-cluster m1=\S+,m2=\S+,m3=\S+ --stopped m3`\.$/,
   );
   expect(judge(['listens'], { mayHaveQuorum: true })?.remedy).toMatch(/^The cluster may still have a quorum/);
 });
@@ -49,7 +49,7 @@ describe('a new cluster at other addresses', () => {
   test('waits for old members that run, hang or give no answer', () => {
     expect(judge(['listens'], { ...moved, stopped: ['m1'] })?.message).toContain('http://m1:2380');
     expect(judge(['ours'], { ...moved, stopped: ['http://m1:2380'] })?.message).toContain('http://m1:2380');
-    expect(judge(['silent'], moved)?.message).toMatch(/^No answer from m1/);
+    expect(judge(['silent'], moved)?.message).toMatch(/^No response from m1/);
     expect(judge(['silent'], { ...moved, stopped: ['m1'] })).toBeUndefined();
   });
 

@@ -11,32 +11,41 @@ import {
   type PeerAnswer,
 } from '@etcd-ops/health/members';
 
-/** What `recover quorum` knows of the cluster that it replaces, in order to check that all its members are stopped. */
+/** The information about the old cluster that `recover quorum` needs to check that all its members are stopped. */
 export interface OldCluster {
   /** The members of the new cluster. Their addresses are usually the old ones. */
   members: readonly MemberSpec[];
-  /** As a live member lists them, or as they were recorded beside the backups. */
+  /** The old members, as a running member lists them, or as they are recorded in the backups. */
   oldMembers: readonly MemberSpec[];
-  /** The client URLs that only a live member knows, so that the next call must be given them. */
+  /**
+   * Client URLs that were learned from a running member. They must be passed to the next run, because that member will be stopped by then.
+   */
   clientUrls?: readonly string[] | undefined;
   endpoints: readonly string[];
-  /** Addresses of the members that have answered a client: those run, although a firewall may hide their peer URLs. */
+  /**
+   * The addresses of the members that responded to a client request. These members are running, even if a firewall hides their peer URLs.
+   */
   answering: readonly string[];
-  /** Why no member could be asked for its last state. */
+  /** The error, if no member could be queried for its last state. */
   unsaved: EtcdOpsError | undefined;
-  /** The members that could not be asked may have a quorum. */
+  /** True if the members that could not be queried may have a quorum. */
   mayHaveQuorum: boolean;
-  /** The user declares that these members are stopped, or that something other than etcd listens at these URLs. */
+  /**
+   * The members that the user has confirmed to be stopped, and the URLs at which, according to the user, something other than etcd listens.
+   */
   stopped: readonly string[];
 }
 
-/** `foreign`: an etcd of another cluster has the address now. `ours`: a member of the old cluster answers there. */
+/**
+ * The result of probing an address. `foreign` means that an etcd of another cluster responds, and `ours` that a member of the old cluster
+ * responds.
+ */
 export type AddressAnswer = PeerAnswer | 'foreign' | 'ours';
 
-/** Time in which a TCP balancer closes a connection that it cannot pass on. */
+/** The time within which a TCP load balancer closes a connection that it cannot forward. */
 const BALANCER_MS = 1_000;
 
-/** Returns how every old and new address answers. */
+/** Probes every old and new member address, and returns the results. */
 export async function askOldAddresses(
   { members, oldMembers, endpoints }: OldCluster,
   { clusterId, tls }: { clusterId: bigint | undefined; tls: EtcdTlsAccess | undefined },
@@ -55,9 +64,10 @@ export async function askOldAddresses(
 }
 
 /**
- * Returns an error if an old member may still run, because old members could form a second cluster beside the new one. An address that
- * neither accepts nor refuses connections (`silent`) may be an etcd behind a firewall, so the user must confirm it with `--stopped`. Pure.
- * @throws EtcdOpsError USAGE when `stopped` names nothing known.
+ * Returns an error if an old member may still be running, because old members could form a second cluster beside the new one. An address
+ * that neither accepts nor refuses connections (`silent`) may be an etcd behind a firewall, so the user must confirm with `--stopped` that
+ * it is off. This function has no side effects.
+ * @throws EtcdOpsError USAGE if an entry of `stopped` matches no known member or URL.
  */
 export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, AddressAnswer>): EtcdOpsError | undefined {
   const { members, oldMembers, endpoints, answering, stopped } = old;
@@ -70,11 +80,11 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   if (unknown !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `--stopped: there is no member ${unknown}; there are ${names.join(', ')}`,
+        en: `--stopped: there is no member ${unknown}; the members are ${names.join(', ')}`,
         zh: `--stopped：没有成员 ${unknown}；现有成员为 ${names.join('、')}`,
       },
       remedy: {
-        en: 'Name the members as in --initial-cluster: --stopped m2,m3.',
+        en: 'Use the member names from --initial-cluster, for example --stopped m2,m3.',
         zh: '请按 --initial-cluster 中的名称书写：--stopped m2,m3。',
       },
     });
@@ -85,7 +95,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   const running = [...new Set([...answering, ...having('ours', peerUrls), ...having('listens', newUrls)])];
   const hanging = having('listens', peerUrls).filter((url) => !running.includes(url) && !isDeclaredStopped(url));
   const silent = all.filter((member) => having('silent', member.peerUrls).some((url) => !isDeclaredStopped(url)));
-  // The hosts of known members are judged by their peer URLs.
+  // For the hosts of known members, only the peer URLs are considered.
   const hosts = new Set(peerUrls.map(hostOf));
   const hidden = having('silent', endpoints).filter((url) => oldMembers.length === 0 && !hosts.has(hostOf(url)));
   const off = [...new Set([...stopped, ...silent.map(({ name }) => name), ...hidden])];
@@ -119,7 +129,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   if (unconfirmed.length > 0) {
     const places = [...new Set(unconfirmed)].join(', ');
     const message = {
-      en: `No answer from ${places}: the host is down, or a firewall hides an etcd that still runs`,
+      en: `No response from ${places}: either the host is down, or a firewall hides an etcd that is still running`,
       zh: `${places} 没有响应：主机已停机，或防火墙隐藏了仍在运行的 etcd`,
     };
     return refuse(message, stop);
@@ -127,11 +137,11 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   const open = having('listens', endpoints).filter((url) => !isDeclaredStopped(url));
   if (open.length === 0) return undefined;
   const message = {
-    en: `${open.join(', ')} accepts connections and does not answer: an old member may hang there, and return`,
+    en: `${open.join(', ')} accepts connections but does not respond: it may be an old member that hangs and could resume`,
     zh: `${open.join('、')} 接受连接但没有响应：那里可能有卡住的旧成员，它可能恢复运行`,
   };
   const step = {
-    en: 'Stop etcd there, or make sure that only a proxy or balancer without a running member listens there.',
+    en: 'Stop etcd at that address, or make sure that it is only a proxy or load balancer with no running member behind it.',
     zh: '请停止那里的 etcd，或确认那里只是没有后端成员的代理或负载均衡器。',
   };
   return refuse(message, step, again(open));
@@ -141,11 +151,11 @@ function stillRuns(urls: readonly string[], { unsaved }: OldCluster): LocalizedT
   const place = urls.join(', ');
   return unsaved === undefined
     ? {
-        en: `An old member still runs at ${place}: together with others it could form a second cluster`,
+        en: `An old member is still running at ${place}, and could form a second cluster with other old members`,
         zh: `旧成员仍在 ${place} 运行：它可能与其他成员组成第二个集群`,
       }
     : {
-        en: `An old member still runs or hangs at ${place}, and its last changes could not be backed up`,
+        en: `An old member is still running or hanging at ${place}, and its last changes could not be backed up`,
         zh: `旧成员仍在 ${place} 运行或已卡住，且其最后的变更未能备份`,
       };
 }
@@ -155,17 +165,17 @@ function stopAll({ mayHaveQuorum }: OldCluster, silent: readonly string[]): Loca
     silent.length === 0
       ? { en: '', zh: '' }
       : {
-          en: `, and make sure that the hosts of ${silent.join(',')}, which do not answer, are off`,
+          en: `, and make sure that the unreachable hosts of ${silent.join(',')} are off`,
           zh: `，并确认没有响应的 ${silent.join('、')} 的主机已停机`,
         };
   const first = mayHaveQuorum
     ? {
-        en: 'The cluster may still have a quorum: look at its hosts, and try their --endpoints. Only if it is lost, stop all its members',
+        en: 'The cluster may still have a quorum: check its hosts, and try their addresses with --endpoints. Only if the quorum is really lost, stop all members',
         zh: '集群可能仍达到法定人数：请查看各主机，并尝试用其地址作为 --endpoints。只有确认集群已丢失后，才停止其全部成员',
       }
     : { en: 'Stop etcd on every host', zh: '请在每台主机上停止 etcd' };
   return {
-    en: `${first.en}${off.en}. Data directories may hold later writes than the backups: add --from-data-dir with a copy of each.`,
+    en: `${first.en}${off.en}. The members' data directories may contain later writes than the backups, so pass a copy of each with --from-data-dir.`,
     zh: `${first.zh}${off.zh}。数据目录中可能有比备份更新的写入：请用 --from-data-dir 给出各目录的副本。`,
   };
 }

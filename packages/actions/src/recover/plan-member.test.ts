@@ -43,7 +43,7 @@ test('a member that only cannot be reached is not replaced, unless the operator 
   ];
   expect(() => plan('m3', [{}, {}, silent])).toThrow(remedy('--stopped m3'));
   expect(plan('m3', [{}, {}, silent], { stopped: ['m3'] }).steps).toEqual(ALL);
-  expect(() => plan('m3', [{}, {}, connected], { stopped: ['m3'] })).toThrow('but it runs');
+  expect(() => plan('m3', [{}, {}, connected], { stopped: ['m3'] })).toThrow('but it is running');
   const failure = new EtcdOpsError('ETCD_TLS', { message: 'expired' });
   expect(() => plan('m3', [{}, {}, { ...dead, failure }])).toThrow(failure);
   expect(plan('m3', [{}, {}, { isLearner: true, ...connected }]).steps).toEqual(['promote']);
@@ -55,11 +55,11 @@ test('a member with other data than the majority is replaced, and none while the
   expect(plan('m2', cluster).steps).toEqual(ALL);
   expect(() => plan('m1', cluster)).toThrow(remedy('`etcd-ops recover member m2`'));
   expect(plan('m3', [{}, {}, { status: { revision: 2 } }]).steps).toEqual(ALL);
-  expect(() => plan('m2', [hashed(1), hashed(2), dead])).toThrow('no majority of them is equal');
+  expect(() => plan('m2', [hashed(1), hashed(2), dead])).toThrow('no majority of them agrees');
   expect(() => plan('m3', [hashed(1), hashed(2), dead])).toThrow('not known to be intact');
   expect(() => plan('m2', [{}, dead, dead])).toThrow('without a quorum');
   const hashFailure = new EtcdOpsError('ETCD_TIMEOUT', { message: 'slow' });
-  expect(() => plan('m3', [hashed(1), hashed(1), { hashFailure }])).toThrow('not known whether its data is sound');
+  expect(() => plan('m3', [hashed(1), hashed(1), { hashFailure }])).toThrow('not known whether its data is intact');
 });
 
 describe('with two of five members lost', () => {
@@ -86,7 +86,7 @@ describe('with two of five members lost', () => {
     const { rejoins, alsoRemoved, why } = plan('m4 m5', five('3.5.16'), { peerUrls: ['m5=http://h:1'] });
     expect(rejoins.map((one) => one.peerUrls)).toEqual([['http://10.0.0.4:2380'], ['http://h:1']]);
     expect([alsoRemoved, why.en]).toEqual([[], expect.stringContaining('removing m4, m5 leaves 3 of 3')]);
-    expect(() => plan('m4 m5', five('3.5.16'), { peerUrls })).toThrow('each URL needs the name');
+    expect(() => plan('m4 m5', five('3.5.16'), { peerUrls })).toThrow('each URL must begin with the name');
   });
 
   test('nothing is removed while another learner has the one place', () => {
@@ -100,7 +100,7 @@ test('the alarm CORRUPT is disarmed last, and only with a proof', () => {
   expect(stepsWith(hashed(2), hashed(1), hashed(1)).slice(-2)).toEqual(['promote', 'disarm']);
   expect(stepsWith(hashed(1), hashed(1), hashed(1))).toEqual(['disarm']);
   expect(stepsWith(hashed(1))).toEqual(['compare', 'disarm']);
-  expect(() => stepsWith({}, {}, {})).toThrow('the alarm CORRUPT stays');
+  expect(() => stepsWith({}, {}, {})).toThrow('the CORRUPT alarm stays active');
   expect(() => stepsWith(hashed(1), hashed(1), dead)).toThrow(remedy('recover member m3'));
 });
 

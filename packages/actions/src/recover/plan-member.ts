@@ -33,23 +33,23 @@ import { MEMBER_STEPS } from './recover-result.ts';
 
 export type MemberStep = (typeof MEMBER_STEPS)[number];
 
-/** The steps that make one member a voter with the majority's data again. */
+/** The steps that make one member a voting member again, with the same data as the majority. */
 export interface Rejoin {
   name: string;
   peerUrls: readonly string[];
-  /** The default is port 2379 on the host of the peer URL. */
+  /** The member's client URLs. The default is port 2379 on the host of the peer URL. */
   clientUrls: readonly string[] | undefined;
-  /** Its entry in the member list; undefined after its removal. */
+  /** The member's entry in the member list. Undefined once the member has been removed. */
   member: AssessedMember | undefined;
-  /** Empty when it is healthy. */
+  /** The remaining steps. Empty if the member is healthy. */
   steps: MemberStep[];
   why: LocalizedText;
 }
 
 export interface MemberSteps {
-  /** The members that were asked for, in the order in which they join. */
+  /** The members that the user asked to replace, in the order in which they join. */
   rejoins: Rejoin[];
-  /** Other lost voters, which etcd wants removed before it adds a member. */
+  /** Other lost voting members, which must be removed before etcd allows a member to be added. */
   alsoRemoved: Rejoin[];
   /** Lists the steps of all members, without duplicates. */
   steps: MemberStep[];
@@ -58,21 +58,21 @@ export interface MemberSteps {
 
 type Wanted = Pick<SettledMemberRequest, 'members' | 'peerUrls' | 'clientUrls'> & {
   stopped?: readonly string[];
-  /** The members that the backups name, also those that were removed since. */
+  /** The members that are recorded in the backups, including those that have since been removed. */
   recorded?: readonly RecordedMember[];
 };
 
 const ALL_STEPS: MemberStep[] = ['backup', 'remove', 'add', 'start', 'promote'];
 const IF_REMOVED = {
-  en: 'If an interrupted call has removed it already, add where it is reached: --peer-urls https://10.0.0.3:2380.',
+  en: 'If an interrupted run has already removed the member, specify its address: --peer-urls https://10.0.0.3:2380.',
   zh: '若上次中断的执行已将其移除，请给出其地址：--peer-urls https://10.0.0.3:2380。',
 };
 
 /**
  * Plans `etcd-ops recover member`: a lost or damaged member is removed, added as a learner, started empty, and promoted. The steps that an
- * interrupted call has already done are inferred from the cluster's state, and left out. A member is `sound` if it has the majority's data,
- * and its `word` is the name or id by which commands address it. Pure.
- * @throws EtcdOpsError NOTHING_TO_DO; MEMBER_CHANGE_REFUSED when a fact that it needs is unknown, or the others have no quorum; USAGE.
+ * interrupted run has already done are inferred from the cluster's state, and skipped. A member is `sound` if it has the same data as the
+ * majority, and its `word` is the name or id by which commands refer to it. This function has no side effects.
+ * @throws EtcdOpsError NOTHING_TO_DO; MEMBER_CHANGE_REFUSED if required information is unknown, or the other members have no quorum; USAGE.
  */
 export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
   requireChangeable(cluster);
@@ -82,11 +82,11 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
   ) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'With several members, each URL needs the name of its member',
+        en: 'When several members are replaced, each URL must begin with the name of its member',
         zh: '有多个成员时，每个 URL 都需要带上成员名称',
       },
       remedy: {
-        en: 'Write them as m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380.',
+        en: 'Write the URLs as m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380.',
         zh: '请写成 m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380。',
       },
     });
@@ -100,7 +100,7 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
   const isCorrupt = cluster.alarms.some(({ kind }) => kind === 'CORRUPT');
   if (rejoins.length === 0) return planAlarm(cluster, all, isCorrupt);
   const isAdded = rejoins.some(({ steps }) => steps.includes('add'));
-  // Without these checks, the lost member would be removed before its replacement fails.
+  // These checks run first. Otherwise the lost member would be removed, and only then would its replacement fail.
   const learner = cluster.members.find((one) => one.isLearner && !rejoins.some(({ member }) => member === one));
   if (isAdded && learner !== undefined) throw learnerLimitError(learner, cluster);
   if (isAdded && rejoins.every(({ member }) => member?.actualPeerUrls === undefined)) {
@@ -124,7 +124,7 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
       ? []
       : [
           {
-            en: `etcd adds no member beside the lost ${words.join(', ')}, which must be removed, too`,
+            en: `the lost ${words.join(', ')} must be removed too, because etcd otherwise refuses to add a member`,
             zh: `${words.join('、')} 也已丢失，etcd 因此不允许添加成员，须一并移除`,
           },
         ]),
@@ -145,7 +145,8 @@ function lost(name: string): LocalizedText {
 }
 
 function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin, 'steps' | 'why'> {
-  // A member that shares its name joins anew with its id as name: with the old one, a repeated call would find another member.
+  // If two members have the same name, this member rejoins with its id as its name. With the old name, a repeated run would select the
+  // wrong member.
   return {
     name: member.word,
     peerUrls: member.peerUrls,
@@ -154,7 +155,9 @@ function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin
   };
 }
 
-/** Returns the client URLs on a member's own host. Others may be those of a balancer, at which it cannot listen. */
+/**
+ * Returns the client URLs that are on a member's own host. Other URLs may belong to a load balancer, so the member cannot listen on them.
+ */
 export function keptClientUrls(member: RecordedMember, all: readonly RecordedMember[]): string[] | undefined {
   const hostOf = (url: string): string | undefined => (dialsOwnHost(url) ? 'localhost' : URL.parse(url)?.hostname);
   const own = ownClientUrls(member, all).filter((url) => member.peerUrls.map(hostOf).includes(hostOf(url)));
@@ -207,18 +210,18 @@ function stepsOf(
   if (sound.value === 'no') {
     return {
       steps: anew,
-      why: { en: `${name} holds other data than the majority`, zh: `${name} 的数据与多数成员不同` },
+      why: { en: `the data of ${name} differs from the majority`, zh: `${name} 的数据与多数成员不同` },
     };
   }
   if (state === 'lost' || isDeclaredStopped(member, wanted)) return { steps: anew, why: lost(name) };
   if (isLearner) return { steps: ['promote'], why: { en: `${name} is a learner`, zh: `${name} 是 learner` } };
   if (state === 'unreachable') throw isAccessFailure(failure) ? failure : notKnownLost(member);
   if (state !== 'healthy') {
-    return { steps: anew, why: { en: `${name} serves no consistent read`, zh: `${name} 无法完成一致性读` } };
+    return { steps: anew, why: { en: `${name} cannot serve linearizable reads`, zh: `${name} 无法完成一致性读` } };
   }
   if (cluster.equal.value === 'no' && cluster.majority.length === 0) {
     const message = {
-      en: 'The members hold different data, and no majority of them is equal',
+      en: 'The members have different data, and no majority of them agrees',
       zh: '各成员的数据不一致，且没有多数成员相同',
     };
     throw refused(message, wayOutOf(cluster, 'members-differ'));
@@ -226,7 +229,7 @@ function stepsOf(
   if (sound.value === 'unknown' && cluster.facts.isHashed) {
     if (isAccessFailure(member.hashFailure)) throw member.hashFailure;
     const message = {
-      en: `${name} answers, but it is not known whether its data is sound (${cluster.equal.reason.en})`,
+      en: `${name} responds, but it is not known whether its data is intact (${cluster.equal.reason.en})`,
       zh: `${name} 有响应，但无法确定其数据是否完好（${cluster.equal.reason.zh}）`,
     };
     throw refused(message, { manual: GIVE_ENDPOINTS });
@@ -234,7 +237,7 @@ function stepsOf(
   return { steps: [], why: { en: `${name} is healthy`, zh: `${name} 是健康的` } };
 }
 
-/** Returns whether the user has declared this member stopped, and neither the member nor its peers show that it runs. */
+/** Returns whether the user has confirmed that this member is stopped, and neither the member nor its peers indicate that it is running. */
 function isDeclaredStopped(member: AssessedMember, { stopped = [] }: Wanted): boolean {
   const isNamed = stopped.some((word) => findMember([member], word) !== undefined);
   return isNamed && member.state === 'unreachable' && member.status === undefined && member.isConnected !== true;
@@ -243,23 +246,23 @@ function isDeclaredStopped(member: AssessedMember, { stopped = [] }: Wanted): bo
 function notKnownLost({ word, isConnected }: AssessedMember): EtcdOpsError {
   if (isConnected === true) {
     const message = {
-      en: `${word} cannot be reached from here, but it runs: the other members are connected to it`,
+      en: `${word} is unreachable from this machine, but it is running: the other members are connected to it`,
       zh: `无法从本机访问 ${word}，但它仍在运行：其他成员与其保持连接`,
     };
     return refused(message, { manual: GIVE_ENDPOINTS });
   }
   const message = {
-    en: `${word} cannot be reached from here, and it is not known whether it runs`,
+    en: `${word} is unreachable from this machine, and it is not known whether it is running`,
     zh: `无法从本机访问 ${word}，也无法确定它是否在运行`,
   };
   const check = manual('check-hosts', {
-    en: `Look at its host. If it is off, run the same command with --stopped ${word}.`,
+    en: `Check the member's host. If it is off, run the same command with --stopped ${word}.`,
     zh: `请查看其主机。若已停机，请加上 --stopped ${word} 重新执行同一命令。`,
   });
   return refused(message, { manual: check });
 }
 
-/** Returns the other lost voters if etcd would not add a learner beside them. */
+/** Returns the other lost voting members, if etcd would refuse to add a learner while they are in the member list. */
 function othersToRemove(cluster: Assessment, removed: readonly AssessedMember[], wanted: Wanted): AssessedMember[] {
   const left = cluster.members.filter((member) => !member.isLearner && !removed.includes(member));
   const isEnough = left.filter(hasVote).length >= votesNeeded(left.length + 1);
@@ -272,7 +275,7 @@ function othersToRemove(cluster: Assessment, removed: readonly AssessedMember[],
   return known;
 }
 
-/** Plans for members that are all healthy already, so that only a CORRUPT alarm can be left to disarm. */
+/** Plans the recovery when all requested members are already healthy. The only possible step is then to disarm a CORRUPT alarm. */
 function planAlarm(cluster: Assessment, rejoins: Rejoin[], isCorrupt: boolean): MemberSteps {
   const { equal, votes } = cluster;
   const { en, zh } = joinTexts(rejoins.map(({ why }) => why));
@@ -283,14 +286,14 @@ function planAlarm(cluster: Assessment, rejoins: Rejoin[], isCorrupt: boolean): 
   }
   if (votes.voters === 1) {
     const why = {
-      en: 'the only voting member has the alarm CORRUPT, and only the backups can show whether its data is sound',
+      en: 'the only voting member has a CORRUPT alarm, and only the backups can show whether its data is intact',
       zh: '唯一的投票成员存在 CORRUPT 告警，只有备份能表明其数据是否完好',
     };
     return { rejoins, alsoRemoved: [], steps: ['compare', 'disarm'], why };
   }
   if (equal.value !== 'yes') throw stillCorrupt(cluster);
   const why = {
-    en: `${en}, and all members hold equal data; the alarm CORRUPT is left`,
+    en: `${en}, and all members have the same data; only the CORRUPT alarm remains`,
     zh: `${zh}，各成员的数据一致；仅剩 CORRUPT 告警`,
   };
   return { rejoins, alsoRemoved: [], steps: ['disarm'], why };
@@ -301,8 +304,8 @@ export function stillCorrupt(cluster: Assessment): EtcdOpsError {
   const next = cluster.advice.find(({ problem }) => problem !== 'corrupt-alarm' && problem.startsWith('member'));
   return new AdvisedError('PROOF_FAILED', {
     message: {
-      en: `The members could not be shown to hold equal data (${en}), so the alarm CORRUPT stays, and etcd refuses writes`,
-      zh: `无法证明各成员的数据一致（${zh}），因此 CORRUPT 告警保留，etcd 仍拒绝写入`,
+      en: `It could not be verified that the members have the same data (${en}), so the CORRUPT alarm stays active, and etcd rejects writes`,
+      zh: `无法确认各成员的数据一致（${zh}），因此 CORRUPT 告警保留，etcd 仍拒绝写入`,
     },
     wayOut: next ?? { manual: GIVE_ENDPOINTS },
   });

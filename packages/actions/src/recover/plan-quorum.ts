@@ -46,11 +46,11 @@ import { newRecoveryToken, shouldResume } from './resume-rules.ts';
 
 export interface QuorumContext extends MemberContext, BackupsContext {
   clusterName: string;
-  /** Holds the record with which a later call continues. */
+  /** The state directory. It contains the record from which a later run resumes. */
   stateDir: string;
-  /** The backups are opened as they were at an earlier time. */
+  /** True if the bucket is read as it was at an earlier time (`--store-as-of`). */
   isStoreAsOf?: boolean | undefined;
-  /** Connects to the services of a fleet, whose restorers may make the data on the members' hosts. */
+  /** Connects to the services of a fleet, whose restorers may restore the data directly on the members' hosts. */
   connect?: (() => Promise<Bus>) | undefined;
   onRestoreProgress?: OnRestoreProgress | undefined;
 }
@@ -58,46 +58,46 @@ export interface QuorumContext extends MemberContext, BackupsContext {
 interface Rebuild {
   members: MemberSpec[];
   record: QuorumRecord;
-  /** An interrupted call has begun this record. */
+  /** True if this record was created by an interrupted run. */
   isContinued: boolean;
 }
 
-/** What start files need to know of the new cluster. */
+/** The information about the new cluster that is needed to write its start files. */
 export interface NewMembers {
   members: readonly MemberSpec[];
-  /** `name=url` for each member, as given or as the old cluster had them. Undefined unless all are known. */
+  /** `name=url` for each member, as the user gave it or as in the old cluster. Undefined unless the URLs of all members are known. */
   clientUrls: string[] | undefined;
-  /** An earlier call has begun a recovery, so its start files may exist. */
+  /** True if an earlier run has begun a recovery, so that its start files may exist. */
   isBegun: boolean;
 }
 
 export type QuorumStep =
-  /** The data is made, and members of the new cluster run. */
+  /** The data is restored, and members of the new cluster are running. */
   | { kind: 'compare'; record: QuorumRecord }
-  /** Old members may run. Applying it stores their last state, and throws the obstacle. */
+  /** Old members may still be running. Applying this step backs up their last state, and throws `obstacle`. */
   | { kind: 'stop-first'; backup: WantedFull | undefined; obstacle: EtcdOpsError }
   /** A restorer service on each member's host restores its data. `pools` maps each member to the pool of that restorer. */
   | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
   /** This machine restores the data directories of all members. */
   | ({ kind: 'here'; restore: PlannedRestore; directories: MemberPlan } & Rebuild);
 
-/** Disposing of it removes converted backups and salvaged states. */
+/** The plan of a quorum recovery. Disposing of it deletes the temporary files of converted backups and salvaged states. */
 export type QuorumPlan = QuorumStep &
   AsyncDisposable & { newMembers?: NewMembers; request: SettledQuorumRequest; notes: LocalizedText[] };
 
 const PLAN_TIMEOUT_MS = 70_000;
 
-/** A restore with --store-as-of would not see a full that is stored now. */
+/** The note for --store-as-of. No snapshot is taken, because a restore that reads the bucket at an earlier time would not see it. */
 const NOT_INTO_THE_PAST = {
-  en: 'the last state of the live members is not backed up, because --store-as-of only reads; once they are stopped, name a data directory of theirs with --from-data-dir',
+  en: 'the last state of the running members is not backed up, because --store-as-of is read-only; after stopping them, pass one of their data directories with --from-data-dir',
   zh: '--store-as-of 只读取存储，因此不备份存活成员的最后状态；请在其停止后用 --from-data-dir 指定其中一个数据目录',
 };
 
 /**
- * Plans the next step of `etcd-ops recover quorum` without `--ssh`. It builds a new cluster from the newest state that a surviving member,
- * a data directory or the backups have. The user stops and starts etcd by hand and repeats the command, which keeps its progress in a
- * record in `stateDir`. Changes nothing.
- * @throws EtcdOpsError NOTHING_TO_DO, NO_BACKUP, USAGE, DATA_DIR_*, ETCD_TLS, ETCD_AUTH, those of a restore plan, CANCELLED.
+ * Plans the next step of `etcd-ops recover quorum` without `--ssh`. The command builds a new cluster from the newest state that a surviving
+ * member, a data directory or the backups have. The user stops and starts etcd by hand and repeats the command, which keeps its progress in
+ * a record in `stateDir`. Changes nothing.
+ * @throws EtcdOpsError NOTHING_TO_DO, NO_BACKUP, USAGE, DATA_DIR_*, ETCD_TLS, ETCD_AUTH, the errors of planning a restore, CANCELLED.
  */
 export async function planQuorumRecovery(given: QuorumRequest, context: QuorumContext): Promise<QuorumPlan> {
   const request = quorumRequestSchema.parse(given);
@@ -126,7 +126,7 @@ async function nextStep(
   const last = await readLastState(access, signal);
   if (context.isStoreAsOf === true && !('en' in last.backup)) last.backup = NOT_INTO_THE_PAST;
   if ('en' in last.backup) notes.push(last.backup);
-  // The restorers of a fleet may reach a store that this host cannot.
+  // An error is not thrown yet, because the restorers of a fleet may reach a store that this host cannot.
   const backups = await orError(context.openBackups);
   if (!isEtcdOpsError(backups) && backups.kind === 'repository' && request.timeline === undefined) {
     refuseOpenLoss(backups.inventory);
@@ -143,7 +143,8 @@ async function nextStep(
       const wanted = 'en' in last.backup ? undefined : last.backup;
       const isSameCluster = !isEtcdOpsError(last.cluster) && last.cluster.facts.clusterId === clusterId;
       const isCompared = wanted !== undefined && isSameCluster && !isEtcdOpsError(backups);
-      // The rebuild is checked before the user is asked to stop a survivor. Its last state is stored in any case.
+      // The rebuild is checked before the user is asked to stop a surviving member. That member's last state is backed up even if the check
+      // fails.
       const lack = await orError(async () => {
         const hosts = await orError(async () => await planOnHosts(request, old.members, [], context));
         if (isEtcdOpsError(hosts, 'USAGE')) throw hosts;
@@ -183,7 +184,7 @@ async function inspectOldCluster(
   const members = initialCluster === undefined ? voters : parseInitialCluster(initialCluster);
   const ofRecord = clientUrlsOf(members, [...recorded, ...(record?.former ?? [])]);
   const known = clientUrlsOf(members, listed) ?? ofRecord;
-  // Members that were off while one went on alone have left the record, and may run again.
+  // If one member continued alone while the others were off, the others are recorded only as former members. They may start again.
   const former = record?.former ?? [];
   const open = await findListeningAddresses(
     urlsFromHere(
@@ -219,10 +220,13 @@ function clientUrlsOf(members: readonly MemberSpec[], old: readonly RecordedMemb
   return urls.every((one) => one !== undefined) ? urls.flat() : undefined;
 }
 
-/** Builds the error that asks for the new members. The recorded members are only suggested, because the record may be stale. */
+/**
+ * Builds the error that asks the user to list the new members. The recorded members are only suggested, because the record may be out of
+ * date.
+ */
 function membersUnknownError(recorded: readonly MemberSpec[]): EtcdOpsError {
   const message = {
-    en: 'No old member answers from here, so the members of the new cluster have to be named',
+    en: 'No old member is reachable from this machine, so you must list the members of the new cluster',
     zh: '从本机得不到任何旧成员的响应，因此需要给出新集群的成员',
   };
   const example = 'm1=https://10.0.0.1:2380,m2=https://10.0.0.2:2380,m3=https://10.0.0.3:2380';
@@ -231,13 +235,13 @@ function membersUnknownError(recorded: readonly MemberSpec[]): EtcdOpsError {
     recorded.length === 0
       ? {
           manual: manual('check-hosts', {
-            en: `Give --initial-cluster ${example}.`,
+            en: `Add --initial-cluster ${example}.`,
             zh: `请给出 --initial-cluster ${example}。`,
           }),
         }
       : {
           command: runCommand(words, {
-            en: 'Add --ssh user@host, and this command does all steps on the hosts. To do them by hand, with the members that the backups recorded last',
+            en: 'Add --ssh user@host to let this command run all steps on the hosts. To run the steps by hand, with the members that were last recorded in the backups',
             zh: '加上 --ssh user@host，本命令即可完成各主机上的全部步骤。若要手动执行，则使用备份最后记录的成员',
           }),
         };
@@ -265,7 +269,7 @@ async function planNewCluster(
   const restore = isEtcdOpsError(backups) ? undefined : await planNewest(rebuilding, backups, hosts?.newest, context);
   if (restore === undefined) {
     const { timeline, revision } = hosts!.newest;
-    // The restorers are then asked for this exact revision, so only their plan tells of changes that are missing.
+    // The restorers are later asked for this exact revision, so only their plan contains the warnings about missing changes.
     const [en, zh] = [sentWarningsIn('en', hosts!.newest), sentWarningsIn('zh', hosts!.newest)];
     notes.push(...en.map((text, index) => ({ en: text, zh: zh[index]! })));
     const dataDirFor = (token: string): string => request.dataDir ?? `${request.startDataDir ?? DATA_DIR}/${token}`;
@@ -293,8 +297,8 @@ async function planNewCluster(
 }
 
 /**
- * Plans the restore of the newest data directory, or of the backups. Undefined where the restorers have the newest state:
- * they know only the backups.
+ * Plans the restore from the newest data directory or from the backups. Returns undefined if the restorers of a fleet can restore the
+ * newest state. They have access only to the backups.
  */
 async function planNewest(
   { request, old, clusterId, notes }: Rebuilding,
@@ -314,7 +318,7 @@ async function planNewest(
   }
   const ofBackups = isEtcdOpsError(planned) ? undefined : planned;
   const inventory = inventoryOf(backups)!;
-  // Where the newest state cannot be restored, a directory must still be newer than the one that can.
+  // If the newest backup cannot be restored, a data directory must still be newer than the newest restorable state.
   const older = async () => planRestore(inventory, wanted.to, { allowOlder: true });
   const restorable = isEtcdOpsError(planned) ? await orError(older) : planned?.plan;
   const usable = isEtcdOpsError(restorable) ? undefined : restorable;
@@ -326,7 +330,7 @@ async function planNewest(
   const { restore, notes: more } = await chooseNewestState(
     {
       named: request.fromDataDirs.flatMap(placesOf),
-      // The directories in the usual place continue the newest timeline, whose revisions say nothing about an earlier one.
+      // The members' usual data directories belong to the newest timeline, so their revisions cannot be compared with an earlier timeline.
       usual: isEarlier ? [] : placesOf(request.startDataDir ?? DATA_DIR),
       backups,
       timeline: request.timeline,
@@ -352,7 +356,7 @@ async function planNewest(
   return { ...restore, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** Returns undefined without a fleet, or when a host has no restorer. */
+/** Plans a restore by the restorers on the members' hosts. Returns undefined if there is no fleet, or if a host has no restorer. */
 async function planOnHosts(
   request: SettledQuorumRequest,
   members: readonly MemberSpec[],
@@ -375,7 +379,7 @@ async function planOnHosts(
   const unserved = [...pools].filter(([, pool]) => missing.includes(pool));
   const names = unserved.map(([name, pool]) => (name === pool ? name : `${name} (${pool})`)).join(', ');
   notes.push({
-    en: `no restorer serves ${names} (ETCD_OPS_RESTORE_POOL), so all members are restored here`,
+    en: `there is no restorer for ${names} (ETCD_OPS_RESTORE_POOL), so all members are restored on this machine`,
     zh: `${names} 没有 restorer（ETCD_OPS_RESTORE_POOL），因此在本机恢复全部成员`,
   });
   return undefined;
@@ -391,9 +395,9 @@ function readPools(words: readonly string[]): Map<string, string> {
       const at = word.lastIndexOf('=');
       if (at > 0 && at < word.length - 1) return [word.slice(0, at), word.slice(at + 1)];
       throw new EtcdOpsError('USAGE', {
-        message: { en: `--pools: ${word} names no pool`, zh: `--pools：${word} 没有指明 pool` },
+        message: { en: `--pools: ${word} does not specify a pool`, zh: `--pools：${word} 没有指明 pool` },
         remedy: {
-          en: 'Write --pools m1=host-a,m2=host-b: the member, and ETCD_OPS_RESTORE_POOL of the restorer on its host.',
+          en: "Write --pools m1=host-a,m2=host-b. Each entry is a member name, and the ETCD_OPS_RESTORE_POOL of the restorer on that member's host.",
           zh: '请写 --pools m1=host-a,m2=host-b：成员名称，以及其主机上 restorer 的 ETCD_OPS_RESTORE_POOL。',
         },
       });
@@ -402,8 +406,8 @@ function readPools(words: readonly string[]): Map<string, string> {
 }
 
 /**
- * Continues the record of an interrupted call if it restores the same state to the same kind of place. A new cluster gets a new token, so that
- * old members cannot join it.
+ * Returns the record of the recovery. The record of an interrupted run is reused if it restores the same state in the same way: on this
+ * machine, or on the hosts. Otherwise the new cluster gets a new token, so that old members cannot join it.
  */
 function recordFor(
   { request, old, earlier, notes }: Rebuilding,
@@ -412,7 +416,7 @@ function recordFor(
 ): Pick<Rebuild, 'record' | 'isContinued'> {
   const initialCluster = initialClusterOf(old.members);
   if (earlier?.initialCluster === initialCluster && earlier.isOnHosts === wanted.isOnHosts) {
-    // The directory from which the data was made has been moved aside by the scripts for the hosts.
+    // If the interrupted run restored from a data directory, the host scripts may have moved that directory aside since.
     const lead = earlier.revision - wanted.revision || Number(wanted.isFromDataDir !== true);
     const isNewer = earlier.isFromDataDir === true && earlier.startRevision !== undefined && lead > 0;
     const isSame =
@@ -420,7 +424,7 @@ function recordFor(
       earlier.revision === wanted.revision &&
       earlier.isFromDataDir === wanted.isFromDataDir;
     const isMoved = request.dataDir !== undefined && dataDirFor(earlier.token) !== earlier.dataDir;
-    // Data made a second time would begin at another revision than what may be on some hosts already.
+    // If the data were restored again, it would start at a different revision than the data that some hosts may already have.
     if ((isSame || isNewer) && !isMoved && membersWithoutData(earlier).length === 0) {
       if (isNewer) notes.length = 0;
       notes.push({

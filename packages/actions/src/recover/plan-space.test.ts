@@ -10,23 +10,25 @@ const roomy: SampleMember = { quotaBytes: 20_000_000 };
 test('a full cluster is backed up before anything is removed, and a write proves the end', () => {
   const { steps, why } = planSpace(sampleCluster([roomy, full, roomy], NOSPACE));
   expect(steps).toEqual(['backup', 'compact', 'defragment', 'disarm', 'prove']);
-  expect(why.en).toBe('m2 fills 100 % of its quota; NOSPACE is raised');
+  expect(why.en).toBe('m2 uses 100 % of its quota; the NOSPACE alarm is active');
   expect(planSpace(sampleCluster([full])).steps).not.toContain('disarm');
   expect(planSpace(sampleCluster([{}], NOSPACE)).why.en).toContain('not known');
 });
 
 test('after an interruption behind the defragmentation, only the alarm is left', () => {
   expect(planSpace(sampleCluster([roomy], NOSPACE)).steps).toEqual(['disarm', 'prove']);
-  expect(() => planSpace(sampleCluster([roomy]))).toThrow('There is room');
+  expect(() => planSpace(sampleCluster([roomy]))).toThrow('The database is well below its quota');
 });
 
 test('no member pauses while another one is away', () => {
-  expect(() => planSpace(sampleCluster([full, full, { answers: false }], NOSPACE))).toThrow(/while m3 does not answer/);
+  expect(() => planSpace(sampleCluster([full, full, { answers: false }], NOSPACE))).toThrow(
+    /while m3 does not respond/,
+  );
 });
 
 test('a member that cannot be asked may be the full one, and members that differ keep their history', () => {
   expect(() => planSpace(sampleCluster([roomy, roomy, { answers: false, isConnected: true }]))).toThrow(
-    'm3 does not answer',
+    'm3 does not respond',
   );
   const differing = [1, 2, 1].map((hash) => ({ ...full, ...hashed(hash) }));
   const remedy = expect.stringContaining('`etcd-ops recover member m2`');

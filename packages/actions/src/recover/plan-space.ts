@@ -13,15 +13,16 @@ import {
 import { reclaimableBytes, type DefragLimits } from '../defrag/defrag-plan.ts';
 import type { SpaceResult } from './recover-result.ts';
 
-/** A file always has some free pages, and a member is not paused for fewer than these. */
+/** The least space that is worth a defragmentation. A database always has some free pages, and defragmentation pauses the member. */
 export const RECLAIM_BYTES_MIN = 1024 * 1024;
 
 type Gain = Pick<DefragLimits, 'reclaimBytesMin' | 'reclaimRatioMin'>;
 const ANY_GAIN: Gain = { reclaimBytesMin: RECLAIM_BYTES_MIN, reclaimRatioMin: 0 };
+/** The least gain for which a cluster far below its quota is defragmented. */
 const WORTH_A_PAUSE: Gain = { reclaimBytesMin: DEFRAG_GAIN_MIN.bytes, reclaimRatioMin: DEFRAG_GAIN_MIN.percent / 100 };
 
 export interface SpaceSteps {
-  /** A member that would gain less is left alone. */
+  /** A member is not defragmented if that would free less space than this. */
   gainMin: Gain;
   steps: SpaceResult['steps'];
   why: LocalizedText;
@@ -29,11 +30,11 @@ export interface SpaceSteps {
 }
 
 /**
- * Plans `etcd-ops recover space` for a cluster at or near its quota: back up, compact, defragment, disarm NOSPACE, and `prove` that a write
- * succeeds. If all databases are already well below the quota, as after an interrupted call, only the last two steps are left.
- * Without an alarm, such a cluster keeps its history, and is only defragmented: for a gain that is worth a pause, or
- * on the order `defragment`. Pure.
- * @throws EtcdOpsError NOTHING_TO_DO; DEFRAG_REFUSED unless every member is known to be healthy, because a defragmentation stops one.
+ * Plans `etcd-ops recover space` for a cluster at or near its quota: back up, compact, defragment, disarm NOSPACE, and test a write
+ * (`prove`). If all databases are already well below the quota, for example after an interrupted run, only the last two steps remain. If
+ * such a cluster has no alarm, it keeps its history. It is only defragmented, if that frees enough space or if `defragment` is set. This
+ * function has no side effects.
+ * @throws EtcdOpsError NOTHING_TO_DO; DEFRAG_REFUSED unless every member is known to be healthy, because defragmentation pauses a member.
  */
 export function planSpace(cluster: Assessment, { defragment = false } = {}): SpaceSteps {
   requireQuorum(cluster, 'DEFRAG_REFUSED', { en: 'No space can be freed', zh: '无法释放空间' });
@@ -46,12 +47,13 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
   const gainMin = isBelowThreshold && !defragment ? WORTH_A_PAUSE : ANY_GAIN;
   const isDefragmented = !isBelowThreshold || (!isAlarmed && members.some((member) => gains(member, gainMin)));
   const obstacle = advice.find(({ problem }) => !['learner', 'no-space', 'almost-full'].includes(problem));
-  // A defragmentation needs all members healthy. Otherwise only an unreachable member matters, because it may run and be the full one.
+  // Defragmentation requires all members to be healthy. Without it, only an unreachable member is a problem, because it may be running with
+  // a full database.
   const away = members.filter(({ state }) => (isDefragmented ? state !== 'healthy' : state === 'unreachable'));
   if (away.length > 0) {
     const words = away.map(({ word }) => word);
     const message = {
-      en: `No member can be defragmented while ${words.join(', ')} does not answer`,
+      en: `No member can be defragmented while ${words.join(', ')} does not respond`,
       zh: `${words.join('、')} 无响应期间，不能对任何成员做碎片整理`,
     };
     throw (
@@ -61,7 +63,7 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
   if (!isDefragmented && !isAlarmed) throw nothingToDo(why, freeBytes, obstacle);
   if (alarms.some(({ kind }) => kind === 'CORRUPT') || (isDefragmented && equal.value === 'no')) {
     const message = {
-      en: 'No space is freed while the members may hold different data',
+      en: 'No space is freed, because the members may have different data',
       zh: '各成员的数据可能不一致，此时不释放空间',
     };
     throw new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? {} });
@@ -70,7 +72,7 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
   const diskNeeded = members.map(({ word, status }) => ({ name: word, bytes: status?.dbInUseBytes ?? 0 }));
   if (isBelowThreshold) {
     const gain = formatBytes(freeBytes);
-    const en = `${why.en}; a defragmentation frees up to ${gain} of each member`;
+    const en = `${why.en}; defragmentation frees up to ${gain} on each member`;
     return {
       steps: ['defragment', 'prove'],
       why: { en, zh: `${why.zh}；碎片整理最多可为每个成员释放 ${gain}` },
@@ -94,38 +96,46 @@ function gains(member: AssessedMember, { reclaimBytesMin, reclaimRatioMin }: Gai
 function nothingToDo(why: LocalizedText, freeBytes: number, obstacle: WayOut | undefined): AdvisedError {
   if (freeBytes < RECLAIM_BYTES_MIN) {
     const message = {
-      en: `There is room, and a defragmentation would free next to nothing: ${why.en}`,
+      en: `The database is well below its quota, and defragmentation would free almost no space: ${why.en}`,
       zh: `空间充足，碎片整理也几乎无法释放空间：${why.zh}`,
     };
     return new AdvisedError('NOTHING_TO_DO', { message, wayOut: obstacle ?? {} });
   }
   const message = {
-    en: `There is room, and ${formatBytes(freeBytes)} of free pages are not worth a pause of the members: ${why.en}`,
+    en: `The database is well below its quota, and freeing ${formatBytes(freeBytes)} is not worth pausing the members for defragmentation: ${why.en}`,
     zh: `空间充足，不值得为 ${formatBytes(freeBytes)} 空闲页暂停成员：${why.zh}`,
   };
-  const command = runCommand(['recover', 'space', '--defragment'], { en: 'To free them anyway', zh: '若仍要释放' });
+  const command = runCommand(['recover', 'space', '--defragment'], {
+    en: 'To defragment anyway',
+    zh: '若仍要整理碎片',
+  });
   return new AdvisedError('NOTHING_TO_DO', { message, wayOut: obstacle ?? { command } });
 }
 
-/** Returns the share of its quota that a member uses. An unknown quota counts as reached, so that a NOSPACE alarm leads to all steps. */
+/**
+ * Returns the fraction of its quota that a member uses. An unknown quota counts as reached, so that all steps run if there is a NOSPACE
+ * alarm.
+ */
 function shareOf({ status, quotaShare }: AssessedMember): number {
   return status === undefined ? 0 : (quotaShare ?? 1);
 }
 
 function describeFullest({ word, quotaShare }: AssessedMember, isAlarmed: boolean): LocalizedText {
   const percent = Math.floor((quotaShare ?? 0) * 100);
-  const alarm = isAlarmed ? { en: 'NOSPACE is raised', zh: '存在 NOSPACE 告警' } : { en: 'no alarm', zh: '没有告警' };
+  const alarm = isAlarmed
+    ? { en: 'the NOSPACE alarm is active', zh: '存在 NOSPACE 告警' }
+    : { en: 'no alarm', zh: '没有告警' };
   return quotaShare === undefined
     ? { en: `the quota of ${word} is not known; ${alarm.en}`, zh: `${word} 的配额未知；${alarm.zh}` }
     : {
-        en: `${word} fills ${percent} % of its quota; ${alarm.en}`,
+        en: `${word} uses ${percent} % of its quota; ${alarm.en}`,
         zh: `${word} 已用配额的 ${percent} %；${alarm.zh}`,
       };
 }
 
 /**
- * Returns the revision up to which history may be compacted: only what the backups contain, even while the daemon's capture is behind its
- * newest full.
+ * Returns the revision up to which history may be compacted. Only history that is already backed up is compacted, so this is below the
+ * newest full snapshot if the daemon has not captured the changes up to that snapshot yet.
  */
 export function safeRevision(full: number, captured: number | undefined): number {
   return captured === undefined ? full : Math.min(full, captured);

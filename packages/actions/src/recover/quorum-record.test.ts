@@ -19,7 +19,7 @@ test('members whose data was deleted here are named, with what to do', async () 
   mkdirSync(scratch.file('m1'));
   expect(membersWithoutData(record)).toEqual(['m2']);
   const { en, zh } = stepsWithoutData(membersWithoutData(record));
-  expect(en).toContain('the data made here for m2 was deleted');
+  expect(en).toContain('the data that was restored on this machine for m2 has been deleted');
   for (const text of [en, zh]) expect(text).toContain('etcd-ops recover member');
 
   mkdirSync(scratch.file('m2'));

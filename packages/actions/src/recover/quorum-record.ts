@@ -11,21 +11,23 @@ const recordSchema = z.object({
   /** All members of the new cluster need this same initial cluster token. */
   token: z.string(),
   initialCluster: z.string(),
-  /** The state that is restored. */
+  /** The timeline and the revision that are restored. */
   timeline: z.number(),
   revision: z.number(),
   /** True if a restorer service on each member's host writes the data directory. False if this process writes all of them. */
   isOnHosts: z.boolean(),
-  /** The state is that of an old data directory, which was newer than the backups. */
+  /** True if the state comes from an old data directory that was newer than the backups. */
   isFromDataDir: z.boolean().optional(),
   /** The data directories are created at this path, in which `{name}` stands for the member. */
   dataDir: z.string(),
-  /** Revision with which the members begin. Set once all directories are complete. */
+  /** The revision at which the members start. Set once all data directories are complete. */
   startRevision: z.number().optional(),
-  /** Requests to the restorers. */
+  /** The restore requests that were sent to the restorers. */
   requested: z
     .object({
-      /** The revision bump. It is stored so that a repeated request uses the same one, because all members must begin with equal data. */
+      /**
+       * The revision bump. It is stored so that a repeated request uses the same bump, because all members must start with identical data.
+       */
       bump: z.object({ by: z.number(), revision: z.number() }).optional(),
       attempt: z.number(),
       /** The ids of the restore jobs, in the order of the members. Absent until all requests are accepted. */
@@ -34,12 +36,15 @@ const recordSchema = z.object({
     .optional(),
 });
 
-/** What a later call needs to continue an interrupted recovery of the quorum. */
+/** The information that a later run needs to resume an interrupted quorum recovery. */
 export type QuorumRecord = z.infer<typeof recordSchema>;
 
 const FILE_NAME = 'recover-quorum.json';
 
-/** Returns undefined when no recovery was begun, or its record cannot be read: a new one then takes a new token. */
+/**
+ * Reads the record of an unfinished recovery. Returns undefined if there is none, or if it cannot be read. A new recovery then gets a new
+ * token.
+ */
 export async function readRecord(stateDir: string): Promise<QuorumRecord | undefined> {
   return recordSchema.safeParse(await tryReadJson(join(stateDir, FILE_NAME))).data;
 }
@@ -54,7 +59,7 @@ export async function removeRecord(stateDir: string): Promise<void> {
   await rm(scriptsDirectory(stateDir), { recursive: true, force: true });
 }
 
-/** The scripts for the hosts belong to the record, and are removed with it. */
+/** Returns the directory of the host scripts, which is deleted together with the record. */
 export function scriptsDirectory(stateDir: string): string {
   return resolve(stateDir, 'recover-quorum');
 }
@@ -64,7 +69,7 @@ export function madeFor({ isOnHosts, dataDir }: Pick<QuorumRecord, 'isOnHosts' |
   return isOnHosts ? pathForMember(dataDir, member) : placeFor(dataDir, member, true);
 }
 
-/** Members whose complete data was made on this host and has been deleted since. */
+/** Returns the members whose data was completely restored on this machine, but has since been deleted. */
 export function membersWithoutData(record: QuorumRecord): string[] {
   if (record.isOnHosts || record.startRevision === undefined) return [];
   const names = parseInitialCluster(record.initialCluster).map(({ name }) => name);

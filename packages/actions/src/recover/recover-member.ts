@@ -22,22 +22,22 @@ export interface MemberRecoveryPlan extends MemberSteps {
   request: SettledMemberRequest;
   /** The state of the cluster when the plan was made. */
   cluster: Assessment;
-  /** The settings with which the members would be started now. */
+  /** The settings with which the members would be started, as of the time of the plan. */
   starts: MemberStart[];
-  /** Every single step, in the order in which it is done. */
+  /** All individual steps, in the order in which they run. */
   order: ReturnType<typeof recoverySteps>;
   /** The plan as `--plan` prints it. */
   result: MemberRecoveryResult;
 }
 
-/** Without `openBackups`, the alarm of a single member is not disarmed. */
+/** The context of a member recovery. Without `openBackups`, the CORRUPT alarm of a single-member cluster is not disarmed. */
 export type MemberRecoveryContext = MemberContext & Partial<BackupsContext>;
 
-/** Time for all members to answer with equal hashes, before the alarm CORRUPT is disarmed. */
+/** How long to wait for all members to report equal hashes before the CORRUPT alarm is disarmed. */
 const EQUAL_MS_MAX = 30_000;
 
 /**
- * Compares the members, and plans the replacement of the lost or damaged ones that are named. Changes nothing.
+ * Compares the members, and plans the replacement of the requested members that are lost or damaged. Changes nothing.
  * @throws EtcdOpsError NOTHING_TO_DO, MEMBER_CHANGE_REFUSED, PROOF_FAILED, USAGE, ETCD_*, CANCELLED.
  */
 export async function planMemberRecovery(
@@ -50,7 +50,7 @@ export async function planMemberRecovery(
   const { former = [], members = [] } =
     context.access.recorded?.clusterId === cluster.facts.clusterId ? context.access.recorded : {};
   const planned = planMembers(cluster, { ...request, recorded: [...former, ...members] });
-  // Wrong URLs and assumed paths show before a member is removed.
+  // The start settings are planned here, so that wrong URLs and guessed paths are reported before a member is removed.
   const starts: MemberStart[] = [];
   for (const rejoin of planned.rejoins.filter(({ steps }) => steps.includes('start'))) {
     starts.push(
@@ -61,9 +61,10 @@ export async function planMemberRecovery(
 }
 
 /**
- * Takes a full snapshot and removes the members. One after another, each is added as a learner, started by the receiver of the event `start`,
- * compared with the others, and promoted. If etcd had raised the alarm CORRUPT, it is disarmed once all members hold equal data.
- * @throws EtcdOpsError as the plan; ETCD_UNREACHABLE when a member is not started in time; those of `takeFull`.
+ * Takes a full snapshot and removes the members. One after another, each member is then added as a learner, started, compared with the
+ * other members, and promoted. The caller starts the member when it receives the `start` event. If etcd has a CORRUPT alarm, the alarm is
+ * disarmed once all members have the same data.
+ * @throws EtcdOpsError the errors of the plan; ETCD_UNREACHABLE if a member is not started in time; the errors of `takeFull`.
  */
 export async function applyMemberRecovery(
   plan: MemberRecoveryPlan,
@@ -80,7 +81,7 @@ function describePlan(plan: MemberSteps): MemberRecoveryResult {
   return { isPlan: true, member: members[0]!, members, why: plan.why.en, steps: plan.steps, alsoRemoved };
 }
 
-/** The command that lets members join whose addresses the cluster no longer lists. */
+/** Returns the command that adds removed members back. It includes their addresses, which the cluster no longer lists. */
 function rejoinCommand(rejoins: readonly Rejoin[]): string[] {
   const list = (pick: (one: Rejoin) => readonly string[] | undefined): string =>
     rejoins
@@ -121,7 +122,7 @@ class MemberRun {
   readonly #session: ClusterSession;
   readonly #context: MemberRecoveryContext;
   #cluster: Assessment;
-  /** The members that may lead while one joins; undefined: any. */
+  /** The members that may be the leader while a member joins. Undefined means any member. */
   #majorityIds: bigint[] | undefined;
 
   constructor(plan: MemberRecoveryPlan, session: ClusterSession, context: MemberRecoveryContext) {
@@ -133,7 +134,7 @@ class MemberRun {
 
   async toEnd(): Promise<void> {
     const { cluster } = this.#plan;
-    // The stage of a backup ends with an assessment of its own.
+    // The backup stage reads the cluster's state itself when it ends.
     if (!this.#plan.steps.includes('backup')) await this.#assess();
     for (const stage of recoveryStages(this.#plan)) await this.#run(stage);
     const damaged = cluster.members.filter(({ id, sound }) => sound.value === 'no' && this.#find(id) !== undefined);
@@ -164,20 +165,20 @@ class MemberRun {
   /** Adds a removed member back as a learner that is not started, so that the member list still shows it as missing. */
   async #addPlaceholder({ name, peerUrls }: Rejoin): Promise<void> {
     await this.#perform({ kind: 'add-learner', name, peerUrls });
-    const text = { en: 'still to be replaced', zh: '仍需更换' };
+    const text = { en: 'this member still has to be replaced', zh: '仍需更换该成员' };
     await this.#context.onProgress({ kind: 'command', text, words: rejoinCommand(this.#plan.alsoRemoved) });
   }
 
   async #removeLost(lost: readonly Rejoin[]): Promise<void> {
     const { rejoins, alsoRemoved } = this.#plan;
     const removed = [...rejoins.filter(({ steps }) => steps.includes('remove')), ...alsoRemoved];
-    // A lost member may have returned while the backup was taken.
+    // A lost member may have become reachable again while the backup was taken.
     const back = lost.find(
       ({ member }) => this.#find(member!.id)?.state === 'healthy' || this.#find(member!.id)?.isConnected,
     );
     if (back !== undefined) {
       const message = {
-        en: `${back.name} answers again, so nothing was removed`,
+        en: `${back.name} responds again, so no member was removed`,
         zh: `${back.name} 已恢复响应，因此未移除任何成员`,
       };
       if (removed.length === 1) throw new AdvisedError('NOTHING_TO_DO', { message, wayOut: {} });
@@ -185,7 +186,7 @@ class MemberRun {
         command: runCommand(['members'], { en: 'See what is left to do', zh: '查看还需做什么' }),
       });
     }
-    const text = { en: 'if this call is interrupted from here on', zh: '若此后中断，请执行' };
+    const text = { en: 'if this command is interrupted after this point, continue with', zh: '若此后中断，请执行' };
     await this.#context.onProgress({ kind: 'command', text, words: rejoinCommand([...rejoins, ...alsoRemoved]) });
     for (const rejoin of lost) await this.#remove(rejoin);
   }
@@ -219,7 +220,7 @@ class MemberRun {
       await this.#assess();
       if (await this.#ensureMajorityLeader()) isSourceSound = false;
       const member = memberAt(this.#cluster, peerUrls);
-      // A member has a name in the list once it has started, even if its client URL cannot be reached from here.
+      // A member has a name in the member list once it has started, even if its client URL is unreachable from this machine.
       return member?.name === '' ? undefined : member?.id;
     });
     if (id === undefined) throw notStarted(rejoin, request.timeoutMs);
@@ -227,7 +228,7 @@ class MemberRun {
     this.#majorityIds?.push(id);
   }
 
-  /** Transfers the leadership to a member with the majority's data. Returns whether a transfer was needed. */
+  /** Transfers the leadership to a member that has the same data as the majority. Returns whether a transfer was needed. */
   async #ensureMajorityLeader(): Promise<boolean> {
     const majorityIds = this.#majorityIds;
     const from = leaderOf(this.#cluster);
@@ -238,7 +239,7 @@ class MemberRun {
     );
     if (to === undefined) {
       const message = {
-        en: `${from.word} leads, and no sound member can take over`,
+        en: `${from.word} is the leader, and there is no member with intact data to transfer the leadership to`,
         zh: `${from.word} 是 leader，且没有完好的成员可以接任`,
       };
       throw refused(message, { command: runCommand(['members'], { en: 'See what is wrong', zh: '查看原因' }) });
@@ -247,7 +248,7 @@ class MemberRun {
     return true;
   }
 
-  /** @throws EtcdOpsError PROOF_FAILED unless the only voter has the data of the backups. */
+  /** @throws EtcdOpsError PROOF_FAILED unless the data of the only voting member matches the backups. */
   async #compareAlone(): Promise<void> {
     const { openBackups, signal, tempDir } = this.#context;
     const member = this.#cluster.members.find(({ isLearner }) => !isLearner)!;
@@ -267,12 +268,12 @@ class MemberRun {
       });
     }
     const trust = manual('choose-data', {
-      en: 'Check --bucket and --cluster-name. If you trust its data without a proof, end the alarm with `etcdctl alarm disarm`.',
-      zh: '请检查 --bucket 和 --cluster-name。若无需证明即可信任其数据，请用 `etcdctl alarm disarm` 解除告警。',
+      en: 'Check --bucket and --cluster-name. If you trust the data of this member without verification, disarm the alarm with `etcdctl alarm disarm`.',
+      zh: '请检查 --bucket 和 --cluster-name。若不经验证也信任该成员的数据，请用 `etcdctl alarm disarm` 解除告警。',
     });
     throw new AdvisedError('PROOF_FAILED', {
       message: {
-        en: `The alarm CORRUPT of ${member.word} stays, because ${reason.en}`,
+        en: `The CORRUPT alarm of ${member.word} stays active, because ${reason.en}`,
         zh: `${member.word} 的 CORRUPT 告警保留：${reason.zh}`,
       },
       wayOut: {
@@ -285,7 +286,7 @@ class MemberRun {
     });
   }
 
-  /** Proves that all members hold equal data, and lets etcd take writes again. */
+  /** Verifies that all members have the same data, and disarms the CORRUPT alarm so that etcd accepts writes again. */
   async #disarm(): Promise<void> {
     const { signal } = this.#context;
     await pollCluster(EQUAL_MS_MAX, signal, async () => {
@@ -298,12 +299,15 @@ class MemberRun {
     const client = this.#session.reader.clientOf(chooseNextLeader(members, undefined) ?? members[0]!);
     await disarm(client, 'CORRUPT', facts.alarms, { signal });
     if (facts.alarms.some(({ kind }) => kind === 'NOSPACE')) {
-      const text = { en: 'the alarm CORRUPT is disarmed; for NOSPACE', zh: '已解除 CORRUPT 告警；处理 NOSPACE 请执行' };
+      const text = {
+        en: 'the CORRUPT alarm is disarmed; to fix the NOSPACE alarm',
+        zh: '已解除 CORRUPT 告警；处理 NOSPACE 请执行',
+      };
       return await this.#context.onProgress({ kind: 'command', text, words: ['recover', 'space'] });
     }
     await proveWrite(client, { signal });
     await this.#session.tell('done', {
-      en: 'the alarm CORRUPT is disarmed, and etcd takes writes',
+      en: 'the CORRUPT alarm is disarmed, and etcd accepts writes',
       zh: '已解除 CORRUPT 告警，etcd 可以写入',
     });
   }
@@ -325,7 +329,7 @@ function notStarted(rejoin: Rejoin, timeoutMs: number): EtcdOpsError {
   const { name } = rejoin;
   const seconds = Math.round(timeoutMs / 1_000);
   const lead = {
-    en: 'Start etcd on its host as printed above, with an empty data directory; then run the same command again',
+    en: "Start etcd on the member's host as printed above, with an empty data directory; then run the same command again",
     zh: '请按上面的说明在其主机上用空的数据目录启动 etcd，然后重新执行同一命令',
   };
   return new AdvisedError('ETCD_UNREACHABLE', {

@@ -38,22 +38,22 @@ export interface MadeCluster {
   record: QuorumRecord;
   /** Set if the restorer services on the members' hosts wrote the data directories. */
   onHosts?: OnHostsResult;
-  /** Set if this call wrote the data directories on this machine. */
+  /** Set if this run wrote the data directories on this machine. */
   report?: RestoreAroundReport;
-  /** The stored result of an earlier, interrupted call that had already written the directories on this machine. */
+  /** The saved result of an earlier, interrupted run that had already written the directories on this machine. */
   finished?: Readonly<Record<string, unknown>>;
 }
 
 export interface QuorumApplyContext extends QuorumContext {
-  /** This is called when the data is complete, before the long wait for the members. */
+  /** Called when the data is restored, before the long wait for the members to start. */
   onMade?: ((made: MadeCluster) => Promise<void>) | undefined;
 }
 
 /**
- * Makes the data of all members of the new cluster, through the restorers on their hosts or here. Then writes a script for each host, waits
- * until all members run, and compares them. `compared` is absent when the request asks only for the data.
- * @throws EtcdOpsError DATA_DIR_IN_USE while an old member may run, after its last state is stored; those of a restore; ETCD_UNREACHABLE
- * when members are not started in time; PROOF_FAILED when they differ; BUS_*, CANCELLED.
+ * Restores the data of all members of the new cluster, either on this machine or through the restorers on their hosts. Then writes a script
+ * for each host, waits until all members are running, and compares them. `compared` is absent if the request asks only for the data.
+ * @throws EtcdOpsError DATA_DIR_IN_USE if an old member may still be running, after its last state is backed up; the errors of a restore;
+ * ETCD_UNREACHABLE if members are not started in time; PROOF_FAILED if their data differs; BUS_*, CANCELLED.
  */
 export async function applyQuorumRecovery(
   plan: QuorumPlan,
@@ -68,8 +68,8 @@ export async function applyQuorumRecovery(
 }
 
 /**
- * Restores the data as the kind of the plan says: `here` on this machine, and `on-hosts` through the restorers. With `compare`, an earlier
- * call has restored it already. With `stop-first`, an old member may still run, so this only takes a last backup and throws.
+ * Restores the data according to the plan's `kind`: `here` on this machine, and `on-hosts` through the restorers. With `compare`, an
+ * earlier run has already restored it. With `stop-first`, an old member may still be running, so this only takes a last backup and throws.
  */
 async function makeData(plan: QuorumPlan, context: QuorumContext): Promise<MadeCluster> {
   switch (plan.kind) {
@@ -83,8 +83,8 @@ async function makeData(plan: QuorumPlan, context: QuorumContext): Promise<MadeC
       if (plan.backup !== undefined) {
         const { revision } = await context.takeFull(plan.backup);
         const text = {
-          en: `stored the last state of the live member: revision ${revision}`,
-          zh: `已保存存活成员的最后状态：revision ${revision}`,
+          en: `backed up the last state of the running member: revision ${revision}`,
+          zh: `已备份存活成员的最后状态：revision ${revision}`,
         };
         await context.onProgress({ kind: 'done', text });
       }
@@ -100,7 +100,7 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
   const parents = missingParents(dataDirs.map(({ dataDir }) => dataDir));
   await writeRecord(stateDir, record);
   const finished = await finishKilledRestore(dataDirs, token);
-  // The new token gives the cluster another id, so its term may begin anew.
+  // The new cluster token gives the cluster a new id, so the raft term can start over.
   const place = {
     dataDirs,
     initialCluster,
@@ -115,7 +115,7 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
     finished === undefined
       ? { report: await applyClusterRestore(restore, place, { signal, onProgress }) }
       : { finished };
-  // An interrupted call may have been killed before it changed the owner.
+  // An interrupted run may have been killed before it changed the owner of the files.
   await giveMembersTo(owner, dataDirs, parents);
   const { revision, bumped } = (made.finished ?? describeRestore(made.report)) as {
     revision: number;
@@ -126,7 +126,7 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
   return { record: complete, ...made };
 }
 
-/** Describes the data that a plan would make, and how long a restore on this host would take. Changes nothing. */
+/** Describes the data that a plan would restore, and how long a restore on this host would take. Changes nothing. */
 export async function previewQuorumRecovery(
   plan: QuorumPlan,
   { signal }: QuorumContext,
@@ -161,10 +161,10 @@ async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext):
   let { record } = plan;
   if (record.startRevision !== undefined) return { record, onHosts: onHostsResult(plan, false) };
   const { bump = newest.bumped, ids, attempt = 0 } = record.requested ?? {};
-  // Whether the requests of an interrupted call were accepted is unknown, so their directories may exist.
+  // It is unknown whether the restorers accepted the requests of the interrupted run, so the target directories may already exist.
   if (ids === undefined && attempt > 0 && request.dataDir === undefined) {
     const text = {
-      en: `the interrupted call may have left a copy on the hosts, which is not used: ${record.dataDir}`,
+      en: `the interrupted run may have left an unused copy of the data on the hosts: ${record.dataDir}`,
       zh: `上次中断的执行可能在各主机上留下了不会使用的副本：${record.dataDir}`,
     };
     await context.onProgress({ kind: 'note', text });
@@ -185,7 +185,7 @@ async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext):
     await save({ requested: { ...requested, ids: accepted } });
     await awaitRestores(bus, accepted, context);
   } catch (error) {
-    // The next call asks again, unless only the waiting has ended.
+    // After a failure, the next run sends new requests. If only the wait was cancelled, the next run waits for the same jobs.
     if (!isEtcdOpsError(error, 'CANCELLED')) await save({ requested });
     throw error;
   }
@@ -218,7 +218,7 @@ async function awaitRestores(
   );
 }
 
-/** Writes one script for each host beside the record of the recovery, and returns the text that asks to run them. */
+/** Writes one script for each host beside the record of the recovery, and returns the instructions for running them. */
 async function writeHostScripts(
   record: QuorumRecord,
   { startDataDir }: SettledQuorumRequest,
@@ -239,8 +239,8 @@ async function writeHostScripts(
 }
 
 /**
- * Waits until all members of the new cluster run, compares them, and ends the recovery.
- * @throws EtcdOpsError ETCD_UNREACHABLE when members are not started in time, PROOF_FAILED when they differ, DATA_DIR_IN_USE, CANCELLED.
+ * Waits until all members of the new cluster are running, compares them, and completes the recovery.
+ * @throws EtcdOpsError ETCD_UNREACHABLE if members are not started in time, PROOF_FAILED if their data differs, DATA_DIR_IN_USE, CANCELLED.
  */
 async function awaitNewCluster(
   record: QuorumRecord,
@@ -250,7 +250,7 @@ async function awaitNewCluster(
   const withoutData = membersWithoutData(record);
   if (withoutData.length > 0) await onProgress({ kind: 'note', text: stepsWithoutData(withoutData) });
   const waiting = {
-    en: 'waiting until all members run, to compare them; after an interruption, run the same command again',
+    en: 'waiting for all members to start, to compare their data; if this is interrupted, run the same command again',
     zh: '正在等待全部成员运行，以便比较数据；中断后请重复执行同一命令',
   };
   await onProgress({ kind: 'note', text: waiting });
@@ -260,11 +260,11 @@ async function awaitNewCluster(
   const text =
     equal.value === 'yes'
       ? {
-          en: `all members run, with equal data (HashKV at revision ${revision})`,
+          en: `all members are running and have the same data (HashKV at revision ${revision})`,
           zh: `全部成员已运行，数据一致（revision ${revision} 的 HashKV 相同）`,
         }
       : {
-          en: `all members run, but could not be compared (${equal.reason.en}): etcd-ops members --hash`,
+          en: `all members are running, but could not be compared (${equal.reason.en}); compare them later with: etcd-ops members --hash`,
           zh: `全部成员已运行，但无法比较（${equal.reason.zh}），请稍后执行：etcd-ops members --hash`,
         };
   await onProgress({ kind: 'done', text });

@@ -8,10 +8,10 @@ const SPACE_STEPS = ['backup', 'compact', 'defragment', 'disarm', 'prove'] as co
 export const spaceResultSchema = z.object({
   isPlan: z.boolean(),
   why: z.string(),
-  steps: z.array(z.enum(SPACE_STEPS)).describe(`remaining ones: ${SPACE_STEPS.join(', ')}`),
+  steps: z.array(z.enum(SPACE_STEPS)).describe(`the remaining steps: ${SPACE_STEPS.join(', ')}`),
   diskNeeded: z
     .array(z.object({ name: z.string(), bytes: z.int() }))
-    .describe('most free disk that the defragmentation of each member needs'),
+    .describe('the maximum free disk space that defragmentation needs on each member'),
   backup: backupResultSchema.optional(),
   compactedTo: z.int().optional(),
   members: z.array(z.object({ name: z.string(), bytesBefore: z.int(), bytesAfter: z.int() })).optional(),
@@ -27,13 +27,15 @@ export const MEMBER_STEPS = ['backup', 'remove', 'add', 'start', 'promote', 'com
 
 export const memberRecoveryResultSchema = z.object({
   isPlan: z.boolean(),
-  member: z.string().describe('the first of members'),
+  member: z.string().describe('the first entry of members'),
   members: z.array(z.string()),
   why: z.string(),
-  steps: z.array(z.enum(MEMBER_STEPS)).describe(`remaining ones: ${MEMBER_STEPS.join(', ')}`),
+  steps: z.array(z.enum(MEMBER_STEPS)).describe(`the remaining steps: ${MEMBER_STEPS.join(', ')}`),
   alsoRemoved: z
-    .array(z.object({ name: z.string(), command: z.array(z.string()).describe('lets it join again') }))
-    .describe('other lost members, beside which etcd adds none'),
+    .array(
+      z.object({ name: z.string(), command: z.array(z.string()).describe('the command that adds the member back') }),
+    )
+    .describe('other lost members that must be removed before etcd allows a member to be added'),
 });
 export type MemberRecoveryResult = z.infer<typeof memberRecoveryResultSchema>;
 
@@ -50,10 +52,10 @@ export const onHostsResultSchema = z.object({
 });
 export type OnHostsResult = z.infer<typeof onHostsResultSchema>;
 
-/** The result of comparing the members of the recovered cluster once all of them run. */
+/** The result of comparing the members of the recovered cluster once all of them are running. */
 export const newClusterResultSchema = z.object({
   token: z.string(),
-  hashes: z.enum(['equal', 'unknown']).describe('equal, or unknown: not compared'),
+  hashes: z.enum(['equal', 'unknown']).describe('equal, or unknown if the members were not compared'),
   revision: z.int().optional(),
   members: z.array(z.object({ name: z.string(), hash: z.string().optional().describe('HashKV') })),
 });

@@ -69,7 +69,7 @@ test('the alarm stays while one member of several is still full', async () => {
   etcd.onCall = (_, member) => void (etcd.liveBytes = member?.host === 3 ? 99 * MIB : 78 * MIB);
   const { context } = etcd;
   const plan = await planSpaceRecovery({}, context);
-  await expect(applySpaceRecovery(plan, context)).rejects.toThrow('Live keys fill the database');
+  await expect(applySpaceRecovery(plan, context)).rejects.toThrow('The database is filled by current keys');
   expect(etcd.alarms).toHaveLength(1);
 });
 

@@ -24,9 +24,9 @@ export interface SpacePlan extends SpaceSteps {
   result: SpaceResult;
 }
 
-/** etcd's default `--max-request-bytes`. With less room than this, one write can raise the alarm again. */
+/** etcd's default `--max-request-bytes`. With less space than this below the quota, one write can trigger the alarm again. */
 const REQUEST_BYTES_MAX = 1.5 * 1024 * 1024;
-/** A file that is this much larger than another member's still has history that was being compacted. */
+/** If a member's database is this many times larger than another member's, it still contains history that was being compacted. */
 const UNEVEN_RATIO = 1.25;
 const ROUNDS_MAX = 3;
 
@@ -45,7 +45,7 @@ export async function planSpaceRecovery(given: SpaceRequest, context: MemberCont
 
 /**
  * Takes a full snapshot, compacts, defragments member by member, disarms the alarm, and tests a write.
- * @throws EtcdOpsError DEFRAG_REFUSED, ETCD_*, CANCELLED; those of `takeFull`.
+ * @throws EtcdOpsError DEFRAG_REFUSED, ETCD_*, CANCELLED; the errors of `takeFull`.
  */
 export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext): Promise<SpaceResult> {
   const result = { ...plan.result, isPlan: false };
@@ -57,8 +57,8 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
     await session.tell('done', { en: `compacted to revision ${compactedTo}`, zh: `已压缩到 revision ${compactedTo}` });
     if (compactedTo < revision) {
       await session.tell('note', {
-        en: 'the later revisions are in no delta yet, so etcd keeps their history; if space is still missing, run this again after a daemon has stored them',
-        zh: '此后的 revision 还不在任何增量备份中，其历史保留在 etcd 中；若空间仍然不足，请在守护进程保存它们之后再次执行',
+        en: 'later revisions are not in a delta yet, so their history was not compacted; if you need more space, run this command again after a daemon has uploaded them',
+        zh: '此后的 revision 还不在任何增量备份中，因此未压缩其历史；若空间仍然不足，请在守护进程上传它们之后再次执行',
       });
     }
     result.backup = { key, revision };
@@ -74,8 +74,9 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
 }
 
 /**
- * Compacts up to `revision`, unless etcd has compacted more already. A request returns only when the member that received it has removed the
- * old revisions, so every member gets one, each for the next revision. A member frees the pages with its next commit, so it gets two.
+ * Compacts up to `revision`, unless etcd has already compacted further. A compaction request waits only for the member that received it, so
+ * every member gets its own request, each for the next revision. A member frees the pages only with its next commit, so each member gets
+ * two requests.
  */
 async function compact(session: ClusterSession, revision: number): Promise<void> {
   const { members } = await session.assess();
@@ -94,8 +95,8 @@ async function compact(session: ClusterSession, revision: number): Promise<void>
 }
 
 /**
- * Defragments the members. Only the member that received the last compaction is known to have finished it. So the others are
- * defragmented again while their files stay much larger than the smallest one.
+ * Defragments the members. Only the member that received the last compaction request is known to have finished the compaction. So the other
+ * members are defragmented again while their databases stay much larger than the smallest one.
  */
 async function defragmentAll(
   plan: SpacePlan,
@@ -118,8 +119,8 @@ async function defragment(
   { request, cluster, steps, gainMin }: SpacePlan,
   session: ClusterSession,
 ): Promise<DefragReport> {
-  // etcd updates its size in use only with a commit (storage/backend/backend.go), and a full database has none, so that size may be outdated.
-  // So all members follow a compaction, unless there is a learner, which etcd does not defragment.
+  // etcd updates its size in use only on a commit (storage/backend/backend.go), and a full database accepts no writes, so that size may be
+  // out of date. After a compaction, all members are therefore defragmented, unless there is a learner, which etcd does not defragment.
   const isForAll = steps.includes('compact') && !cluster.members.some(({ isLearner }) => isLearner);
   const reclaimBytesMin = isForAll ? 0 : gainMin.reclaimBytesMin;
   const { access, signal } = session.context;
@@ -142,7 +143,7 @@ async function defragment(
   }
 }
 
-/** Disarms the alarm if there is space again, and tests that the cluster takes writes. */
+/** Disarms the alarm if there is free space again, and tests that the cluster accepts writes. */
 async function finish(session: ClusterSession): Promise<void> {
   const { signal } = session.context;
   const cluster = await session.assess();
@@ -156,7 +157,7 @@ async function finish(session: ClusterSession): Promise<void> {
     await session.tell('done', { en: 'the alarm is disarmed', zh: '已解除告警' });
   }
   await proveWrite(client, { signal });
-  await session.tell('done', { en: 'etcd takes writes', zh: 'etcd 可以写入' });
+  await session.tell('done', { en: 'etcd accepts writes', zh: 'etcd 可以写入' });
   const { value, reason } = (await session.assess()).room;
   if (value === 'no') {
     await session.tell('note', {
@@ -171,14 +172,14 @@ function isFull({ quotaShare = 0, quotaBytes = 0 }: AssessedMember, freeBytesMin
 }
 
 const DELETE_KEYS = manual('choose-data', (say) => ({
-  en: `Find what fills it with ${say.command('usage')}; delete it, or raise --quota-backend-bytes on all members; then run this again.`,
+  en: `Find the keys that use the space with ${say.command('usage')}. Delete them, or increase --quota-backend-bytes on all members. Then run this command again.`,
   zh: `请用 ${say.command('usage')} 查看空间被什么占用；删除这些 key，或在所有成员上调大 --quota-backend-bytes，然后再次执行。`,
 }));
 
 function stillFull(cause: unknown): EtcdOpsError {
   return new AdvisedError('DEFRAG_REFUSED', {
     message: {
-      en: 'Live keys fill the database, so neither compaction nor defragmentation frees space',
+      en: 'The database is filled by current keys, not by history, so neither compaction nor defragmentation frees space',
       zh: '数据库被现存的 key 占满，压缩和碎片整理都无法释放空间',
     },
     wayOut: { manual: DELETE_KEYS },

@@ -229,7 +229,9 @@ describe('without any command or service', skipped, () => {
     await expect(none).rejects.toMatchObject({ code: 'DATA_DIR_BROKEN', message: expect.stringContaining('typo') });
     await damageFile(etcd.members[1]!);
     await using mended = await planQuorumRecovery({ ...request, fromDataDirs: [etcd.members[1]!.dataDir] }, context);
-    expect(mended.notes.map(({ en }) => en).join()).toContain(`holds revision ${header.revision}, from the first`);
+    expect(mended.notes.map(({ en }) => en).join()).toContain(
+      `salvaged up to revision ${header.revision}, from the first`,
+    );
     // Without their logs, nothing shows which database is right.
     for (const { dataDir } of etcd.members) rmSync(join(dataDir, 'member', 'wal'), { recursive: true });
     const differing = planQuorumRecovery({ ...request, fromDataDirs: request.fromDataDirs.slice(1) }, context);

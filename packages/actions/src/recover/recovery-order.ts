@@ -8,7 +8,7 @@ export type RecoveryStage =
   | { kind: 'backup' | 'compare' | 'disarm' }
   | { kind: 'remove-lost'; lost: Rejoin[] }
   | { kind: 'rejoin'; rejoin: Rejoin }
-  /** A removed member that was not asked for stays in the member list as a learner, so that `members` reports it as missing. */
+  /** A member that was removed but not replaced stays in the member list as a learner, so that `members` reports it as missing. */
   | { kind: 'placeholder'; rejoin: Rejoin };
 
 type Planned = Omit<MemberSteps, 'why'>;
@@ -34,7 +34,7 @@ export function recoveryStages({ steps, rejoins, alsoRemoved }: Planned): Recove
   ];
 }
 
-/** Returns the single steps of those stages. `member` is empty for a step of the whole cluster. */
+/** Returns the individual steps of all stages. `member` is empty for a step that applies to the whole cluster. */
 export function recoverySteps(plan: Planned): { step: MemberStep; member: string }[] {
   return recoveryStages(plan).flatMap((stage): { step: MemberStep; member: string }[] => {
     if (stage.kind === 'remove-lost') return stage.lost.map(({ name }) => ({ step: 'remove', member: name }));

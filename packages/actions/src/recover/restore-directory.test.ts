@@ -34,8 +34,8 @@ test('a gap in the log is told with its entries and keys, and an open end as suc
     missing: { appliedIndex: 44, lastIndex: 50, unreadableEntries: 4, unappliedWrites: 2, keys: ['a', 'b\n'] },
   } as Salvage;
   expect(describeSalvage('kept', salvage).map(({ en }) => en)).toEqual([
-    'kept still holds revision 40, from db and 1 entry of its log',
-    'the entries 45 to 50 of the log are missing from it: 4 cannot be read, and the others, which follow the gap, hold 2 writes ("a", "b\\n")',
-    'the end of the log is damaged or lost, so writes after revision 40 may be missing',
+    'kept was salvaged up to revision 40, from db and 1 entry of its WAL',
+    'the WAL entries 45 to 50 were not applied: 4 cannot be read, and the readable entries after them contain 2 writes ("a", "b\\n")',
+    'the end of the WAL is damaged or lost, so writes after revision 40 may be missing',
   ]);
 });

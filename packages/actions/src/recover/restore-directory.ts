@@ -6,9 +6,9 @@ import { hasNewerUsers, isNewerThanBackups, type BackupsEnd, type DirectoryState
 import { DIRECTORY_TEXTS } from './directory-texts.ts';
 
 export interface DirectoryRestoreContext extends Pick<RestoreContext, 'signal' | 'onProgress'> {
-  /** The backups show how far a safe bump must go. */
+  /** The inventory of the backups, which shows how large the revision bump must be. */
   inventory: Inventory | undefined;
-  /** A data directory does not record the settings of its etcd, such as the quota. */
+  /** The settings of the member, such as its quota. A data directory does not record them. */
   settings?: MemberSettings | undefined;
 }
 
@@ -30,11 +30,11 @@ export async function planDirectoryRestore(
     { ...wanted, ...bump, skipHashCheck: salvage === undefined },
     { ...context, backups: { kind: 'file', path: database, name: salvage && dataDir, settings } },
   );
-  // A member's own data is the newest state, so no key was retired since.
+  // A member's own data is the newest state, so no encryption key can have been retired since it was written.
   return { ...planned, keyEvidence: { kind: 'none' } };
 }
 
-/** Says whether a directory or the backups are used, with the revisions of both. */
+/** Returns the notes that say whether a data directory or the backups are used, with the revisions of both. */
 export function describeChoice(state: DirectoryState, end: BackupsEnd | undefined): LocalizedText[] {
   const { dataDir, revision } = state;
   if (end === undefined) return [DIRECTORY_TEXTS.withoutBackups(dataDir, revision)];

@@ -68,7 +68,7 @@ describe(
       expect(await hashKV(found)).toEqual(await hashKV(sound));
       expect([...readLeases(found).values()].map(({ ttlSeconds }) => ttlSeconds)).toEqual([60, 900]);
       expect(describeSalvage('data', salvage).map(({ en }) => en)).toEqual([
-        expect.stringContaining(`still holds revision ${LAST}, from the backups, which end at revision ${end}`),
+        expect.stringContaining(`was salvaged up to revision ${LAST}, from the backups, which end at revision ${end}`),
         expect.stringContaining('applied up to its last entry'),
         expect.stringContaining('uses 1 lease whose grant is not recorded'),
       ]);

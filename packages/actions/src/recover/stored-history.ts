@@ -43,7 +43,7 @@ export function storedHistory(
   };
 }
 
-/** Returns whether a full may be from this cluster. An import may not know the id of its cluster, and then records 0. */
+/** Returns whether a full snapshot may be from this cluster. An imported snapshot has the cluster id 0 if the real id was unknown. */
 export function isOfCluster({ manifest }: FullEntry, clusterId: bigint | undefined): boolean {
   return clusterId === undefined || [0n, clusterId].includes(BigInt(`0x${manifest.clusterId}`));
 }

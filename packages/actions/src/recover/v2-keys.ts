@@ -2,8 +2,8 @@ import { bodyOf, getFromEtcd, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import { v2NamesOf } from '../restore/applications/v2-warning.ts';
 
 /**
- * Returns the first top-level names of the v2 API, whose keys no v3 snapshot includes. Only etcd up to 3.5 with --enable-v2 serves it, and
- * any other answer gives undefined.
+ * Returns the first few top-level keys of the v2 API, which no v3 snapshot includes. Only etcd up to 3.5 with --enable-v2 serves that API.
+ * Returns undefined for any other response.
  */
 export async function fetchV2Names(endpoint: string, tls?: EtcdTlsAccess): Promise<string[] | undefined> {
   try {

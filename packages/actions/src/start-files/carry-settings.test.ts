@@ -122,7 +122,9 @@ test.each(FORMS)("a member's own %s gives the other settings, however it was sav
       clientTls: undefined,
     });
     expect(start.sources).toMatchObject({ unknown: [], leftOut: [] });
-    expect(settingsNotes(start).at(-1)!.en).toMatch(/quota-backend-bytes to 4294967296; .* the cluster's 8589934592/);
+    expect(settingsNotes(start).at(-1)!.en).toMatch(
+      /quota-backend-bytes to 4294967296, .* the cluster's value 8589934592/,
+    );
   }
 });
 
@@ -161,9 +163,12 @@ test('each start file reads back as the flags that were planned', () => {
 
 test.each([
   ['quota-backend-bytes: 8GB', /sets quota-backend-bytes to "8GB"/],
-  ['name: m1\nclient-transport-security:\n\tcert-file: a', /is not YAML in line 3/],
-  ['bucket: /backups', /holds no settings of etcd/],
-  ['kind: Pod\nspec: { containers: [{ name: kube-apiserver, command: [kube-apiserver] }] }', /holds no settings/],
+  ['name: m1\nclient-transport-security:\n\tcert-file: a', /is not valid YAML at line 3/],
+  ['bucket: /backups', /contains no etcd settings/],
+  [
+    'kind: Pod\nspec: { containers: [{ name: kube-apiserver, command: [kube-apiserver] }] }',
+    /contains no etcd settings/,
+  ],
 ])('%s is refused with its cause', (text, said) => {
   expect(() => plan({ text })).toThrow(said);
 });

@@ -8,11 +8,11 @@ export interface CarryOptions {
   learned: LearnedSettings;
   /** The etcd configuration that was passed with `--member-config`. */
   config: (MemberConfig & { path: string }) | undefined;
-  /** Which values the user has set with flags. The configuration does not override those. */
+  /** Which values the user has set with flags. The configuration file does not override these values. */
   given: { dataDir: boolean; clientUrls: boolean; certificates: boolean };
 }
 
-/** A member that differs from the others in these stops their writes, causes elections, or refuses their clients. */
+/** Settings that must be the same on all members. A member with a different value can block writes, cause elections, or reject clients. */
 const CLUSTER_WIDE_SETTINGS = [
   'quota-backend-bytes',
   'auto-compaction-mode',
@@ -32,8 +32,9 @@ const OWN_ADDRESSES = ['listen-metrics-urls', 'listen-client-http-urls'];
 const ANY_HOST = /^\w+:\/\/(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\]):/;
 
 /**
- * Completes the etcd flags of a restored or joining member, so that it runs like the rest of its cluster. The cluster's own settings win
- * over those of the configuration file. `sources` records where each came from, and what was left out.
+ * Completes the etcd flags of a restored or joining member, so that it runs with the same settings as the rest of its cluster. The
+ * cluster's own settings take precedence over the configuration file. `sources` records where each setting came from, and which settings
+ * were left out.
  */
 export function carrySettings(planned: PlannedStart, { learned, config, given }: CarryOptions): MemberStart {
   const quota = learned.isQuotaOff === true ? -1 : learned.quotaBytes;
@@ -47,11 +48,11 @@ export function carrySettings(planned: PlannedStart, { learned, config, given }:
     const inFile = ofFile.spelled.get(name);
     return inFile === undefined || isSame(name, inFile, written) ? [] : [{ name, written, inFile }];
   });
-  // The flag has this default, but the configuration file of 3.4 and 3.5 has none, and etcd then fails.
+  // The command-line flag has this default. The configuration file of etcd 3.4 and 3.5 has none, and etcd fails without the setting.
   if (settings.has('auto-compaction-retention') && !settings.has('auto-compaction-mode')) {
     settings.set('auto-compaction-mode', 'periodic');
   }
-  // A setting that is not listed has its default, unless a separate configuration file may set it.
+  // A setting that is not listed has its default value, unless the configuration refers to another file that may set it.
   const isComplete = config !== undefined && !config.flags.has('config-file');
   const sources: SettingSources = {
     learned: [...ofCluster.spelled.keys()],
@@ -64,7 +65,10 @@ export function carrySettings(planned: PlannedStart, { learned, config, given }:
   return { ...start, settings: Object.fromEntries(settings), sources };
 }
 
-/** Takes places and certificates from the configuration, as far as they fit this member, and returns its other settings. */
+/**
+ * Takes the directories, addresses and certificates from the configuration, as far as they apply to this member. Returns the remaining
+ * settings.
+ */
 function applyMemberConfig(
   planned: PlannedStart,
   config: ReadonlyMap<string, string> | undefined,
@@ -84,7 +88,7 @@ function applyMemberConfig(
   if (!given.dataDir && (isSameHost || flags.get('name') === planned.name)) {
     start.dataDir = flags.get('data-dir') ?? start.dataDir;
   }
-  // The log of the old member may still lie there.
+  // The WAL directory is not carried over, because it may still contain the WAL of the old member.
   if (flags.has('wal-dir') && start.walDir === undefined) leftOut.push('wal-dir');
   if (isSameHost) start.listenPeerUrls = urls('listen-peer-urls') ?? start.listenPeerUrls;
   const advertised = urls('advertise-client-urls');

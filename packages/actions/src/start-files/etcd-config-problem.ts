@@ -3,7 +3,10 @@ import { isSetting, parseMemberConfig } from './member-config.ts';
 
 /** Settings that only an etcd server has. Many others, such as `name` and `data-dir`, are also flags of etcd-ops. */
 const SERVER_ONLY_SETTINGS = ['listen-peer-urls', 'listen-client-urls', 'advertise-client-urls'];
-/** A file without a server-only setting needs this many etcd settings to count as etcd's. Fewer may be mistakes in a file for etcd-ops. */
+/**
+ * A file without a server-only setting counts as an etcd configuration only if it has this many etcd settings. Fewer may just be mistakes
+ * in an etcd-ops configuration.
+ */
 const SETTINGS_MIN = 3;
 
 const FORMS = {
@@ -13,8 +16,8 @@ const FORMS = {
 };
 
 /**
- * Runs `read` on a `--config` file. If it fails because the user passed etcd's own configuration, one error says so instead of one for each
- * line.
+ * Runs `read` on a `--config` file. If that fails because the user passed etcd's own configuration, this throws one error that says so,
+ * instead of an error for each line.
  */
 export function withEtcdConfigRefused<Settings>(name: string, text: string, read: () => Settings): Settings {
   try {
@@ -25,7 +28,7 @@ export function withEtcdConfigRefused<Settings>(name: string, text: string, read
   }
 }
 
-/** @throws UsageError when a `--config` with mistakes is a file of etcd itself. */
+/** @throws UsageError if an invalid `--config` file turns out to be a configuration of etcd itself. */
 export function refuseEtcdConfig(name: string, text: string): void {
   const problem = etcdConfigProblem(name, text);
   if (problem !== undefined) throw new UsageError([problem]);
@@ -42,11 +45,11 @@ export function etcdConfigProblem(name: string, text: string): UsageProblem | un
   const { en, zh } = FORMS[config.form];
   return {
     message: {
-      en: `${name} is ${en}, and --config takes settings of etcd-ops`,
+      en: `${name} is ${en}, but --config expects the settings of etcd-ops`,
       zh: `${name} 是${zh}，而 --config 需要的是 etcd-ops 的设置`,
     },
     remedy: {
-      en: 'To carry its settings into --start-files, give it as --member-config. To reach this etcd, give --endpoints.',
+      en: 'To copy its settings into --start-files, pass the file with --member-config. To connect to this etcd, use --endpoints.',
       zh: '要把其中的设置带入 --start-files，请用 --member-config 指定它。要连接该 etcd，请用 --endpoints。',
     },
   };

@@ -1,7 +1,7 @@
 /**
- * Image tags for stores that reveal only their release line: the newest that a kubeadm release uses for each line. The images that
- * Kubernetes publishes are tagged `<etcd version>-<revision of the image>` (kubernetes/kubernetes, cluster/images/etcd), and kubeadm hosts
- * have them.
+ * The image tag for each minor version of etcd, used if the patch version is unknown. Each is the newest tag that a kubeadm release uses
+ * for that minor version. The images that Kubernetes publishes are tagged `<etcd version>-<revision of the image>` (kubernetes/kubernetes,
+ * cluster/images/etcd), and kubeadm hosts already have them.
  */
 const OF_RELEASE_LINE: Readonly<Record<string, string>> = {
   '3.4': '3.4.13-0',
@@ -10,7 +10,10 @@ const OF_RELEASE_LINE: Readonly<Record<string, string>> = {
   '3.7': '3.7.1-0',
 };
 
-/** Returns the image of a static pod for an etcd of this version: `3.5.16`, or `3.5` and `3.5.0` where the patch release is unknown. */
+/**
+ * Returns the static pod image for an etcd version. The version is exact, such as `3.5.16`, or it is `3.5` or `3.5.0` if the patch version
+ * is unknown.
+ */
 export function etcdImage(etcdVersion: string): string {
   const [major, minor, patch = '0'] = etcdVersion.replace(/^v/, '').split('.');
   const line = OF_RELEASE_LINE[`${major}.${minor}`];

@@ -1,12 +1,15 @@
-/** How a value is written in etcd's configuration file. A duration is a number of nanoseconds there; `flag` has no key in that file. */
+/**
+ * How a value is written in etcd's configuration file. A duration is written in nanoseconds. A setting of the type `flag` exists only on
+ * the command line.
+ */
 export type SettingType = 'text' | 'path' | 'integer' | 'boolean' | 'duration' | 'list' | 'flag' | 'flag path';
 
 export interface EtcdSetting {
   type: SettingType;
-  /** The first and the last minor version of etcd 3 that knows the flag. etcd refuses to start with a flag that it does not know. */
+  /** The first and the last minor version of etcd 3 that support the flag. etcd refuses to start with an unknown flag. */
   since: number;
   until: number;
-  /** Its place in the configuration file, if that is not the name of the flag at the top. */
+  /** The setting's section in the configuration file, if it is not a top-level key with the name of the flag. */
   section?: 'client-transport-security' | 'peer-transport-security';
   key?: string;
 }
@@ -14,7 +17,9 @@ export interface EtcdSetting {
 const of = (type: SettingType, names: string, since = 4, until = Infinity): [string, EtcdSetting][] =>
   names.split(' ').map((name) => [name, { type, since, until }]);
 
-/** Flags that lost `experimental-` in 3.6, which accepts either name; 3.7 has only the new one. */
+/**
+ * Describes flags that lost their `experimental-` prefix in etcd 3.6. That version accepts both names, and 3.7 accepts only the new name.
+ */
 const graduated = (type: SettingType, names: string, since = 4): [string, EtcdSetting][] =>
   names.split(' ').flatMap((name) => [...of(type, name, 6), ...of(type, `experimental-${name}`, since, 6)]);
 
@@ -23,7 +28,10 @@ const tls = (type: SettingType, key: string, client: string, peer: string, since
   [peer, { type, since, until: Infinity, section: 'peer-transport-security', key }],
 ];
 
-/** The settings that start files can carry, by flag. Source: embed/config.go and `etcd --help` of 3.4 to 3.7, and that file on the way to 3.8. */
+/**
+ * The settings that can be written to start files, by flag name. Source: embed/config.go and `etcd --help` of 3.4 to 3.7, and
+ * embed/config.go of the 3.8 development branch.
+ */
 export const ETCD_SETTINGS: ReadonlyMap<string, EtcdSetting> = new Map([
   ...of('integer', 'quota-backend-bytes snapshot-count max-wals heartbeat-interval election-timeout'),
   ...of('integer', 'max-snapshots', 4, 7),
@@ -73,7 +81,7 @@ function withoutKey([name, setting]: [string, EtcdSetting]): [string, EtcdSettin
   return [name, { ...setting, type: 'flag' }];
 }
 
-/** Switches that became feature gates in 3.6. Source: etcd server/features/etcd_gate.go. */
+/** Boolean flags that became feature gates in etcd 3.6. Source: etcd server/features/etcd_gate.go. */
 const GATES: Readonly<Record<string, string>> = {
   'experimental-initial-corrupt-check': 'InitialCorruptCheck',
   'experimental-compact-hash-check-enabled': 'CompactHashCheck',
@@ -83,8 +91,8 @@ const GATES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Spells settings as an etcd of this version wants them, each under one name: 3.6 refuses a setting that is given under both.
- * `refused` names those that it does not have.
+ * Renames settings to the names that this etcd version expects. Each setting gets only one name, because etcd 3.6 rejects a setting that is
+ * given under both its old and its new name. `refused` lists the settings that this version does not support.
  */
 export function spellSettings(
   settings: Iterable<readonly [string, string]>,
@@ -113,7 +121,10 @@ export function spellSettings(
 const NANOSECONDS: Readonly<Record<string, number>> = { h: 36e11, m: 6e10, s: 1e9, ms: 1e6, us: 1e3, µs: 1e3, ns: 1 };
 const DURATION_PART = /(\d+(?:\.\d*)?|\.\d+)(h|ms|m|s|us|µs|ns)/g;
 
-/** Converts the value of a flag to that of the configuration file; undefined when etcd would refuse it. Source: Go's strconv and time. */
+/**
+ * Converts the value of a flag to its form in the configuration file. Returns undefined if etcd would reject the value. Source: Go's
+ * strconv and time.
+ */
 export function typedValue(type: SettingType, text: string): string | string[] | boolean | bigint | undefined {
   switch (type) {
     case 'integer':
@@ -133,7 +144,7 @@ export function typedValue(type: SettingType, text: string): string | string[] |
   }
 }
 
-/** Converts a duration of the configuration file to that of a flag, in the largest unit that fits. */
+/** Converts a duration from the nanoseconds of the configuration file to the text of a flag, in the largest unit that fits. */
 export function durationText(nanoseconds: bigint): string {
   const [unit, size] = Object.entries(NANOSECONDS).find(([, one]) => nanoseconds % BigInt(one) === 0n)!;
   return `${nanoseconds / BigInt(size)}${unit}`;

@@ -3,7 +3,7 @@ import { readMemberFlags, readMemberSettings, type EtcdAccess, type MemberStatus
 import { ETCD_SETTINGS } from './etcd-settings.ts';
 
 export interface LearnedSettings extends MemberSettings {
-  /** The flags for TLS that a new member would have if it is set up like the others. */
+  /** The TLS flags that a new member would have if it were set up like the other members. */
   tls?: ReadonlyMap<string, string> | undefined;
 }
 
@@ -13,8 +13,8 @@ interface Named {
 }
 
 /**
- * Asks the members that answer for their settings. Where they differ, those of the member with the largest quota count: the member with the
- * smallest one stops the writes of all, and a new one must not become it.
+ * Reads the settings of the reachable members. If they differ, the settings of the member with the largest quota are used. The member with
+ * the smallest quota blocks writes for the whole cluster, and a new member must not be that member.
  */
 export async function learnSettings(
   members: readonly (Named & { endpoint?: string | undefined; status?: MemberStatus | undefined })[],
@@ -36,8 +36,8 @@ export async function learnSettings(
 }
 
 /**
- * Returns the flags for TLS on which the members agree, apart from their own names and hosts in the paths. Returns undefined if they differ
- * otherwise, or if a path is relative, because its base is not known.
+ * Returns the TLS flags that all members share, ignoring each member's own name and host in the paths. Returns undefined if the flags
+ * differ in any other way, or if a path is relative, because its base directory is unknown.
  */
 export function tlsLikeOthers(
   members: readonly (Named & { flags: ReadonlyMap<string, string> })[],
@@ -45,7 +45,7 @@ export function tlsLikeOthers(
 ): Map<string, string> | undefined {
   const tlsNames = (flags: ReadonlyMap<string, string>): string[] =>
     [...flags.keys()].filter((name) => ETCD_SETTINGS.get(name)?.section !== undefined);
-  // A member that is configured by variables or a file reveals nothing.
+  // The flags of a member that is configured by environment variables or a file do not show its TLS settings.
   const revealing = members.filter(({ flags }) => tlsNames(flags).length > 0);
   const tls = new Map<string, string>();
   for (const name of new Set(revealing.flatMap(({ flags }) => tlsNames(flags)))) {
@@ -64,7 +64,7 @@ export function tlsLikeOthers(
 /** Replaces one member's name and host in a path with another's: `/pki/m1.crt` becomes `/pki/m4.crt`. */
 function renamed(value: string | undefined, from: Named, to: Named): string | undefined {
   const hostOf = ({ peerUrls: [url = ''] }: Named): string => URL.parse(url)?.hostname ?? '';
-  // `etcd` is a common name of a lone member, and part of nearly every path.
+  // `etcd` is a common name for the member of a single-member cluster, but it is also part of nearly every path.
   const words = new Map([
     [hostOf(from), hostOf(to)],
     [from.name, to.name],

@@ -9,13 +9,13 @@ const FILE_BYTES_MAX = 1024 * 1024;
 /** etcd and the kubelet read YAML 1.1, in which `yes` and `off` are booleans. */
 const YAML_OPTIONS = { version: '1.1', intAsBigInt: true, uniqueKeys: false } as const;
 
-/** The settings of an etcd as its flags, without dashes, whichever form the file has. */
+/** The settings of an etcd member, by flag name without the leading dashes, regardless of the format of the file they were read from. */
 export interface MemberConfig {
   form: 'configuration' | 'environment' | 'pod';
   flags: Map<string, string>;
 }
 
-/** Keys of etcd's configuration file that say which member it is, and where. */
+/** The keys of etcd's configuration file that identify a member and its location. */
 export const MEMBER_FLAGS: ReadonlySet<string> = new Set([
   'name',
   'data-dir',
@@ -29,7 +29,7 @@ export const MEMBER_FLAGS: ReadonlySet<string> = new Set([
   'initial-cluster-token',
 ]);
 
-/** Variables of a shell or a unit that hold flags, as in Debian's /etc/default/etcd. */
+/** Environment variables that contain command-line flags, as in Debian's /etc/default/etcd. */
 const ARGUMENT_VARIABLES = ['DAEMON_ARGS', 'ETCD_ARGS', 'ETCD_OPTS'];
 
 /**
@@ -41,10 +41,10 @@ export function readMemberConfig(path: string): MemberConfig {
   const config = parseMemberConfig(text);
   if (config === undefined) {
     const [fault] = readYaml(text, YAML_OPTIONS).faults;
-    if (fault === undefined) throw refused(path, { en: 'holds no settings of etcd', zh: '中没有 etcd 的设置' });
+    if (fault === undefined) throw refused(path, { en: 'contains no etcd settings', zh: '中没有 etcd 的设置' });
     const { line, problem } = fault;
     throw refused(path, {
-      en: `is not YAML in line ${line}: ${problem.en}`,
+      en: `is not valid YAML at line ${line}: ${problem.en}`,
       zh: `第 ${line} 行不是合法的 YAML：${problem.zh}`,
     });
   }
@@ -53,19 +53,19 @@ export function readMemberConfig(path: string): MemberConfig {
     if (type === undefined || isUnresolved(value) || typedValue(type, value) !== undefined) continue;
     const shown = JSON.stringify(value);
     throw refused(path, {
-      en: `sets ${name} to ${shown}, which etcd refuses`,
+      en: `sets ${name} to ${shown}, which etcd rejects`,
       zh: `把 ${name} 设为 ${shown}，etcd 不接受该值`,
     });
   }
   return config;
 }
 
-/** Whether a value refers to a variable of the pod or the shell, which only that host can resolve. */
+/** Returns whether a value refers to an environment variable of the pod or the shell, which can be resolved only on the member's host. */
 export function isUnresolved(value: string): boolean {
   return /\$[({A-Za-z_]/.test(value);
 }
 
-/** Returns undefined for a text that is none of the three forms. */
+/** Parses an etcd configuration file, an environment file or a static pod manifest. Returns undefined for any other text. */
 export function parseMemberConfig(text: string): MemberConfig | undefined {
   const document = parseYaml(text);
   if (isRecord(document)) {
@@ -74,7 +74,7 @@ export function parseMemberConfig(text: string): MemberConfig | undefined {
     if ([...flags.keys()].some(isSetting)) return { form: 'configuration', flags };
   }
   const flags = flagsOfVariables(parseEnv(text.replaceAll(/\\\r?\n/g, ' ')));
-  // Debian's file as it is installed has nothing but comments.
+  // Debian's default environment file contains only comments.
   const isEnvironment = [...flags.keys()].some(isSetting) || (document === null && /\bETCD_NAME=/.test(text));
   return isEnvironment ? { form: 'environment', flags } : undefined;
 }
@@ -162,9 +162,9 @@ function readText(path: string): string {
   let problem: LocalizedText;
   try {
     const stats = statSync(path);
-    // It is read before the cluster is changed, and again afterwards, which a pipe would not allow.
+    // The file is read both before and after the cluster is changed, so it must not be a pipe.
     if (stats.isFile() && stats.size <= FILE_BYTES_MAX) return decodeLines(readFileSync(path));
-    problem = { en: 'is not an ordinary file of at most 1 MiB', zh: '不是普通文件，或超过 1 MiB' };
+    problem = { en: 'is not a regular file, or is larger than 1 MiB', zh: '不是普通文件，或超过 1 MiB' };
   } catch (error) {
     const reason = reasonText(error);
     problem = { en: `cannot be read: ${reason.en}`, zh: `无法读取：${reason.zh}` };
@@ -177,7 +177,7 @@ function refused(path: string, problem: LocalizedText): UsageError {
     {
       message: { en: `--member-config ${path} ${problem.en}`, zh: `--member-config ${path} ${problem.zh}` },
       remedy: {
-        en: "Name a copy of the member's etcd.conf.yml, of its file of ETCD_ variables, or of kubeadm's etcd.yaml.",
+        en: "Specify a copy of the member's etcd.conf.yml, of its file with ETCD_ environment variables, or of kubeadm's etcd.yaml.",
         zh: '请指定该成员的 etcd.conf.yml、含 ETCD_ 变量的环境文件，或 kubeadm 的 etcd.yaml 的副本。',
       },
     },

@@ -1,8 +1,11 @@
-/** Start settings of a member: the single source for the unit, the configuration file, the environment file and the pod. */
+/**
+ * The settings with which a member starts. The systemd unit, the configuration file, the environment file and the static pod are all
+ * generated from them.
+ */
 export interface MemberStart {
   name: string;
   dataDir: string;
-  /** Set when the log is in another directory. */
+  /** The WAL directory, if it is separate from the data directory. */
   walDir: string | undefined;
   listenPeerUrls: string[];
   listenClientUrls: string[];
@@ -12,7 +15,7 @@ export interface MemberStart {
   token: string;
   clientTls: TlsFiles | undefined;
   peerTls: TlsFiles | undefined;
-  /** Version of the etcd that wrote the backup, as far as known: `3.5.16` or `3.5`. */
+  /** The version of the etcd that was backed up, as precisely as it is known: `3.5.16` or `3.5`. */
   etcdVersion: string;
   owner: string | undefined;
   /** `existing`: the member joins a live cluster, with an empty data directory. */
@@ -34,16 +37,16 @@ export interface TlsFiles {
 
 /** Where the settings of a member come from, by the names of etcd's flags. */
 export interface SettingSources {
-  /** From the cluster or its backup. */
+  /** The settings that were read from the running cluster or its backup. */
   learned: string[];
-  /** The settings of TLS that follow those of the running members. */
+  /** The TLS settings that were derived from those of the running members. */
   likeOthers?: string[];
-  /** The member's configuration, if one was named. */
+  /** The member's configuration file, if the user specified one, and the settings that were taken from it. */
   file: { path: string; taken: string[] } | undefined;
-  /** Settings in which that file differs from the cluster, whose value was written. */
+  /** The settings for which the configuration file differs from the cluster. The start files have the cluster's value. */
   differing: { name: string; written: string; inFile: string }[];
-  /** Settings that the start files cannot carry, or that this version of etcd does not have. */
+  /** The settings that cannot be written to start files, or that this version of etcd does not support. */
   leftOut: string[];
-  /** Settings that matter to the whole cluster and that no source reveals: etcd's defaults apply. */
+  /** The cluster-wide settings whose values could not be determined. etcd's defaults apply to them. */
   unknown: string[];
 }

@@ -3,8 +3,8 @@ import type { MemberStart } from './member-start.ts';
 import { renderEnvironment } from './render.ts';
 
 /**
- * Returns the commands for the host of a member that rejoins. They move the old data aside and never delete it, because it may be the last
- * copy. The data directory stays: it may be a mounted disk, and belongs to the user who runs etcd.
+ * Returns the commands to run on the host of a member that rejoins. They move the old data aside and never delete it, because it may be the
+ * last copy. The data directory itself is not moved, because it may be a mount point, and it belongs to the user that runs etcd.
  */
 export function rejoinCommands(start: MemberStart, files: string | undefined): LocalizedText {
   const { name, dataDir } = start;
@@ -15,7 +15,7 @@ export function rejoinCommands(start: MemberStart, files: string | undefined): L
     `  # ${hint}\n  ${shellSequence(['systemctl stop etcd', moveAside(dataDir)], '\n  ')}`;
   const environment = files === undefined ? `\n\n${renderEnvironment(start).trimEnd()}\n` : '';
   return {
-    en: `On the host of ${name} (${address}):\n${lines('as a static pod: move its manifest away, wait until it has ended, and run only the mv')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
+    en: `On the host of ${name} (${address}):\n${lines('for a static pod: move its manifest elsewhere, wait until the pod has stopped, and run only the mv')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
     zh: `在 ${name} 的主机（${address}）上执行：\n${lines('若为静态 Pod：移走其清单，等它结束后只执行 mv')}\n  # 然后用 ${settings} 中的设置启动 etcd${files === undefined ? '：' : ''}${environment}`,
   };
 }

@@ -39,7 +39,9 @@ export function renderConfig(start: MemberStart): string {
   for (const [name, text] of etcdFlags(start)) {
     const { type = 'text', section, key = name } = ETCD_SETTINGS.get(name) ?? {};
     if (type === 'flag' || type === 'flag path') {
-      keyless.push(`# etcd cannot read ${name} from this file: start it with etcd.env or the pod if it needs that.\n`);
+      keyless.push(
+        `# etcd cannot read ${name} from this file. If you need that setting, start etcd with etcd.env or the static pod.\n`,
+      );
       continue;
     }
     const place = section === undefined ? document : ((document[section] ??= {}) as Record<string, unknown>);
@@ -98,8 +100,8 @@ function unitValue(text: string): string {
 }
 
 /**
- * Renders a static pod like kubeadm's `/etc/kubernetes/manifests/etcd.yaml`. A host without network can start only an image that it already
- * has.
+ * Renders a static pod like kubeadm's `/etc/kubernetes/manifests/etcd.yaml`. A host without network access can start only an image that it
+ * already has.
  */
 export function renderPod(start: MemberStart, image: string): string {
   const command = ['etcd', ...etcdFlags(start).map(([name, value]) => `--${name}=${value}`)];
@@ -146,14 +148,14 @@ function volumesOf(start: MemberStart): { name: string; path: string; type: stri
   return [...directories].map(([path, name]) => ({
     name,
     path,
-    // `Directory` requires an existing data directory: etcd would begin a new, empty cluster in one created by the kubelet.
+    // The type `Directory` requires the data directory to exist. If the kubelet created it, etcd would start a new, empty cluster there.
     type: start.state === 'existing' && path === start.dataDir ? 'DirectoryOrCreate' : 'Directory',
   }));
 }
 
 /**
- * Quotes a value for an environment file. Inside double quotes, systemd and a shell that sources the file both drop the backslash before
- * these four characters, and neither gives another one a meaning. Source: EnvironmentFile= in systemd.exec(5).
+ * Quotes a value for an environment file. Inside double quotes, both systemd and a shell that sources the file remove the backslash before
+ * these four characters, and treat no other character as special. Source: EnvironmentFile= in systemd.exec(5).
  */
 function quoted(value: string): string {
   return /^[A-Za-z0-9_./:,=@%+[\]-]*$/.test(value) ? value : `"${value.replaceAll(/["\\$`]/g, '\\$&')}"`;

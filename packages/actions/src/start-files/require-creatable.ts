@@ -15,7 +15,7 @@ export function requireCreatable(directory: string, flag: string): void {
       en: `${flag}: ${existing} is not a directory that this user can write to`,
       zh: `${flag}：${existing} 不是当前用户可写的目录`,
     },
-    remedy: { en: `Name another directory with ${flag}.`, zh: `请用 ${flag} 指定其他目录。` },
+    remedy: { en: `Choose another directory with ${flag}.`, zh: `请用 ${flag} 指定其他目录。` },
   });
 }
 

@@ -16,7 +16,7 @@ interface RestoredStartOptions extends StartOptions {
   quotaBackendBytes?: number | undefined;
 }
 
-/** Determines how the members of a restore start, with the settings that the backups record. */
+/** Determines the start settings of the restored members, from the settings that are recorded in the backups. */
 export async function planRestoredStarts(
   { plan, readSettings }: PlannedRestore,
   { members, initialCluster, token }: MemberPlan,
@@ -37,12 +37,12 @@ export async function planRestoredStarts(
     },
     options,
   );
-  // Members mostly share their notes.
+  // Most notes are the same for all members, so duplicates are removed.
   const notes = starts.flatMap((start) => settingsNotes(start, say));
   return { starts, notes: [...new Map(notes.map((one) => [one.en, one])).values()] };
 }
 
-/** A quota that was given replaces the cluster's, because the database was made to fit it. */
+/** Replaces the cluster's quota with the quota that the user specified, because the database was restored to fit that quota. */
 function withQuota(learned: MemberSettings = {}, quotaBytes: number | undefined): MemberSettings {
   if (quotaBytes === undefined) return learned;
   const { isQuotaOff: _, ...others } = learned;
@@ -59,7 +59,7 @@ export function refuseTakenStartFiles(directory: string, { members }: MemberPlan
       zh: `--start-files：${taken} 已存在`,
     }),
     remedy: (say) => ({
-      en: `Name another directory with ${say.option('start-files')}; nothing is replaced.`,
+      en: `Existing files are never replaced. Choose another directory with ${say.option('start-files')}.`,
       zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。',
     }),
   });

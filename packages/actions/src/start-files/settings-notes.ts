@@ -2,7 +2,7 @@ import { PLAIN_SURFACE } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { MemberStart } from './member-start.ts';
 
-/** Tells where the settings in the start files of a member come from, and which ones could not be known. */
+/** Returns notes that say where the settings in a member's start files come from, and which settings are unknown. */
 export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): LocalizedText[] {
   const { settings, sources } = start;
   const { learned, file, differing, leftOut, unknown } = sources;
@@ -10,8 +10,8 @@ export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): Localize
     names.length === 0 ? [] : [describe(names.join(', '))];
   const remedy =
     say === PLAIN_SURFACE
-      ? "--member-config takes them from a member's configuration."
-      : 'Add yours to the start files.';
+      ? "Use --member-config to read them from a member's configuration."
+      : 'Add your own values to the start files.';
   return [
     ...assumptionNotes(start, say),
     ...listed(
@@ -23,21 +23,21 @@ export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): Localize
       zh: `取自 ${file?.path} 的设置：${list}。`,
     })),
     ...differing.map(({ name, written, inFile }) => ({
-      en: `${file?.path} sets ${name} to ${inFile}; the start files have the cluster's ${written}.`,
+      en: `${file?.path} sets ${name} to ${inFile}, but the start files use the cluster's value ${written}.`,
       zh: `${file?.path} 把 ${name} 设为 ${inFile}；启动文件采用集群的 ${written}。`,
     })),
     ...listed(leftOut, (list) => ({
-      en: `Not carried over: ${list}. Add what this member and its version of etcd need.`,
+      en: `Settings not carried over: ${list}. Add those that this member needs, if its version of etcd supports them.`,
       zh: `未沿用：${list}。请按该成员及其 etcd 版本的需要自行补上。`,
     })),
     ...listed(unknown, (list) => ({
-      en: `Not known, so etcd's defaults apply: ${list}. ${remedy}`,
+      en: `These settings are unknown, so etcd's defaults apply: ${list}. ${remedy}`,
       zh: `无法得知以下设置，将使用 etcd 的默认值：${list}。可用 --member-config 从成员的配置文件中读取。`,
     })),
   ];
 }
 
-/** Names the paths and addresses that are guesses, with the flag that replaces each. */
+/** Returns notes about the paths and addresses that were guessed, each with the flag that overrides the guess. */
 export function assumptionNotes(
   { assumptions, dataDir, settings, sources }: MemberStart,
   say = PLAIN_SURFACE,
@@ -48,25 +48,25 @@ export function assumptionNotes(
   ];
   if (files.length > 0) {
     notes.push({
-      en: `The certificates are expected where the other members have theirs: ${files.join(', ')}.`,
+      en: `The certificates are expected at the same paths as on the other members: ${files.join(', ')}.`,
       zh: `证书的位置沿用其他成员：${files.join('、')}。`,
     });
   }
   if (assumptions?.certificates !== undefined) {
     notes.push({
-      en: `The certificates are not known, so kubeadm's in ${assumptions.certificates} are assumed. If yours are elsewhere, name a member's configuration with --member-config.`,
+      en: `The certificate paths are unknown, so kubeadm's paths in ${assumptions.certificates} are assumed. If your certificates are elsewhere, pass a member's configuration with --member-config.`,
       zh: `无法得知证书的位置，因此假定为 kubeadm 的 ${assumptions.certificates}。若不在那里，请用 --member-config 给出成员的配置文件。`,
     });
   }
   if (assumptions?.dataDir === true) {
     notes.push({
-      en: `The data directory is assumed to be ${dataDir}. Name another with ${say.option('start-data-dir')}.`,
+      en: `The data directory is assumed to be ${dataDir}. Change it with ${say.option('start-data-dir')}.`,
       zh: `假定数据目录为 ${dataDir}；可用 --start-data-dir 指定其他目录。`,
     });
   }
   if (assumptions?.clientUrls === true) {
     notes.push({
-      en: `Clients are assumed to use port 2379 of the peer host. Name other addresses with ${say.option('client-urls')}.`,
+      en: `Clients are assumed to use port 2379 of the peer host. Set other addresses with ${say.option('client-urls')}.`,
       zh: '假定客户端使用 peer 主机的 2379 端口；可用 --client-urls 指定其他地址。',
     });
   }

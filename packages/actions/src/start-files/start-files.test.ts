@@ -41,7 +41,7 @@ test('given certificates apply to clients and peers', () => {
 
 test.each([
   ['two members on one host', 'm1=http://127.0.0.1:1,m2=http://127.0.0.1:2', {}, /Two members/],
-  ['a member without a client URL', secure, { clientUrls: 'm1=https://10.0.0.1:2379' }, /no URL of m2/],
+  ['a member without a client URL', secure, { clientUrls: 'm1=https://10.0.0.1:2379' }, /no URL for m2/],
   ['client URLs that cannot be read', secure, { clientUrls: 'nonsense' }, /cannot be read/],
 ])('%s is refused', (_, cluster, options, said) => {
   expect(() => start(cluster, options)).toThrow(said);

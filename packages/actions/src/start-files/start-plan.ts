@@ -21,9 +21,10 @@ const CLIENT_PORT = 2379;
 const KUBEADM_PKI = '/etc/kubernetes/pki/etcd';
 
 /**
- * Determines the start settings of each member. A member's URLs follow from the initial cluster. etcd listens on addresses only, so a host
- * name becomes 0.0.0.0.
- * @throws EtcdOpsError USAGE when two members would serve the same client URL, or --client-urls lacks one; UsageError for a configuration that cannot be read.
+ * Determines the start settings of each member. A member's URLs are derived from the initial cluster. etcd can listen only on IP addresses,
+ * so a host name is replaced by 0.0.0.0.
+ * @throws EtcdOpsError USAGE if two members would serve the same client URL, or a member is missing from --client-urls; UsageError for a
+ * configuration that cannot be read.
  */
 export function planStart(
   input: {
@@ -32,7 +33,7 @@ export function planStart(
     members: readonly { spec: MemberSpec; dataDir: string; walDir?: string | undefined }[];
     etcdVersion: string;
     state?: MemberStart['state'];
-    /** What the cluster or its backup reveals. */
+    /** The settings that were read from the running cluster or its backup. */
     learned?: LearnedSettings | undefined;
     /** Which values are only defaults, so that the member's own configuration may replace them. */
     assumed?: { dataDir: boolean; clientUrls: boolean };
@@ -79,7 +80,7 @@ export function planStart(
 }
 
 /**
- * Reads the configuration that the options name for a member.
+ * Reads the configuration file that the options specify for a member.
  * @throws UsageError
  */
 function readConfigOfMember(
@@ -97,7 +98,7 @@ function clientUrlsOf(members: readonly MemberSpec[], given: string | undefined)
     const own = said.get(name) ?? (given === undefined ? [defaultClientUrl(peerUrls[0]!)] : undefined);
     if (own === undefined) {
       throw usage((say) => ({
-        en: `${say.option('client-urls')} names no URL of ${name}`,
+        en: `${say.option('client-urls')} has no URL for ${name}`,
         zh: `--client-urls 中没有 ${name} 的 URL`,
       }));
     }
@@ -155,7 +156,7 @@ function tlsFiles(kind: 'server' | 'peer', { cacert, cert, key }: StartOptions):
 }
 
 const REMEDY: Remedy = (say) => ({
-  en: `Name the client URL of every member: ${say.option('client-urls')} m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379`,
+  en: `Specify the client URL of every member: ${say.option('client-urls')} m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379`,
   zh: '请给出每个成员的客户端 URL：--client-urls m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379',
 });
 

@@ -13,8 +13,8 @@ export interface StartFiles {
 }
 
 /**
- * Writes the files to start each member below `<directory>/<name>/`: a systemd unit with its environment file, a configuration file, a
- * static pod. Never replaces an existing file; an equal one, as an interrupted call leaves it, is no obstacle.
+ * Writes the files that start each member to `<directory>/<name>/`: a systemd unit with its environment file, a configuration file, and a
+ * static pod. An existing file is never replaced. It is accepted if it has the same content, for example after an interrupted run.
  * @throws EtcdOpsError TARGET_OCCUPIED, DISK_FAILED.
  */
 export async function writeStartFiles(
@@ -52,7 +52,7 @@ export async function writeStartFile(directory: string, name: string, text: stri
       throw new EtcdOpsError('TARGET_OCCUPIED', {
         message: { en: `${path} already exists`, zh: `${path} 已存在` },
         remedy: (say) => ({
-          en: `Name another directory with ${say.option('start-files')}; nothing is replaced.`,
+          en: `Existing files are never replaced. Choose another directory with ${say.option('start-files')}.`,
           zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。',
         }),
       });

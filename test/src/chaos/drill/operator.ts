@@ -117,8 +117,8 @@ export class Operator {
       this.failures++;
       if (/ETCD_TLS/.test(stderr)) return void (await this.#doByHand('fix-access', []));
       const remedy = remedyIn(stderr);
-      if (/look at its hosts/.test(remedy) && (await this.#lookAtHosts())) return;
-      if (/stop etcd|stop all its members/i.test(remedy)) {
+      if (/check its hosts/.test(remedy) && (await this.#lookAtHosts())) return;
+      if (/stop etcd|stop all members/i.test(remedy)) {
         this.#note('by hand: stop etcd on every host');
         await Promise.all(this.#site.hosts.map((host) => host.kill()));
       }

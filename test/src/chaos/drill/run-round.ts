@@ -53,7 +53,7 @@ export async function runRound(round: Round, data: FirstData): Promise<RoundResu
     await writes[Symbol.asyncDispose]();
     if (end === 'healthy') await requireHealthy(site, writes);
     // What only wiped disks held is lost with them. A damaged disk is no source either, but the operator must hear what it holds.
-    const isToldOfLoss = operator.transcript.some((text) => text.includes('which are only there'));
+    const isToldOfLoss = operator.transcript.some((text) => text.includes('exist only in'));
     const isAllWiped =
       struckBy(round, 'wiped', ...(isToldOfLoss ? (['damaged', 'behind'] as const) : [])).length === round.size;
     const owed = writes.acknowledged.filter((_, index) => !isAllWiped || index < backedUp || index >= beforeFaults);

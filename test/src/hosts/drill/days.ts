@@ -61,7 +61,7 @@ export const DAYS: Record<string, (round: Round) => Promise<void>> = {
     const entry = random.pick(others(hosts, blank));
     const untilWaiting = async () => {
       const started = operator.start(['member', blank.name], entry);
-      await started.printed('This command waits');
+      await started.printed('etcd-ops waits until the member has joined');
       return started;
     };
     if (random.fraction() < 0.5) await (await untilWaiting()).stop('SIGKILL');

@@ -81,7 +81,7 @@ async function loseControlPlane(hosts: SshHost[], survivors: Survivors, random: 
   const run = await survivors.newWorkstation();
   const recover = ['recover', 'cluster', '--ssh', entry.destination];
   renameSync(survivors.keyFile, `${survivors.keyFile}.away`);
-  assert.match(await run([...recover, '--yes'], ERROR_CODES.IDENTITY_MISSING.exit), /only the recovery key/);
+  assert.match(await run([...recover, '--yes'], ERROR_CODES.IDENTITY_MISSING.exit), /only with the recovery key/);
   renameSync(`${survivors.keyFile}.away`, survivors.keyFile);
   assert.match(await run([...recover, '--plan']), /admin\.conf \(REPLACES/);
   await entry.run('[ ! -e /etc/kubernetes/pki ]');
@@ -118,7 +118,7 @@ async function loseAddresses(lost: SshHost[], survivors: Survivors) {
   );
   const run = await survivors.newWorkstation();
   const recover = ['recover', 'cluster', '--ssh', hosts[0]!.destination, '--yes'];
-  assert.match(await run(recover, ERROR_CODES.DATA_DIR_IN_USE.exit), /members that still run/);
+  assert.match(await run(recover, ERROR_CODES.DATA_DIR_IN_USE.exit), /members that are still running/);
   await Promise.all(lost.map((host) => host.cutPower()));
   const output = await run(recover);
   assert.doesNotMatch(output, /left out|first backup/);

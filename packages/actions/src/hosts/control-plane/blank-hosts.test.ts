@@ -34,7 +34,7 @@ describe.for([1, 3, 20])('with %i stored versions of the files', (length) => {
   });
 
   test('a host gets no files of another hostname, and none if it is named as stopped', async () => {
-    expect(await examine(filesOf('cp2'), { action: 'cluster' })).toContain('only the files of cp2');
+    expect(await examine(filesOf('cp2'), { action: 'cluster' })).toContain('only for cp2');
     expect(await examine(filesOf('cp1'), { action: 'cluster', stopped: ['cp1'] })).toBe(SILENT);
   });
 });

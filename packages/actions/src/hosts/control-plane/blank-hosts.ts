@@ -24,14 +24,17 @@ import { compareFiles } from './write-files.ts';
 
 type Repository = Extract<RestoreBackups, { kind: 'repository' }>;
 
-/** Number of backed-up versions of a host's files to try. A version lacks a static pod manifest if that was moved away at the time. */
+/**
+ * Number of backed-up versions of a host's files to try. A static pod manifest is missing from a version if it had been moved elsewhere at
+ * the time of that backup.
+ */
 const VERSIONS_MAX = 10;
 const INSPECT = `part host kubelet; systemctl show -p LoadState kubelet 2>/dev/null || :
 part host addresses; grep -sB1 'host LOCAL' "$root/proc/net/fib_trie" || :`;
 
 /**
- * Plans the restore of a kubeadm control plane onto blank hosts, which have no etcd set up, as after a reinstallation. Their certificates,
- * manifests and kubelet settings come from the files that were backed up under the same hostname.
+ * Plans the restore of a kubeadm control plane onto blank hosts. A blank host has no etcd set up, for example because it was reinstalled.
+ * Its certificates, manifests and kubelet settings come from the files that were backed up under the same hostname.
  */
 export class BlankHosts {
   readonly #backups: KnownBackups['backups'];
@@ -47,8 +50,9 @@ export class BlankHosts {
   }
 
   /**
-   * Inspects a host as it will be with its files, and changes nothing. A host without files stays blank.
-   * @throws EtcdOpsError IDENTITY_MISSING, HOST_FAILED, those of the store.
+   * Inspects a blank host as if its backed-up files were already restored, and changes nothing. A host that has no files in the backups is
+   * still reported as blank.
+   * @throws EtcdOpsError IDENTITY_MISSING, HOST_FAILED, the errors of the store.
    */
   async examine(
     shell: HostShell,
@@ -103,7 +107,8 @@ export class BlankHosts {
   }
 
   /**
-   * Returns the time of the state to restore, or Infinity for the latest. An earlier state needs the encryption keys that were in use then.
+   * Returns the point in time to restore, or Infinity for the latest state. An earlier state needs the encryption keys that were in use at
+   * that time.
    */
   async #findCutoff(backups: Repository): Promise<number> {
     const { wanted } = this.#request;
@@ -129,7 +134,10 @@ export class BlankHosts {
   }
 }
 
-/** The version that was in use at the cutoff comes first, then older ones, and then newer ones. */
+/**
+ * Sorts the versions of a host's files in the order in which to try them: the version in use at the cutoff time, then older versions, then
+ * newer versions.
+ */
 export function orderVersions<Entry extends Pick<HostFilesEntry, 'changedAtMs'>>(
   entries: readonly Entry[],
   cutoffMs: number,
@@ -165,38 +173,38 @@ async function requirePrepared(
   if (missing !== '') {
     const command = `\`etcd-ops restore --files-to files --files-host ${hostname}\``;
     throw failedOn(shell, {
-      en: `the control plane needs ${missing}, where a recovery does not write; unpack the files with ${command}, and copy that there`,
+      en: `the control plane needs ${missing}, but a recovery does not write to that location; unpack the files with ${command}, and copy what is missing to the host`,
       zh: `控制平面需要 ${missing}，而恢复不会写入该位置；请用 ${command} 解出文件后自行复制`,
     });
   }
 }
 
 const ONLY_CLUSTER = {
-  en: 'the host is blank, and only `recover cluster` brings its files back',
-  zh: '该主机是空白的，只有 `recover cluster` 会恢复它的文件',
+  en: 'the host has no etcd set up, and only `recover cluster` restores its control plane files',
+  zh: '该主机上没有配置 etcd，只有 `recover cluster` 会恢复它的控制平面文件',
 };
 const NO_STATIC_PODS = {
-  en: 'the stored files of this blank host have no static pods of etcd and the API server',
-  zh: '这台空白主机的备份文件中没有 etcd 与 API server 的静态 Pod',
+  en: 'the host has no etcd set up, and its backed-up files do not include the static pods of etcd and the API server',
+  zh: '该主机上没有配置 etcd，而它的备份文件中也没有 etcd 与 API server 的静态 Pod',
 };
 
 function otherHostname(hostname: string, entries: readonly HostFilesEntry[]): LocalizedText {
   const hosts = [...new Set(entries.map(({ host }) => host))].toSorted();
   return {
-    en: `the host is blank, and its hostname is ${hostname}, but the backups have only the files of ${hosts.join(', ')}`,
-    zh: `该主机是空白的，主机名为 ${hostname}，而备份中只有 ${hosts.join('、')} 的文件`,
+    en: `the host has no etcd set up, and the backups have no files for its hostname ${hostname}, only for ${hosts.join(', ')}`,
+    zh: `该主机上没有配置 etcd，而备份中没有其主机名 ${hostname} 的文件，只有 ${hosts.join('、')} 的文件`,
   };
 }
 
 function needsRecoveryKey({ host }: HostFilesEntry): EtcdOpsError {
   return new EtcdOpsError('IDENTITY_MISSING', {
     message: {
-      en: `${host} is blank, and only the recovery key opens its files`,
-      zh: `${host} 是空白主机，只有恢复密钥能打开它的文件`,
+      en: `${host} has no etcd set up, and its backed-up files can be decrypted only with the recovery key`,
+      zh: `${host} 上没有配置 etcd，而它的备份文件只能用恢复密钥解密`,
     },
     remedy: {
-      en: 'Add --identity-file with the recovery key. Files from before a rotation need the earlier one. Nothing was changed.',
-      zh: '请加上 --identity-file 与恢复密钥。轮换之前的文件需要先前的密钥。未改动任何内容。',
+      en: 'Nothing was changed. Pass the recovery key with --identity-file. Files from before a key rotation need the previous recovery key.',
+      zh: '未改动任何内容。请用 --identity-file 给出恢复密钥。密钥轮换之前备份的文件需要先前的恢复密钥。',
     },
   });
 }

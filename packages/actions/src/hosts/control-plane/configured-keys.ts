@@ -12,7 +12,7 @@ import type { HostShell } from '../host-shell.ts';
 import { programOf, type HostService } from '../inspect/host-service.ts';
 import { readHostFiles } from '../inspect/survey-host.ts';
 
-/** The rules of each API server on a host. They are undefined for one whose configuration cannot be read. */
+/** The encryption rules of each API server on a host. An entry is undefined if the configuration of that API server cannot be read. */
 type HostRules = (EncryptionRule[] | undefined)[];
 
 interface Host {
@@ -21,7 +21,10 @@ interface Host {
   restoredFiles?: { texts: Map<string, string> };
 }
 
-/** Finds out which stored values the API servers of these hosts can decrypt. Returns undefined if there are none, or if that is unknown. */
+/**
+ * Determines which values in etcd the API servers of these hosts can decrypt. Returns undefined if the hosts have no API server, or if the
+ * answer is unknown.
+ */
 export async function readConfiguredKeys(
   hosts: readonly Host[],
   signal?: AbortSignal,
@@ -43,14 +46,17 @@ async function readRules({ shell, facts, restoredFiles }: Host, signal: AbortSig
         const rules = readEncryptionRules(parseDocument(text ?? '').toJS());
         return Array.isArray(rules) ? rules : undefined;
       } catch {
-        // The message of the parser could quote a secret.
+        // The parser's error is dropped, because its message could quote a secret.
         return undefined;
       }
     }),
   );
 }
 
-/** `plain` stands for Secrets that are not encrypted. Only a KMS plugin knows its own keys, so any plugin counts. */
+/**
+ * Returns whether these rules can decrypt values of a given form. The form `plain` stands for unencrypted Secrets. Any KMS plugin is
+ * accepted, because only the plugin knows which keys it has.
+ */
 function canRead(rules: readonly EncryptionRule[], form: string): boolean {
   if (form === 'plain') {
     const ofSecrets = rules.filter(({ resources }) =>
@@ -63,7 +69,10 @@ function canRead(rules: readonly EncryptionRule[], form: string): boolean {
     .some((one) => (typeof one === 'string' ? form.startsWith(`${one}:`) : form === formOf(one)));
 }
 
-/** A value does not always show the whole name of its key, so the form is read from a sample. */
+/**
+ * Returns the form of the values that a key encrypts. It is read from a sample value, because a value does not always contain the full name
+ * of its key.
+ */
 function formOf(key: EncryptionKey): string {
   return encryptionOf(encryptValue(key, Buffer.of(), Buffer.of()));
 }

@@ -146,7 +146,7 @@ describe('on a host', skipFor(missingHostPrograms()), () => {
     expect(readdirSync(root.path + MANIFESTS)).toEqual([]);
     expect(existsSync(`${root.path}${MANIFESTS}.stopped-by-etcd-ops/etcd.yaml`)).toBe(true);
     shell.write(outside, 'of another program');
-    await expect(compareFiles(shell, files)).rejects.toThrow('outside the folders of Kubernetes');
+    await expect(compareFiles(shell, files)).rejects.toThrow('outside the Kubernetes directories');
   });
 
   test('a key counts if every API server has it, and a blank host is judged by the files that it gets', async () => {
@@ -178,7 +178,7 @@ describe('on a host', skipFor(missingHostPrograms()), () => {
     mkdirSync(root.file('etc/kubernetes'), { recursive: true });
     symlinkSync(root.path, root.file('etc/kubernetes/pki'));
     await expect(compareFiles(folderHost(root.path), placeFiles([file(CA)]).files)).rejects.toThrow(
-      '/etc/kubernetes/pki is a link',
+      '/etc/kubernetes/pki is a symbolic link',
     );
   });
 

@@ -5,12 +5,13 @@ import type { Placement } from './place-files.ts';
 
 const KUBELET = '/etc/kubernetes/kubelet.conf';
 const KUBELET_CERTIFICATE = '/var/lib/kubelet/pki/kubelet-client-current.pem';
-/** The control plane runs with these expired, but people or some requests are refused. */
+/** Certificates that the control plane can start without. If they have expired, administrators or some requests are rejected. */
 const OTHERS = ['admin.conf', 'super-admin.conf', 'pki/apiserver-kubelet-client.crt', 'pki/front-proxy-client.crt'];
 
 /**
- * Checks the certificates among the stored files of a blank host. Those that nothing uses, such as the kubelet's former ones, do not count.
- * @throws EtcdOpsError HOST_FAILED if the control plane or the kubelet could not work.
+ * Checks whether the certificates in the backed-up files of a blank host have expired. Unused certificates, such as the kubelet's previous
+ * ones, are ignored.
+ * @throws EtcdOpsError HOST_FAILED if the control plane or the kubelet could not work with these certificates.
  */
 export function checkCertificates(
   { texts, credentials }: Pick<Placement, 'texts' | 'credentials'>,
@@ -19,7 +20,7 @@ export function checkCertificates(
 ): Warning[] {
   const pemOf = (path: string): string => {
     const text = texts.get(root + path) ?? '';
-    // A kubeconfig holds its certificate, or names a file.
+    // A kubeconfig either embeds its client certificate or refers to a file.
     const [, isEmbedded, value] = /client-certificate(-data)?"?:\s*["']?([^\s"',]+)/.exec(text) ?? [];
     if (value === undefined) return text;
     return isEmbedded ? Buffer.from(value, 'base64').toString() : (texts.get(value) ?? texts.get(root + value) ?? '');
@@ -42,18 +43,18 @@ export function checkCertificates(
   const hasAuthority = expired.some((path) => certificatesOf(pemOf(path)).every(({ ca }) => ca));
   const ofAuthority = hasAuthority
     ? {
-        en: ' kubeadm renews no CA, so replace that one right after unpacking.',
+        en: ' kubeadm does not renew a CA, so replace the expired CA right after unpacking the files.',
         zh: 'kubeadm 不会续期 CA，请在解出文件后先更换它。',
       }
     : { en: '', zh: '' };
-  // The new kubeconfig holds a fixed certificate, until this points it at the one that the kubelet rotates.
+  // The new kubeconfig embeds a fixed certificate. This command makes it refer to the certificate that the kubelet rotates.
   const finalize = '`kubeadm init phase kubelet-finalize all`';
   const last = expired.includes(KUBELET)
-    ? { en: `, and end with ${finalize} there`, zh: `，最后在该主机上运行 ${finalize}` }
+    ? { en: `, and finally run ${finalize} on that host`, zh: `，最后在该主机上运行 ${finalize}` }
     : { en: '', zh: '' };
   throw new EtcdOpsError('HOST_FAILED', {
     message: {
-      en: `${host}: the stored certificates in ${expired.join(', ')} have expired`,
+      en: `${host}: the backed-up certificates in ${expired.join(', ')} have expired`,
       zh: `${host}：备份的 ${expired.join('、')} 中的证书已过期`,
     },
     remedy: (say) => ({
@@ -63,7 +64,10 @@ export function checkCertificates(
   });
 }
 
-/** `kubeadm certs renew` leaves out the kubelet, which rotates its certificate only while that is valid (kubernetes/kubeadm issue 2185). */
+/**
+ * Returns the command that renews the kubelet's certificate. `kubeadm certs renew` skips it, and the kubelet can rotate it only while it is
+ * still valid (kubernetes/kubeadm issue 2185).
+ */
 function renewKubelet(host: string, pem: string, kubeconfig: string): string {
   const node = /^CN=system:node:([\w.-]+)$/m.exec(certificatesOf(pem)[0]!.subject)?.[1] ?? host;
   const server = /server"?:\s*["']?https:\/\/([\w.:[\]-]+)/.exec(kubeconfig)?.[1];

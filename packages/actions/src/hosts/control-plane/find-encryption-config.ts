@@ -8,23 +8,23 @@ import { fetchParts, FIND_FUNCTIONS } from '../inspect/survey-host.ts';
 import { RANCHER_KEYS, readRancherSettings } from './find-files.ts';
 
 const FLAG = 'encryption-provider-config';
-/** k3s and RKE2 pass a user's own file on with `kube-apiserver-arg`. */
+/** Matches the flag with which k3s and RKE2 pass a user's own encryption configuration to the API server (`kube-apiserver-arg`). */
 const PASSED_FLAG = /^[^#\n]*encryption-provider-config=(\/[^\s"',\]]+)/m;
 const COMMAND_LINES = String.raw`${FIND_FUNCTIONS}processes kube-apiserver | while read -r process; do
   part words "$process"; tr '\0' '\n' <"$process/cmdline" || :
 done 2>/dev/null`;
 
 interface Search {
-  /** It is prepended to all system paths. */
+  /** A directory that is prepended to all system paths. */
   root?: string | undefined;
-  /** The result of an earlier search by root, for a user who may not read the API server's settings. */
+  /** The path that root found in an earlier search. It is used if the current user may not read the API server's settings. */
   recorded?: string | undefined;
   shell?: HostShell;
 }
 
 /**
- * Finds the path of the EncryptionConfiguration of this host's API server, and the endpoints of this host's etcd. The file may be missing,
- * or closed to this user.
+ * Finds the path of the EncryptionConfiguration of this host's API server, and the endpoints of this host's etcd. The file itself may be
+ * missing, or not readable by this user.
  * @throws EtcdOpsError HOST_FAILED.
  */
 export async function findEncryptionConfig({
@@ -51,7 +51,7 @@ async function findPath(
       }),
     );
   }
-  // Their data folder is closed, so other users than root see only a trace.
+  // Only root can read the data directory of k3s and RKE2, so other users can detect them only by other paths.
   const rancher = [
     way,
     ...[...TRACES].flatMap(([path, name]) => (stateOf(root + path) === 'present' ? name : [])),
@@ -64,7 +64,7 @@ async function findPath(
   if (recorded !== undefined) return recorded;
   const running = (await fetchParts(shell, COMMAND_LINES, {}))('words');
   const path = agreedPath([...running.values()].map((line) => flagIn(line.split('\n'))));
-  // The path of a process may be one inside its container.
+  // The path in the flags of a process may exist only inside its container.
   return path === undefined || stateOf(root + path) === 'missing' ? undefined : root + path;
 }
 
@@ -72,7 +72,7 @@ function flagIn(words: readonly string[]): string | undefined {
   return flagsOfWords(words.slice(1)).get(FLAG) || undefined;
 }
 
-/** API servers with different files may serve different clusters. */
+/** Returns the path only if all API servers use the same one, because API servers with different files may serve different clusters. */
 function agreedPath(paths: readonly (string | undefined)[]): string | undefined {
   return new Set(paths).size === 1 ? paths[0] : undefined;
 }

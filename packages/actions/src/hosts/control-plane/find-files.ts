@@ -7,9 +7,9 @@ import { fetchParts, FIND_FUNCTIONS } from '../inspect/survey-host.ts';
 import { namedPaths, pathsInFlags, pathsInSettings } from './named-paths.ts';
 
 export interface ControlPlaneFiles {
-  /** The files and folders. A required file is listed even if it is missing, so that its backup fails. */
+  /** The files and directories to back up. A required file is listed even if it is missing, so that the backup fails. */
   paths: string[];
-  /** A recovery has stopped services, as by moving their manifests away, so the files are not in their usual state. */
+  /** True if a recovery has stopped services, for example by moving their manifests. The files are then not in their usual state. */
   isRecovering: boolean;
 }
 
@@ -19,11 +19,11 @@ const KUBEADM_PATTERNS = [
   '/etc/kubernetes/{pki,ssl,*.conf,*.yaml,*.env}',
   '/var/lib/kubelet/{pki,config.yaml,instance-config.yaml,kubeadm-flags.env}',
   '/etc/{default,sysconfig}/kubelet',
-  // The drop-in with the kubelet's flags belongs to the package of kubeadm, which a blank host may lack.
+  // The systemd drop-in with the kubelet's flags comes with the kubeadm package, which may not be installed on a new host.
   '/{etc,usr/lib}/systemd/system/kubelet.service.d/*.conf',
   '/etc/cni/net.d/*.{conf,conflist}',
 ];
-/** Pods mount these, but they belong to the operating system, or are written all the time. */
+/** Paths that pods mount but that are not backed up, because they belong to the operating system or change all the time. */
 const SYSTEM_FILES =
   /^\/(?:(?:dev|proc|sys|run|var\/(?:run|log)|usr\/(?:share|s?bin|local\/s?bin))\/|etc\/(?:hosts|localtime|resolv\.conf)$)|\.log$/;
 const TEXT_BYTES_MAX = 1024 * 1024;
@@ -59,8 +59,8 @@ export async function findControlPlaneFiles(
 }
 
 /**
- * Lists the files of k3s or RKE2 to back up. Their CAs and keys are inside etcd, encrypted with the token. Source:
- * https://docs.k3s.io/datastore/backup-restore
+ * Lists the files of k3s or RKE2 to back up. Both distributions keep their CAs and private keys inside etcd, encrypted with the server
+ * token. Source: https://docs.k3s.io/datastore/backup-restore
  */
 function findRancherFiles(way: 'k3s' | 'rke2', root: string): string[] | undefined {
   const { files, server } = readRancherSettings(way, root);
@@ -70,7 +70,7 @@ function findRancherFiles(way: 'k3s' | 'rke2', root: string): string[] | undefin
   return [...files, ...expand(root, [`${server}/{token,${RANCHER_KEYS}}`, '/etc/rancher/node/password'])];
 }
 
-/** Returns the files that configure k3s or RKE2, their joined text, and the server's folder without `root`. */
+/** Returns the configuration files of k3s or RKE2, their concatenated text, and the server's directory without the `root` prefix. */
 export function readRancherSettings(
   way: 'k3s' | 'rke2',
   root: string,
@@ -82,7 +82,7 @@ export function readRancherSettings(
       `/etc/{default,sysconfig}/${way}{,-server}`,
     ]),
   );
-  // The loop also visits what it adds, because a named file may name others, as an admission configuration does.
+  // The loop also visits the files that it appends, because one file may refer to others, as an admission configuration does.
   for (const file of settings) {
     for (const named of pathsInSettings(readText(file))) {
       const path = named.startsWith(`${root}/`) ? named : root + named;
@@ -101,14 +101,17 @@ function expand(root: string, patterns: readonly string[]): string[] {
   ).map((path) => `${root}/${path}`);
 }
 
-/** Returns a pod's manifest, or a unit's files, which `systemctl cat` names in comments, and the files that its variables name. */
+/**
+ * Returns the files that define a service: the manifest of a pod, or the files of a systemd unit, which `systemctl cat` lists in comments.
+ * Files that its environment variables refer to are included.
+ */
 function definitionsOf({ kind, id, text, variables }: HostService): string[] {
   const ofUnit = [...text.matchAll(/^(?:# |EnvironmentFile=-?)(\/\S+)$/gm)].map(([, path]) => path!);
   const ofVariables = Object.entries(variables).flatMap(([name, value]) => (name.endsWith('_FILE') ? value : []));
   return kind === 'pod' ? [id] : [...ofUnit, ...ofVariables];
 }
 
-/** Resolves symbolic links, because an archive may have no entry below a link. It also drops paths inside a listed folder. */
+/** Resolves symbolic links, because an archive must not have entries below a link. Also drops paths that are inside a listed directory. */
 function normalize(paths: readonly string[]): string[] {
   const resolve = (path: string): string[] => [join(realpathSync(dirname(path)), basename(path)), realpathSync(path)];
   const resolved = [...new Set(paths.filter((path) => existsSync(path)).flatMap(resolve))];
@@ -119,7 +122,10 @@ function isFile(path: string): boolean {
   return existsSync(path) && statSync(path).isFile();
 }
 
-/** Units name programs, too. Nothing of the size of k3s itself is a setting. */
+/**
+ * Returns whether a path is a program, because systemd units also refer to programs. A file as large as the k3s binary is never a
+ * configuration file.
+ */
 function isProgram(path: string): boolean {
   return statSync(path).size > TEXT_BYTES_MAX || /^(?:#!|.ELF)/.test(readText(path));
 }

@@ -1,12 +1,12 @@
 import { flagsOfWords } from '../../start-files/member-config.ts';
 import { programOf, type HostService } from '../inspect/host-service.ts';
 
-/** These flags name files that the program writes. */
+/** Flags whose value is a file that the program writes. */
 const OUTPUT_FLAGS = /^(?:audit-log-path|log|log-file|log-outputs|write-config-to|write-kubeconfig|kubeconfig-output)$/;
 const REQUIRED_FLAGS = /(?:file|config|-key|-certificate)$/;
-/** A field of YAML or JSON that names a file, as in a kubeconfig, an admission configuration or a `hostPath`. */
+/** Matches a YAML or JSON field whose value is a file, for example in a kubeconfig, an admission configuration or a `hostPath`. */
 const PATH_FIELD = /(?:file|path|certificate|key|authority|kubeconfig)"?:[ \t]*["']?(\/[^\s"',}]+)/gi;
-/** An absolute path with the word before it. Between quotes, or as the whole value of a line, it may have spaces. */
+/** Matches an absolute path and the word before it. The path may contain spaces if it is quoted, or if it is the whole value of a line. */
 const SETTING = /([\w-]{0,64})[\s"'\\:=,[]+-?(?=(\/(?!\/)[^\n\r"']+))/g;
 const CONTROL_PLANE = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))$/;
 
@@ -14,7 +14,7 @@ export function isControlPlane(service: HostService): boolean {
   return CONTROL_PLANE.test(programOf(service));
 }
 
-/** Returns the paths on the host that the flags of these programs name. The control plane does not start without a required one. */
+/** Returns the host paths that appear in the flags of these programs. A path is required if the control plane cannot start without it. */
 export function pathsInFlags(
   services: readonly HostService[],
 ): { path: string; flag: string; isRequired: boolean; service: HostService }[] {
@@ -42,7 +42,7 @@ export function namedPaths(services: readonly HostService[], readText: (path: st
     ...services.flatMap(({ text }) => pathsInText(text)),
     ...pathsInFlags(services).flatMap(({ path, service }) => [
       path,
-      // No flag names the key of etcd's CA, but certificates cannot be renewed without it.
+      // No flag refers to the private key of etcd's CA, but certificates cannot be renewed without that key.
       path.replace(/\.crt$/, '.key').replace(/\.pem$/, '-key.pem'),
       ...pathsInText(readText(path)).flatMap((inner) => service.onHost(inner) ?? []),
     ]),
@@ -50,8 +50,8 @@ export function namedPaths(services: readonly HostService[], readText: (path: st
 }
 
 /**
- * Returns what may be paths of input files in YAML, a systemd unit or a file of variables. k3s passes flags on to Kubernetes inside its
- * own settings, as in `kube-apiserver-arg: [audit-policy-file=/a.yaml]`, so no list of fields would be complete.
+ * Returns everything that may be the path of an input file in YAML, a systemd unit or an environment file. No list of fields would be
+ * complete, because k3s embeds Kubernetes flags in its own settings, as in `kube-apiserver-arg: [audit-policy-file=/a.yaml]`.
  */
 export function pathsInSettings(text: string): string[] {
   return [...text.replaceAll(/(?:^|\s)#.*/g, '').matchAll(SETTING)].flatMap(([, word = '', rest = '']) => {
@@ -68,7 +68,7 @@ function pathsInText(text: string): string[] {
   return [...text.matchAll(PATH_FIELD)].map(([, path]) => path!);
 }
 
-/** Keeps every use of a flag, because `--service-account-key-file` may be repeated. */
+/** Lists every occurrence of each flag, because flags such as `--service-account-key-file` may be repeated. */
 function listFlags(words: readonly string[]): [string, string][] {
   return words.flatMap((word, index) =>
     word.startsWith('-') ? [...flagsOfWords(words.slice(index, index + (word.includes('=') ? 1 : 2)))].slice(0, 1) : [],

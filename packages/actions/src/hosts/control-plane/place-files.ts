@@ -4,14 +4,20 @@ import { programOf, type HostService } from '../inspect/host-service.ts';
 import { readManifest } from '../inspect/read-pods.ts';
 import { isControlPlane, namedPaths, pathsInFlags } from './named-paths.ts';
 
-/** A stored file that may be written to a host. */
+/** A backed-up file that may be written to a host. */
 export interface PlacedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gid'> {
   path: string;
   /** The content of a file, or the target of a link. */
   content: Buffer;
-  /** The well-known folder that it lies in, such as `/etc/kubernetes`. A file outside those never replaces an existing one. */
+  /**
+   * The well-known directory that contains the file, such as `/etc/kubernetes`. A file outside these directories never replaces an existing
+   * file.
+   */
   place: string | undefined;
-  /** A control plane manifest is first written outside the kubelet's folder, so that its pod does not start before etcd has its data. */
+  /**
+   * True for a control plane manifest. It is first written outside the kubelet's manifest directory, so that its pod does not start before
+   * etcd has its data.
+   */
   isParked: boolean;
 }
 
@@ -19,29 +25,37 @@ export interface PlacedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gi
 export type FileState = 'new' | 'same' | 'replaced';
 
 export interface Placement {
-  /** In the order of writing. The manifest of etcd is last, because a host that has it no longer counts as blank. */
+  /**
+   * The files, in the order in which they are written. The manifest of etcd is last, because a host that has it no longer counts as blank.
+   */
   files: PlacedFile[];
-  /** The stored files that are not written. */
+  /** The backed-up files that are not written. */
   skipped: string[];
   /** The files that the control plane needs, but that are not written. */
   lacking: string[];
-  /** The certificates and kubeconfigs with which the programs of the control plane reach each other. */
+  /** The certificates and kubeconfigs that the control plane components use to connect to each other. */
   credentials: string[];
-  /** The texts of the files, also under the paths that lead to them through links. */
+  /** The contents of the files by path. A file is also listed under each path that leads to it through symbolic links. */
   texts: Map<string, string>;
-  /** It has the manifests of etcd and of the API server. */
+  /** True if the files include the manifests of both etcd and the API server. */
   isComplete: boolean;
 }
 
 export const MANIFESTS = '/etc/kubernetes/manifests';
-/** The first group of each pattern is the folder, which the administrator may have linked to another disk. */
+/**
+ * The well-known directories. The first group of each pattern is the directory itself, which the administrator may have linked to another
+ * disk.
+ */
 const PLACES = [
   /^(\/etc\/(?:kubernetes|cni\/net\.d|haproxy|keepalived))\/./,
   /^(\/var\/lib\/kubelet)\/(?:pki(?:\/.+)?|[^/]+\.(?:yaml|env))$/,
   /^(\/etc\/(?:default|sysconfig))\/kubelet$/,
   /^(\/(?:etc|(?:usr\/)?lib)\/systemd\/system)\/kubelet\.service\.d\/[^/]+\.conf$/,
 ];
-/** Elsewhere, a manifest may name keys and settings, but nothing in a hidden folder or one that the system reads by itself. */
+/**
+ * The file types that may be written outside the well-known directories, if a manifest refers to them. Files in hidden directories, and in
+ * directories that the operating system reads automatically, are never written.
+ */
 const DATA_FILE = /\.(?:ya?ml|json|conf|kubeconfig|csv|crt|key|pem|pub)$/;
 const SYSTEM_FOLDER =
   /\/\.|\.d\/|^\/(?:boot|dev|proc|run|sys|usr|lib\w*|s?bin|var\/spool|etc\/(?:cron[^/]*|netplan|security|ssh|systemd))\/|^\/etc\/[^/]+\.conf$/;
@@ -52,8 +66,9 @@ const LINKS_MAX = 8;
 
 /**
  * Decides which backed-up control plane files may be written to a reinstalled host, and with which owner and mode. The archive is not
- * trusted, because the public key is enough to forge one. So only well-known folders and data files that the manifests name are allowed.
- * @param root Where the host has its system folders, which manifests then name, too.
+ * trusted, because anyone with the public key can forge one. So only files in well-known directories, and data files that the manifests
+ * refer to, are allowed.
+ * @param root The directory that contains the host's system directories. Paths in the manifests include it too.
  */
 export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
   const all = new Map(stored.map((file) => [`/${file.path.toString()}`, file]));
@@ -68,7 +83,7 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
     !UNSAFE_NAME.test(path) &&
     (knownLocation(path) !== undefined ||
       (all.get(path)!.type === 'file' && named.has(path) && DATA_FILE.test(path) && !SYSTEM_FOLDER.test(path)));
-  /** Follows the stored links, as long as each of them is written, too. */
+  /** Follows the symbolic links in the archive, as long as each link is itself written to the host. */
   const follow = (path: string, depth = 0): string | undefined => {
     const link = [...all].find(([name, { type }]) => type === 'symlink' && `${path}/`.startsWith(`${name}/`));
     if (link === undefined) {
@@ -90,7 +105,8 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
     .map(([path, file]) => ({
       path,
       type: file.type,
-      // The absolute target is the one that was checked. In a relative one, `..` after a link would lead elsewhere.
+      // The link gets its absolute target, which is the path that was checked. In a relative target, `..` after a link could lead
+      // elsewhere.
       content: file.type === 'symlink' ? Buffer.from(root + targetOf(path, file)) : (file.content ?? Buffer.alloc(0)),
       mode: file.mode & (knownLocation(path) === undefined ? 0o644 : 0o755),
       uid: keepsOwners ? file.uid : 0,

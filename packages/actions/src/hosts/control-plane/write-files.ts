@@ -13,7 +13,7 @@ import { MANIFESTS, type FileState, type PlacedFile } from './place-files.ts';
 const COMPARE_FUNCTION = String.raw`compare_file() {
   file=$root$1 parent=$(dirname "$1") state=replaced
   while [ "$parent" != "$place" ] && [ "$parent" != / ]; do
-    if [ -L "$root$parent" ]; then printf '%s\n' "$parent is a link, so $1 is not written through it" >&2; exit 1; fi
+    if [ -L "$root$parent" ]; then printf '%s\n' "$1 is not written, because $parent is a symbolic link" >&2; exit 1; fi
     parent=$(dirname "$parent")
   done
   if [ -L "$file" ]; then
@@ -23,12 +23,15 @@ const COMPARE_FUNCTION = String.raw`compare_file() {
   elif [ $type = file ] && [ -f "$file" ] && [ "$(sha256sum <"$file")" = "$sum  -" ]; then state=same
   fi
   if [ $state = replaced ] && [ -z "$place" ]; then
-    printf '%s\n' "$1 differs from the stored file, and lies outside the folders of Kubernetes; move it away" >&2; exit 1
+    printf '%s\n' "$1 differs from the backed-up file and is outside the Kubernetes directories, so it is not replaced; move it elsewhere" >&2; exit 1
   fi
 }
 `;
 
-/** A file gets its name only when it is complete. The kubelet ignores names that begin with a dot. */
+/**
+ * The shell functions that write files. A file is written under a temporary name and renamed when it is complete. The kubelet ignores the
+ * temporary name, because it begins with a dot.
+ */
 const WRITE_FUNCTIONS = String.raw`${COMPARE_FUNCTION}
 keep() { (umask 077; mkdir -p "$(dirname "$root$kept$1")"); mv -T --backup=numbered "$root$1" "$root$kept$1"; }
 set_rights() { [ "$(id -u)" != 0 ] || chown -h "$ids" "$1"; [ -L "$1" ] || chmod "$mode" "$1"; }
@@ -45,7 +48,7 @@ write_file() {
   set_rights "$next"
   [ $state = new ] || keep "$1"
   mv -T "$next" "$file"
-  # SELinux has labelled it under its temporary name.
+  # SELinux labelled the file according to its temporary name.
   [ ! -e "$root/sys/fs/selinux/enforce" ] || restorecon "$file" || :
   sync "$folder"
 }
@@ -62,7 +65,7 @@ started=$(systemctl show -p MainPID kubelet); sleep 3
 [ "$started" != MainPID=0 ] && [ "$started" = "$(systemctl show -p MainPID kubelet)" ] ||
   fail 'the kubelet does not keep running with its restored files; see journalctl -u kubelet'`;
 
-/** Returns the folder that keeps the files which a recovery has replaced, under their old paths. */
+/** Returns the directory in which a recovery saves the files that it replaces, each under its original path. */
 export function keptFilesFolder(token: string): string {
   return `${RECORD_FOLDER}/files.lost-${token}`;
 }
@@ -81,8 +84,8 @@ export async function compareFiles(
 }
 
 /**
- * Writes the backed-up control plane files to a reinstalled host, and starts the kubelet. The control plane's manifests are parked in a
- * folder that the kubelet does not read, so their pods do not start yet. An interrupted call can be repeated.
+ * Writes the backed-up control plane files to a reinstalled host, and starts the kubelet. The control plane's manifests go to a directory
+ * that the kubelet does not read, so their pods do not start yet. An interrupted call can be repeated.
  */
 export async function writeFiles(
   host: Pick<MemberHost, 'change'>,

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { HostShell } from '../host-shell.ts';
 import { fetchParts, plannedFilesIn } from './survey-host.ts';
 
-/** Paths on the host. */
+/** The paths of a client's TLS files on the host. */
 export interface ClientTls {
   caFile?: string;
   certFile?: string;
@@ -13,7 +13,7 @@ export interface ClientTls {
 /** The extended key usage of a TLS client (RFC 5280 part 4.2.1.12). */
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 
-/** Only certificates leave the host here, also where a file holds a key beside one. */
+/** This script prints the certificates of a host. It never prints a private key, even from a file that contains both. */
 const LIST = String.raw`for file in "$ca" "$server" "$peer" "$folder"/*.crt "$folder"/*.pem "$folder"/*.key; do
   if [ -f "$file" ] && [ -r "$file" ]; then part file "$file"; sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$file"; fi
 done`;
@@ -34,7 +34,7 @@ export async function findClientTls(
   const planned = [own, caFile ?? own].flatMap((path) => plannedFilesIn(shell, posix.dirname(path)));
   const files = new Map([...found, ...planned]);
   if (caFile === undefined) {
-    // Without a trusted CA, etcd asks no client for a certificate.
+    // If etcd has no trusted CA, it does not require client certificates.
     const issuer = [...files].find(([, text]) => isIssued(files.get(own), text))?.[0];
     return issuer === undefined ? {} : { caFile: issuer };
   }
@@ -62,7 +62,10 @@ export function certificatesOf(pem = ''): X509Certificate[] {
   });
 }
 
-/** A bundle of CAs works while any of them is valid, but a chain ends with its first certificate. */
+/**
+ * Returns whether a PEM file has expired. A bundle of CAs works while any CA in it is valid, but a certificate chain expires with its first
+ * certificate.
+ */
 export function hasExpired(pem: string): boolean {
   const all = certificatesOf(pem);
   const deciding = all[0]?.ca === false && all[1]?.ca === true ? all.slice(0, 1) : all;

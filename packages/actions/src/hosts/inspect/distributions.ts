@@ -3,9 +3,9 @@ import type { ClientTls } from './client-certificate.ts';
 /** A Kubernetes distribution that runs etcd itself, and how to recognise its hosts. `way` is its name. */
 export interface Distribution {
   way: 'k3s' | 'rke2' | 'k0s' | 'talos' | 'openshift' | 'kops';
-  /** A path that exists on its hosts with etcd. */
+  /** A path that exists on every host on which the distribution runs etcd. */
   marker: string;
-  /** With these files, its etcd answers at https://127.0.0.1:2379. */
+  /** The TLS files with which a client can connect to the distribution's etcd at https://127.0.0.1:2379. */
   tls?: ClientTls;
 }
 
@@ -16,8 +16,8 @@ const files = (caFile: string, pair: string): ClientTls => ({
 });
 
 /**
- * Describes where k3s or RKE2 keeps etcd's data and certificates. Source: `ETCDServerCA` and `ClientETCDCert` in k3s, whose code RKE2 runs,
- * too.
+ * Describes where k3s or RKE2 keeps etcd's data and certificates. Source: `ETCDServerCA` and `ClientETCDCert` in k3s. RKE2 runs the same
+ * code.
  */
 function ofRancher(way: 'k3s' | 'rke2'): Distribution {
   const server = `/var/lib/rancher/${way}/server`;
@@ -28,7 +28,7 @@ function ofRancher(way: 'k3s' | 'rke2'): Distribution {
   };
 }
 
-/** The systems that manage etcd themselves, at their default places. */
+/** The distributions that manage etcd themselves, with their default paths. */
 export const DISTRIBUTIONS: readonly Distribution[] = [
   ofRancher('k3s'),
   ofRancher('rke2'),
@@ -43,7 +43,7 @@ export const DISTRIBUTIONS: readonly Distribution[] = [
   { way: 'kops', marker: '/etc/kubernetes/pki/etcd-manager-main' },
 ];
 
-/** Paths that reveal a distribution even after its etcd data is lost. They count only if no other etcd is found. */
+/** Paths that identify a distribution even after its etcd data is lost. They are used only if no other etcd is found. */
 export const TRACES: ReadonlyMap<string, Distribution['way']> = new Map([
   ['/var/lib/rancher/k3s', 'k3s'],
   ['/etc/rancher/k3s', 'k3s'],

@@ -1,14 +1,14 @@
 /** A program on a host, such as etcd or kube-apiserver, as its static pod, systemd unit or running process defines it. */
 export interface HostService {
   kind: 'pod' | 'unit' | 'process';
-  /** The path of the manifest in the kubelet's folder, the name of the unit, or the folder in /proc. */
+  /** The path of the static pod's manifest, the name of the systemd unit, or the process's directory in /proc. */
   id: string;
-  /** The command, with its variables expanded. */
+  /** The command line, with its environment variables expanded. */
   words: string[];
   variables: Record<string, string>;
   /** The manifest, the unit with its drop-ins, or the cgroups of the process. */
   text: string;
-  /** A recovery has stopped it, and it stays stopped when the host boots. */
+  /** True if a recovery has stopped the service. It then stays stopped when the host reboots. */
   isDisabled: boolean;
   /** An idle service is neither running nor enabled at boot. */
   isIdle: boolean;

@@ -9,20 +9,23 @@ import { fetchParts, surveyHost } from './survey-host.ts';
 
 /** A running etcd in a container of Docker, Podman or nerdctl. */
 export interface EtcdContainer {
-  /** The start of its id where the engine cannot be asked. */
+  /** The container's name, or the beginning of its id if the container engine cannot be queried. */
   name: string;
-  /** Its folder in /proc. */
+  /** The directory of the etcd process in /proc. */
   process: string;
   initialCluster: string | undefined;
-  /** `private`: the address changes when the container is recreated. `guessed`: the engine could not be asked for the ports. */
+  /**
+   * The kind of address. A `private` address changes when the container is recreated. An address is `guessed` if the container engine could
+   * not be queried for the ports.
+   */
   address: 'published' | 'private' | 'guessed';
-  /** How the host reaches it. Absent if it listens only inside its container. */
+  /** How a client on the host connects to this etcd. Absent if etcd listens only inside its container. */
   client: HostFacts['client'];
 }
 
 const CONTAINER_ID = /[0-9a-f]{64}/g;
 
-/** The template leaves out the variables of a container, which may hold secrets. */
+/** This script inspects the containers. Its output template omits their environment variables, which may contain secrets. */
 const INSPECT = String.raw`part own cgroup; cat "$root/proc/self/cgroup" 2>/dev/null || :
 format='[{{json .Name}},{{json .NetworkSettings}},{{json .Mounts}}]'
 for id in $ids; do
@@ -44,7 +47,8 @@ const inspectedSchema = z.tuple([
 type Inspected = z.infer<typeof inspectedSchema>;
 
 /**
- * Finds the etcds that run in containers of this host, apart from pods and from the container of the shell itself. Only reads.
+ * Finds the etcd processes that run in containers on this host. Kubernetes pods and the container of the shell itself are excluded. Changes
+ * nothing.
  * @throws EtcdOpsError HOST_FAILED, CANCELLED.
  */
 export async function inspectContainers(shell: HostShell, signal?: AbortSignal): Promise<EtcdContainer[]> {
@@ -66,7 +70,7 @@ export async function inspectContainers(shell: HostShell, signal?: AbortSignal):
     const etcd = await readEtcd(shell, { ...service, onHost: throughMounts(mounts ?? []) }, signal);
     const inside = etcd && (await findClientAccess(shell, etcd, signal));
     const listening = etcd?.flags.get('listen-client-urls');
-    // A configuration file in the image cannot be read, so etcd's usual port is tried.
+    // A configuration file inside the image cannot be read, so etcd's default port is tried.
     const urls = inside?.endpoints ?? ['http://127.0.0.1:2379'];
     // Any scheme counts, because etcd also listens on sockets such as unix://localhost:2379.
     const addresses = (listening ?? 'localhost').split(',').map((url) => url.replace(/^.*\/\//, ''));

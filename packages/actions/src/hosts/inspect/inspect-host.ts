@@ -16,20 +16,22 @@ export interface HostFacts {
    */
   way: 'pod' | 'unit' | 'container' | 'process' | 'none' | Distribution['way'];
   hostname: string;
-  /** How a client on that host reaches etcd, with loopback URLs first. Absent where that cannot be read. */
+  /** How a client on the host connects to etcd, with loopback URLs first. Absent if the settings cannot be read. */
   client?: { endpoints: string[]; tls?: ClientTls };
-  /** Absent for a distribution, and where a script hides the settings. */
+  /** The member's settings. Absent if a distribution manages etcd, or if a wrapper script hides the settings. */
   etcd?: HostEtcd;
   /** All static pods, and the units of etcd and Kubernetes. */
   services: HostService[];
   isKubeletRunning: boolean;
 }
 
-/** The settings of a member, with etcd's defaults. Paths are those of the host, and absent if only a container has them. */
+/**
+ * The settings of a member, with etcd's defaults filled in. Paths are host paths. A path is absent if it exists only inside a container.
+ */
 export interface HostEtcd {
   service: HostService;
   flags: ReadonlyMap<string, string>;
-  /** The text of its `--config-file`. */
+  /** The content of the member's `--config-file`. */
   configText: string | undefined;
   name: string;
   dataDir: string | undefined;
@@ -44,7 +46,7 @@ export interface HostEtcd {
 }
 
 export interface InspectOptions {
-  /** Chooses among several etcds of one host. */
+  /** Selects one etcd if the host runs several. */
   peerUrls?: readonly string[] | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -52,7 +54,7 @@ export interface InspectOptions {
 const CONTAINERS = /docker|podman|libpod|nerdctl|kubepods|containerd|\brkt\b/;
 
 /**
- * Reads how etcd runs on a host, also while it is stopped. Changes nothing, and connects to no etcd.
+ * Determines how etcd is set up on a host, even while etcd is stopped. Changes nothing, and does not connect to etcd.
  * @throws EtcdOpsError HOST_UNREACHABLE, HOST_FAILED, CANCELLED.
  */
 export async function inspectHost(
@@ -83,8 +85,8 @@ export async function inspectHost(
 }
 
 /**
- * Chooses the client endpoints and TLS files of a host. kubeasz serves plain HTTP on loopback, and advertises TLS. A client that follows
- * the member list then needs the certificates, too.
+ * Chooses the client endpoints and TLS files of a host. kubeasz serves plain HTTP on loopback, but advertises TLS URLs. A client that
+ * connects to the URLs in the member list therefore needs the certificates too.
  */
 export async function findClientAccess(
   shell: HostShell,
@@ -101,15 +103,15 @@ export async function findClientAccess(
 }
 
 /**
- * Ranks the services that may be the host's etcd; the lowest wins. A running process beats an idle unit, a process on the host beats one in
- * a container, and `etcd` beats `etcd-events`.
+ * Ranks the services that may be the host's etcd. The lowest rank is chosen. A running process is preferred to an idle unit, a process on
+ * the host to a process in a container, and `etcd` to `etcd-events`.
  */
 function rankOf({ kind, id, text, isIdle }: HostService): number {
   if (isIdle) return 4;
   return kind === 'process' ? 2 + Number(CONTAINERS.test(text)) : Number(posix.parse(id).name !== 'etcd');
 }
 
-/** Guesses how etcd is run when its settings cannot be read, as behind a wrapper script. */
+/** Guesses how etcd is run when its settings cannot be read, for example because a wrapper script starts it. */
 function guessWay(parts: Parts, markers: ReadonlySet<string>, services: readonly HostService[]): HostFacts['way'] {
   if (/^ID="?talos/m.test(parts('host').get('system') ?? '')) return 'talos';
   const trace = [...TRACES].find(([path]) => markers.has(path));
@@ -139,7 +141,7 @@ export function readProcesses(parts: Parts): HostService[] {
   });
 }
 
-/** Reads etcd's settings from the flags, variables or configuration file of its service. */
+/** Reads etcd's settings from the flags, environment variables or configuration file of its service. */
 export async function readEtcd(
   shell: HostShell,
   service: HostService,
@@ -151,14 +153,14 @@ export async function readEtcd(
   const flags = new Map([...ofVariables, ...flagsOfWords(service.words)]);
   const named = flags.get('config-file');
   if (named === undefined) return settingsOf(service, flags, undefined);
-  // With a configuration file, etcd ignores all flags and variables.
+  // With a configuration file, etcd ignores all flags and environment variables.
   const [text = ''] = (await readHostFiles(shell, [service.onHost(named)], signal)).values();
   const config = parseMemberConfig(text);
   if (config?.form === 'configuration') return settingsOf(service, config.flags, text);
   if (service.kind === 'process' || service.isIdle) return undefined;
   throw new EtcdOpsError('HOST_FAILED', {
     message: {
-      en: `${shell.label}: ${service.id} names ${named}, which cannot be read as a configuration of etcd`,
+      en: `${shell.label}: ${service.id} refers to ${named}, which cannot be read as an etcd configuration file`,
       zh: `${shell.label}：${service.id} 指定的 ${named} 无法作为 etcd 的配置读取`,
     },
   });

@@ -17,7 +17,7 @@ import { fetchParts, PARKED } from './survey-host.ts';
 export interface HostDisk {
   /** The ids in the member's WAL, or undefined if that cannot be read. */
   identity: { clusterId: bigint; memberId: bigint } | undefined;
-  /** The names in the data directory. */
+  /** The names of the entries in the data directory. */
   entries: string[];
   usedBytes: number;
   freeBytes: number;
@@ -25,22 +25,25 @@ export interface HostDisk {
   stagedBytes: number;
   isWritable: boolean;
   hasSnapshot: boolean;
-  /** The owner has the format that chown takes. */
+  /** The owner of the data, in the format of chown. */
   owner: string;
   /** What the systemd unit executes. With a wrapper `script`, etcd's real flags are unknown. */
   program: 'binary' | 'script' | 'missing';
   version: string | undefined;
-  /** The last recovery of this etcd. */
+  /** The record of the last recovery of this etcd. */
   record: HostRecord | undefined;
-  /** The token of the host's last recovery, if that was of another etcd, such as the one for the events of Kubernetes. */
+  /** The token of the last recovery on this host, if it recovered a different etcd, such as a separate etcd for Kubernetes events. */
   otherToken?: string | undefined;
 }
 
-/** `part KIND NAME` labels the output that follows it, for `fetchParts`. `near` is the data directory or its nearest existing parent. */
+/**
+ * This script inspects the data directory. `part KIND NAME` labels the output that follows it, for `fetchParts`. `near` is the data
+ * directory or its nearest existing parent.
+ */
 const READ = String.raw`near=$data; while [ ! -d "$near" ]; do near=$(dirname "$near"); done
 for file in "$wal"/*.wal; do if [ -f "$file" ]; then part log "$file"; od -An -v -tx1 -N128 "$file" || :; fi; done
 part disk entries; ls "$data" 2>/dev/null || :
-# BusyBox lacks this option, and counts the allocated blocks instead.
+# BusyBox does not have this option, and counts the allocated blocks instead.
 apparent=--apparent-size; du $apparent /dev/null >/dev/null 2>&1 || apparent=
 part disk used; du -skc $apparent "$data/member/snap/" "$wal/" 2>/dev/null | awk 'END { print $1 }'
 part disk staged; du -skc "$data"/recovered-* 2>/dev/null | awk 'END { print $1 }'

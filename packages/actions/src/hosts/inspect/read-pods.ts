@@ -31,7 +31,7 @@ const podSchema = z.object({
 
 /**
  * Parses the static pod manifests in a host's inspection output (`parts`), and returns one service for each container. A recovery stops a
- * pod by parking its manifest in a sibling folder. If a manifest is in both folders, the parked one is used.
+ * pod by moving its manifest to a sibling directory. If a manifest is in both directories, the moved one is used.
  */
 export function readPods(parts: Parts): HostService[] {
   const folder = parts('host').get('manifests') ?? '';
@@ -44,8 +44,8 @@ export function readPods(parts: Parts): HostService[] {
 }
 
 /**
- * Returns manifests that define the same pod of these programs, such as etcd.yaml and etcd.yaml.bak. The kubelet reads every file whose
- * name does not begin with a dot.
+ * Returns the manifests that define the same pod twice for one of these programs, such as etcd.yaml and etcd.yaml.bak. The kubelet reads
+ * every file whose name does not begin with a dot.
  */
 export function findDuplicateManifests(services: readonly HostService[], programs: RegExp): string[] {
   const pods = services
@@ -65,7 +65,7 @@ export function readManifest(id: string, text: string): HostService[] {
   return containersOf({ kind: 'pod', id, text, isDisabled: true, isIdle: false });
 }
 
-/** Reads the first document, as the kubelet does. Returns undefined for a text that the kubelet would skip, too. */
+/** Parses the first YAML document of a manifest, as the kubelet does. Returns undefined for a file that the kubelet would also skip. */
 export function parseManifest(text: string): unknown {
   try {
     const document = parseDocument(text, { uniqueKeys: false, merge: true, logLevel: 'silent' });

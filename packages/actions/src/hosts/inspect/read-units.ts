@@ -54,7 +54,7 @@ export function parseAssignments(text: string): Record<string, string> {
   return variablesOf(splitWords(text.replaceAll(/^(\w+)=\$'/gm, "$1='")));
 }
 
-/** Reads `NAME=value`. The last one of a name counts. */
+/** Parses `NAME=value` assignments. If a name is assigned several times, the last value is used. */
 export function variablesOf(assignments: readonly string[]): Record<string, string> {
   const pairs = assignments.map((one) => /^(\w+)=(.*)$/s.exec(one)).filter((found) => found !== null);
   return Object.fromEntries(pairs.map(([, name, value]) => [name!, value!]));

@@ -1,10 +1,16 @@
 import { posix } from 'node:path';
 import { runScript, type HostShell, type ScriptOptions } from '../host-shell.ts';
 
-/** The manifests of stopped pods lie in a folder beside that of the kubelet, whose name has this ending. */
+/**
+ * The suffix of the directory to which the manifests of stopped pods are moved. That directory is a sibling of the kubelet's manifest
+ * directory.
+ */
 export const PARKED = '.stopped-by-etcd-ops';
 
-/** `processes` prints the folders in /proc of the programs with that name. `manifest_folder` prints the kubelet's folder of static pods. */
+/**
+ * Shell functions that find programs. `processes` prints the /proc directories of the processes with a given name. `manifest_folder` prints
+ * the kubelet's directory of static pods.
+ */
 export const FIND_FUNCTIONS = String.raw`processes() { grep -slxE "$1" "$root"/proc/[0-9]*/comm | sed 's,/comm$,,'; }
 kubelet_flag() {
   processes kubelet | while read -r process; do tr '\0=' '\n\n' <"$process/cmdline"; done | sed -n "/^--$1\$/{n;p;q;}"
@@ -16,7 +22,7 @@ manifest_folder() {
 }
 `;
 
-/** `part KIND NAME` begins a part of the answer. Neither a name nor a text contains NUL. */
+/** Shell functions that label output. `part KIND NAME` starts a section. NUL is the separator, because no name or text contains it. */
 const PART_FUNCTIONS = String.raw`part() { printf '\0%s\0%s\0' "$1" "$2"; }
 text() { if [ -f "$2" ] && [ -r "$2" ]; then part "$1" "$2"; head -c 1048576 "$2" | tr -d '\0'; fi; }
 `;
@@ -52,7 +58,10 @@ done 2>/dev/null`;
 /** The labelled sections of a script's output. `parts('host').get('name')` is what the script printed after `part host name`. */
 export type Parts = (kind: string) => ReadonlyMap<string, string>;
 
-/** Runs a script that answers with `part` and `text`. What a login prints before the first part is ignored. */
+/**
+ * Runs a script that labels its output with `part` and `text`, and returns the sections. Anything that the login prints before the first
+ * section is ignored.
+ */
 export async function fetchParts(shell: HostShell, script: string, options: ScriptOptions): Promise<Parts> {
   const fields = (await runScript(shell, PART_FUNCTIONS + script, options)).split('\0');
   const kinds = new Map<string, Map<string, string>>();
@@ -74,7 +83,7 @@ export function plannedFilesIn({ plannedFiles }: HostShell, folder: string | und
   return [...(plannedFiles ?? [])].filter(([path]) => posix.dirname(path) === folder);
 }
 
-/** Returns the first MiB of those text files that can be read. */
+/** Reads text files on a host, up to 1 MiB of each. Files that cannot be read are omitted. */
 export async function readHostFiles(
   shell: HostShell,
   paths: readonly (string | undefined)[],

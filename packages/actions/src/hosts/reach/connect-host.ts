@@ -8,10 +8,13 @@ import { Sudo, type AskSudoPassword } from './sudo.ts';
 
 type Connection = HostShell & AsyncDisposable;
 
-/** `template` is another destination, whose user, port and key from ~/.ssh/config are tried if the login fails without them. */
+/**
+ * Opens a root shell on a host. `template` is another SSH destination: if the login fails, it is retried with that destination's user, port
+ * and key from ~/.ssh/config.
+ */
 export type Connect = (destination: string, signal: AbortSignal, template?: string) => Promise<Connection>;
 
-/** A host without power closes no connection, so ssh has to notice its silence. */
+/** The ssh options that detect a dead host. A host that loses power does not close its connections. */
 const ownOptions = (): string[] => [
   `ConnectTimeout=${stretched(15)}`,
   `ServerAliveInterval=${stretched(5)}`,
@@ -20,14 +23,17 @@ const ownOptions = (): string[] => [
   'RemoteCommand=none',
   'ControlPersist=no',
 ];
-/** The path of a socket may have about 100 bytes, which the temporary folder of macOS nearly uses up. */
+/**
+ * The directory for Unix sockets. A socket path is limited to about 100 bytes, and the temporary directory of macOS alone is nearly that
+ * long.
+ */
 export const SOCKET_FOLDER = '/tmp';
 
 const LOGIN_SETTINGS = /^(?:user|port|identityfile|certificatefile|proxyjump|proxycommand) .*$/gm;
 
 /**
- * Returns the function that opens root shells for one command. This machine itself is reached without ssh. The function throws
- * EtcdOpsError HOST_UNREACHABLE, HOST_FAILED without the rights of root, or BINARY_MISSING.
+ * Returns the function that opens root shells for one command. The local machine is reached without ssh. The function throws EtcdOpsError
+ * HOST_UNREACHABLE, BINARY_MISSING, or HOST_FAILED if it cannot become root.
  */
 export function createConnector(askPassword?: AskSudoPassword): Connect {
   const sudo = new Sudo(askPassword);
@@ -60,8 +66,8 @@ async function logIn(destination: string, template: string | undefined, signal: 
 }
 
 /**
- * Opens one connection of the system's ssh, which all commands share, so a password or a second factor is asked for once. It ends with this
- * process, also after a kill.
+ * Opens one ssh connection that all commands share, so that a password or a second factor is asked for only once. The connection closes
+ * when this process exits, even if the process is killed.
  */
 async function openSsh(label: string, destination: string, given: readonly string[]): Promise<Connection> {
   await using opened = new AsyncDisposableStack();
@@ -89,8 +95,8 @@ function readSshSettings(destination: string, signal: AbortSignal): Promise<stri
 }
 
 /**
- * Puts AES-GCM first among the ciphers that the user's configuration allows. Processors have instructions for it, so it copies a database
- * with a fraction of the CPU time of ChaCha20, which ssh prefers.
+ * Puts AES-GCM first among the ciphers that the user's configuration allows. CPUs accelerate AES-GCM, so copying a database takes a
+ * fraction of the CPU time that it takes with ChaCha20, the default of ssh.
  */
 function cipherOptions(settings: string): string[] {
   const allowed = /^ciphers (\S+)$/m.exec(settings)?.[1]?.split(',') ?? [];
@@ -98,7 +104,7 @@ function cipherOptions(settings: string): string[] {
   return fast.length === 0 ? [] : [`Ciphers=${[...new Set([...fast, ...allowed])].join(',')}`];
 }
 
-/** A loopback address may be a forwarded port of another host, so it does not count. */
+/** Returns whether a host is the local machine. A loopback address does not count, because it may be a forwarded port of another host. */
 function isThisMachine(host: string): boolean {
   const own = Object.values(networkInterfaces()).flatMap((list = []) => list.filter(({ internal }) => !internal));
   return host === hostname() || own.some(({ address }) => address === host);

@@ -12,5 +12,5 @@ test.each([
 });
 
 test.each(['', '-v', 'admin@', 'cp1 -p 22', 'admin:secret@cp1', '=cp1', 'a;b'])('%j is no host', (word) => {
-  expect(() => parseNamedHost(word)).toThrow('not a host');
+  expect(() => parseNamedHost(word)).toThrow('not a valid host');
 });

@@ -6,7 +6,10 @@ export interface NamedHost {
   destination: string;
 }
 
-/** ssh may pass the user and the host to the shell of a ProxyCommand, so they have only the characters of names. */
+/**
+ * Matches an SSH destination. The user and the host may contain only the characters of names, because ssh may pass them to the shell of a
+ * ProxyCommand.
+ */
 const URI = /^(ssh:\/\/(?:\w[\w.@-]*@)?)(\w[\w.-]*|\[[\da-f:.]+\])(:\d+)?$/i;
 const PLAIN = /^(\w[\w.@-]*@|)(\w[\w.-]*|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i;
 
@@ -22,9 +25,9 @@ export function parseNamedHost(word: string): NamedHost {
     return { member: at < 0 ? undefined : word.slice(0, at).trim(), destination };
   }
   throw new EtcdOpsError('USAGE', {
-    message: { en: '--ssh has an entry that is not a host', zh: '--ssh 中有一项不是主机' },
+    message: { en: 'An entry of --ssh is not a valid host', zh: '--ssh 中有一项不是有效的主机' },
     remedy: {
-      en: 'Write admin@cp1, admin@cp1:2222, or with the member m2=admin@cp2. Options of ssh, and a user with a backslash, belong in ~/.ssh/config.',
+      en: 'Write admin@cp1, admin@cp1:2222, or m2=admin@cp2 to include the member name. Put ssh options, and user names that contain a backslash, in ~/.ssh/config.',
       zh: '请写 admin@cp1、admin@cp1:2222，或带上成员名 m2=admin@cp2。ssh 的选项以及带反斜杠的用户名请写入 ~/.ssh/config。',
     },
   });
@@ -34,7 +37,7 @@ export function hostOfDestination(destination: string): string {
   return withoutBrackets(partsOf(destination)?.[2] ?? '');
 }
 
-/** Whether two destinations name the same user and port, or both name none. */
+/** Returns whether two destinations have the same user and port, or both specify neither. */
 export function hasSameLogin(left: string, right: string): boolean {
   return [1, 3].every((part) => partsOf(left)?.[part] === partsOf(right)?.[part]);
 }
@@ -44,8 +47,8 @@ export function hostOfUrl(url: string): string {
 }
 
 /**
- * Returns the SSH destinations to try for a member that `--ssh` does not name: the hosts of its peer URLs, with the user and port of the
- * `first` named host. If that host was addressed by its member's name, as in `admin@m1`, this member's name is tried first.
+ * Returns the SSH destinations to try for a member that is not listed in `--ssh`. They are the hosts of its peer URLs, with the user and
+ * port of the `first` listed host. If that host was addressed by its member name, as in `admin@m1`, this member's name is tried first.
  */
 export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destination: string; name: string }): string[] {
   const [, before = '', host, port = ''] = partsOf(first.destination) ?? [];
@@ -55,7 +58,7 @@ export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destinat
     .filter((one) => partsOf(one) !== null);
 }
 
-/** Splits a destination into three groups: all before the host (`ssh://user@`), the host, and `:port`. */
+/** Splits a destination into three groups: everything before the host (`ssh://user@`), the host, and `:port`. */
 function partsOf(destination: string): RegExpExecArray | null {
   return URI.exec(destination) ?? PLAIN.exec(destination);
 }

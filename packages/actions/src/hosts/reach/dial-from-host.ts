@@ -7,17 +7,20 @@ import type { PeerAnswer } from '@etcd-ops/health/members';
 import { endScript, firstOutput, startScript, type HostShell } from '../host-shell.ts';
 import { hostOfUrl } from './destinations.ts';
 
-/** A URL that is dialled from a remote host through its shell, such as an etcd that listens only on that host's loopback address. */
+/**
+ * A URL to connect to from a remote host, through that host's shell. An example is an etcd that listens only on the host's loopback
+ * address.
+ */
 export interface Port {
   shell: HostShell;
   url: string;
-  /** The keys come from the host, and stay in memory. */
+  /** The TLS options. The private keys are read from the host, and are kept only in memory. */
   tls?: ConnectionOptions | undefined;
 }
 
 /**
- * Hardened hosts forbid the port forwarding of ssh, so Bash makes the connection. Before version 4.3, it has no `wait -n`. With a socket as
- * its input, it would run `.bashrc`, whose output would mix with the data.
+ * This script relays a TCP connection with Bash, because hardened hosts disable ssh port forwarding. Bash before 4.3 has no `wait -n`.
+ * `--norc` is needed because Bash runs `.bashrc` when its input is a socket, and that output would mix with the data.
  */
 const RELAY = `exec bash --norc -c 'exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit 1
 echo
@@ -49,7 +52,7 @@ export async function probePort(port: Port): Promise<PeerAnswer> {
   return 'listens';
 }
 
-/** Connects from the host, with TLS where the URL has it. Returns undefined where nothing listens. */
+/** Opens a connection from the host, with TLS if the URL requires it. Returns undefined if nothing listens on the port. */
 export async function dialPort(port: Port, protocol: 'h2' | 'http/1.1'): Promise<Duplex | undefined> {
   const socket = await dialPlain(port);
   if (typeof socket === 'string') return undefined;
@@ -58,7 +61,7 @@ export async function dialPort(port: Port, protocol: 'h2' | 'http/1.1'): Promise
   return secure.on('error', () => undefined).once('close', () => socket.destroy());
 }
 
-/** Returns the answer to a GET request, or undefined without one. */
+/** Returns the response to a GET request, or undefined if there is no response. */
 export async function getFromPort(
   port: Port,
   path: string,

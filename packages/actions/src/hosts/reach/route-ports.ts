@@ -8,7 +8,7 @@ import { dialPort, probePort, type Port } from './dial-from-host.ts';
 
 /**
  * Tunnels this process's etcd connections through the members' hosts. Each URL gets a local Unix socket, which relays to the port as the
- * host sees it. The sockets lie in a private folder, because the relay authenticates with the host's client certificate.
+ * host sees it. The sockets are in a private directory, because the relay authenticates with the host's client certificate.
  */
 export async function routePorts(ports: ReadonlyMap<string, Port>): Promise<AsyncDisposable> {
   await using opened = new AsyncDisposableStack();
@@ -33,7 +33,7 @@ async function relay(client: Socket, first: Buffer, port: Port): Promise<void> {
   const server = await dialPort(port, first.toString('latin1', 0, 3) === 'PRI' ? 'h2' : 'http/1.1');
   if (server !== undefined) {
     server.write(first);
-    // The client reports a connection that breaks.
+    // Errors are ignored here, because the etcd client reports a broken connection itself.
     await Promise.race([pipeline(client, server), pipeline(server, client)]).catch(() => undefined);
   }
   server?.destroy();

@@ -1,18 +1,18 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { runScript, type HostShell } from '../host-shell.ts';
 
-/** Returns the sudo password of a login, or undefined if there is no further one to try. */
+/** Returns the sudo password for a login, or undefined if there is no other password to try. */
 export type AskSudoPassword = (login: string, wasRejected: boolean) => Promise<string | undefined>;
 
 /** pam_faillock locks an account at the third failure by default (faillock.conf(5)). */
 const ATTEMPTS_MAX = 2;
 const PROBE = 'if [ "$(id -u)" = 0 ]; then echo root; elif sudo -n sh -c : 2>&1; then echo sudo; fi';
-/** sudo gets only this line, because it would take each further one for another attempt. */
+/** This script tests a password. sudo receives only one line, because it would treat each further line as another attempt. */
 const TRY_PASSWORD = String.raw`if printf '%s\n' "$password" | sudo -S -k -p '' sh -c : 2>&1; then echo sudo; fi`;
 const NEEDS_PASSWORD = /password is required|authentication is required/i;
 const NOT_PERMITTED = /sudoers|not allowed|may not run/;
 
-/** Gives shells the rights of root. A password that one host accepts is tried on the next, and is kept only in memory. */
+/** Makes shells run as root. A password that one host accepts is tried on the next host, and is kept only in memory. */
 export class Sudo {
   readonly #ask: AskSudoPassword | undefined;
   #password: string | undefined;
@@ -52,7 +52,7 @@ export class Sudo {
           ? { en: `${label}: sudo needs a password`, zh: `${label}：sudo 需要密码` }
           : { en: `${label}: sudo has rejected the password`, zh: `${label}：sudo 拒绝了该密码` },
       remedy: {
-        en: "Run the command in a terminal, where it asks for the password, or give it with --sudo-password-file. On SUSE, sudo wants root's password.",
+        en: "Run the command in a terminal so that it can ask for the password, or pass the password with --sudo-password-file. On SUSE, sudo requires root's password.",
         zh: '请在终端中执行该命令（它会询问密码），或用 --sudo-password-file 给出密码。SUSE 的 sudo 需要的是 root 的密码。',
       },
     });
@@ -70,7 +70,7 @@ function notPermitted({ label }: HostShell, reason: string): EtcdOpsError {
       zh: `${label} 不是 root，也无法使用 sudo（${reason}）`,
     },
     remedy: {
-      en: 'With --ssh, name root or a user who may run `sudo sh`.',
+      en: 'In --ssh, specify root or a user who is allowed to run `sudo sh`.',
       zh: '请用 --ssh 指定 root，或可以执行 `sudo sh` 的用户。',
     },
   });

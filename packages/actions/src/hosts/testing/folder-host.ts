@@ -27,7 +27,7 @@ start)
 esac
 `;
 
-/** A host whose system folders lie below `root`. Its scripts run in the real shell, with an imitated systemctl. */
+/** A host whose system directories are below `root`. Its scripts run in the real shell, with a fake systemctl. */
 export function folderHost(root: string, label = 'host'): FolderHost {
   const write = (path: string, text: string): string => {
     mkdirSync(dirname(join(root, path)), { recursive: true });
