@@ -8,15 +8,15 @@ import { listDeleted } from './list-deleted.ts';
 const DELETIONS_MAX = 200;
 
 /**
- * Returns the ids of the deletions that an undelete is to undo, newest first. The request either lists them in `deletion`, such as
- * `48213-a3f9`, or asks for all `since` a time.
- * @throws EtcdOpsError USAGE for none, and for a request that also names a moment; as `idsSince`.
+ * Returns the ids of the deletions to undo, newest first. The request either lists them in `deletion`, such as `48213-a3f9`, or asks for
+ * all deletions `since` a time.
+ * @throws EtcdOpsError USAGE if there are none, or if the request also specifies a point in time; the errors of `idsSince`.
  */
 export async function deletionIds(request: UndeleteRequest, context: SearchContext): Promise<string[]> {
   const { deletion, since } = request;
   if (namesMoment(request) || (deletion !== undefined && since !== undefined)) throw twoMoments();
   const named = deletion?.split(',').map((id) => id.trim().toLowerCase());
-  // An id begins with its revision. A later moment usually contains the earlier ones, so it is opened first.
+  // An id begins with its revision. The history of a later state usually contains the earlier states, so the latest is opened first.
   const ids =
     named?.toSorted((left, right) => Number.parseInt(right, 10) - Number.parseInt(left, 10)) ??
     (await idsSince(request, context));
@@ -52,13 +52,14 @@ async function idsSince(request: UndeleteRequest, context: SearchContext): Promi
   const [gap] = found.gaps;
   if (gap !== undefined) throw unknownRevisions('REVISION_NOT_RESTORABLE', gap);
   if (found.deletions.length === 0) throw noneSince(found.since);
-  // A key that is back may have been changed since on purpose. If all are back, the plan of the newest deletion says so.
+  // Deletions whose keys exist again are skipped, because those keys may have been changed on purpose since. If that applies to all
+  // deletions, the newest one is used, so that its plan reports this.
   const open = found.deletions.filter(({ state }) => state !== 'back');
   return (open.length === 0 ? found.deletions.slice(0, 1) : open).map(({ id }) => id);
 }
 
 const NAME_THEM: Remedy = (say) => ({
-  en: `${say.command('deleted')} lists the known deletions. Name those to undo with ${say.option('deletion')}.`,
+  en: `${say.command('deleted')} lists the known deletions. Select the deletions to undo with ${say.option('deletion')}.`,
   zh: `${say.command('deleted')} 可列出已知的删除。请用 --deletion 指定要撤销的那些。`,
 });
 
@@ -68,7 +69,7 @@ function unknownRevisions(
 ): EtcdOpsError {
   return new EtcdOpsError(code, {
     message: {
-      en: `No readable delta has the revisions ${first} to ${last}, so it is not known what they deleted; nothing was written`,
+      en: `The revisions ${first} to ${last} are in no readable delta, so it is not known what was deleted in them; nothing was written`,
       zh: `revision ${first} 至 ${last} 没有可读的增量备份，无法得知其间删除了什么；未写入任何内容`,
     },
     remedy: NAME_THEM,
@@ -78,11 +79,11 @@ function unknownRevisions(
 function noneSince(since: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `Nothing that is selected was deleted since ${since}, apart from routine`,
-      zh: `${since} 之后，所选范围内除例行删除外没有任何删除`,
+      en: `None of the selected keys was deleted since ${since}, apart from routine deletions such as expired leases`,
+      zh: `${since} 之后，所选范围内除 lease 过期等例行删除外没有任何删除`,
     },
     remedy: (say) => ({
-      en: `Name an earlier time. ${say.command('deleted', '--since', '7d')} lists the deletions of a week.`,
+      en: `Specify an earlier time. ${say.command('deleted', '--since', '7d')} lists the deletions of the last week.`,
       zh: `请指定更早的时间。${say.command('deleted', '--since', '7d')} 可列出一周内的删除。`,
     }),
   });
@@ -91,12 +92,12 @@ function noneSince(since: string): EtcdOpsError {
 function tooMany(count: number): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `These are ${count} deletions, and one undelete takes at most ${DELETIONS_MAX}`,
+      en: `The selection has ${count} deletions, but one undelete can undo at most ${DELETIONS_MAX}`,
       zh: `共有 ${count} 次删除，而一次 undelete 最多撤销 ${DELETIONS_MAX} 次`,
     },
     remedy: (say) => ({
-      en: `Narrow them with ${say.option('namespace')} or ${say.option('prefix')}, or name the moment before them with ${say.option('time')}.`,
-      zh: '请用 --namespace 或 --prefix 缩小范围，或用 --time 指定这些删除之前的时刻。',
+      en: `Narrow the selection with ${say.option('namespace')} or ${say.option('prefix')}, or specify a point in time before the deletions with ${say.option('time')}.`,
+      zh: '请用 --namespace 或 --prefix 缩小范围，或用 --time 指定这些删除之前的时间点。',
     }),
   });
 }
@@ -104,9 +105,9 @@ function tooMany(count: number): EtcdOpsError {
 function twoMoments(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: 'A deletion is undone from the moment before it, but another moment is named as well',
-      zh: '撤销删除时使用的是删除之前的时刻，却又指定了另一个时刻',
+      en: 'Both a deletion and a point in time are given, but a deletion is always restored from the revision just before it',
+      zh: '同时指定了删除和时间点，但撤销删除总是使用删除之前的那个 revision',
     },
-    remedy: { en: 'Name either the deletion or the moment.', zh: '请只指定其中之一。' },
+    remedy: { en: 'Specify either the deletion or the point in time.', zh: '请只指定其中之一。' },
   });
 }

@@ -20,14 +20,14 @@ import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import type { UndeleteRequest } from '../undelete/undelete-request.ts';
 import { givenRegistries, selectedAmong } from './select-deleted.ts';
 
-/** More keys than this are found by reading their folder. */
+/** Above this number of keys, their whole folder is read instead of each key. */
 const SINGLE_KEYS_MAX = 1_000;
 
 /**
- * Resolves `undelete --deletion ID` to the keys to restore, in the same form as a search by key returns them. The id names one deletion
- * (`48213-a3f9`) or a whole accident (`48213-a3f9-all`), which is several deletions in quick succession. Other selectors of the request
- * narrow the keys. If the deletion may have continued after the newest backup, this waits for the backups and searches again.
- * @throws EtcdOpsError USAGE for an id that names nothing.
+ * Resolves `undelete --deletion ID` to the keys to restore, in the same form as a search by key returns them. The id refers to one deletion
+ * (`48213-a3f9`) or to a whole `accident` (`48213-a3f9-all`), which is a group of deletions in quick succession. Other selectors of the
+ * request narrow the keys. If the deletion may have continued after the newest backup, this waits for the backups and searches again.
+ * @throws EtcdOpsError USAGE for an unknown id.
  */
 export async function deletionToUndo(
   request: UndeleteRequest,
@@ -62,7 +62,10 @@ async function mayHaveContinued(request: UndeleteRequest, { deletion, located, h
   return ended !== undefined && newest !== undefined && newest.ms - ended.ms <= DELETION_GAP_MS;
 }
 
-/** Whether the backups end so soon after an accident that further parts may follow them. */
+/**
+ * Returns whether the newest backup is so close after a group of related deletions that further deletions of the group may not be backed up
+ * yet.
+ */
 export async function mayHaveMoreParts({ accident }: LocatedDeletion, history: BackupHistory): Promise<boolean> {
   const [{ endMs }, newest] = [joinParts(accident), await history.timeOf(history.newest)];
   return endMs !== undefined && newest !== undefined && newest.ms - endMs <= ACCIDENT_GAP_MS;
@@ -176,13 +179,13 @@ function unknownId(id: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: `The backups have no deletion with the id "${id}"`, zh: `备份中没有 ID 为 "${id}" 的删除记录` },
     remedy: (say) => ({
-      en: `${say.command('deleted')} lists the ids of this cluster. They look like 48213-a3f9, or 48213-a3f9-all for a whole accident.`,
-      zh: `${say.command('deleted')} 可列出该集群的 ID，形如 48213-a3f9；整个事故的 ID 形如 48213-a3f9-all。`,
+      en: `${say.command('deleted')} lists the ids for this cluster. They look like 48213-a3f9, or 48213-a3f9-all for a group of related deletions.`,
+      zh: `${say.command('deleted')} 可列出该集群的 ID，形如 48213-a3f9；一组相关删除的 ID 形如 48213-a3f9-all。`,
     }),
   });
 }
 
-/** Builds the error for an alarm that has a pin but no deletion. A scale-down may have raised it, which the pin does not record. */
+/** Builds the error for an alarm that has a pin but no deletion. The alarm may be about a scale-down, but the pin does not record that. */
 function onlyPinnedError(id: string, revision: number): EtcdOpsError {
   const [diff, rollback] = [
     `etcd-ops diff ${revision} ${revision + 1}`,
@@ -190,11 +193,11 @@ function onlyPinnedError(id: string, revision: number): EtcdOpsError {
   ];
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `The backups have no deletion with the id "${id}", but an alarm has pinned the state before it`,
+      en: `The backups have no deletion with the id "${id}", but an alarm with that id has pinned the previous state`,
       zh: `备份中没有 ID 为 "${id}" 的删除记录，但有告警固定了它之前的状态`,
     },
     remedy: {
-      en: `\`${diff}\` shows what changed. If a StatefulSet was scaled down, save its disks now with \`${rollback}\`.`,
+      en: `\`${diff}\` shows what changed. If a StatefulSet was scaled down, protect its disks now with \`${rollback}\`.`,
       zh: `\`${diff}\` 可显示变更的内容。若是 StatefulSet 被缩容，请立即用 \`${rollback}\` 保住其磁盘。`,
     },
   });

@@ -12,9 +12,9 @@ import {
 const EXAMPLES_MAX = 5;
 
 interface Surroundings {
-  /** Newest first; with the deletions that are not shown. */
+  /** All deletions, newest first, including those that are not shown. */
   all: readonly ListedDeletion[];
-  /** An accident is a group of deletions in quick succession, which are called its parts. */
+  /** The groups of deletions in quick succession. The code calls such a group an accident, and its deletions the parts. */
   accidents: readonly AccidentParts[];
   /** The revision ranges that could not be read, so that their changes are unknown. */
   unread: DeletedList['gaps'];
@@ -24,7 +24,10 @@ interface Surroundings {
   pins: readonly PinRecord[];
 }
 
-/** Builds the entries that `etcd-ops deleted` lists: what each deletion removed, how much of it is back, and its accident, if any. */
+/**
+ * Builds the entries that `etcd-ops deleted` lists: what each deletion removed, how many of its keys exist again, and the group of related
+ * deletions it belongs to, if any.
+ */
 export async function describeDeletions(
   shown: readonly ListedDeletion[],
   { all, accidents, unread, timeline, restorable, pins }: Surroundings,
@@ -71,7 +74,10 @@ export async function describeDeletions(
   });
 }
 
-/** Returns the removals that matter, leaving out routine objects that controllers replace. A wholly routine deletion keeps them all. */
+/**
+ * Returns the removed keys of a deletion, without routine objects that controllers replace. If the whole deletion is routine, all its keys
+ * are returned.
+ */
 function lastingOf({ removals, isRoutine }: ListedDeletion): readonly SummaryRemoval[] {
   return isRoutine ? removals : removals.filter(({ removal }) => removal.object?.isRoutine !== true);
 }

@@ -6,20 +6,20 @@ import { describeDeletions } from './describe-deletion.ts';
 import { givenRegistries, selectedAmong } from './select-deleted.ts';
 import type { SearchContext } from '../undelete/search-deletions.ts';
 
-/** Its schema is `deletedRequestSchema` of the bus, without the fields of the envelope. */
+/** A request to list deletions. Its schema is `deletedRequestSchema` in the bus package, without the envelope fields. */
 export type DeletedRequest = Omit<DeletedMessage, 'cluster' | 'destination'>;
 
 const SINCE_MS = 86_400_000;
 const LIMIT = 50;
 
 export interface DeletedContext extends Pick<SearchContext, 'encryption' | 'signal'> {
-  /** Progress in the deltas that no summary covers. */
+  /** Reports the progress of reading the deltas that have no deletion summary. */
   onBytes?: ((done: number, total: number) => void) | undefined;
 }
 
 /**
  * Implements `etcd-ops deleted`: lists the deletions in the backups, newest first. It reads the stored deletion summaries, and the deltas
- * that have none. A full snapshot is read only to resolve labels and kinds, and to tell an empty list from a misspelt name.
+ * that have no summary. A full snapshot is read only to resolve labels and kinds, and to distinguish an empty list from a misspelt name.
  * @throws EtcdOpsError NO_BACKUP, IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED; SelectionError.
  */
 export async function listDeleted(

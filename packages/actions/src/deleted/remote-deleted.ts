@@ -13,6 +13,7 @@ export async function deletedOverNats(
     for (const deletion of page.deletions) list?.deletions.push(deletion);
     list?.gaps.push(...page.gaps);
   }
-  if (list === undefined) throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: 'The answer has no list' });
+  if (list === undefined)
+    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: "The restorer's response contains no list" });
   return list;
 }

@@ -13,7 +13,7 @@ import type { UndeleteRequest } from '../undelete/undelete-request.ts';
 import type { UndeleteResult } from '../undelete/undelete-result.ts';
 import { mayHaveMoreParts } from './deletion-to-undo.ts';
 
-/** Maximum number of accidents to look up, because each takes a search in the deletion summaries. */
+/** Maximum number of groups of related deletions to look up, because each needs a search in the deletion summaries. */
 const ACCIDENTS_MAX = 5;
 
 /** The keys that an undelete has read so far. */
@@ -29,9 +29,9 @@ export function outsideReferences(keys: ReadKeys): Reference[] {
 }
 
 /**
- * Finds the accidents that the selected deletions belong to, so that an undelete can point out what else was deleted. An accident is a
- * group of deletions in quick succession. If a selected object refers to one that is missing from etcd, the backups may not show the whole
- * accident yet. This then waits for them to catch up, and searches again.
+ * Finds the groups of deletions in quick succession (`accidents`) that the selected deletions belong to, so that an undelete can report
+ * what else was deleted. If a selected object refers to an object that is missing from etcd, the group may not be completely backed up yet.
+ * This then waits for the backups to catch up, and searches again.
  */
 export async function readAccidents(
   found: FoundDeletions,
@@ -83,7 +83,10 @@ async function locate(
   return located;
 }
 
-/** Describes the accidents for an undelete's result. If the request covers only a part of one, `left` tells how many keys stay deleted. */
+/**
+ * Describes the groups of related deletions for an undelete's result. If the request covers only a part of a group, `left` is the number of
+ * keys that stay deleted.
+ */
 export function describeAccidents(
   located: readonly LocatedDeletion[],
   keys: readonly DecodedKey[],

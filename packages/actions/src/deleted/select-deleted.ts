@@ -18,9 +18,9 @@ export function givenRegistries({ registryPrefix = [REGISTRY_PREFIX] }: Selectio
 }
 
 export interface SelectedAmong {
-  /** Takes a key as latin1 text. */
+  /** Returns whether a key, given as latin1 text, is selected. */
   isSelected: (key: string) => boolean;
-  /** @throws SelectionError for a name that the backups have never had. */
+  /** @throws SelectionError for a name that appears nowhere in the backups. */
   requireFound: () => Promise<void>;
 }
 

@@ -94,9 +94,9 @@ test('a request that names no single deletion is refused', async () => {
   const unknown = ids.app.replace(/.$/, (digit) => (digit === '0' ? '1' : '0'));
   const requests: [UndeleteRequest, string][] = [
     [{ deletion: unknown }, 'no deletion with the id'],
-    [{ deletion: ids.app, revision: 12 }, 'another moment is named'],
-    [{ deletion: ids.app, since: times[0]! }, 'another moment is named'],
-    [{ since: times[5]! }, 'Nothing that is selected was deleted'],
+    [{ deletion: ids.app, revision: 12 }, 'Both a deletion and a point in time are given'],
+    [{ deletion: ids.app, since: times[0]! }, 'Both a deletion and a point in time are given'],
+    [{ since: times[5]! }, 'None of the selected keys was deleted'],
     [{ prefix: '/app/stays' }, 'contain no deletion'],
     [{ prefix: '/app/', revision: 2 }, 'none of these keys existed'],
   ];
@@ -109,7 +109,9 @@ test('--since does not guess what a missing delta has deleted', async () => {
   const { world, times } = await withDeletions();
   const { store, inventory } = await world.backups.repository();
   await store.delete([inventory.timelines[0]!.deltas.at(-2)!.key]);
-  expect(await world.refusalOf(() => world.undelete({ since: times[0]! }))).toContain('not known what they deleted');
+  expect(await world.refusalOf(() => world.undelete({ since: times[0]! }))).toContain(
+    'not known what was deleted in them',
+  );
   expect((await list(world)).map(({ state }) => state)).toEqual(['unknown', 'unknown', 'unknown']);
 });
 
@@ -142,7 +144,7 @@ describe.for(WAYS)('through %s, a deletion after the newest backup is never take
     const run = () => world.undelete({ namespace: ['shop'], ...(bySince && { since }) });
     if (isFound) {
       expect([outcomeOf(await run()), objects.field(NEWER, 'data.value')]).toEqual([{ [NEWER]: 'create' }, 'last']);
-    } else expect(await world.refusalOf(run)).toMatch(/after the newest backup|not known what they deleted/);
+    } else expect(await world.refusalOf(run)).toMatch(/after the newest backup|not known what was deleted in them/);
   });
 });
 

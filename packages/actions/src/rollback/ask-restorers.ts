@@ -4,7 +4,9 @@ import type { RemoteUndoContext, UndoPlan } from '../undelete/undo-plan.ts';
 import type { RollbackRequest } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
-/** Asks a restorer to plan a rollback, and to apply it if a confirmation is given. The restorer keeps writing if this process ends. */
+/**
+ * Asks a restorer to plan a rollback, and to apply it if a confirmation is given. The restorer keeps writing even if this process exits.
+ */
 export async function rollbackOverNats(
   request: RollbackRequest,
   context: RemoteUndoContext<RollbackResult>,

@@ -3,16 +3,19 @@ import type { BackupRepository } from '../reads/read-context.ts';
 import { waitMsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 
 const POLL_MS = 500;
-/** If there are no deltas yet, a daemon may have just started. This wait is a little longer than its default delta period. */
+/**
+ * How long to wait if there are no deltas yet, because a daemon may have just started. It is a little longer than the default interval
+ * between deltas.
+ */
 const FIRST_DELTA_MS = 25_000;
 
 /** How far the backups of the newest timeline reach. */
 export interface BackupsEnd {
   timeline: number;
-  /** The newest restorable one. */
+  /** The newest restorable revision. */
   revision: number;
   hasDeltas: boolean;
-  /** Returns the first restorable revision from this one on. */
+  /** Returns the first restorable revision at or after the given revision. */
   restorableFrom: (revision: number) => number;
 }
 
@@ -28,7 +31,10 @@ export function endOfBackups({ inventory }: BackupRepository): BackupsEnd {
   };
 }
 
-/** Polls the repository until the backups include `revision`, and returns how far they reach. After a timeout, that is below `revision`. */
+/**
+ * Polls the repository until the backups include `revision`, and returns how far they reach. After a timeout, the result is below
+ * `revision`.
+ */
 export async function awaitBackups(
   revision: number,
   request: RollbackRequest,

@@ -14,7 +14,9 @@ export interface RemovalsOutcome {
   remaining: NonNullable<RollbackResult['remaining']>;
 }
 
-/** Returns the removals that have begun. It drops those whose own deletion, or the deletion that causes them, was not written. */
+/**
+ * Returns the removals that have started. A removal is dropped if its own deletion, or the deletion that cascades to it, was not written.
+ */
 export function begunRemovals(removals: readonly RollbackRemoval[], unwritten: readonly Buffer[]): RollbackRemoval[] {
   const spared = new Set(unwritten.map((key) => key.toString('latin1')));
   return removals.filter(({ key, goesWith }) =>
@@ -23,8 +25,8 @@ export function begunRemovals(removals: readonly RollbackRemoval[], unwritten: r
 }
 
 /**
- * Reads the deleted keys until Kubernetes has run their finalizers and removed them, or the time is up. A key that now holds another object
- * (another uid) is reported as `createdAgain`, unless controllers generate it.
+ * Polls the deleted keys until Kubernetes has run their finalizers and removed them, or until the timeout. A key that contains a different
+ * object (with another uid) is reported as `createdAgain`, unless controllers generate that object.
  */
 export async function awaitRemovals(
   removals: readonly RollbackRemoval[],

@@ -9,7 +9,7 @@ import { hideValues, quotesSecret } from './hide-secrets.ts';
 const CONTEXT_LINES = 2;
 const LINES_MAX = 60;
 const LINE_LENGTH_MAX = 240;
-/** Characters that a terminal would execute, or that change the direction of text. */
+/** Matches control characters that a terminal would interpret, and characters that change the direction of text. */
 const UNSAFE = /(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /**
@@ -27,7 +27,7 @@ export async function diffOfStep(
     if (isSecretKey(key) || values.some(isSecretValue)) return undefined;
     const [now, then] = values.map((one) => {
       const text = asText(one);
-      return text === undefined ? [`(${one.length} bytes, no text)`] : linesOfText(text);
+      return text === undefined ? [`(${one.length} bytes, not text)`] : linesOfText(text);
     });
     return [now!, then!].some((lines) => quotesSecret(lines.join('\n')))
       ? undefined
@@ -49,7 +49,7 @@ export async function diffOfStep(
   if (now === undefined || then === undefined) return undefined;
   const linesOf = (content: JsonObject): string[] =>
     stringify(content, { lineWidth: 0, sortMapEntries: true, aliasDuplicateObjects: false }).trimEnd().split('\n');
-  // The record of a Helm release has the manifests of its Secrets, also if Helm keeps it in a ConfigMap.
+  // The record of a Helm release contains the manifests of its Secrets, even if Helm stores the record in a ConfigMap.
   const hasSecret =
     object.kind === 'Secret' ||
     releaseRecordOf(object) !== undefined ||

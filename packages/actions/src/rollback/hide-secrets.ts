@@ -1,5 +1,5 @@
-// Plans end up in the logs of pipelines. Tools copy a Secret's data into annotations of their own choice, so a plan shows only the values
-// that are known to be harmless.
+// Hides secret values in the diffs of a rollback plan, because plans end up in CI logs. Tools copy a Secret's data into arbitrary
+// annotations, so a plan shows only the values that are known to be harmless.
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject, JsonValue } from '@etcd-ops/kubernetes/objects';
 
@@ -17,7 +17,7 @@ const LISTED_FIELDS = new Set(['data', 'stringData', 'metadata', 'metadata.annot
 
 /** Returns both versions of an object with placeholders for their values. A placeholder shows only whether its value changes. */
 export function hideValues(now: JsonObject, then: JsonObject): [JsonObject, JsonObject] {
-  return [hideEntries(now, then, '(hidden, present value)'), hideEntries(then, now, '(hidden, old value)')];
+  return [hideEntries(now, then, '(hidden, current value)'), hideEntries(then, now, '(hidden, old value)')];
 }
 
 function hideEntries(own: JsonObject, other: JsonObject, ifChanged: string, prefix = ''): JsonObject {
@@ -36,7 +36,10 @@ function isMap(value: JsonValue | undefined): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Returns whether a text has the manifest of a Secret, as YAML or JSON, and however it is quoted. A reference to a Secret has no data. */
+/**
+ * Returns whether a text contains the manifest of a Secret, as YAML or JSON and with any quoting. A mere reference to a Secret does not
+ * count, because it has no data.
+ */
 export function quotesSecret(text: string): boolean {
   return /kind[\\"' ]*:[\\"'\s]*Secret\b/.test(text) && /(?:(?:\b|\\n)data|stringData)[\\"' ]*:/.test(text);
 }

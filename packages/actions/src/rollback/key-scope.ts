@@ -2,24 +2,24 @@ import { EtcdOpsError, keyAfter, prefixRange, type Moment } from '@etcd-ops/core
 import type { LiveKey, RangeSelection } from '@etcd-ops/undo/undelete';
 import type { LocalRollbackContext } from './rollback-request.ts';
 
-/** The live values are limited because all are held in memory, like those of the moment. */
+/** The limit on the total size of the live values. They are all kept in memory, like the backed-up values. */
 const LIVE_BYTES_MAX = 1024 ** 3;
 const KEY_OVERHEAD_BYTES = 300;
 const KEYS_PER_READ = 1_000;
 
 /**
- * The keys that a rollback covers. The same scope is read from a moment (the backed-up state at one revision) and from the running cluster.
- * A key's `name` is its bytes as a latin1 string.
+ * The keys that a rollback covers. The same scope is read from the backed-up state at the target revision and from the running cluster. A
+ * key's `name` is its bytes as a latin1 string.
  */
 export interface KeyScope {
   prefixes: readonly Buffer[];
-  /** Filters the keys below the prefixes; absent: all of them. */
+  /** Filters the keys below the prefixes. If it is absent, all these keys are selected. */
   isSelected?: ((name: string) => boolean) | undefined;
   keys: readonly Buffer[];
   registryPrefixes: readonly string[];
 }
 
-/** The revision of each key's last write, by its name. */
+/** Maps each key's name to the revision of its last write. */
 export type KeyVersions = Map<string, number>;
 
 export function rangeSelection({
@@ -89,7 +89,7 @@ export async function readLive(
   return live;
 }
 
-/** Reads keys by their names, a part at a time. */
+/** Reads keys by their names, in batches. */
 export async function* readNamed(
   names: readonly string[],
   { store }: LocalRollbackContext['cluster'],
@@ -102,7 +102,7 @@ export async function* readNamed(
 function tooMuch(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `The selected keys of the cluster have more than ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
+      en: `The selected keys in the cluster are larger than ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
       zh: `集群中所选的 key 超过 ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
     },
     remedy: { en: 'Roll them back in parts: by namespace, kind or prefix.', zh: '请按命名空间、类型或前缀分批回滚。' },

@@ -17,9 +17,9 @@ interface Version {
 }
 
 /**
- * Returns the revision before the newest change of the one selected key. For an object, a write that changed only its status is no change.
- * Undefined: the key does not exist, so its newest change is a deletion.
- * @throws SelectionError unless exactly one key is named.
+ * Returns the revision before the newest change of the selected key. For a Kubernetes object, a write that changed only its status does not
+ * count as a change. Returns undefined if the key does not exist, because its newest change is then a deletion.
+ * @throws SelectionError unless exactly one key is selected.
  */
 export async function beforeLastChange(
   scope: KeyScope,
@@ -47,8 +47,8 @@ export async function beforeLastChange(
       zh: `${keyText(key)} 最近的 ${WRITES_MAX} 次写入都没有改变其内容`,
     },
     remedy: (say) => ({
-      en: `Name the moment with ${say.option('time')} or ${say.option('revision')}.`,
-      zh: '请用 --time 或 --revision 指定时刻。',
+      en: `Specify the point in time with ${say.option('time')} or ${say.option('revision')}.`,
+      zh: '请用 --time 或 --revision 指定时间点。',
     }),
   });
 }
@@ -74,7 +74,10 @@ async function contentComparerFor(
   return (left, right) => isDeepStrictEqual(meaningOf(left), meaningOf(right));
 }
 
-/** Reads a key at a revision from the cluster, and below its compaction from the backups. Revisions must descend; 0 is now. */
+/**
+ * Returns a function that reads a key at a revision from the cluster, or from the backups if that revision is compacted. Revisions must be
+ * requested in descending order, and 0 means the current revision.
+ */
 function versionReader(
   key: Buffer,
   request: RollbackRequest,
@@ -99,12 +102,12 @@ function notOneKey(names: readonly string[] | undefined): SelectionError {
   const found = names?.slice(0, 2).map((name) => keyText(Buffer.from(name, 'latin1')));
   return new SelectionError(
     {
-      en: `--last-change takes one key or object${found === undefined ? '' : `, but these words select ${found.join(' and ')}`}`,
+      en: `--last-change takes one key or object${found === undefined ? '' : `, but the selection matches ${found.join(' and ')}`}`,
       zh: `--last-change 只适用于单个 key 或对象${found === undefined ? '' : `，而当前选中了 ${found.join(' 和 ')}`}`,
     },
     (say) => ({
-      en: `Name one, such as deploy/web -n shop. For several, name the moment with ${say.option('time')} or ${say.option('revision')}.`,
-      zh: '请只指定一个，如 deploy/web -n shop。多个对象请用 --time 或 --revision 指定时刻。',
+      en: `Select only one, such as deploy/web -n shop. To roll back several, specify a point in time with ${say.option('time')} or ${say.option('revision')}.`,
+      zh: '请只指定一个，如 deploy/web -n shop。多个对象请用 --time 或 --revision 指定时间点。',
     }),
   );
 }

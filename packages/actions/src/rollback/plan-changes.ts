@@ -36,7 +36,7 @@ export interface PlannedChanges extends PlannedScope, Pick<RollbackSides, 'saved
   request: RollbackRequest;
   steps: readonly RollbackStep[];
   removals: readonly RollbackRemoval[];
-  /** Through an API server: the requests that create and revert objects. */
+  /** The requests that create and revert objects, if the rollback goes through an API server. */
   objects?: PlannedObjects | undefined;
   result: RollbackResult;
   /** Identifies the plan for a client that approves it in a second request. */
@@ -46,8 +46,8 @@ export interface PlannedChanges extends PlannedScope, Pick<RollbackSides, 'saved
 /**
  * Plans a rollback by comparing the selected keys in the backup (`saved`) with those in the cluster (`live`). It writes nothing. `steps`
  * are the writes, each with the key's live value as `today`. `removals` are all keys that will disappear, including those that Kubernetes
- * deletes along with another (`goesWith`). A cluster with `served` is reached through its API server.
- * @throws SelectionError; what opening a moment throws; ETCD_...
+ * deletes along with another key (`goesWith`). A cluster with `served` is reached through its API server.
+ * @throws SelectionError; the errors of opening a backed-up state; ETCD_...
  */
 export async function planChanges(request: RollbackRequest, context: LocalRollbackContext): Promise<PlannedChanges> {
   const forbidden = [...(request.keys ?? []), request.prefix ?? ''].find((key) =>
@@ -76,7 +76,8 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
       : await planSteps(input);
 
   const scopeKeysMax = live.size + plan.steps.filter(({ today }) => today === undefined).length;
-  // Plain keys that keep changing, such as heartbeats, are left out. Objects stay in, because the writer handles updates of their status.
+  // Plain keys that keep changing, such as heartbeats, are left out. Kubernetes objects are not, because the write step handles their
+  // status updates.
   const busy = await keysThatChange(
     plan.steps.filter(({ object, today }) => object === undefined && today !== undefined),
     { store: plannedKeys({ scope, scopeKeysMax }, cluster.store, { keysOnly: true }), signal, since: head },
@@ -166,8 +167,8 @@ async function describeChanges(
 }
 
 /**
- * Hashes the moment, what is created, and the current content of each object that is reverted or deleted. A status update therefore does
- * not invalidate the plan. Changes to other keys are detected by their revisions, as for undelete.
+ * Hashes the target revision, the keys to create, and the current content of each object that is reverted or deleted. A status update
+ * therefore does not invalidate the plan. Changes to other keys are detected by their revisions, as for undelete.
  */
 async function hashPlan(
   { steps, removals }: Writes,
@@ -218,13 +219,13 @@ function neverWritten(key: string): SelectionError {
   return new SelectionError(
     { en: `${key} is never rolled back`, zh: `${key} 绝不会被回滚` },
     {
-      en: 'API servers and mirrors keep their present position in it. Leave it out.',
+      en: 'API servers and mirrors record their current position in this key. Remove it from the selection.',
       zh: 'API server 与镜像用它记录当前位置。请不要选择它。',
     },
   );
 }
 
-/** Suggests the nearest name of the moment, where one is misspelt. */
+/** Builds the error for an empty selection. If a name seems misspelt, it suggests the most similar name at the target revision. */
 async function nothingSelected(
   request: RollbackRequest,
   { moment, registryPrefixes }: PlannedChanges['saved'],
@@ -248,7 +249,7 @@ async function nothingSelected(
   }
   return new SelectionError(
     {
-      en: `None of these keys exists, neither now nor at revision ${revision}`,
+      en: `None of these keys exists now, and none existed at revision ${revision}`,
       zh: `这些 key 现在不存在，revision ${revision} 时也不存在`,
     },
     remedy,

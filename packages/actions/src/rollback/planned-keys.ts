@@ -9,13 +9,14 @@ const NAME_COST = 4;
 /** The selection of keys that a rollback covers, with its size. */
 export interface PlannedScope {
   scope: KeyScope;
-  /** The most keys that the scope has before, during or after the rollback. */
+  /** The largest number of keys that the scope has before, during or after the rollback. */
   scopeKeysMax: number;
 }
 
 /**
- * Returns a reader of the keys that a rollback writes. It reads their prefix instead of each name, if they are a large part of it.
- * @param keysOnly The values are not needed, and may be empty.
+ * Returns a reader for the keys that a rollback writes. If these keys are a large part of their prefix, it scans the prefix instead of
+ * reading each key.
+ * @param keysOnly If true, the values are not needed and may be empty.
  */
 export function plannedKeys(
   { scope, scopeKeysMax }: PlannedScope,

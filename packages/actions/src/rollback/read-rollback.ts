@@ -14,24 +14,24 @@ import { searchContextOf, type LocalRollbackContext, type RollbackRequest } from
 import { selectScope, withLiveRegistries } from './select-scope.ts';
 import { withReleases } from './select-releases.ts';
 
-/** The two states that a rollback compares: the saved keys of the moment, and the live keys. */
+/** The two states that a rollback compares: the backed-up keys at the target revision, and the live keys. */
 export interface RollbackSides {
   scope: KeyScope;
   saved: SavedKeys;
   live: Map<string, LiveKey>;
-  /** Read before the keys: whatever changed later has a higher revision. */
+  /** The cluster's id and revision. They are read before the keys, so that every later change has a higher revision. */
   head: { clusterId: string } & SeenRevision;
-  /** The backups follow this cluster, so its current state can be pinned for an undo. */
+  /** True if this cluster is being backed up to the repository, so that its current state can be pinned for an undo. */
   isPinnable: boolean;
-  /** The pins (holds against retention) that an interrupted run of the same request left. This run resumes with their revision. */
+  /** The pins that an interrupted run of the same request has left. This run resumes with their revision. */
   unfinished: RollbackPins | undefined;
   /** Encrypted objects that may or may not belong to a selected Helm release. */
   unknown: LeftOutKey[];
 }
 
 /**
- * Reads the selected keys from the backups at the target revision (the moment), and from the running cluster. In this file, `followed` says
- * how far the backups reach. It is undefined if they are a file or belong to another cluster.
+ * Reads the selected keys from the backups at the target revision, and from the running cluster. In this file, `followed` says how far the
+ * backups reach. It is undefined if the backups are a file or belong to another cluster.
  */
 export async function readRollback(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
@@ -59,7 +59,7 @@ type Keys = Pick<RollbackSides, 'scope' | 'saved' | 'live' | 'unknown'>;
 
 /**
  * Reads the selected key as it was before its newest change, for `--last-change`.
- * @param begun The revision of an interrupted rollback, whose own write may be the newest change by now.
+ * @param begun The target revision of an interrupted rollback, whose own write may have become the newest change.
  */
 async function readLastChange(
   request: RollbackRequest,
@@ -76,7 +76,7 @@ async function readLastChange(
     context,
   );
   const revision = begun ?? (await beforeLastChange(scope, request, context));
-  // Only etcd could tell of a deletion that is in no backup yet.
+  // A deletion that is not backed up yet can be read only from etcd, not from an API server.
   if (revision === undefined && 'served' in context.cluster) {
     await awaitBackups((await context.cluster.head()).revision, request, context);
   }
@@ -87,7 +87,7 @@ async function readLastChange(
     saved === undefined
       ? await readAt(await backups.open({ revision: revision!, timeline }), request, followed, context)
       : { scope, saved, live: await readLive(scope, context), unknown: [] };
-  // A change during the wait for the backups would be undone, too.
+  // The key is checked again, because a change made during the wait for the backups would otherwise be undone too.
   if (begun === undefined && (await beforeLastChange(scope, request, context)) !== revision) {
     throw planOutdated('ROLLBACK_INCOMPLETE');
   }
@@ -110,7 +110,9 @@ async function readAt(
   return { scope, saved: await withLaterFacts(saved, request, searchContextOf(context)), live, unknown };
 }
 
-/** Opens the requested moment. If the backups have not reached it yet, this waits for them, because an older moment would undo too much. */
+/**
+ * Opens the requested point in time. If it is not backed up yet, this waits for the backups, because an older state would undo too much.
+ */
 async function openNamed(
   request: RollbackRequest,
   followed: BackupsEnd | undefined,
@@ -131,7 +133,8 @@ async function openNamed(
 
 /**
  * Returns the key as it was before its newest deletion, together with the objects that were deleted with it.
- * @param revision Of an interrupted rollback; the result is undefined unless that one undid this deletion.
+ * @param revision The target revision of an interrupted rollback. If it is given, the result is undefined unless that rollback undid this
+ * deletion.
  */
 async function beforeDeletion(
   request: RollbackRequest,
@@ -152,10 +155,13 @@ async function beforeDeletion(
 
 function noHistory(): SelectionError {
   return new SelectionError(
-    { en: '--last-change needs the repository that backs up this cluster', zh: '--last-change 需要备份此集群的仓库' },
+    {
+      en: '--last-change needs the repository to which this cluster is backed up',
+      zh: '--last-change 需要备份此集群的仓库',
+    },
     (say) => ({
-      en: `Check --cluster-name and ${say.option('endpoints')}, or name the moment with ${say.option('revision')}.`,
-      zh: '请检查 --cluster-name 与 --endpoints，或用 --revision 指定时刻。',
+      en: `Check --cluster-name and ${say.option('endpoints')}, or specify the point in time with ${say.option('revision')}.`,
+      zh: '请检查 --cluster-name 与 --endpoints，或用 --revision 指定时间点。',
     }),
   );
 }

@@ -13,8 +13,8 @@ const IRREGULAR: IrregularFlags<RollbackRequest> = {
 };
 
 /**
- * Returns the words of the command that makes this request.
- * @param flags The flags with which the command reaches the backups and the cluster.
+ * Returns the arguments of the `rollback` command that is equivalent to this request.
+ * @param flags The flags with which the command connects to the backups and the cluster.
  */
 export function rollbackCommand(request: RollbackRequest, flags: readonly string[]): string[] {
   const words = (...fields: string[]): string[] => wordsOfFields(request, fields, IRREGULAR);
@@ -28,8 +28,8 @@ export function rollbackCommand(request: RollbackRequest, flags: readonly string
 }
 
 /**
- * Returns the request that undoes a rollback; undefined if nothing was pinned. It confirms no deletion: by the time that it is sent, other
- * claims and namespaces may be in its plan.
+ * Returns the request that undoes a rollback, or undefined if nothing was pinned. The request does not confirm any deletion in advance,
+ * because its plan may include other claims and namespaces by the time it is sent.
  */
 export function undoRequestOf(
   request: RollbackRequest,
@@ -48,7 +48,7 @@ export function undoRequestOf(
   };
 }
 
-/** Adds the command that undoes it to a result. */
+/** Adds to a rollback's result the command that undoes the rollback. */
 export function withUndoCommand<Result extends Pick<RollbackResult, 'undo' | 'registryPrefixes'>>(
   result: Result,
   request: RollbackRequest,

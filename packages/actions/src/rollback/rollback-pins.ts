@@ -17,17 +17,21 @@ import { selectionFieldsOf, type LocalRollbackContext, type RollbackRequest } fr
 import type { UndoPoint } from './rollback-result.ts';
 
 const PIN_SECONDS = 7 * 86_400;
-/** Within this time, the same request resumes an interrupted rollback. Afterwards `--time 10m` is resolved anew. */
+/**
+ * Within this time, repeating a request resumes an interrupted rollback. Afterwards, a relative time such as `--time 10m` is resolved
+ * again.
+ */
 const UNFINISHED_MS = 3_600_000;
 
 /**
- * The two pins of a running rollback. A pin is a record in the repository that keeps retention from deleting a revision. Both ids hold the
- * same time and end in a hash of the request, so a repeated request finds them. They name no etcd key, because pins are not encrypted.
+ * The two pins of a running rollback. A pin is a record in the repository that keeps retention from deleting a revision. Both ids contain
+ * the same time and end in a hash of the request, so that a repeated request finds them. They contain no etcd key, because pins are not
+ * encrypted.
  */
 export interface RollbackPins {
   /** Pins the revision to roll back to. It is removed at the end, so the rollback is unfinished while it exists. */
   target: PinRecord;
-  /** Keeps the state before the first write. */
+  /** Pins the state before the first write, so that the rollback can be undone. */
   present: PinRecord;
 }
 
@@ -79,9 +83,9 @@ export interface Pinning {
 }
 
 /**
- * Pins the cluster's current state, so that the rollback can be undone. It first verifies that the backups hold the current version of
- * every selected key. A resumed rollback keeps the pins of its first run, and also pins what it overwrites now.
- * @throws EtcdOpsError ROLLBACK_INCOMPLETE when the backups do not reach the present; errors of the store.
+ * Pins the cluster's current state, so that the rollback can be undone. It first verifies that the backups contain the current version of
+ * every selected key. A resumed rollback keeps the pins of its first run, and also pins the state that the resumed run overwrites.
+ * @throws EtcdOpsError ROLLBACK_INCOMPLETE if the current state is not backed up; errors of the store.
  */
 export async function pinPresent(
   { request, scope, moment, unfinished }: Pinning,
@@ -122,12 +126,15 @@ export async function releaseTarget(
   try {
     await removePin(store, { cluster: target.cluster, id: target.id, signal });
   } catch (error) {
-    // A store may refuse deletions. The pin then expires, and until then a plan says that it continues this rollback.
+    // A store may reject deletions. The pin then expires later, and until then a plan reports that it resumes this rollback.
     if (!isEtcdOpsError(error)) throw error;
   }
 }
 
-/** Returns a restorable revision at which the selected keys are as they are now. Others may have changed since, which saves the wait for a delta. */
+/**
+ * Returns a restorable revision at which the selected keys have their current values. Other keys may have changed since that revision,
+ * which avoids waiting for the next delta.
+ */
 async function backedUpPresent(
   request: RollbackRequest,
   scope: KeyScope,
@@ -167,11 +174,11 @@ async function withoutVolatileKeys(scope: KeyScope, { generated, kind, keys }: R
 function notBackedUp(newest: number, head: number): EtcdOpsError {
   return new EtcdOpsError('ROLLBACK_INCOMPLETE', {
     message: {
-      en: `The backups (revision ${newest}) do not have these keys as the cluster has them (revision ${head}), so the rollback could not be undone; nothing was written`,
-      zh: `备份（revision ${newest}）中的这些 key 与集群（revision ${head}）不一致，回滚将无法撤销；未写入任何内容`,
+      en: `The current values of these keys (revision ${head}) are not backed up yet (the backups end at revision ${newest}), so the rollback could not be undone; nothing was written`,
+      zh: `这些 key 的当前值（revision ${head}）尚未备份（备份止于 revision ${newest}），回滚将无法撤销；未写入任何内容`,
     },
     remedy: (say) => ({
-      en: `Check that the backups are running, or take one with ${say.command('snapshot', '--once', '--like-daemon')}. ${say.option('no-pin')} rolls back without a way to undo it.`,
+      en: `Check that the backups are running, or take a backup with ${say.command('snapshot', '--once', '--like-daemon')}. To roll back without a way to undo it, add ${say.option('no-pin')}.`,
       zh: `请确认备份仍在运行，或用 ${say.command('snapshot', '--once', '--like-daemon')} 备份一次。--no-pin 可在无法撤销的情况下回滚。`,
     }),
   });

@@ -10,20 +10,23 @@ import type { UndoContext } from '../undelete/undo-plan.ts';
 import type { ServedTarget } from './api-server/served-target.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
-/** What to roll back, to when, and how. Its schema is `rollbackRequestSchema` of the bus, without the fields of the envelope. */
+/**
+ * A rollback request: which keys to roll back, to which point in time, and how. Its schema is `rollbackRequestSchema` in the bus package,
+ * without the envelope fields.
+ */
 export type RollbackRequest = Omit<RollbackMessage, 'cluster' | 'write' | 'user'>;
 
-/** What a rollback needs in the process that reaches the backups and the cluster. */
+/** The context of a rollback that runs in this process, with direct access to the backups and the cluster. */
 export interface LocalRollbackContext extends UndoContext<RollbackResult> {
   backups: UndeleteBackups;
   cluster: TargetCluster | ServedTarget;
   /** The API server's keys for encryption at rest. */
   encryption?: UndeleteOptions['encryption'];
-  /** A process that also serves other requests limits the memory of all plans with this. */
+  /** The memory budget that all plans share, in a process that also serves other requests. */
   memory?: { take: (bytes: number) => void } | undefined;
 }
 
-/** The same with an API server in place of etcd. */
+/** The context of a rollback that runs in this process, and writes through an API server instead of etcd. */
 export type ApiRollbackContext = Omit<LocalRollbackContext, 'cluster'> & { api: ObjectApi };
 
 /**
@@ -47,19 +50,25 @@ export function selectionFieldsOf(request: RollbackRequest): RollbackRequest {
   );
 }
 
-/** @throws SelectionError unless the request selects in one way, and names one moment. */
+/** @throws SelectionError unless the request uses exactly one kind of selection, and specifies exactly one point in time. */
 export function checkRollbackRequest(request: RollbackRequest): void {
   const { keys, prefix, namespace, kind, objectName, selector, release, lastChange = false } = request;
   const narrowing = kind ?? objectName ?? selector;
   if ([keys, prefix, namespace ?? narrowing ?? release].filter((way) => way !== undefined).length !== 1) {
-    throw new SelectionError({ en: 'It is not clear what to roll back', zh: '未明确要回滚的内容' }, (say) => ({
-      en: `Name keys, or ${say.option('prefix')} P, or objects by ${say.option('namespace')}, ${say.option('kind')} and ${say.option('object-name')}, or a ${say.option('release')}.`,
-      zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象，或用 --release。',
-    }));
+    throw new SelectionError(
+      { en: 'A rollback needs exactly one kind of selection', zh: '回滚需要且只能使用一种选择方式' },
+      (say) => ({
+        en: `Specify keys, or ${say.option('prefix')} P, or objects with ${say.option('namespace')}, ${say.option('kind')} and ${say.option('object-name')}, or a Helm release with ${say.option('release')}.`,
+        zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象，或用 --release。',
+      }),
+    );
   }
   if (release !== undefined && (namespace?.length !== 1 || narrowing !== undefined)) {
     throw new SelectionError(
-      { en: 'A Helm release is named by its name and one namespace', zh: 'Helm release 由名称和一个命名空间确定' },
+      {
+        en: 'A Helm release is selected by its name and exactly one namespace',
+        zh: 'Helm release 由名称和一个命名空间确定',
+      },
       (say) => ({
         en: `Write ${say.option('release', release)} ${say.option('namespace')} NAME.`,
         zh: `请写 --release ${release} --namespace NAME。`,
@@ -68,9 +77,9 @@ export function checkRollbackRequest(request: RollbackRequest): void {
   }
   if (namesMoment(request) === lastChange || (lastChange && request.timeline !== undefined)) {
     throw new SelectionError(
-      { en: 'A rollback needs exactly one moment to go back to', zh: '回滚需要指定且只能指定一个时刻' },
+      { en: 'A rollback needs exactly one point in time to go back to', zh: '回滚需要指定且只能指定一个时间点' },
       (say) => ({
-        en: `Name it with ${say.option('time')} or ${say.option('revision')}; \`etcd-ops history\` lists the changes. --last-change undoes the newest change of one key. The name of a backup follows ${say.option('snapshot')}, beside the keys to roll back.`,
+        en: `Specify it with ${say.option('time')} or ${say.option('revision')}; \`etcd-ops history\` lists the changes. --last-change undoes the newest change of one key. To roll back to a named backup, pass its name with ${say.option('snapshot')}, in addition to the keys.`,
         zh: '请用 --time 或 --revision 指定；`etcd-ops history` 会列出各次变更。--last-change 撤销单个 key 的最近一次变更。备份的名称应写在 --snapshot 之后，并另外给出要回滚的 key。',
       }),
     );
@@ -79,10 +88,10 @@ export function checkRollbackRequest(request: RollbackRequest): void {
   if (both !== undefined) {
     throw new SelectionError(
       (say) => ({
-        en: `${say.option('keep')} and ${say.option('allow-delete')} both name ${both}`,
+        en: `${both} is listed in both ${say.option('keep')} and ${say.option('allow-delete')}`,
         zh: `--keep 与 --allow-delete 都指定了 ${both}`,
       }),
-      { en: 'Remove it from one of them.', zh: '请从其中之一去掉它。' },
+      { en: 'Remove it from one of the two options.', zh: '请从其中之一去掉它。' },
     );
   }
 }

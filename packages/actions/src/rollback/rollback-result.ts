@@ -6,12 +6,16 @@ import { missingKeys, undoFailure } from '../undelete/missing-keys.ts';
 
 const { timeline, present, leftOut, changedMeanwhile, refused, withoutManagers } = undeleteResultSchema.shape;
 
-/** A plan, and after writing its outcome. It has the fields of the answer over NATS, with the names of objects added. */
+/**
+ * The result of a rollback: its plan and, after writing, its outcome. It extends the restorer's NATS response with the names of objects.
+ */
 export const rollbackResultSchema = z.object({
-  revision: z.int().describe('the moment'),
+  revision: z.int().describe('the revision to roll back to'),
   timeline,
   ...rollbackReportShape,
-  changes: z.array(rollbackReportShape.changes.element.extend(objectShape)).describe('in the order of writing'),
+  changes: z
+    .array(rollbackReportShape.changes.element.extend(objectShape))
+    .describe('the changes, in the order in which they are written'),
   present,
   leftOut,
   changedMeanwhile,
@@ -22,13 +26,13 @@ export type RollbackResult = z.infer<typeof rollbackResultSchema>;
 export type RollbackChange = RollbackResult['changes'][number];
 export type UndoPoint = NonNullable<RollbackResult['undo']>;
 
-/** Returns the keys and names that should be as they were at the moment, and are not. */
+/** Returns the keys and names that should have been rolled back, but were not. */
 export function keysNotRolledBack({ changes, remaining = [], ...result }: RollbackResult): string[] {
   const returns = changes.flatMap(({ action, ...change }) => (action === 'delete' ? [] : [{ ...change, action }]));
   return [...missingKeys({ ...result, returns }), ...remaining.map(({ key }) => key)];
 }
 
-/** Returns the failure with which a run ends if something is not as it was at the moment. */
+/** Returns the error for a rollback that did not revert everything that the user asked for. */
 export function rollbackFailure(result: RollbackResult): EtcdOpsError | undefined {
   return undoFailure(result, keysNotRolledBack(result), 'ROLLBACK_INCOMPLETE');
 }

@@ -36,7 +36,7 @@ const SEQUENCE = /* @__PURE__ */ new UndoSequence<RollbackRequest, RollbackResul
 });
 
 /**
- * Compares the selected keys of a moment with the cluster. It writes nothing.
+ * Plans a rollback by comparing the selected keys at the target point in time with the cluster. It writes nothing.
  * @throws SelectionError; EtcdOpsError of the backups and of the cluster.
  */
 export async function planRollback(request: RollbackRequest, context: RollbackContext): Promise<RollbackPlan> {
@@ -53,9 +53,10 @@ export async function prepareRollback(
 }
 
 /**
- * Protects the current state from retention so that it can be restored, writes the plan, and reads the keys back. `rollbackFailure` tells
- * whether the result is all that was asked for.
- * @throws EtcdOpsError ROLLBACK_INCOMPLETE, USAGE or ETCD_WRONG_CLUSTER before anything is written; errors of etcd with some keys written.
+ * Pins the current state so that it can be restored, writes the plan, and reads the keys back to verify them. Use `rollbackFailure` to
+ * check whether everything was rolled back.
+ * @throws EtcdOpsError ROLLBACK_INCOMPLETE, USAGE or ETCD_WRONG_CLUSTER before anything is written; errors of etcd after some keys were
+ * written.
  */
 export async function applyRollback(
   plan: RollbackPlan | ApprovedRequest<RollbackRequest>,
@@ -65,8 +66,8 @@ export async function applyRollback(
 }
 
 /**
- * Plans against the newest backup while the requested moment is not stored yet. That backup is seconds older, and has the same volume
- * claims.
+ * Plans against the newest backup if the requested point in time is not backed up yet. That backup is only seconds older, and has the same
+ * volume claims.
  */
 async function planWithoutWaiting(
   request: RollbackRequest,
@@ -81,7 +82,7 @@ async function planInProcess(
   request: RollbackRequest,
   context: InProcessContext,
 ): Promise<HeldPlan<RollbackRequest, RollbackResult>> {
-  // An option that an API server cannot serve is refused before anything is read.
+  // An option that does not work through an API server is rejected before anything is read.
   if ('api' in context) rollbackApiOptions(request);
   const cluster = 'api' in context ? await ServedTarget.open(request, context) : context.cluster;
   const local = { ...context, cluster };

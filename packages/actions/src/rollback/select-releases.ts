@@ -7,19 +7,19 @@ import type { LocalRollbackContext, RollbackRequest } from './rollback-request.t
 
 export interface ReleaseScope {
   scope: KeyScope;
-  /** Objects that differ from the moment, and whose release is hidden by encryption. */
+  /** Objects that differ from the backup, and whose Helm release is unknown because they are encrypted. */
   unknown: LeftOutKey[];
 }
 
 interface Search extends LocalRollbackContext {
   moment: Moment;
-  /** The moment is of this cluster's own history, so a key with the same revision has the same value. */
+  /** True if the backup is from this cluster's own history, so that a key with the same revision has the same value. */
   isSameHistory: boolean;
 }
 
 /**
- * Adjusts the keys of a rollback to Helm releases. With `--release`, it selects only that release's objects, also those outside its
- * namespace. For whole namespaces, it adds the cluster-scoped objects of their releases, so that no release is rolled back by half. An
+ * Adjusts the keys of a rollback to Helm releases. With `--release`, it selects only that release's objects, including those outside its
+ * namespace. For whole namespaces, it adds the cluster-scoped objects of their releases, so that no release is only partly rolled back. An
  * object is a part of a release if it has Helm's annotations in the backup (`then`) or in the cluster (`now`).
  */
 export async function withReleases(scope: KeyScope, request: RollbackRequest, search: Search): Promise<ReleaseScope> {
@@ -72,7 +72,7 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   }
   const unknown = [...hidden].flatMap((name): LeftOutKey[] => {
     const object = locate(name)!;
-    // The Secrets of all other namespaces would bury the rest.
+    // Encrypted objects in other namespaces are not reported, because their many Secrets would hide the relevant entries.
     const isNear = isInSelectedNamespace(object) || object.namespace === undefined;
     return isNear && !parts.has(name) ? [{ key: Buffer.from(name, 'latin1'), object, reason: 'encrypted' }] : [];
   });

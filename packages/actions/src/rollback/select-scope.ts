@@ -7,14 +7,14 @@ import type { KeyScope } from './key-scope.ts';
 import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 
 export interface SelectedScope extends KeyScope {
-  /** The kinds of the request, with the short names of custom resources written out. */
+  /** The kinds from the request, with the short names of custom resources expanded. */
   kinds?: readonly string[] | undefined;
   otherRegistries?: Selected['otherRegistries'] | undefined;
 }
 
 /**
- * Returns the keys that a request selects. An object counts if it has the wanted labels at the moment or now, so a changed label is
- * reverted, and the same words select the same keys for the undo.
+ * Returns the keys that a request selects. An object is selected if it has the requested labels either in the backup or in the cluster. In
+ * this way, a changed label is reverted, and the same selectors select the same keys when the rollback is undone.
  */
 export async function selectScope(
   request: RollbackRequest,
@@ -46,7 +46,10 @@ export async function selectScope(
   };
 }
 
-/** Adds the prefixes of API servers that were started after the moment: their objects need finalizers and confirmations, too. */
+/**
+ * Adds the prefixes of API servers that were started after the target revision. Deleting their objects also involves finalizers and
+ * confirmations.
+ */
 export function withLiveRegistries(
   registryPrefixes: readonly string[],
   live: ReadonlyMap<string, { value: Buffer }>,

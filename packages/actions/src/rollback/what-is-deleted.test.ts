@@ -46,7 +46,7 @@ describe.for(WAYS)('through %s', (way) => {
       const request = { keys: [keyOf(path)], revision, withoutPin: true, waitSeconds: 0 };
       const allowDelete = GUARDED.map(([one]) => one).filter((one) => one !== word);
       expect(await world.refusalOf(() => world.rollback({ ...request, allowDelete }))).toContain(
-        'a confirmation of its own',
+        'a separate confirmation',
       );
       const created = world.objects.get(path);
       expect(outcomeOf(await world.rollback({ ...request, keep: [word] }))).toEqual({ [path]: 'kept' });
@@ -89,7 +89,7 @@ describe.for(WAYS)('through %s', (way) => {
     objects.create({ 'configmaps/shop/top': {} });
     objects.create({ [SET]: objects.ownedBy('configmaps/shop/top') });
     objects.create({ [CLAIM]: objects.ownedBy(SET) });
-    expect(await world.refusalOf(() => world.rollback(request))).toContain(`${CLAIM} needs a confirmation`);
+    expect(await world.refusalOf(() => world.rollback(request))).toContain(`${CLAIM} needs a separate confirmation`);
     expect(outcomeOf(await world.rollback({ ...request, keep: ['claims'] }))).toEqual({
       'configmaps/shop/top': 'kept',
     });
@@ -177,7 +177,7 @@ describe.for(WAYS)('through %s', (way) => {
     for (const line of [
       'a: shown',
       'changed: (hidden, old value',
-      'original: (hidden, present value',
+      'original: (hidden, current value',
       'same: (hidden)',
     ]) {
       expect(shown).toContain(line);
@@ -223,7 +223,7 @@ test('a deletion needs its word below an API server that was started after the m
   const namespace = JSON.stringify(world.objects.get('namespaces/default'));
   world.etcd.set({ '/tenant/namespaces/default': namespace, '/tenant/namespaces/shop': namespace });
   const run = () => world.rollback({ prefix: '/tenant/', revision, withoutPin: true });
-  expect(await world.refusalOf(run)).toContain('needs a confirmation');
+  expect(await world.refusalOf(run)).toContain('needs a separate confirmation');
 });
 
 test.for<RollbackRequest>([{ keys: ['compact_rev_key'] }, { prefix: '/etcd-ops/mirrors' }, { prefix: '/misspelt/' }])(

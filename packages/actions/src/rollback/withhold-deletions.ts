@@ -9,9 +9,9 @@ export function isObjectDeletion({ action, object }: RollbackStep): boolean {
 
 /**
  * Returns the deletions that a rollback must skip after it failed to restore an object's old ownerReferences. Deleting that object's
- * current owner would make the garbage collector delete it, too. So all deletions of Kubernetes objects are skipped, and reported as
+ * current owner would make the garbage collector delete the object too. So all deletions of Kubernetes objects are skipped, and reported as
  * `kept`.
- * @param endangered An object that was to get its old owners, and was not written.
+ * @param endangered An object that should have got its old owners back, but was not written.
  */
 export function withheldDeletions(
   steps: readonly RollbackStep[],

@@ -21,7 +21,7 @@ import { isObjectDeletion, withheldDeletions } from './withhold-deletions.ts';
 
 /**
  * Applies a rollback: pins the current state for an undo, writes the plan, and reads the keys back to verify them.
- * @throws EtcdOpsError as `pinPresent` with nothing written, and ETCD_... with some keys written.
+ * @throws EtcdOpsError the errors of `pinPresent` before anything is written, and ETCD_... after some keys were written.
  */
 export async function writeChanges(plan: PlannedChanges, context: LocalRollbackContext): Promise<RollbackResult> {
   const { request, saved, steps, unfinished } = plan;
@@ -40,7 +40,7 @@ export async function writeChanges(plan: PlannedChanges, context: LocalRollbackC
   return { ...plan.result, ...(undo === undefined ? {} : { undo }), ...outcome };
 }
 
-/** Returns the keys of a scope that an API server shows. No other one is written, so only these need a pin. */
+/** Returns the keys of a scope that are visible through an API server. Only these keys are written, so only they need to be pinned. */
 function shownPart(scope: KeyScope, served: ServedCluster): KeyScope {
   return { ...scope, isSelected: (name) => scope.isSelected?.(name) !== false && served.shows(name) };
 }
@@ -91,7 +91,7 @@ async function writeToEtcd(
     { waitMs: waitMsOf(request), store: plannedKeys(plan, store, { keysOnly }) },
     context,
   );
-  // GitOps or an operator may put the newer content back.
+  // GitOps or a Kubernetes operator may write the newer content again.
   const isOverwritten = (step: UndeleteStep, today: Buffer): boolean => {
     if (step.action !== 'revert' || step.isGenerated === true) return false;
     const [ours, theirs] = [step.value, today].map((value) => openValue(step.key, value, encryption).stored);
@@ -132,8 +132,8 @@ function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
 }
 
 /**
- * Returns the old leases that still exist. Keys are attached to them again, because no client would renew a new lease. A different TTL
- * shows that the id was reused.
+ * Returns the old leases that still exist. Keys are attached to these leases again, because no client would renew a new lease. A lease with
+ * a different TTL does not count, because its id was reused.
  */
 async function findLiveLeases({ steps, saved }: PlannedChanges, cluster: TargetCluster): Promise<bigint[]> {
   const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));
@@ -147,19 +147,20 @@ async function findLiveLeases({ steps, saved }: PlannedChanges, cluster: TargetC
 }
 
 /**
- * Refuses a rollback that needs a permission which the request does not give.
- * @throws EtcdOpsError as `assertWritable`; USAGE for a deletion that is not confirmed, and for a present that cannot be pinned.
+ * Rejects a rollback that needs an explicit confirmation which the request does not include.
+ * @throws EtcdOpsError the errors of `assertWritable`; USAGE for a deletion that is not confirmed, and if the current state cannot be
+ * pinned.
  */
 export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request' | 'result'>): void {
   assertWritable({ request, result }, 'ROLLBACK_INCOMPLETE');
   if (result.unpinnable === true && request.withoutPin !== true) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'These backups do not follow this cluster, so the rollback could not be undone; nothing was written',
-        zh: '这些备份并未跟随此集群，回滚将无法撤销；未写入任何内容',
+        en: 'These backups are not continuous backups of this cluster, so the rollback could not be undone; nothing was written',
+        zh: '这些备份不是此集群的持续备份，回滚将无法撤销；未写入任何内容',
       },
       remedy: (say) => ({
-        en: `Save the present with \`etcd-ops snapshot --once\` or \`etcdctl snapshot save\`, and add ${say.option('no-pin')}.`,
+        en: `Save the current state with \`etcd-ops snapshot --once\` or \`etcdctl snapshot save\`, and add ${say.option('no-pin')}.`,
         zh: '请先用 `etcd-ops snapshot --once` 或 `etcdctl snapshot save` 保存现状，再加上 --no-pin。',
       }),
     });
@@ -170,11 +171,11 @@ export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request
   const words = open.join(',');
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `Deleting ${first!.key} needs a confirmation of its own; nothing was written`,
+      en: `Deleting ${first!.key} needs a separate confirmation; nothing was written`,
       zh: `删除 ${first!.key} 需要单独确认；未写入任何内容`,
     },
     remedy: (say) => ({
-      en: `Check the deletions in the plan. ${say.option('allow-delete', words)} confirms them, and ${say.option('keep', words)} rolls back without them.`,
+      en: `Check the deletions in the plan. ${say.option('allow-delete', words)} confirms them, and ${say.option('keep', words)} rolls back without deleting these objects.`,
       zh: `请核对计划中的删除项。--allow-delete ${words} 表示确认，--keep ${words} 则在回滚时保留它们。`,
     }),
   });

@@ -15,7 +15,9 @@ type SharedPage = Pick<
   'moment' | 'plan' | 'next' | 'progress' | 'present' | 'leftOut' | 'changedMeanwhile' | 'registryPrefixes'
 > & { read: string };
 
-/** Asks a restorer to plan an undelete, and to apply it if a confirmation is given. The restorer keeps writing if this process ends. */
+/**
+ * Asks a restorer to plan an undelete, and to apply it if a confirmation is given. The restorer keeps writing even if this process exits.
+ */
 export async function undeleteOverNats(
   request: UndeleteRequest,
   context: RemoteUndoContext<UndeleteResult>,
@@ -88,12 +90,12 @@ export async function askRestorers<Page extends SharedPage>(
     ...answer
   } = await joined(pages).finally(onAnswer);
   if (moment === undefined || plan === undefined) {
-    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: 'The answer has no plan' });
+    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: "The restorer's response contains no plan" });
   }
   const { present = 0, leftOut, changedMeanwhile, registryPrefixes: named, ...own } = answer;
-  // Restorers of 0.2 use the prefixes of the request, and do not name them.
+  // Restorers of version 0.2 use the prefixes from the request, and do not return them.
   const registryPrefixes = named ?? request.registryPrefix ?? [REGISTRY_PREFIX];
-  // An answer has only the keys. The kinds, namespaces and names of objects follow from them.
+  // A response contains only the keys. The kind, namespace and name of each object are derived from its key.
   const withObject = <Entry extends { key: string }>(entry: Entry) => {
     const key = keyBytes(entry.key);
     return { ...describeKey({ key, object: locateIn(key.toString('latin1'), registryPrefixes) }), ...entry };
@@ -110,7 +112,7 @@ export async function askRestorers<Page extends SharedPage>(
   return { moment, confirmation: plan, fields, withObject };
 }
 
-/** Lists continue from page to page. Every other field is on one of the pages. */
+/** Joins the pages of a response. Lists are concatenated across pages. Every other field appears on only one page. */
 async function joined<Page extends object>(pages: AsyncIterable<Page>): Promise<Page> {
   const fields: Record<string, unknown> = {};
   for await (const page of pages) {

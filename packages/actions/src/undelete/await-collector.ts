@@ -4,8 +4,9 @@ import { type UndeleteOptions, type UndeleteStep } from '@etcd-ops/undo/undelete
 import type { OnUndeleteProgress } from './undelete-result.ts';
 
 /**
- * The garbage collector looks for new kinds every 30 s, and its watch of a deleted kind tries again after up to 60 s: 30 s with a jitter of
- * 100 %. Sources: kube-controller-manager's `startGarbageCollectorController`; the backoff of client-go's `Reflector`.
+ * How long Kubernetes' garbage collector may take to notice a restored kind. It looks for new kinds every 30 s, and retries its watch of a
+ * deleted kind after up to 60 s (30 s with a jitter of 100 %). Sources: kube-controller-manager's `startGarbageCollectorController`; the
+ * backoff of client-go's `Reflector`.
  */
 const NEW_KIND_MS = 65_000;
 

@@ -10,9 +10,9 @@ interface StoredBackups {
 }
 
 /**
- * Gives an undelete or a rollback access to a repository in our own format. Its `open` returns a moment, which is a read-only view of the
- * keys at one revision. It accepts only a revision, not a time.
- * @param opened Closes the moments when the request has ended.
+ * Gives an undelete or a rollback access to a repository in the format of etcd-ops. Its `open` returns a `Moment`, which is a read-only
+ * view of the keys at one revision. It accepts only a revision, not a time.
+ * @param opened Closes these views when the request has ended.
  */
 export function backupsInStore(
   { cluster, reach, cache }: StoredBackups,
@@ -29,7 +29,7 @@ export function backupsInStore(
   };
 }
 
-/** As `followInventory`, for a store that is opened when the backups are first needed. */
+/** Works like `followInventory`, but opens the store only when the backups are first needed. */
 export function followRepository(
   { cluster, reach }: Omit<StoredBackups, 'cache'>,
   signal?: AbortSignal,

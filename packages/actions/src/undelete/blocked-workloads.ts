@@ -6,9 +6,12 @@ import type { UndeleteResult } from './undelete-result.ts';
 
 const LISTED_MAX = 20;
 const MESSAGE_LENGTH_MAX = 400;
-/** Events have whole seconds, by the clock of another host. */
+/** The tolerance for event times, which are in whole seconds and come from the clock of another host. */
 const CLOCK_SLACK_MS = 5_000;
-/** Rejections that need a fix. Others are transient, such as that of a service account which the API server has not seen yet. */
+/**
+ * Matches admission errors that the user has to fix. Other errors are transient, such as a service account that the API server has not seen
+ * yet.
+ */
 const LASTING_REFUSAL = /webhook|exceeded quota|PodSecurity|AdmissionPolicy/;
 
 /** Finds restored workloads whose pods are rejected by admission, by reading the `FailedCreate` events since `sinceMs`. */
@@ -23,7 +26,7 @@ export async function blockedWorkloads(
   const blocked: NonNullable<UndeleteResult['blockedWorkloads']> = [];
   for (const [namespace = '', own] of [...Map.groupBy(workloads, (one) => one.namespace)].slice(0, LISTED_MAX)) {
     const kindPrefix = own[0]!.kindPrefix.replace(/(?<=\/)[^/]+\/$/, 'events/');
-    // The objects are back, so a user who may not read events only misses this hint.
+    // Errors are ignored. The objects are already restored, so a user without permission to read events only misses this hint.
     const events = await orError(() => live.list({ plural: 'events', group: '', kindPrefix }, namespace));
     const refusals = (Array.isArray(events) ? events : [])
       .map(([, event]) => event)

@@ -4,12 +4,12 @@ import type { TargetCluster } from './target-cluster.ts';
 
 /** How long keys are observed before they are overwritten. */
 const OBSERVED_MS = 1_000;
-/** A key with this many writes since the revision being restored is assumed to have an active writer. */
+/** A key with this many writes since the revision being restored is assumed to be in active use by a client. */
 const HEARTBEAT_WRITES = 3;
 
 export type GuardedKey = Pick<UndeleteStep, 'key' | 'expectedModRevision'>;
 
-/** A revision that the cluster had, and when that was known, by `performance.now()`. */
+/** A revision of the cluster, and the time (`performance.now()`) at which it was read. */
 export interface SeenRevision {
   revision: number;
   seenMs: number;
@@ -23,8 +23,8 @@ interface Observing {
 }
 
 /**
- * Observes the keys of planned writes for a second, and returns the steps whose keys changed meanwhile. Such a key has an active writer,
- * such as a heartbeat, which would overwrite the restored value at once.
+ * Observes the keys of the planned writes for a second, and returns the steps whose keys changed during that time. A client is actively
+ * writing such a key, for example as a heartbeat, and would overwrite the restored value immediately.
  */
 export async function keysThatChange<Step extends GuardedKey>(
   steps: readonly Step[],

@@ -12,19 +12,20 @@ import type { TargetCluster } from './target-cluster.ts';
 import { clusterIdsOf } from './undelete-backups.ts';
 import { namesMoment, type UndeleteRequest } from './undelete-request.ts';
 
-/** The first delta that arrives may have been cut just before the deletion. */
+/** How many new deltas to wait for. One is not enough, because the first delta may end just before the deletion. */
 const WAITS_MAX = 2;
 
 interface ChoosingContext extends ReadKeysContext {
-  /** The target, if it is not etcd. */
+  /** The target API server. Undefined if the target is etcd. */
   api?: ObjectApi | undefined;
 }
 
 /**
- * Chooses the revision that an undelete restores from, and reads the selected keys at it. Unless the request names one, that is normally
- * the revision before their newest deletion. If there are only snapshots and no deltas, the deletion usually came after the last snapshot.
- * So its final state (`end`) is used if it has keys that the cluster has lost. Otherwise the history inside the snapshot is searched.
- * @throws EtcdOpsError as `readSavedKeys`.
+ * Chooses the revision that an undelete restores from, and reads the selected keys at that revision. Unless the request specifies a
+ * revision, it is normally the revision before the newest deletion of these keys.
+ * If there are only snapshots and no deltas, the deletion usually came after the last snapshot. So the snapshot's final state (`end`) is
+ * used if it has keys that are missing from the cluster. Otherwise the history inside the snapshot is searched.
+ * @throws EtcdOpsError the errors of `readSavedKeys`.
  */
 export async function chooseKeys(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys> {
   const isNamed = namesMoment(request) || (request.deletion ?? request.since) !== undefined;
@@ -44,9 +45,10 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
 }
 
 /**
- * Waits while the newest backup still has objects that the cluster has lost. An API server has no history, so an older deletion could
- * otherwise be undone by mistake. A caller that cannot wait gets that newest state, which shows the volumes at risk.
- * @throws EtcdOpsError NEWEST_NOT_RESTORABLE when the backups of this cluster do not go on.
+ * Waits until the deletion is backed up, that is, while the newest backup still has objects that are missing from the cluster. An API
+ * server has no history, so an older deletion could otherwise be undone by mistake. A caller that cannot wait gets the newest backup, which
+ * is enough to find the volumes at risk.
+ * @throws EtcdOpsError NEWEST_NOT_RESTORABLE if no new backups of this cluster arrive.
  */
 async function awaitLoss(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
   const { api, backups, encryption, isCopy = false, skipsWait = false } = context;
@@ -67,7 +69,7 @@ async function awaitLoss(request: UndeleteRequest, context: ChoosingContext): Pr
   return undefined;
 }
 
-/** True if neither deltas nor the cluster's own history can tell what followed the backups. */
+/** Returns whether the changes after the last snapshot are unknown, because neither deltas nor the cluster's own history are available. */
 async function hasOnlySnapshots({ backups, api }: ChoosingContext): Promise<boolean> {
   if (backups.isFile === true) return true;
   const repository = (await backups.repository(true))!;
@@ -75,7 +77,7 @@ async function hasOnlySnapshots({ backups, api }: ChoosingContext): Promise<bool
   return api !== undefined || clusterIdsOf(repository, undefined).length === 0;
 }
 
-/** Returns undefined if the snapshot ends without any of the selected keys. */
+/** Reads the selected keys from the final state of the snapshot. Returns undefined if that state has none of them. */
 async function readNewestState(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
   try {
     const saved = await readNamedMoment(request, context);
@@ -94,8 +96,8 @@ function askedKeys({ keys }: SavedKeys, { namespace, kind, objectName, selector 
 }
 
 /**
- * Returns whether the newest backup has selected keys that the cluster has lost. A key that was created again counts as lost, so that a
- * second run chooses the same moment as the first.
+ * Returns whether the newest backup has selected keys that were since deleted from the cluster. A key that was created again still counts
+ * as deleted, so that a second run chooses the same point in time as the first.
  */
 async function predatesLoss(
   end: SavedKeys,
@@ -105,7 +107,7 @@ async function predatesLoss(
   const lasting = await lastingKeys(end, request);
   if (isCopy || (cluster ?? api) === undefined) return lasting.length > 0;
   if (api === undefined) return await lacksKey(cluster!, lasting, request);
-  // What cannot be compared may be lost, and the plan then says why it is left out.
+  // An object that cannot be compared may have been deleted. The plan then reports why it is left out.
   const { leftOut } = portableObjects(lasting, { generated: false });
   return (
     leftOut.some(({ reason }) => reason === 'encrypted') ||
@@ -159,11 +161,11 @@ async function firstLostObject(
 function notInFile({ code }: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError(code, {
     message: {
-      en: 'The snapshot has none of the selected keys, neither at its end nor in its history',
+      en: 'None of the selected keys is in the snapshot, neither in its final state nor in its history',
       zh: '快照的最终状态及其历史中都没有所选的 key',
     },
     remedy: {
-      en: 'Check the spelling, or take a snapshot from a time at which they existed. `etcd-ops usage --from-file FILE --depth 3` shows what a file has.',
+      en: 'Check the spelling, or use a snapshot from a time when the keys existed. `etcd-ops usage --from-file FILE --depth 3` shows what a file contains.',
       zh: '请检查拼写，或改用这些 key 仍存在时的快照。`etcd-ops usage --from-file FILE --depth 3` 可显示文件的内容。',
     },
   });

@@ -5,14 +5,17 @@ import type { IncompleteCode } from './missing-keys.ts';
 import type { EtcdPlan } from './etcd-plan.ts';
 import type { TargetCluster } from './target-cluster.ts';
 
-/** A confirmation has 64 hex digits: a hash, then the cluster's revision when the plan was made. */
+/**
+ * The length of the hash in a confirmation. A confirmation has 64 hex digits: the hash, followed by the cluster's revision when the plan
+ * was made.
+ */
 const HASH_DIGITS = 48;
 const REVISION_DIGITS = 16;
 
 /**
- * Returns the token that a client sends back to approve exactly this plan. It hashes the saved keys, but not the live values that they
- * overwrite, because one key that is renewed every few seconds would outdate every plan. Instead, the token includes the cluster's
- * revision, which shows the keys that have changed since.
+ * Returns the token that a client sends back to approve exactly this plan. The token hashes the backed-up keys, but not the live values
+ * that they overwrite, because one key that is renewed every few seconds would invalidate every plan. Instead, the token includes the
+ * cluster's revision, which shows which keys have changed since.
  */
 export function confirmationOf(
   { request, saved, steps }: Pick<EtcdPlan, 'request' | 'saved' | 'steps'>,
@@ -23,7 +26,7 @@ export function confirmationOf(
   const hash = createHash('sha256').update(
     JSON.stringify([overwrite, orphans, accept, ...(place === undefined ? [] : [place])]),
   );
-  // Lengths separate the fields, so that different plans never hash the same bytes.
+  // Each field is preceded by its length, so that different plans never hash the same bytes.
   for (const { key, value, lease } of saved.keys) {
     hash.update(`${lease} ${key.length} ${value.length} `).update(key).update(value);
   }
@@ -36,8 +39,8 @@ export function confirmationFrom(digest: string, liveRevision: number): string {
 }
 
 /**
- * Compares a plan that was made just now with the approved one. Returns the steps whose keys another writer keeps changing.
- * @throws EtcdOpsError `code` when the plan differs in any other way.
+ * Compares a newly made plan with the approved plan. Returns the steps whose keys another client keeps changing.
+ * @throws EtcdOpsError `code` if the plan differs in any other way.
  */
 export async function stepsOfBusyKeys<Step extends GuardedKey>(
   plan: { steps: readonly Step[]; confirmation: string; result: { revision: number } },
@@ -78,12 +81,15 @@ export function planOutdated(code: IncompleteCode = 'UNDELETE_INCOMPLETE'): Etcd
       en: 'The cluster has changed since the plan was made; nothing was written',
       zh: '制定计划后集群已发生变化；未写入任何内容',
     },
-    remedy: { en: 'Ask for the plan again, and confirm that one.', zh: '请重新获取计划并确认。' },
+    remedy: { en: 'Request a new plan, and confirm it.', zh: '请重新获取计划并确认。' },
     facts: { plan: 'outdated' },
   });
 }
 
-/** Whether nothing was written because the cluster no longer gives the approved plan. Restorers of 0.3 say so only by the code. */
+/**
+ * Returns whether an error means that nothing was written because the approved plan is out of date. Restorers of version 0.3 indicate this
+ * only by the error code.
+ */
 export function isPlanOutdated(error: unknown): error is EtcdOpsError {
   if (isEtcdOpsError(error, 'UNDELETE_INCOMPLETE')) return true;
   return isEtcdOpsError(error, 'ROLLBACK_INCOMPLETE') && error.facts['plan'] === 'outdated';

@@ -20,10 +20,10 @@ export async function withDeletionsElsewhere(
   const keyOf = (prefix: string, name: string): string => `${prefix}/namespaces/${name}`;
   const prefixes = [REGISTRY_PREFIX, ...others.map(({ prefix }) => prefix)];
   const keys = prefixes.flatMap((prefix) => namespaces.map((name) => keyOf(prefix, name)));
-  /** Has an entry for each namespace that was deleted, which tells whether that is still its last change. */
+  /** Maps each namespace that was deleted to whether the deletion is still its last change. */
   const isGone = new Map<string, boolean>();
   const wanted = new Set(keys);
-  // A user of etcd may be limited to the keys of one API server, and these notes must not stop the work there.
+  // Errors are ignored, because an etcd user may be limited to the keys of one API server, and this hint must not block an undelete there.
   await orError(() =>
     readLaterChanges(
       saved,

@@ -5,7 +5,7 @@ import type { UndeleteBackups } from './undelete-backups.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
-/** The request fields with which an undelete restores only a part of an accident, or restores it elsewhere. */
+/** The request fields that make an undelete restore only a part of a group of related deletions, or restore it to another location. */
 const PARTIAL = [
   'keys',
   'prefix',
@@ -19,9 +19,9 @@ const PARTIAL = [
 ] as const;
 
 /**
- * Ends the mass-deletion alarm after an undelete has restored a whole accident (a group of related deletions), by recording that in the
- * repository. The daemon that raised the alarm sees the keys return, but one that has taken over since needs this record. Errors are
- * ignored, because the user may have read-only access to the store.
+ * Resolves the mass-deletion alarm after an undelete has restored a whole group of related deletions (an `accident`), by writing a record
+ * to the repository. The daemon that raised the alarm detects that the keys are back, but after a failover the new active daemon needs this
+ * record. Errors are ignored, because the user may have read-only access to the store.
  */
 export async function endAlarm(
   { request, result }: { request: UndeleteRequest; result: UndeleteResult },
@@ -32,7 +32,7 @@ export async function endAlarm(
   if (deletion === undefined || !isWhole) return;
   await orError(async () => {
     const repository = await backups.repository(false);
-    // An imitated repository is only a temporary view of a file or of another tool's backups.
+    // If `isImitated` is set, the repository is only a temporary view of a file or of another tool's backups.
     if (repository === undefined || repository.isImitated === true) return;
     await recordUndone(repository.store, { cluster: repository.inventory.cluster, deletions: [deletion] });
   });

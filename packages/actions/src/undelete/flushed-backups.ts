@@ -4,12 +4,17 @@ import type { BackupRepository } from '../reads/read-context.ts';
 import { explainByUnstored, unstoredWarnings } from '../moment/unstored-changes.ts';
 import type { UndeleteBackups } from './undelete-backups.ts';
 
-/** Volumes of Kubernetes may be about to be erased. A step that cannot do without newer backups waits for them itself. */
+/**
+ * The timeout of a flush. It is short, because Kubernetes may be about to erase volumes. A step that requires newer backups waits for them
+ * itself.
+ */
 const FLUSH_MS_MAX = 3_000;
 
 /**
- * Has the captured changes stored before the backups are first read, and again before each wait for newer ones.
- * @param warn Is told what the backups lack, if the first flush fails or if they are searched.
+ * Wraps the backups so that the daemon uploads its backlog (a flush) before they are first read, and again before each wait for newer
+ * backups.
+ * @param warn Receives a warning about the changes that are missing from the backups, if the first flush fails or if the backups are
+ * searched.
  */
 export function flushedBackups(
   backups: UndeleteBackups,

@@ -12,11 +12,11 @@ import { collectionPath, objectPath, refusalInPlan, type ServedObject } from './
 import type { SavedKeys } from './read-saved-keys.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
-/** Maximum number of namespaces to inspect. Each costs several requests, and a waiting plan is made again every few seconds. */
+/** Maximum number of namespaces to inspect. Each costs several requests, and the plan is recomputed every few seconds while it waits. */
 const NAMESPACES_MAX = 20;
 const LISTED_MAX = 500;
 
-/** Reads objects of the cluster that is written to. What cannot be read is absent. */
+/** Reads objects from the target cluster. Objects that cannot be read are treated as absent. */
 export interface LiveObjects {
   namespace: (key: string, name: string) => Promise<JsonObject | undefined>;
   list: (kind: StoredKind, namespace: string) => Promise<[key: string, object: JsonObject][]>;

@@ -1,21 +1,28 @@
 /**
- * Undelete, and the steps that rollback shares with it. The rules for single keys and objects are in `@etcd-ops/undo`.
+ * Implements `etcd-ops undelete`, which restores deleted keys and Kubernetes objects into a running cluster, and the steps that `rollback`
+ * shares with it. The rules for individual keys and objects are in `@etcd-ops/undo`.
  *
- * 1. Read: choose the moment, and read the selected keys from it (`choose-keys.ts`, `read-saved-keys.ts`).
- * 2. Plan: compare them with etcd (`plan-in-etcd.ts`) or with an API server (`api-server/`, which also serves rollback and diff).
- * 3. Prepare, only for a user who waits: keep endangered volumes, and plan again until terminating claims and namespaces are gone
+ * 1. Read: choose the point in time, and read the selected keys from the backups (`choose-keys.ts`, `read-saved-keys.ts`).
+ * 2. Plan: compare these keys with etcd (`plan-in-etcd.ts`) or with an API server (`api-server/`, which rollback and diff also use).
+ * 3. Prepare, only in interactive use: protect volumes that are at risk, and plan again until terminating claims and namespaces are gone
  *    (`undo-preparation.ts`).
- * 4. Apply (`undo-sequence.ts`): check the approval, keep the volumes, write the keys, read them back, and return the volumes' policies.
- * 5. Judge: `missing-keys.ts` decides whether all that was asked for is back.
+ * 4. Apply (`undo-sequence.ts`): check the confirmation, protect the volumes, write the keys, read them back, and restore the volumes'
+ *    reclaim policies.
+ * 5. Evaluate: `missing-keys.ts` decides whether everything that the user asked for was restored.
  *
- * What always holds:
+ * Guarantees:
  * - Steps 1 and 2 write nothing.
- * - No key is written before the attempts to keep the volumes have ended.
- * - A volume gets an erasing policy only after the writes, and only while it is bound to a claim that stays.
- * - Every write is conditional, and all state is in the cluster, so the same request continues an interrupted one.
+ * - No key is written before the attempts to protect the volumes have ended.
+ * - A reclaim policy that erases the disk is restored only after the writes, and only while the volume is bound to a claim that is not
+ *   being deleted.
+ * - Every write is conditional, and all state is kept in the cluster, so repeating a request resumes an interrupted run.
  *
- * Terms: saved keys are those of the backups. A volume is endangered if its policy erases the disk and its claim is going. It is kept
- * while it has the policy Retain and notes its own in an annotation. A confirmation identifies a plan between two processes.
+ * Terms in the code:
+ * - *Saved* keys are the keys that were read from the backups.
+ * - A `Moment` is a read-only view of all keys at one point in time.
+ * - A volume is *endangered* if its claim is being deleted and its reclaim policy would erase the disk.
+ * - A volume is *kept* while its policy is set to Retain, with its original policy recorded in an annotation.
+ * - A *confirmation* is a token that identifies a plan between two processes.
  */
 export { applyUndelete, planUndelete, prepareUndelete, type UndeleteContext, type UndeleteTarget } from './undelete.ts';
 export type { UndoPlan } from './undo-plan.ts';
@@ -38,12 +45,12 @@ export { hasVolumeWork, type VolumeReport } from './volumes/keep-volumes.ts';
 export { summarizeNeeds } from './summarize-needs.ts';
 export { undeleteCommand } from './undelete-command.ts';
 
-// These give the action its backups and its cluster.
+// These exports connect the action to the backups and to the cluster.
 export { backupsInStore, followRepository } from './backups-in-store.ts';
 export { TargetCluster } from './target-cluster.ts';
 export type { UndeleteBackups } from './undelete-backups.ts';
 
-// These read the selected keys without a cluster: for manifests, and for a console that does not reach the backups.
+// These exports read the selected keys without a cluster: to print manifests, and for a console that has no access to the backups.
 export { readManifests } from './read-manifests.ts';
 export type { ChosenMoment } from './read-saved-keys.ts';
 export { receiveKeys, type SentKeys } from './sent-keys.ts';

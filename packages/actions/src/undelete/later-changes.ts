@@ -5,14 +5,17 @@ import type { SearchContext } from './search-deletions.ts';
 import { clusterIdsOf } from './undelete-backups.ts';
 
 interface ChangeReader {
-  /** The keys are latin1 text. `onChange` is also called for keys between them. */
+  /** The keys, as latin1 text. `onChange` is also called for other keys that sort between them. */
   keys: readonly string[];
-  /** This may also be called for changes before the revision at which the keys were saved. */
+  /** Called for each change. It may also be called for changes before the revision at which the keys were read. */
   onChange: Parameters<HistorySegment['changes']>[1];
   isDone?: () => boolean;
 }
 
-/** Reads what happened to some keys after they were saved, oldest first: from the backups, and then from the cluster's own history. */
+/**
+ * Reads the changes to some keys after the revision being restored, oldest first. They come from the backups, and then from the cluster's
+ * own history.
+ */
 export async function readLaterChanges(
   saved: SavedKeys,
   { keys, onChange, isDone = () => false }: ChangeReader,
@@ -22,7 +25,7 @@ export async function readLaterChanges(
   if (repository === undefined) return;
   const names = keys.toSorted();
   const range = { from: Buffer.from(names[0]!, 'latin1'), to: keyAfter(Buffer.from(names.at(-1)!, 'latin1')) };
-  // Each key comes from the moment before its own deletion.
+  // Each key is restored from the revision before its own deletion, so reading starts at the oldest of these revisions.
   const since = Math.min(saved.moment.facts.revision, ...(saved.deletions ?? []).map(({ revision }) => revision));
   const { store, inventory, identities } = repository;
   const { timeline } = saved.moment.facts;

@@ -7,8 +7,9 @@ import type { SearchContext } from './search-deletions.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 
 /**
- * Adds to the keys of an undelete what happened after the revision they were read at. `withEndings` notes Jobs that finished and disks that
- * were erased. If other API servers share this etcd, their key prefixes (registries) are added, with the namespaces deleted there.
+ * Adds information about what happened to the keys of an undelete after the revision at which they were read. `withEndings` marks Jobs that
+ * finished and disks that were erased. If other API servers share this etcd, their key prefixes (registries) are added, with the namespaces
+ * that were deleted there.
  */
 export async function withLaterFacts(
   saved: SavedKeys,

@@ -57,12 +57,12 @@ export function missingKeys({
   return [...new Set(keys)];
 }
 
-/** Returns the failure with which a run ends if something that was asked for is not back. */
+/** Returns the error for an undelete that did not restore everything that the user asked for. */
 export function undeleteFailure(result: UndeleteResult): EtcdOpsError | undefined {
   return undoFailure(result, missingKeys(result), 'UNDELETE_INCOMPLETE');
 }
 
-/** Returns the gravest failure of an undelete or a rollback. */
+/** Returns the most serious failure of an undelete or a rollback. */
 export function undoFailure(
   result: Awaiting & Pick<UndeleteResult, 'claims' | 'volumes' | 'replacedClaims'>,
   missing: readonly string[],
@@ -79,7 +79,7 @@ export function undoFailure(
 /** The part of a result about terminating namespaces. `heldNamespaces` lists the objects whose finalizers block them. */
 export type Awaiting = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'registryPrefixes'>;
 
-/** Returns the failure for namespaces that are still being deleted, which names the first object that holds one. */
+/** Returns the error for namespaces that are still being deleted. It names the first object that blocks such a deletion. */
 export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOpsError | undefined {
   const { terminating, skipsTerminating, heldNamespaces = [] } = result;
   if (terminating === undefined) return undefined;
@@ -95,14 +95,14 @@ export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOp
   if (held === undefined) {
     const command = `kubectl get namespace ${terminating.join(' ')} -o yaml`;
     const remedy: Remedy = (say) => ({
-      en: `See what blocks it with \`${command}\` (finalizers), and run the command again, or wait longer with ${say.option('wait')}.`,
+      en: `Check the namespace's finalizers with \`${command}\`. Then run the command again, or wait longer with ${say.option('wait')}.`,
       zh: `请用 \`${command}\` 查看阻塞原因（finalizers）后重新执行本命令，或用 --wait 延长等待。`,
     });
     return new EtcdOpsError(code, { message, remedy });
   }
   const [object, finalizers] = [keyNamer(result)(held.holders[0]!.key), held.holders[0]!.finalizers.join(', ')];
   const remedy = {
-    en: `${object} holds ${held.name} with the finalizer ${finalizers}. Let its controller finish, or remove the finalizer, and run the command again.`,
+    en: `${object} blocks the deletion of ${held.name} with the finalizer ${finalizers}. Wait for its controller to finish, or remove the finalizer, and then run the command again.`,
     zh: `${object} 的 finalizer ${finalizers} 阻止了 ${held.name} 的删除。请等其控制器处理完毕或移除该 finalizer，然后重新执行本命令。`,
   };
   return new EtcdOpsError(code, { message, remedy });
@@ -118,17 +118,20 @@ function lostDataFailure(
   const more = lost.length > NAMED_MAX ? ` and ${lost.length - NAMED_MAX} more` : '';
   return new EtcdOpsError(code, {
     message: {
-      en: `These claims have lost their volumes: ${lost.slice(0, NAMED_MAX).join(', ')}${more}`,
+      en: `The volumes of these PersistentVolumeClaims are lost: ${lost.slice(0, NAMED_MAX).join(', ')}${more}`,
       zh: `这些 PVC 已失去各自的卷：${lost.slice(0, NAMED_MAX).join('、')}（共 ${lost.length} 个）`,
     },
     remedy: {
-      en: 'Backups of etcd hold no disks. Restore the data from your storage system. The report names whatever else is missing.',
+      en: 'Backups of etcd do not contain the data on disks. Restore that data from your storage system. The report lists anything else that is missing.',
       zh: 'etcd 的备份不包含磁盘。请从存储系统恢复数据。其他未恢复的内容见报告。',
     },
   });
 }
 
-/** Builds the error for claims that were recreated without their disks, or volumes that had been released. A second run fixes neither. */
+/**
+ * Builds the error for claims that were recreated without their disks, or volumes that had been released. Running the command again fixes
+ * neither.
+ */
 function diskFailure(
   { volumes = [], replacedClaims = [] }: Pick<UndeleteResult, 'volumes' | 'replacedClaims'>,
   code: IncompleteCode,
@@ -143,7 +146,7 @@ function diskFailure(
     message:
       replacedClaims.length > 0
         ? {
-            en: `These claims were created anew, and do not have their old disks: ${names}`,
+            en: `These PersistentVolumeClaims were recreated without their old disks: ${names}`,
             zh: `这些 PVC 已被重新创建，没有使用原来的磁盘：${names}`,
           }
         : {
@@ -151,7 +154,7 @@ function diskFailure(
             zh: `无法确定这些卷的磁盘是否还在：${names}`,
           },
     remedy: {
-      en: 'Follow the steps in the report, which also names whatever else is missing.',
+      en: 'Follow the steps in the report, which also lists anything else that is missing.',
       zh: '请按报告中的步骤操作。其他未恢复的内容也见报告。',
     },
   });
@@ -162,11 +165,11 @@ function incompleteFailure(missing: readonly string[], code: IncompleteCode): Et
   const more = missing.length > NAMED_MAX ? ` and ${missing.length - NAMED_MAX} more` : '';
   return new EtcdOpsError(code, {
     message: {
-      en: `Not as it was before: ${missing.slice(0, NAMED_MAX).join(', ')}${more}`,
+      en: `These keys were not fully restored: ${missing.slice(0, NAMED_MAX).join(', ')}${more}`,
       zh: `未能恢复原状：${missing.slice(0, NAMED_MAX).join('、')}（共 ${missing.length} 个）`,
     },
     remedy: {
-      en: 'The report says why for each. Remove the cause and run the same command again: it continues with what is missing.',
+      en: 'The report gives the reason for each key. Fix the cause, and run the same command again to restore what is still missing.',
       zh: '报告中列出了各自的原因。排除后重新执行同一命令，即可继续恢复缺失的部分。',
     },
   });

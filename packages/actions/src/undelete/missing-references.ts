@@ -9,12 +9,12 @@ const LISTED_MAX = 200;
 interface Written {
   key: Buffer;
   object: ObjectLocation | undefined;
-  /** Undefined deletes the key. */
+  /** The value to write. Undefined means that the key is deleted. */
   value: Buffer | undefined;
 }
 
 interface Target extends Pick<UndeleteOptions, 'encryption'> {
-  /** Returns those of some keys that exist, as latin1 text. */
+  /** Returns which of the given keys exist, as latin1 text. */
   existing: (keys: string[]) => Promise<Iterable<string>>;
 }
 
@@ -31,7 +31,7 @@ export async function missingReferences(
     if (object === undefined || value === undefined || !mayHaveReferences(object)) continue;
     const { stored } = openValue(key, value, encryption);
     for (const one of 'object' in stored ? referencesOf(object, stored.object) : []) {
-      // A workload is a better name than its ReplicaSet.
+      // The report names a workload rather than its ReplicaSet, if both have the reference.
       if (!one.isOptional && (object.kind !== 'ReplicaSet' || !neededBy.has(one.key))) neededBy.set(one.key, key);
     }
   }

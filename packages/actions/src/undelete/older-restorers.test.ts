@@ -30,6 +30,6 @@ test('a part is not passed off as the whole accident', async () => {
 });
 
 test('the refusal of a restorer that knows accidents stands', async () => {
-  const error = refusal(', or 48213-a3f9-all for a whole accident.');
+  const error = refusal(', or 48213-a3f9-all for a group of related deletions.');
   await expect(idForOlderRestorer('35-16f5-all', error, listAt(35))).rejects.toBe(error);
 });

@@ -8,10 +8,10 @@ const SERIES_MS_MAX = 600_000;
 type Listed = Pick<ListedDeletionFacts, 'id' | 'time' | 'revision' | 'lastRevision'>;
 
 /**
- * Translates an accident id for a restorer service of version 0.3, which has refused it. An accident is a group of deletions that are close
- * in time, and 0.3 knows only single deletions. If the accident has just one, this returns that deletion's id. `list` fetches the recent
- * deletions.
- * @throws `refusal` if it has another cause; EtcdOpsError USAGE, with what to type, if the accident may have further parts.
+ * Translates the id of an `accident`, which is a group of deletions that are close in time, for a restorer of version 0.3 that has rejected
+ * the id. Version 0.3 supports only single deletions. If the group has just one deletion, this returns that deletion's id. `list` fetches
+ * the recent deletions.
+ * @throws `refusal` if it has another cause; EtcdOpsError USAGE, with the command to run, if the group may have further deletions.
  */
 export async function idForOlderRestorer(
   id: string,
@@ -19,7 +19,7 @@ export async function idForOlderRestorer(
   list: () => Promise<readonly Listed[]>,
 ): Promise<string> {
   const part = partOfAccidentId(id.trim().toLowerCase());
-  // These are the released words of 0.3. The remedy of later versions goes on to name accidents.
+  // This text is from the released version 0.3. In later versions, the remedy continues after these words.
   const isOlder = isEtcdOpsError(refusal, 'USAGE') && refusal.remedy.endsWith('They look like 48213-a3f9.');
   if (part === undefined || !isOlder) throw refusal;
   const deletions = await list();
@@ -29,8 +29,8 @@ export async function idForOlderRestorer(
   }
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: 'The restorer is of an earlier version, which undoes one deletion at a time, and this accident may have several',
-      zh: 'restorer 的版本较旧，一次只能撤销一次删除，而该事故可能包含多次删除',
+      en: 'The restorer runs an older version, which undoes only one deletion at a time, and this id may stand for several deletions',
+      zh: 'restorer 的版本较旧，一次只能撤销一次删除，而该 ID 可能代表多次删除',
     },
     remedy: (say) => ({
       en: `Repeat the command with ${say.option('deletion', part)}, and then with the other ids that ${say.command('deleted')} lists for that time. Or upgrade the restorers first.`,

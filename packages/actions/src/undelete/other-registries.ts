@@ -11,8 +11,8 @@ import type { UndeleteResult } from './undelete-result.ts';
 type Others = { otherRegistries?: UndeleteResult['otherRegistries'] | undefined };
 
 /**
- * Returns the registry prefixes of other API servers in this etcd, which a selection below the default prefix misses. One may be
- * newer than the backup, so the running cluster is asked, too.
+ * Returns the registry prefixes of other API servers in this etcd, whose objects a selection below the default prefix does not cover. Such
+ * an API server may be newer than the backup, so the running cluster is queried too.
  */
 export async function registriesBeside(
   request: UndeleteRequest,
@@ -22,7 +22,7 @@ export async function registriesBeside(
   const { registryPrefix = [REGISTRY_PREFIX], deletion } = request;
   const isDefault = registryPrefix.map(normalPrefix).join() === REGISTRY_PREFIX;
   if (!namesObjects(request) || deletion !== undefined || !isDefault) return {};
-  // A user of etcd may be limited to the keys of one API server.
+  // An etcd user may be limited to the keys of one API server.
   const live =
     cluster && (await orError(async () => findRegistries(await cluster.moment((await cluster.head()).revision, 0))));
   const running = Array.isArray(live) && live.includes(REGISTRY_PREFIX) ? live : [];
@@ -31,14 +31,14 @@ export async function registriesBeside(
   return others.size === 0 ? {} : { otherRegistries: [...others].map((prefix) => ({ prefix })) };
 }
 
-/** Adds the other API servers to the failure of a request that found nothing below the default prefix. */
+/** Adds the prefixes of other API servers to the error of a request that found nothing below the default prefix. */
 export function namingOtherRegistries(error: EtcdOpsError, { otherRegistries = [] }: Others): EtcdOpsError {
   const prefixes = otherRegistries.map(({ prefix }) => prefix);
   if (prefixes.length === 0) return error;
   const { code, message, facts } = error;
   const flag = (say: Surface): string => say.option('registry-prefix', shellWord(prefixes[0]!));
   const remedy: Remedy = (say) => ({
-    en: `Only ${REGISTRY_PREFIX} was searched, but this etcd also has API servers below ${prefixes.join(', ')}. Choose one as in ${flag(say)}. ${error.textsOn(say).remedy}`,
+    en: `Only ${REGISTRY_PREFIX} was searched, but this etcd also has API servers below ${prefixes.join(', ')}. Select one, for example with ${flag(say)}. ${error.textsOn(say).remedy}`,
     zh: `只查找了 ${REGISTRY_PREFIX}，但此 etcd 在 ${prefixes.join('、')} 之下还有 API server。可用 ${flag(say)} 这样的参数选择。${failureTexts(error, say).remedy.zh}`,
   });
   return EtcdOpsError.relayed(code, { message, facts, remedy });

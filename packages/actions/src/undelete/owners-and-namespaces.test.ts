@@ -184,7 +184,9 @@ describe.for(WAYS)('through %s', (way) => {
     expect(objects.field('secrets/copy/z-owner', 'metadata.uid')).not.toBe(objects.field(OWNER, 'metadata.uid'));
     for (const more of [{ toNamespace: 'shop' }, { toNamespace: 'Bad/name' }, { namespace: ['shop', 'default'] }]) {
       const request = { namespace: ['shop'], revision, toNamespace: 'copy-2', ...more };
-      expect(await world.refusalOf(() => world.undelete(request))).toMatch(/one other namespace|cannot be the name/);
+      expect(await world.refusalOf(() => world.undelete(request))).toMatch(
+        /one other namespace|is not a valid namespace name/,
+      );
     }
   });
 });

@@ -7,7 +7,7 @@ import { outcomeOf, World, type RunOptions } from './testing/index.ts';
 import { namesEach } from './undelete-request.ts';
 
 describe.for(['undelete', 'rollback'] as const)('an %s of plain keys', (action) => {
-  /** Three keys were deleted and three were changed since the moment. */
+  /** Three keys were deleted and three were changed since the point in time to restore. */
   async function afterAccident() {
     const world = new World();
     const names = ['a', 'b', 'c'];
@@ -102,7 +102,9 @@ describe('a copy below another prefix', () => {
 
   test.for(['', '/app/', '/app/sub/', '/etcd-ops/', '/registry/secrets/'])('is never made at %j', async (toPrefix) => {
     const { world, run } = await withKeys();
-    expect(await world.refusalOf(() => run({ prefix: '/app/', toPrefix }))).toMatch(/not clear where|The copy/);
+    expect(await world.refusalOf(() => run({ prefix: '/app/', toPrefix }))).toMatch(
+      /The destination is empty|The copy/,
+    );
   });
 });
 
@@ -111,7 +113,7 @@ test('a request for a Kubernetes target is never written to etcd, nor one of ano
   const request = { namespace: ['shop'], revision: await world.backUp() };
   world.objects.delete('secrets/shop/a');
   expect(await world.refusalOf(() => world.undelete({ ...request, kubeTarget: 'staging' }))).toContain(
-    'Only the restorers',
+    'only through the restorers',
   );
   world.etcd.clusterId = 2n;
   expect(await world.refusalOf(() => world.undelete(request))).toContain('but the target is 2');

@@ -20,7 +20,7 @@ import type { EtcdPlan } from './etcd-plan.ts';
 import { describeVolumes } from './volumes/describe-volumes.ts';
 
 interface PlanContext {
-  /** The live cluster. For a plan that is only shown, a later backup may stand in for it. */
+  /** The live cluster. For a plan that is only shown, a later backup may be used instead. */
   cluster: TargetCluster | { store: ReadableStore };
   encryption?: UndeleteOptions['encryption'];
   signal?: AbortSignal | undefined;
@@ -37,7 +37,7 @@ export async function planInEtcd(
 ): Promise<EtcdPlan> {
   const { store } = cluster;
   const { registryPrefixes, moment } = saved;
-  // The head is read before the keys, so that every later change has a higher revision.
+  // The cluster's revision is read before the keys, so that every later change has a higher revision.
   const head = 'head' in cluster ? await cluster.head() : undefined;
   const options = { ...plannerOptions(request, registryPrefixes), encryption };
   const { keys, ...moved } = await relocate(request, saved, store, options);
@@ -109,7 +109,7 @@ export function describeKey({ key, object }: { key: Buffer; object: ObjectLocati
   return { key: keyText(key), kind: object?.kind ?? object?.plural, namespace: object?.namespace, name: object?.name };
 }
 
-/** Returns the keys, objects and namespaces that the request names, and that neither the backups nor the cluster has. */
+/** Returns the requested keys, objects and namespaces that exist neither in the backups nor in the cluster. */
 export async function namesNotFound(
   request: UndeleteRequest,
   saved: SavedKeys,

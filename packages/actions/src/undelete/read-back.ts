@@ -6,7 +6,10 @@ import type { SavedKeys } from './read-saved-keys.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
 
-/** Kubernetes' garbage collector and namespace controller act on a watch event. Objects are observed until none has gone for this long. */
+/**
+ * The written objects are observed until none has disappeared for this long, because Kubernetes' garbage collector and namespace controller
+ * may delete them again.
+ */
 const SETTLED_MS = 3_000;
 const SETTLE_MS_MAX = 15_000;
 const RETRY_DEADLINE_MS = 60_000;
@@ -16,18 +19,19 @@ interface ReadBackContext {
   saved: SavedKeys;
   encryption: UndeleteOptions['encryption'];
   signal: AbortSignal | undefined;
-  /** Reads the written keys. Default: that of the cluster. */
+  /** Reads the written keys. By default, they are read from the cluster. */
   store?: Pick<TargetStore, 'read'>;
-  /** Whether another writer has changed the content of an object again. Default: never. */
+  /** Returns whether another client has changed the content of an object again. By default, this is not checked. */
   isOverwritten?: (step: UndeleteStep, current: Buffer) => boolean;
 }
 
-/** Reads the written keys again, after the controllers have had time for the objects among them. */
+/** Reads the written keys again to verify them, after Kubernetes controllers have had time to react to the written objects. */
 export async function readBack(
   steps: readonly UndeleteStep[],
   { cluster, saved, encryption, signal, store = cluster.store, isOverwritten = () => false }: ReadBackContext,
 ): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
-  // Controllers write to objects all the time; another uid means that ours was deleted. An encrypted value tells neither.
+  // Controllers update objects all the time, so only a different uid shows that the restored object was deleted. An encrypted value cannot
+  // be checked.
   const isGoing = ({ key, value }: UndeleteStep, current: Buffer): boolean => {
     const [ours, theirs] = [value, current].map((one) => readLifecycle(encryption?.open(key, one) ?? one));
     return theirs !== undefined && (theirs.isBeingDeleted || (ours !== undefined && ours.uid !== theirs.uid));
@@ -85,8 +89,8 @@ async function explainVanished(
 }
 
 /**
- * Returns whether a controller may create this object itself. A controller makes the default service account of a new namespace, and
- * may be quicker than undelete.
+ * Returns whether a controller may create this object itself. For example, a controller creates the default service account of a new
+ * namespace, and may do so before undelete does.
  */
 export function isRecreatedByControllers({ object, isGenerated }: UndeleteStep): boolean {
   return isGenerated === true || isDefaultAccount(object);

@@ -12,13 +12,13 @@ import { wantsGenerated, type UndeleteRequest } from './undelete-request.ts';
 export interface KeysForManifests {
   moment: ChosenMoment;
   keys: SavedKeys['keys'];
-  /** Whether objects that controllers generate are wanted, too. */
+  /** Whether to include objects that controllers generate. */
   generated: boolean;
 }
 
 /**
- * Reads the keys that an undelete selects, without asking a cluster, so that they can be printed as manifests.
- * @throws EtcdOpsError USAGE when the request selects no key; those of reading the backups.
+ * Reads the keys that an undelete selects, without connecting to a cluster, so that they can be printed as manifests.
+ * @throws EtcdOpsError USAGE if the request selects no key; the errors of reading the backups.
  */
 export async function readManifests(request: UndeleteRequest, context: ReadKeysContext): Promise<KeysForManifests> {
   const saved = await withLaterFacts(await chooseKeys(request, { ...context, isCopy: true }), request, context);

@@ -42,41 +42,42 @@ import type { ReportedDeletion, UndeleteResult } from './undelete-result.ts';
 import { deletionIds } from '../deleted/deletion-ids.ts';
 
 /**
- * The selected keys as the backups have them, with all else that a plan needs from the backups. A moment is a read-only view of the
- * keyspace at one revision. An accident is a group of related deletions.
+ * The selected keys as they are in the backups, with everything else that a plan needs from the backups. A `Moment` is a read-only view of
+ * the keyspace at one point in time. An `accident` is a group of related deletions.
  */
 export interface SavedKeys {
-  /** If the keys come from several moments, this is the newest one. */
+  /** The state that the keys were read from. If they come from several points in time, this is the newest one. */
   moment: Pick<Moment, 'get' | 'facts'> & Partial<Pick<Moment, 'range'>>;
   keys: readonly DecodedKey[];
   registryPrefixes: readonly string[];
   otherRegistries?: UndeleteResult['otherRegistries'] | undefined;
-  /** The kinds of the request, with the short names of custom resources written out. */
+  /** The kinds from the request, with the short names of custom resources expanded. */
   kinds?: readonly string[] | undefined;
-  /** When the moment had been reached. */
+  /** The time at which the cluster reached the revision of `moment`. */
   time: RevisionTime | undefined;
-  /** These deletions decided the moment. There are none if the request named it. */
+  /** The deletions that determined the point in time. Undefined if the request specified the point in time. */
   deletions: ReportedDeletion[] | undefined;
-  /** No moment was named, and the loss came after the snapshot. */
+  /** True if the request specified no point in time, and the keys were deleted after the snapshot was taken. */
   isSnapshotEnd?: boolean;
-  /** The accidents that these deletions are parts of. */
+  /** The groups of related deletions that these deletions belong to. */
   accidents?: UndeleteResult['accidents'];
-  /** The TTLs are in seconds. A lease whose TTL is in no backup has no entry. */
+  /** The TTL of each lease, in seconds. A lease whose TTL is in no backup has no entry. */
   leaseTtls: ReadonlyMap<bigint, number>;
   /** The keys may be written to these clusters without a further confirmation. */
   clusterIds: readonly string[];
 }
 
 export interface ReadKeysContext extends SearchContext {
-  /** The keys become manifests, or get other names. */
+  /** True if the keys are printed as manifests, or restored under other names. */
   isCopy?: boolean | undefined;
-  /** A process that also serves other requests limits the memory of all plans with this. */
+  /** The memory budget that all plans share, in a process that also serves other requests. */
   memory?: { take: (bytes: number) => void } | undefined;
 }
 
 /**
- * Reads the selected keys at the moment that a request names, or each as it was before its newest deletion.
- * @throws EtcdOpsError as `searchDeletions`, and what opening a moment throws.
+ * Reads the selected keys at the point in time that a request specifies. Without one, each key is read as it was before its newest
+ * deletion.
+ * @throws EtcdOpsError the errors of `searchDeletions`, and of opening a backed-up state.
  */
 export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
   await using opened = new AsyncDisposableStack();
@@ -112,8 +113,8 @@ type DeletedKeys = SavedKeys & { located: readonly LocatedDeletion[] };
 const ROLES = ['context', 'suspected', 'doubtful', 'outside', 'implied', undefined] as const;
 
 /**
- * Joins the keys of several deletions. A key that more than one has comes from the newest deletion that removed it.
- * @throws EtcdOpsError USAGE for the objects of different API servers, which one plan cannot tell apart.
+ * Merges the keys of several deletions. A key that several deletions removed is taken from the newest of them.
+ * @throws EtcdOpsError USAGE if the objects belong to different API servers, which one plan cannot distinguish.
  */
 function joined(parts: readonly DeletedKeys[]): DeletedKeys {
   const order = ({ moment: { facts } }: SavedKeys): [number, number] => [facts.timeline ?? 0, facts.revision];
@@ -146,7 +147,7 @@ function severalRegistries(registries: readonly string[]): EtcdOpsError {
       zh: `这些删除属于不同的 API server：${registries.join(' 与 ')}`,
     },
     remedy: (say) => ({
-      en: `Undo those of each on their own. Name their ids with ${say.option('deletion')}, or narrow them with ${say.option('prefix')}.`,
+      en: `Undo the deletions of each API server separately. Select them by id with ${say.option('deletion')}, or by key with ${say.option('prefix')}.`,
       zh: '请分别撤销：用 --deletion 指定各自的 ID，或用 --prefix 缩小范围。',
     }),
   });
@@ -165,7 +166,7 @@ export type ChosenMoment = Pick<
   | 'otherRegistries'
 >;
 
-/** Returns the fields of a result that say which moment it is, and why. */
+/** Returns the fields of a result that say which point in time was chosen, and why. */
 export function describeChosenMoment({
   moment,
   time,
@@ -188,7 +189,7 @@ export function describeChosenMoment({
   };
 }
 
-/** @throws EtcdOpsError USAGE when the moment has none of the selected keys. */
+/** @throws EtcdOpsError USAGE if none of the selected keys existed at the chosen point in time. */
 export function assertHasKeys(saved: SavedKeys): void {
   if (saved.keys.length === 0) throw namingOtherRegistries(noneExisted(saved), saved);
 }
@@ -200,13 +201,13 @@ function noneExisted({ moment }: SavedKeys): EtcdOpsError {
       zh: `revision ${moment.facts.revision} 时不存在这些 key`,
     },
     remedy: (say) => ({
-      en: `Check the spelling, or name another moment with ${say.option('time')} or ${say.option('revision')}.`,
-      zh: '请检查拼写，或用 --time、--revision 指定其他时刻。',
+      en: `Check the spelling, or choose another point in time with ${say.option('time')} or ${say.option('revision')}.`,
+      zh: '请检查拼写，或用 --time、--revision 指定其他时间点。',
     }),
   });
 }
 
-/** Reads the selected keys at the moment that a request names, or else at the end of the backups. */
+/** Reads the selected keys at the point in time that a request specifies, or else from the newest backup. */
 export async function readNamedMoment(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
   const { backups, encryption } = context;
   const moment = await backups.open(request);
@@ -221,11 +222,11 @@ export async function readNamedMoment(request: UndeleteRequest, context: ReadKey
 interface SelectedMoment {
   moment: Moment;
   selection: RangeSelection & Pick<SavedKeys, 'kinds' | 'otherRegistries'>;
-  /** Objects whose deletion had begun stay as they were then, instead of getting their last value before it. */
+  /** If true, objects that were already terminating are read in that state, instead of with their last value before the deletion began. */
   keepsDeleting?: boolean;
 }
 
-/** Reads the selected keys of an open moment, and what the backups know of its time and leases. */
+/** Reads the selected keys from an opened state, together with its time and the TTLs of their leases. */
 export async function readSelected(
   request: UndeleteRequest,
   { moment, selection, keepsDeleting }: SelectedMoment,
@@ -290,7 +291,7 @@ async function readBeforeDeletions(
   for (const [target, deletions] of targets) await reader.addTarget(target, deletions.newest);
   await reader.addSingleKeys(targets.map(([, deletions]) => deletions.newest));
   for (const [, deletions] of targets) await reader.undoUninstalls(deletions.newest, moment);
-  // A search by objects or by an id has found the dependents already.
+  // A search by objects or by deletion id has already found the dependents.
   if (selected.by !== 'objects' && found.located === undefined) {
     const owned = await ownedByResources([...reader.keys.values()], { moment, selection: selected }, context);
     for (const one of owned) reader.keys.set(one.key.toString('latin1'), one);
@@ -314,7 +315,7 @@ async function readBeforeDeletions(
   };
 }
 
-/** Collects the keys of deletions, each from its own moment. */
+/** Collects the keys that deletions removed, each from the revision before its own deletion. */
 class DeletedKeysReader {
   readonly keys = new Map<string, DecodedKey>();
   readonly leaseTtls = new Map<bigint, number>();
@@ -329,7 +330,10 @@ class DeletedKeysReader {
     this.#context = context;
   }
 
-  /** Opens a revision, and reuses an open moment whose history contains it. Callers should therefore ask for the latest revision first. */
+  /**
+   * Opens the state at a revision. An open state is reused if its history contains that revision, so callers should ask for the latest
+   * revision first.
+   */
   async momentAt(revision: number): Promise<Moment> {
     const { history } = this.#found;
     const timeline = history.timelineOf(revision);
@@ -342,7 +346,7 @@ class DeletedKeysReader {
     return this.#opened.at(-1)!;
   }
 
-  /** Adds all that a prefix or namespace had before its deletion, including what a named namespace contained. */
+  /** Adds all keys that a prefix or namespace had before its deletion, including the contents of a selected namespace. */
   async addTarget(target: string, { revision, members }: Deletion): Promise<void> {
     const { selected, scope } = this.#found;
     if (!scope.isNamed) {
@@ -359,7 +363,7 @@ class DeletedKeysReader {
     }
   }
 
-  /** Adds named keys, keys that were written while their deletion was under way, and dependents. */
+  /** Adds individually selected keys, keys that were written while their deletion was in progress, and dependents. */
   async addSingleKeys(deletions: readonly Deletion[]): Promise<void> {
     const { selected, scope } = this.#found;
     const members = deletions.flatMap((one) =>
@@ -373,7 +377,7 @@ class DeletedKeysReader {
     await this.#addKeys(others(deletions.flatMap((one) => one.hiddenDependents ?? [])), 'suspected');
   }
 
-  /** Adds the referenced objects that were deleted in the same accident. */
+  /** Adds the referenced objects that were deleted in the same group of related deletions. */
   async addReferences(accidents: readonly LocatedDeletion[]): Promise<void> {
     const began = new Map(accidents.flatMap(removalsIn).map(({ removal, root }) => [removal.key, root.began]));
     while (began.size > 0) {
@@ -387,7 +391,10 @@ class DeletedKeysReader {
     }
   }
 
-  /** Summaries know the owners of only a sample of objects, so the dependents of a listed deletion are searched in its moment. */
+  /**
+   * Searches the state before a deletion for the dependents of the deleted objects, because deletion summaries record the owners of only a
+   * sample of objects.
+   */
   async #addDependents({ revision, hiddenDependents = [] }: Deletion): Promise<void> {
     const { registryPrefixes } = this.#found.selected;
     const objects = [...this.keys.values()]
@@ -411,7 +418,7 @@ class DeletedKeysReader {
     }
   }
 
-  /** Replaces the encrypted records of Helm releases by those from before `helm uninstall` marked them. */
+  /** Replaces the encrypted records of Helm releases with their versions from before `helm uninstall` marked them. */
   async undoUninstalls(deletion: Deletion, moment: Moment): Promise<void> {
     const timeOf = (revision: number) => this.#found.history.timeOf(revision);
     const { registryPrefixes } = this.#found.selected;
@@ -428,7 +435,7 @@ class DeletedKeysReader {
     for (const one of collected) {
       const name = one.key.toString('latin1');
       if (one.role !== undefined) this.#addRelated(name, one);
-      // An object that was waiting for its finalizers already belongs to an earlier deletion.
+      // An object that was already waiting for its finalizers belongs to an earlier deletion.
       else if (one.location === undefined || !hasDeletionTimestamp((await moment.get(one.key))!.value)) {
         this.keys.set(name, withRole(one, role));
       }
@@ -465,7 +472,7 @@ class DeletedKeysReader {
         if (ttlSeconds > 0) this.leaseTtls.set(lease, ttlSeconds);
       }
     };
-    // The cluster knows best what followed the backups, and the leases whose records have not reached them yet.
+    // For a revision after the newest backup, the cluster is queried first, because it has the leases that are not backed up yet.
     if (moment.facts.revision > history.newest) await askCluster();
     await addTtls(this.leaseTtls, leases, { moment, history: repository.isImitated === true ? undefined : history });
     await askCluster();
@@ -501,8 +508,8 @@ function leasesOf(keys: readonly DecodedKey[], request: UndeleteRequest): Set<bi
 }
 
 /**
- * Looks up the missing TTLs. Lease records win over the moment, because a cached moment may have the leases of a later revision, with
- * reused ids.
+ * Looks up the missing lease TTLs. Lease records take precedence over the opened state, because a cached state may have the leases of a
+ * later revision, with reused ids.
  */
 async function addTtls(
   ttls: Map<bigint, number>,
@@ -541,7 +548,10 @@ function reportOf(
   };
 }
 
-/** A time that may be long after the revision is called `before`, as in the JSON of `history`. */
+/**
+ * Returns the time field of a result. If the known time may be long after the revision, the field is called `before`, as in the JSON of
+ * `history`.
+ */
 function timeFields(time: RevisionTime | undefined): { time?: string; before?: string } {
   return time === undefined ? {} : { [time.isClose ? 'time' : 'before']: new Date(time.ms).toISOString() };
 }

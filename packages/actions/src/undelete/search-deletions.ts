@@ -30,13 +30,13 @@ import { wordsOf, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
 import type { BackupsWait } from './undo-plan.ts';
 
-/** The wait for the backups is a little longer than the default period of deltas. */
+/** How long to wait for the backups to catch up. It is a little longer than the default interval between deltas. */
 const BACKUPS_WAIT_MS = 25_000;
 const BACKUPS_POLL_MS = 1_000;
 
 export interface SearchContext extends BackupsWait {
   backups: UndeleteBackups;
-  /** Without it, only the backups are searched. */
+  /** The running cluster. Without it, only the backups are searched. */
   cluster?: TargetCluster | undefined;
   /** The API server's keys for encryption at rest. */
   encryption?: UndeleteOptions['encryption'];
@@ -53,14 +53,15 @@ export interface FoundDeletions {
   scope: DeletionScope;
   /** The deletions of each target, such as a selected prefix or namespace. */
   byTarget: Map<string, TargetDeletions>;
-  /** Only a deletion that was named by its id has this. */
+  /** Set only if the deletion was selected by its id. */
   located?: LocatedDeletion;
 }
 
 /**
- * Finds the newest deletions of the selected keys. The backups are seconds behind the cluster, and their newest deletion may not be the
- * one that the user means. So what followed them is read from the cluster itself; where that does not tell, this waits for the backups.
- * @throws EtcdOpsError REVISION_NOT_RESTORABLE or USAGE when there is no deletion; NEWEST_NOT_RESTORABLE when it is in no backup.
+ * Finds the newest deletions of the selected keys. The backups are seconds behind the cluster, so the newest deletion in the backups may
+ * not be the one that the user means. Later changes are therefore read from the cluster itself. If that is not conclusive, this waits for
+ * the backups to catch up.
+ * @throws EtcdOpsError REVISION_NOT_RESTORABLE or USAGE if there is no deletion; NEWEST_NOT_RESTORABLE if the deletion is in no backup.
  */
 export async function searchDeletions(
   request: UndeleteRequest,
@@ -82,7 +83,7 @@ export async function searchDeletions(
 
 interface Search {
   found: FoundDeletions;
-  /** It is set if newer backups would give a better answer. `missing` is a key whose deletion is in no backup yet. */
+  /** Set if newer backups would give a better result. `missing` is a key whose deletion is not backed up yet. */
   unsettled?: { missing?: Buffer } | undefined;
 }
 
@@ -124,7 +125,7 @@ async function searchOnce(
     const missing = await firstMissing(found, { backups, cluster });
     return { found, unsettled: missing && { missing } };
   }
-  // The cluster's history has no times.
+  // The cluster's own history has no timestamps.
   const isGuessed = [...byTarget.values()].some(
     ({ newest }) => newest.isGuessed && newest.lastRevision > history.newest,
   );
@@ -132,8 +133,8 @@ async function searchOnce(
 }
 
 /**
- * Returns what a request selects, below the registry prefixes that it names or that the data has.
- * @throws EtcdOpsError USAGE unless it selects in exactly one way.
+ * Resolves the selection of a request, below the registry prefixes that the request specifies or that are found in the data.
+ * @throws EtcdOpsError USAGE unless the request uses exactly one kind of selection.
  */
 export async function resolveSearchSelection(
   request: UndeleteRequest,
@@ -146,7 +147,7 @@ export async function resolveSearchSelection(
   ) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Name keys, a prefix, or objects by namespace, kind and objectName',
+        en: 'Specify keys, a prefix, or objects by namespace, kind and objectName',
         zh: '请指定 key、前缀，或用 namespace、kind 和 objectName 指定对象',
       },
     });
@@ -167,7 +168,7 @@ export function decryptionOf(encryption: UndeleteOptions['encryption']): LabelCo
   return encryption && ((key, value) => encryption.open(key, value) ?? value);
 }
 
-/** Adds the nearest name that the backups have ever had, where one is misspelt. */
+/** If a name seems misspelt, adds the most similar name from the whole backup history to the error. */
 async function withSuggestion(
   error: EtcdOpsError,
   { repository, selected }: FoundDeletions,
@@ -190,7 +191,7 @@ async function withSuggestion(
   }
 }
 
-/** Returns a key of the newest backup that the cluster no longer has, other than those that go by themselves. */
+/** Returns a key of the newest backup that is missing from the cluster, ignoring keys that are removed automatically. */
 async function firstMissing(
   { history, selected, scope }: FoundDeletions,
   { backups, cluster }: { backups: UndeleteBackups; cluster: TargetCluster },
@@ -209,13 +210,13 @@ async function firstMissing(
   return undefined;
 }
 
-/** Waits until the backups have a revision; false when they do not soon. */
+/** Waits until the backups include a revision. Returns false after a timeout. */
 export async function backupsReach(
   revision: number,
   { history }: { history: { timeline: TimelineInventory } },
   { backups, signal, onProgress, beforeWait, skipsWait }: SearchContext,
 ): Promise<boolean> {
-  // Without deltas, no daemon is at work.
+  // If there are no deltas, no daemon is running, so waiting would not help.
   if (history.timeline.deltas.length === 0 || skipsWait === true) return false;
   await beforeWait?.();
   onProgress?.({ phase: 'await-backups' });
@@ -235,7 +236,7 @@ export function deletedAfterBackups(key: Buffer, newest: number): EtcdOpsError {
       zh: `${keyText(key)} 在最新备份（revision ${newest}）之后被删除，其最后的值未知`,
     },
     remedy: (say) => ({
-      en: `Check that the backups are running, and try again. ${say.option('revision', newest)} takes the values of that backup.`,
+      en: `Check that the backups are running, and try again. To restore the values from that backup instead, add ${say.option('revision', newest)}.`,
       zh: `请确认备份仍在运行，然后重试。--revision ${newest} 可使用该备份中的值。`,
     }),
   });

@@ -6,7 +6,7 @@ import type { SavedKeys } from './read-saved-keys.ts';
 /** Maximum size of the keys and values that are sent. A restorer holds them in memory three times while it encodes them. */
 const SENT_BYTES_MAX = 64 * 1024 ** 2;
 
-/** The saved keys as JSON, in ascending order. Keys and values are in base64, ids of leases in decimal digits. */
+/** The backed-up keys as JSON, in ascending order. Keys and values are in base64, and lease ids are decimal strings. */
 export interface SentKeys {
   facts: { revision: number; timeline?: number };
   keys: {
@@ -19,14 +19,14 @@ export interface SentKeys {
   }[];
   /** Maps each lease to its TTL, if a backup has recorded it. */
   ttlSeconds: Record<string, number | undefined>;
-  /** Restorers of 0.2 send none of these. */
+  /** Restorers of version 0.2 do not send the following fields. */
   registryPrefixes?: readonly string[];
   clusterIds?: readonly string[];
   time?: SavedKeys['time'];
 }
 
 /**
- * Encodes the saved keys for a console that reaches the live cluster, but not the backups.
+ * Encodes the backed-up keys for a console that has access to the live cluster, but not to the backups.
  * @throws EtcdOpsError LIMIT_EXCEEDED
  */
 export function sendKeys({ moment, keys, leaseTtls, registryPrefixes, clusterIds, time }: SavedKeys): SentKeys {
@@ -51,7 +51,7 @@ export function sendKeys({ moment, keys, leaseTtls, registryPrefixes, clusterIds
   };
 }
 
-/** Decodes what `sendKeys` made. The moment has only the keys that were sent. */
+/** Decodes the result of `sendKeys`. The returned `moment` contains only the keys that were sent. */
 export function receiveKeys(sent: SentKeys): SavedKeys {
   const { registryPrefixes = [REGISTRY_PREFIX], clusterIds = [], time } = sent;
   const keys = sent.keys.map(({ key, value, modRevision, createRevision, lease, role }): DecodedKey => {
@@ -89,7 +89,7 @@ export function receiveKeys(sent: SentKeys): SavedKeys {
 function tooLarge(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `The selected keys have more than ${SENT_BYTES_MAX / 1024 ** 2} MiB, the limit for sending them to a console`,
+      en: `The selected keys are larger than ${SENT_BYTES_MAX / 1024 ** 2} MiB, the limit for sending them to the console`,
       zh: `所选的 key 超过 ${SENT_BYTES_MAX / 1024 ** 2} MiB，即发送给控制台的上限`,
     },
     remedy: {

@@ -6,9 +6,9 @@ const HOLDERS_MAX = 5;
 const REFERENCES_MAX = 12;
 
 /**
- * Returns a short summary of what stands in the way of an undelete or a rollback. `holders` are the objects whose finalizers block a
- * terminating namespace. `missingReferences` are objects that the restored ones refer to, and that do not exist. Both are named as for
- * kubectl, such as `secrets/db -n shop`.
+ * Returns a short summary of the problems that an undelete or a rollback faces. `holders` are the objects whose finalizers block a
+ * terminating namespace. `missingReferences` are objects that the restored objects refer to, but that do not exist. Both use kubectl
+ * notation, such as `secrets/db -n shop`.
  */
 export function summarizeNeeds(result: Awaiting & Pick<UndeleteResult, 'missingReferences'>) {
   const { terminating, skipsTerminating, heldNamespaces = [], missingReferences } = result;

@@ -4,7 +4,7 @@ import type { HistoryRow, HistorySegment } from '@etcd-ops/undo/deletions';
 import type { TargetStore } from '@etcd-ops/undo/undelete';
 import type { Etcd3 } from 'etcd3';
 
-/** Limits of reading what the cluster has done since the newest backup. */
+/** Limits for reading the cluster's changes since the newest backup. */
 const LATER_BYTES_MAX = 64 * 1024 ** 2;
 const LATER_MS_MAX = 20_000;
 
@@ -31,7 +31,7 @@ export class TargetCluster implements Disposable {
 
   /**
    * Returns a view of the live keys at a revision, with the same interface as a backed-up state.
-   * @param timeline The one that the cluster continues.
+   * @param timeline The timeline in the backups that the cluster continues.
    */
   async moment(revision: number, timeline: number): Promise<Moment> {
     this.#client ??= await openEtcd3(this.#access);
@@ -41,8 +41,8 @@ export class TargetCluster implements Disposable {
   }
 
   /**
-   * Reads the cluster's own history. Only a watch of all keys shows when it has reached a revision.
-   * @returns undefined when that history is compacted or too long, or the user may not read all keys.
+   * Reads the cluster's own history with a watch. The watch covers all keys, because only then does it show when it has reached a revision.
+   * @returns undefined if that history is compacted or too long, or if the user may not read all keys.
    */
   async history(after: number, to: number, range: KeyRange): Promise<HistorySegment | undefined> {
     try {
@@ -86,7 +86,7 @@ export class TargetCluster implements Disposable {
       progress: () => undefined,
       row: (revision, isTombstone, { bytes, start, end }) => {
         reached = revision;
-        // A copy, because the slice is valid only during the call.
+        // The bytes are copied, because the slice is valid only during the callback.
         const put = scanKeyValue(Buffer.from(bytes.subarray(start, end)));
         const key = Buffer.from(put.key);
         if (revision > to || !matches(key, 0, key.length)) return;

@@ -1,24 +1,29 @@
 import type { Moment } from '@etcd-ops/core';
 import type { BackupRepository, ReadPoint } from '../reads/read-context.ts';
 
-/** The backups of one cluster, as an undelete or a rollback reads them. The caller closes all that was opened when the request has ended. */
+/**
+ * The backups of one cluster, as an undelete or a rollback reads them. When the request has ended, the caller closes everything that was
+ * opened.
+ */
 export interface UndeleteBackups {
-  /** It is true if the backups are a single snapshot file or data directory. */
+  /** True if the backups are a single snapshot file or data directory. */
   readonly isFile?: boolean;
-  /** Asks the daemon or fleet, if one is known, to store what it has captured. */
+  /** Asks the daemon or fleet, if one is known, to upload its backlog. */
   flush?(): Promise<unknown>;
-  /** Opens a read-only view of the keys at a point in history, such as a revision or a time. */
+  /** Opens a read-only view of the keys at a point in time, which is given by a revision or a time, for example. */
   open(point: ReadPoint): Promise<Moment>;
   /**
-   * A search sees the newest backups. A file or another tool's backups must first be presented as a repository (`isImitated`).
-   * @param isForSearch false: returns undefined rather than imitate a repository, which is costly.
+   * Returns the repository. For a search, it includes the newest backups. A file or another tool's backups must first be converted to a
+   * temporary repository (`isImitated`).
+   * @param isForSearch If false, this returns undefined instead of doing that conversion, which is expensive.
    */
   repository(isForSearch: boolean): Promise<BackupRepository | undefined>;
 }
 
 /**
- * Returns the clusters that the backups of a timeline may be written to without a further confirmation: the one that they were taken of,
- * and the one that is backed up now, which differs after a restore. Empty: the backups do not say.
+ * Returns the ids of the clusters to which the backups of a timeline may be written without a further confirmation. These are the cluster
+ * that the backups were taken from, and the cluster that is currently backed up, which has a different id after a restore. The list is
+ * empty if the backups record no id.
  */
 export function clusterIdsOf({ inventory, isImitated }: BackupRepository, timeline: number | undefined): string[] {
   if (isImitated === true) return [];

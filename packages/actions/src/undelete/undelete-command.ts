@@ -3,10 +3,10 @@ import { asHex, keyBytes } from '@etcd-ops/core';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { UndeleteRequest } from './undelete-request.ts';
 
-/** For the fields whose flags do not follow from their names, a function returns the words. */
+/** For each request field whose flag cannot be derived from its name, a function that returns the command-line arguments. */
 export type IrregularFlags<Request> = { [Field in keyof Request]?: (value: Required<Request>[Field]) => string[] };
 
-/** Writes a key that begins like a flag as bytes (`\x2d...`). */
+/** Writes a key that begins with a dash as escaped bytes (`\x2d...`), so that it is not parsed as a flag. */
 const keyWord = (key: string): string => (key.startsWith('-') ? asHex(keyBytes(key)) : key);
 
 export const IRREGULAR_FLAGS: IrregularFlags<UndeleteRequest> = {
@@ -20,8 +20,8 @@ export const IRREGULAR_FLAGS: IrregularFlags<UndeleteRequest> = {
 };
 
 /**
- * Returns the words of the command that makes this request.
- * @param flags The flags with which the command reaches the backups and the cluster.
+ * Returns the arguments of the `undelete` command that is equivalent to this request.
+ * @param flags The flags with which the command connects to the backups and the cluster.
  */
 export function undeleteCommand(request: UndeleteRequest, flags: readonly string[]): string[] {
   const words = (...fields: string[]): string[] => wordsOfFields(request, fields, IRREGULAR_FLAGS);

@@ -3,12 +3,15 @@ import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { SelectionWords, UndeleteOptions } from '@etcd-ops/undo/undelete';
 import type { MomentPoint } from '../reads/read-context.ts';
 
-/** What to undelete, from when, and how. Its schema is `undeleteRequestSchema` of the bus, without the fields of the envelope. */
+/**
+ * An undelete request: which keys to restore, from which point in time, and how. Its schema is `undeleteRequestSchema` in the bus package,
+ * without the envelope fields.
+ */
 export type UndeleteRequest = Omit<UndeleteMessage, 'cluster' | 'write' | 'user'>;
 
 export const LEASE_UNKNOWN_TTL_SECONDS = 60;
 
-/** Returns whether the request says which point in history to restore from. */
+/** Returns whether the request specifies the point in time to restore from. */
 export function namesMoment({
   revision,
   time,
@@ -33,11 +36,11 @@ export function wordsOf({
   return { keys, prefix, namespaces: namespace, kinds: kind, names: objectName, registryPrefixes };
 }
 
-/** The action itself uses these options. It passes every other one on to the planner. */
+/** The options that this action handles itself. All other options are passed to the planner. */
 type OwnOption = 'toPrefix' | 'toNamespace' | 'kubeTarget' | 'leaseUnknownTtlSeconds' | 'allowOtherCluster';
 
 export function plannerOptions(request: UndeleteRequest, registryPrefixes: readonly string[]): UndeleteOptions {
-  // The type demands every option, so that a new one cannot be accepted and then dropped.
+  // The type requires every option, so that a new option cannot be accepted and then silently dropped.
   const options: Required<Pick<UndeleteOptions, Exclude<keyof UndeleteRequestOptions, OwnOption>>> = {
     overwrite: request.overwrite ?? false,
     generated: wantsGenerated(request),
@@ -54,13 +57,16 @@ export function namesEach({ keys, objectName, kind }: UndeleteRequest): boolean 
   return (keys ?? objectName) !== undefined || kind?.every((word) => word.includes('/')) === true;
 }
 
-/** Returns the named fields that are set. Switches that are off are left out, because older restorers refuse fields that they do not know. */
+/** Returns those of the given fields that are set. Switches that are off are omitted, because older restorers reject unknown fields. */
 export function requestFields(source: object, names = Object.keys(source)): UndeleteRequest {
   const fields = names.map((name) => [name, (source as Record<string, unknown>)[name]] as const);
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined && value !== false));
 }
 
-/** Kinds and keys that are named are undeleted even if a controller generates them; `all` names none. */
+/**
+ * Returns whether to restore objects that controllers generate. Explicitly selected kinds and keys are always restored, but the kind `all`
+ * does not count as explicit.
+ */
 export function wantsGenerated({ generated = false, kind, keys }: UndeleteRequest): boolean {
   return generated || kind?.some((word) => word !== 'all') === true || keys !== undefined;
 }

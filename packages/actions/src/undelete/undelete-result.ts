@@ -3,7 +3,7 @@ import { describeLocation, locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernete
 import { z } from 'zod';
 
 export const objectShape = {
-  kind: z.string().optional().describe('of a Kubernetes object'),
+  kind: z.string().optional().describe('the kind, if the key is a Kubernetes object'),
   namespace: z.string().optional(),
   name: z.string().optional(),
 };
@@ -11,11 +11,11 @@ export const objectShape = {
 const { returns, leftOut, changedMeanwhile: _, ...rest } = undeleteReportShape;
 
 /**
- * The result of an undelete: its plan and, after writing, its outcome. It extends the restorer's NATS answer with the kind, namespace and
- * name of each object. The "moment" is the revision from which the keys are restored.
+ * The result of an undelete: its plan and, after writing, its outcome. It extends the restorer's NATS response with the kind, namespace and
+ * name of each object.
  */
 export const undeleteResultSchema = z.object({
-  revision: z.int().describe('the moment; the newest one if keys come from several'),
+  revision: z.int().describe('the revision that the keys are restored from; the newest one if there are several'),
   timeline: z.int().optional(),
   ...rest,
   present: rest.present.unwrap().describe('number of keys that exist unchanged'),
@@ -24,7 +24,7 @@ export const undeleteResultSchema = z.object({
   changedMeanwhile: z
     .array(z.string())
     .exactOptional()
-    .describe('changed by another writer after the plan, and left alone'),
+    .describe('keys that were not written, because another client changed them after the plan was made'),
 });
 export type UndeleteResult = z.infer<typeof undeleteResultSchema>;
 export type ReportedDeletion = NonNullable<UndeleteResult['deletions']>[number];
@@ -32,16 +32,16 @@ export type VanishedKey = NonNullable<UndeleteResult['vanished']>[number];
 
 /** The progress of an undelete or a rollback. */
 export type UndeleteProgress =
-  /** The cluster has changes that the backups do not show yet. */
+  /** The cluster has changes that are not backed up yet. */
   | { phase: 'await-backups' }
   | { phase: 'await-namespaces'; namespaces: readonly string[] }
-  /** The finalizers that hold these namespaces have become known, or have changed. */
+  /** The finalizers that block these namespaces have been found, or have changed. */
   | ({ phase: 'held-namespaces' } & Pick<UndeleteResult, 'heldNamespaces' | 'registryPrefixes'>)
-  /** Stopping pods still hold claims that are to return. */
+  /** Terminating pods still use claims that are going to be restored. */
   | { phase: 'await-claims'; keys: number }
-  /** A rollback has pinned the present. It writes nothing before this. */
+  /** A rollback has pinned the current state. It writes nothing before this phase. */
   | { phase: 'pinned'; undo: z.infer<typeof rollbackReportShape.undo> }
-  /** Kubernetes' garbage collector has to learn of a restored kind. */
+  /** The undelete waits until Kubernetes' garbage collector has discovered a restored kind. */
   | { phase: 'await-collector' }
   | { phase: 'write'; keysDone: number; keysTotal: number; bytesDone: number; bytesTotal: number }
   | { phase: 'read-back' }
@@ -50,7 +50,7 @@ export type UndeleteProgress =
 
 export type OnUndeleteProgress = (progress: UndeleteProgress) => void;
 
-/** Returns a function that names a key as kubectl names its object, `deployments/web`, or else by itself. */
+/** Returns a function that formats the key of a Kubernetes object as kubectl does (`deployments/web`), and leaves other keys unchanged. */
 export function keyNamer({
   registryPrefixes = [REGISTRY_PREFIX],
 }: Pick<UndeleteResult, 'registryPrefixes'>): (key: string) => string {

@@ -22,18 +22,18 @@ import { UndoSequence } from './undo-sequence.ts';
 import { volumesInEtcd, volumesThroughApi, type VolumeAccess } from './volumes/volume-access.ts';
 import { assertWritable, writeToEtcd } from './write-to-etcd.ts';
 
-/** What the keys of the backups are compared with, and written to. */
+/** The target that the backed-up keys are compared with and written to. */
 export type UndeleteTarget =
   | { kind: 'etcd'; cluster: TargetCluster }
   | { kind: 'api-server'; api: ObjectApi }
-  /** A later backup stands in for a cluster that cannot be reached. Such a plan is only shown. */
+  /** A later backup is used in place of an unreachable cluster. Such a plan can only be shown, not applied. */
   | { kind: 'backup'; moment: Moment };
 
 interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadKeysContext, 'encryption' | 'memory'> {
   /** The backups, or the selected keys that another process has read from them. */
   backups: UndeleteBackups | SavedKeys;
   target: UndeleteTarget;
-  /** A moment without any selected key gives an empty plan, and no error. */
+  /** If true, a point in time at which none of the selected keys existed gives an empty plan instead of an error. */
   allowsEmpty?: boolean;
 }
 
@@ -68,15 +68,16 @@ export async function prepareUndelete(
 }
 
 /**
- * Writes a plan, and reads the keys back. `undeleteFailure` tells whether the result is all that was asked for.
- * @throws EtcdOpsError UNDELETE_INCOMPLETE or ETCD_WRONG_CLUSTER before anything is written; errors of the target with some keys written.
+ * Writes a plan, and reads the keys back to verify them. Use `undeleteFailure` to check whether everything was restored.
+ * @throws EtcdOpsError UNDELETE_INCOMPLETE or ETCD_WRONG_CLUSTER before anything is written; errors of the target after some keys were
+ * written.
  */
 export async function applyUndelete(
   plan: UndeletePlan | ApprovedRequest<UndeleteRequest>,
   context: UndeleteContext,
 ): Promise<UndeletePlan> {
   const applied = await workingFor('repair', () => SEQUENCE.apply(plan, context));
-  // An API server may be that of another cluster.
+  // The alarm is resolved only for an etcd target, because an API server may belong to another cluster.
   if ('target' in context && context.target.kind === 'etcd' && 'repository' in context.backups) {
     await endAlarm(applied, context.backups);
   }
@@ -88,7 +89,10 @@ async function planInProcess(request: UndeleteRequest, context: LocalContext): P
   return await compare(request, await readKeys(request, context), context);
 }
 
-/** Reads the backups again only when a namespace has gone, because a Job that has finished may have gone with it. */
+/**
+ * Refreshes a plan. The backups are read again only after a terminating namespace is gone, because a finished Job may have been deleted
+ * with it.
+ */
 async function compareAgain(
   earlier: UndeleteResult,
   request: UndeleteRequest,
@@ -127,8 +131,8 @@ function volumesOf({ target, ...context }: LocalContext): VolumeAccess {
 }
 
 /**
- * Whether a plan that waits for a namespace undoes an earlier deletion than that of the namespace. The selected objects had not gone yet
- * when it was made, so their newest deletion must be searched again afterwards.
+ * Returns whether a plan that waits for a terminating namespace would undo a deletion that is older than the deletion of that namespace.
+ * The selected objects still existed when such a plan was made, so their newest deletion must be searched for again after the wait.
  */
 function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult): boolean {
   const isOfNamespace = (key: string): boolean => terminating.some((name) => key.endsWith(`/namespaces/${name}`));
@@ -170,7 +174,7 @@ async function compare(request: UndeleteRequest, saved: SavedKeys, context: Loca
   return hold(await planInEtcd(request, saved, { cluster: compared, encryption, signal }));
 }
 
-/** Gives a moment the interface of a running cluster. */
+/** Wraps a backed-up state in the interface of a running cluster. */
 function readOnlyStore(moment: Moment): ReadableStore {
   const entry = (pair: { key: Uint8Array; value: Uint8Array; modRevision: number; lease: bigint }) =>
     [

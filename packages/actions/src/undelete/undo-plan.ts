@@ -16,29 +16,32 @@ export interface ApprovedRequest<Request> {
 /** The plan of an undelete or a rollback. After `apply`, its result also says what was written and read back. */
 export interface UndoPlan<Request, Result> extends ApprovedRequest<Request> {
   result: Result;
-  /** The point in the backups from which the keys are restored. */
+  /** The point in time from which the keys are restored. */
   moment: MomentDescription;
   /** The names of the kubeconfigs that the restorer service has. A request can choose one with `--kube-target`. */
   kubeTargets?: string[] | undefined;
 }
 
-/** A plan that this process has made, and whose values it still holds. */
+/** A plan that this process has made, and whose values it still has in memory. */
 export interface HeldPlan<Request, Result> extends UndoPlan<Request, Result> {
   /**
    * Returns the plan without keys that changed while the user was reading it, such as leader leases.
    * @throws EtcdOpsError when it differs from the approved plan in any other way.
    */
   asApproved: (confirmation: string) => Promise<HeldPlan<Request, Result>>;
-  /** Compares with the cluster as it is now. */
+  /** Makes the plan again, against the current state of the cluster. */
   refresh: () => Promise<HeldPlan<Request, Result>>;
   write: () => Promise<Result>;
 }
 
 /** The backups are seconds behind the cluster, so a plan may have to wait for them. */
 export interface BackupsWait {
-  /** Is awaited before each such wait. */
+  /** Called and awaited before each wait for the backups. */
   beforeWait?: (() => Promise<unknown>) | undefined;
-  /** Plans with what the backups have now. That is enough to find the volumes whose disks Kubernetes is about to erase. */
+  /**
+   * If true, the plan uses the backups as they are, without waiting. That is enough to find the volumes whose disks Kubernetes is about to
+   * erase.
+   */
   skipsWait?: boolean | undefined;
 }
 
@@ -46,7 +49,7 @@ export interface UndoContext<Result> extends BackupsWait {
   signal?: AbortSignal | undefined;
   onProgress?: OnUndeleteProgress | undefined;
 
-  /** Wraps the writing in this process, after all checks have passed, so that a service can record it. */
+  /** Wraps the write step in this process, after all checks have passed, so that a service can record it in its audit trail. */
   audit?: ((planned: Result, write: () => Promise<Result>) => Promise<Result>) | undefined;
 }
 
@@ -54,18 +57,18 @@ export type RemoteUndoContext<Result> = UndoContext<Result> & { restorers: Resto
 
 /** The steps in which undelete and rollback differ. */
 export interface UndoSteps<Request, Result, Local> {
-  /** Refuses a request that contradicts itself. */
+  /** Rejects a request whose options contradict each other. */
   check: (request: Request) => void;
   /** Compares the backups with the cluster in this process. */
   plan: (request: Request, context: Local) => Promise<HeldPlan<Request, Result>>;
   volumes: (context: Local) => VolumeAccess;
-  /** Has a restorer plan the request, and with a confirmation write it. */
+  /** Asks a restorer to plan the request and, if there is a confirmation, to apply it. */
   askRestorers: (
     request: Request,
     context: RemoteUndoContext<Result>,
     confirmation?: string,
   ) => Promise<UndoPlan<Request, Result>>;
-  /** Refuses to write a plan that needs a permission which the request does not give. */
+  /** Throws if the plan needs an explicit confirmation that the request does not include. */
   assertAllowed: (plan: { request: Request; result: Result }) => void;
 }
 

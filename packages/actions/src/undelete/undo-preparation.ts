@@ -11,21 +11,21 @@ const POLL_MS = 2_000;
  * default, so most namespaces are gone by then.
  */
 const STUCK_AFTER_MS = 60_000;
-/** The default wait. A longer one also replaces `STUCK_AFTER_MS`, because the user then expects slow finalizers. */
+/** The default wait. If the user sets a longer wait, it also replaces `STUCK_AFTER_MS`, because the user then expects slow finalizers. */
 const USUAL_WAIT_MS = 300_000;
 
-/** The user's side of a preparation. Each function may throw to end the work. */
+/** The callbacks through which a preparation interacts with the user. Each function may throw to cancel the preparation. */
 export interface UndoDialog<Result> {
   /** How long to wait for claims and namespaces that are still being deleted. */
   waitMs: number;
-  /** Sees each plan before anything is done about it. */
+  /** Receives each plan before any action is taken on it. */
   review: (planned: Result) => Promise<void>;
-  /** Without it, nothing is written. */
+  /** The prompts for protecting volumes. Without them, the preparation writes nothing. */
   volumes?: VolumeDialog<Result> | undefined;
 }
 
 export interface VolumeDialog<Result> {
-  /** Asks whether the endangered volumes may be kept now, and returns the permissions for that write. */
+  /** Asks whether the volumes at risk may be set to Retain immediately, and returns the options that permit that write. */
   askToKeep: (planned: Result) => Promise<Pick<UndoRequest, 'cancelDeletion' | 'allowOtherCluster'>>;
   onKept: (outcome: Result) => void;
 }
@@ -79,7 +79,7 @@ export class UndoPreparation<
     let keeping: Promise<boolean> | undefined;
     const onProgress: OnUndeleteProgress = (progress) => {
       this.#context.onProgress?.(progress);
-      // Its failure is thrown below.
+      // The error is ignored here, because `keeping` is awaited below.
       if (progress.phase === 'await-backups') (keeping ??= this.#keepVolumesEarly(request)).catch(() => undefined);
     };
     const planning = this.#sequence.plan(request, { ...this.#context, onProgress });
@@ -88,18 +88,18 @@ export class UndoPreparation<
     return await (isOutdated ? this.#sequence.plan(request, this.#context) : planning);
   }
 
-  /** Finds the endangered volumes with what the backups have now. Returns whether it has written. */
+  /** Finds and protects the volumes at risk, without waiting for the backups to catch up. Returns whether anything was written. */
   async #keepVolumesEarly(request: Request): Promise<boolean> {
     if (this.#dialog.volumes === undefined) return false;
     const early = { ...request, atOnce: true };
-    // The plan after the wait reports whatever is wrong with the request.
+    // Errors in the request are ignored here, because the plan that is made after the wait reports them.
     const plan = await this.#sequence.plan(early, this.#context).catch((error: unknown) => {
       if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     });
     return plan !== undefined && (await this.#keepVolumes({ ...plan, request: early }));
   }
 
-  /** Offers each endangered volume once. Returns whether it has written. */
+  /** Offers to protect each volume at risk, once per volume. Returns whether anything was written. */
   async #keepVolumes(plan: UndoPlan<Request, Result>): Promise<boolean> {
     const { review, volumes: dialog } = this.#dialog;
     await review(plan.result);
@@ -116,14 +116,14 @@ export class UndoPreparation<
     return keys > 0;
   }
 
-  /** Decides whether to wait for terminating namespaces. A namespace that is stuck does not hold up the others. */
+  /** Decides whether to wait for terminating namespaces. A namespace that is stuck does not delay the others. */
   #awaitsNamespaces({ terminating, skipsTerminating, heldNamespaces = [], registryPrefixes }: Result): boolean {
     if (terminating === undefined) return false;
     const stuckAfterMs = this.#dialog.waitMs > USUAL_WAIT_MS ? this.#dialog.waitMs : STUCK_AFTER_MS;
     const isStuck = ({ since }: { since?: string }): boolean => Date.now() - Date.parse(since ?? '') >= stuckAfterMs;
     if (skipsTerminating === true && heldNamespaces.length > 0 && heldNamespaces.every(isStuck)) return false;
     this.#announce({ phase: 'await-namespaces', namespaces: terminating });
-    // Holders come and go while a namespace is emptied, so only a new finalizer or the first message is worth a line.
+    // The blocking objects keep changing while a namespace is emptied, so only a new finalizer or the first message is reported.
     const causes = heldNamespaces.flatMap(({ holders, message }) => [
       ...holders.flatMap(({ finalizers }) => finalizers),
       ...(message === undefined ? [] : ['message']),

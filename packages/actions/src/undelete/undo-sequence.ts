@@ -33,7 +33,7 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
     return await (isRemote(context) ? this.#steps.askRestorers(request, context) : this.#planHere(request, context));
   }
 
-  /** Keeps the endangered volumes of a plan, and writes none of its keys. That is right even if the plan is outdated. */
+  /** Sets the volumes at risk to Retain, and writes none of the plan's keys. This is safe even if the plan is out of date. */
   async keepVolumesOnly(
     approved: Approved<Request, Result>,
     context: Local | RemoteUndoContext<Result>,
@@ -47,8 +47,8 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
   }
 
   /**
-   * Writes a plan, whose request may have been given further permissions. A plan that this process does not hold is made again, and is
-   * written only if it equals the approved one.
+   * Applies a plan. Further confirmations may have been added to its request. If this process does not have the plan in memory, the plan is
+   * made again, and is applied only if it equals the approved plan.
    */
   async apply(
     approved: Approved<Request, Result>,
@@ -71,7 +71,10 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
     return this.#steps.plan(request, { ...context, skipsWait: request.atOnce });
   }
 
-  /** Volumes cannot wait for a namespace, so they are kept even if the keys will be refused because of it. */
+  /**
+   * Checks that writing may begin. Protecting volumes is urgent, so it is allowed even if the keys cannot be written yet because of a
+   * terminating namespace.
+   */
   #assertMayBegin(request: Request, result: Result): void {
     if (result.terminating !== undefined && hasVolumeWork(result)) assertOwnCluster({ request, result });
     else this.#steps.assertAllowed({ request, result });

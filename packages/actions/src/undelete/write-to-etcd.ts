@@ -52,7 +52,7 @@ export async function writeToEtcd(
   };
 }
 
-/** Reports that nothing is written yet, and returns the callback for the writer. */
+/** Reports the initial progress of zero written keys, and returns the callback that reports further progress. */
 export function writeProgress(
   steps: readonly { value: Buffer | undefined }[],
   onProgress: OnUndeleteProgress | undefined,
@@ -83,7 +83,7 @@ export function assertWritable(
 }
 
 /**
- * Refuses to write to another cluster than that of the backups, unless the request allows it.
+ * Refuses to write to a cluster other than the one that was backed up, unless the request allows it.
  * @throws EtcdOpsError ETCD_WRONG_CLUSTER
  */
 export function assertOwnCluster({
@@ -96,7 +96,7 @@ export function assertOwnCluster({
   if (otherCluster !== undefined && request.allowOtherCluster !== true) {
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
       message: {
-        en: `The backups are of the cluster ${otherCluster.backups}, but the target is ${otherCluster.live}; nothing was written`,
+        en: `The backups belong to the cluster ${otherCluster.backups}, but the target is ${otherCluster.live}; nothing was written`,
         zh: `备份属于集群 ${otherCluster.backups}，而目标集群是 ${otherCluster.live}；未写入任何内容`,
       },
       remedy: (say) => ({

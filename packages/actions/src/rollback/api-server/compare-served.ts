@@ -18,7 +18,7 @@ interface CompareOptions {
   orphans: boolean;
   /** These are the uids of the objects that the rollback deletes. */
   removedUids: ReadonlySet<string>;
-  /** People write the status of this kind like any other field. */
+  /** True for a kind whose status is written by users, like any other field. */
   withStatus: boolean;
 }
 
@@ -40,7 +40,7 @@ export function compareServed(
   }
   const { withStatus } = circumstances;
   const isSameStatus = !withStatus || isDeepStrictEqual(old['status'], current['status']);
-  // A controller collects the rules of an aggregated ClusterRole.
+  // The rules of an aggregated ClusterRole are filled in by a controller.
   const isAggregated = location.kind === 'ClusterRole' && 'aggregationRule' in old;
   const manifest = isAggregated ? { ...one.manifest, rules: current['rules'] ?? null } : one.manifest;
   if (!takesOwners && isSameStatus && isAsManifest(current, manifest)) return 'present';
@@ -54,7 +54,7 @@ function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolea
   const manifest = cleanManifest(old);
   if (!takesOwners && isAsManifest(own, manifest)) return 'present';
   const hasSameSpec = isAsManifest({ ...own, metadata: manifest['metadata']! }, manifest);
-  // While an undo protects a volume with Retain, an annotation holds its former reclaim policy. A revert would remove that annotation.
+  // While a volume is protected with Retain, an annotation records its original reclaim policy. A revert would remove that annotation.
   return hasSameSpec && former === undefined
     ? { manifest: { ...manifest, spec: current['spec']! }, takesOwners }
     : { reason: 'volume' };

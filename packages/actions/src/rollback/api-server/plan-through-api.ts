@@ -26,15 +26,16 @@ export interface ServedSteps extends RollbackSteps {
 
 interface Sides {
   request: RollbackRequest;
-  /** The selected keys as the backup has them. */
+  /** The selected keys as they are in the backup. */
   saved: SavedKeys;
   /** The live cluster, read through its API server. */
   served: ServedCluster;
 }
 
 /**
- * Plans a rollback through an API server. Its deletions and their guards are planned as for etcd, and its other writes as for an undelete.
- * @throws EtcdOpsError KUBERNETES_FAILED, also if the API server does not show what a deletion would take along.
+ * Plans a rollback through an API server. Deletions and their safety checks are planned as for etcd. All other writes are planned as for an
+ * undelete.
+ * @throws EtcdOpsError KUBERNETES_FAILED, also if the API server refuses to list the objects that a deletion would cascade to.
  */
 export async function planThroughApi(
   input: RollbackInput,
@@ -91,7 +92,7 @@ export async function planThroughApi(
   };
 }
 
-/** Reports what the API server refused to list as left out, because new objects of those kinds cannot be detected. */
+/** Reports the kinds that the API server refused to list as left out, because new objects of those kinds cannot be detected. */
 function unlisted(
   request: RollbackRequest,
   served: ServedCluster,

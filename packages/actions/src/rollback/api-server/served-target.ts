@@ -20,12 +20,12 @@ interface Sides extends Pick<UndeleteOptions, 'encryption'> {
 export class ServedTarget {
   readonly served: ServedCluster;
   readonly store: ReadableStore;
-  /** The newest backup is known to be of another cluster. */
+  /** True if the newest backup is known to belong to another cluster. */
   readonly isOther: boolean;
   readonly keys = {
     scan: (prefix: Buffer, { revision }: { keysOnly: boolean; revision: number }) => this.#scan(prefix, revision),
     read: (keys: readonly Buffer[], revision: number): Promise<ServedPair[]> => this.served.getAll(keys, revision),
-    /** An API server shows no leases. */
+    /** Returns 0 for every lease, because an API server does not expose etcd leases. */
     grantedTtl: (_lease: bigint): Promise<number> => Promise.resolve(0),
   };
 

@@ -17,7 +17,7 @@ export async function writeThroughApi(
   served: ServedCluster,
   context: LocalRollbackContext,
 ): Promise<Partial<RollbackResult>> {
-  // A guard may have withdrawn some of the requests.
+  // A safety check may have removed some of the planned requests.
   const planned = new Set(steps.map(({ key }) => key));
   const requests = {
     steps: objects?.steps.filter(({ key }) => planned.has(key)) ?? [],

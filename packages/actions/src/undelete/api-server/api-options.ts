@@ -3,13 +3,13 @@ import { SelectionError } from '../../selection/selection-error.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 
 /**
- * Options that do not work through an API server. `apiOptions` refuses `cancelDeletion`. `checkDestination` and the flag parser refuse
+ * Options that do not work through an API server. `apiOptions` rejects `cancelDeletion`. `checkDestination` and the flag parser reject
  * `toPrefix`.
  */
 type RefusedOption = 'cancelDeletion' | 'toPrefix';
 /**
- * Options that have no effect on a plan for an API server. The caller has chosen the API server, which may be of any cluster, and
- * which assigns leases, versions and addresses itself.
+ * Options that have no effect on a plan for an API server. The caller has already chosen the API server, which may belong to any cluster,
+ * and which assigns leases, versions and addresses itself.
  */
 export type IdleOption = 'kubeTarget' | 'allowOtherCluster' | 'accept' | 'leasedKeys' | 'leaseUnknownTtlSeconds';
 
@@ -30,7 +30,7 @@ export interface ApiOptions {
 export function apiOptions(request: UndeleteRequest): ApiOptions {
   if (request.cancelDeletion === true) {
     throw new SelectionError(
-      { en: 'An API server cannot cancel a deletion', zh: 'API server 无法取消删除' },
+      { en: 'A deletion cannot be cancelled through an API server', zh: '无法通过 API server 取消删除' },
       {
         en: 'Use --cancel-deletion with the endpoints of etcd, without --kubeconfig and --kube-target.',
         zh: '请对 etcd 的 endpoints 使用 --cancel-deletion，不要同时使用 --kubeconfig 或 --kube-target。',

@@ -59,15 +59,15 @@ export interface ApiStep extends PortableObject {
   /** The live object that is replaced, or undefined if the object is created. */
   today: ServedObject | undefined;
   isOrphaned: boolean;
-  /** The replaced object gets its old owners. */
+  /** True if the replaced object gets its old ownerReferences back. */
   takesOwners?: boolean;
   /** The position in the write order. Lower stages are written first, so that owners exist before their dependents. */
   stage: number;
-  /** For a claim, this is the released volume that still names the deleted claim's uid. */
+  /** For a PersistentVolumeClaim, the released volume that still refers to the uid of the deleted claim. */
   volume?: ServedObject | undefined;
 }
 
-/** The writes that bring saved objects back through an API server. */
+/** The writes that restore objects from the backup through an API server. */
 export interface PlannedObjects {
   steps: readonly ApiStep[];
   /** Maps the old uid of each existing object to its current uid. */
@@ -75,21 +75,24 @@ export interface PlannedObjects {
   facts: Omit<UndeletePlan, 'steps'>;
 }
 
-/** The result of comparing a saved object with the live one: `present` if no write is needed, why it is left out, or its replacement. */
+/**
+ * The result of comparing a backed-up object with the live object: `present` if no write is needed, a reason to leave it out, or its
+ * replacement.
+ */
 export type ServedComparison =
   | 'present'
   | Pick<LeftOutKey, 'reason' | 'detail'>
   | Pick<ApiStep, 'manifest' | 'takesOwners'>;
 
 export interface PlannerOptions extends ApiOptions {
-  /** Judges a selected object that exists. By default, only its manifest counts, and claims and volumes stay as they are. */
+  /** Compares a selected object that still exists. By default, only the manifests are compared, and claims and volumes are not changed. */
   compare?: (one: PortableObject, today: ServedObject) => Promise<ServedComparison>;
 }
 
 type Wanted = Pick<ApiStep, keyof PortableObject | 'today' | 'volume' | 'takesOwners'>;
 
 /**
- * Compares saved objects with what an API server has, which may be that of another cluster; writes nothing.
+ * Compares backed-up objects with the objects on an API server, which may belong to another cluster. Writes nothing.
  * @throws EtcdOpsError KUBERNETES_FAILED; SelectionError
  */
 export async function planObjects(
@@ -106,7 +109,7 @@ export async function planObjects(
 
 /**
  * Decides for each object from the backup whether to create it, replace it, or leave it out. `today` is always the live object of the same
- * name. An `implied` object was not selected but comes along with one that was, such as the CRD of a custom resource.
+ * name. An `implied` object was not selected, but is restored together with a selected object. An example is the CRD of a custom resource.
  */
 class ApiPlanner {
   readonly #options: PlannerOptions;
@@ -153,7 +156,7 @@ class ApiPlanner {
         location,
         plain: decrypted?.plain ?? value,
         stored: { ...stored, object: { metadata } },
-        // Until its StatefulSet is reverted, the controller would hand a claim to the stopping pod again.
+        // A claim is written after its StatefulSet is reverted. Until then, the controller would make the terminating pod its owner again.
         earliest: Number(one.today !== undefined && location.kind === 'PersistentVolumeClaim'),
       };
     });
@@ -192,7 +195,7 @@ class ApiPlanner {
       : [one];
   }
 
-  /** Reads the CRDs of the selected custom resources from the backups, because another cluster may lack them. */
+  /** Reads the CRDs of the selected custom resources from the backups, because another cluster may not have them. */
   async #definitionsOf(objects: readonly PortableObject[]): Promise<DecodedKey[]> {
     const { moment, registryPrefixes } = this.#saved;
     const names = new Set(objects.flatMap(({ location }) => definitionKeyOf(location) ?? []));
@@ -214,13 +217,14 @@ class ApiPlanner {
       source.role !== undefined || (location.kind === 'Namespace' && this.#options.toNamespace !== undefined);
     let today: ServedObject | undefined;
     try {
-      // The plan is for the time after a namespace has gone.
+      // Objects in a terminating namespace are planned as if the namespace were already gone.
       if (!this.#terminating.has(location.namespace ?? '')) {
         today = await this.#context.api.get(objectPath(textIn(manifest['apiVersion']), location));
       }
     } catch (error) {
       const { status, message } = refusalInPlan(error);
-      // The administrator of a namespace may read neither namespaces nor definitions. If one is missing, its objects are refused.
+      // A namespace administrator may not have permission to read Namespaces or CRDs. If one is missing, the API server later rejects its
+      // objects.
       const isNamespaceOrCrd = location.kind === 'Namespace' || location.kind === 'CustomResourceDefinition';
       return status === 403 && isNamespaceOrCrd && (isImplied || location.kind === 'Namespace')
         ? []
@@ -269,7 +273,7 @@ class ApiPlanner {
     return [];
   }
 
-  /** Notes the volume of a claim if it must be kept, or was kept. */
+  /** Records the volume of a claim if its reclaim policy must be set to Retain, or was already set by an earlier run. */
   async #noteVolume(claim: PortableObject, today: ServedObject | undefined): Promise<void> {
     const { source } = claim;
     const volumeKey = volumeKeyOf(source) ?? snapshotContentKeyOf(source);
@@ -296,7 +300,7 @@ class ApiPlanner {
     return await this.#context.api.get(objectPath('v1', { plural: 'persistentvolumes', namespace: undefined, name }));
   }
 
-  /** True for an existing claim that should have its old volume, and has another one. */
+  /** Returns whether an existing claim should be bound to its old volume, but is bound to a different volume. */
   async #hasOtherVolume(one: PortableObject, today: ServedObject): Promise<boolean> {
     const volume = oldVolumeOf(one);
     return volume !== undefined && fieldAt(today, 'spec', 'volumeName') !== volume && !(await this.#isCopy());
@@ -310,9 +314,10 @@ class ApiPlanner {
   }
 
   /**
-   * A claim gets its old volume if this cluster has it and it is free; otherwise a new, empty one. A volume is never created for it: the
-   * disk may still be in use in the cluster of the backups.
-   * @returns the volume, if it must be freed first.
+   * Chooses the volume for a restored claim. The claim gets its old volume if this cluster has that volume and it is not bound. Otherwise
+   * the claim gets a new, empty volume. The old volume is never recreated, because its disk may still be in use in the cluster that was
+   * backed up.
+   * @returns the volume, if it must be unbound from the deleted claim first.
    */
   async #chooseVolume(claim: PortableObject): Promise<ServedObject | undefined> {
     const name = oldVolumeOf(claim);

@@ -37,9 +37,9 @@ describe('what an API server refuses is never taken for absent, equal or done', 
     [`GET ${SHOP}/configmaps/gone`, 401, 'does not accept the credential'],
     [`GET ${SHOP}/configmaps/gone`, 429, 'too many requests'],
     [`GET ${SHOP}/secrets`, 0, 'it is refused'],
-    ['GET /apis/apps/v1', 503, 'refuses a read'],
+    ['GET /apis/apps/v1', 503, 'rejected a read'],
     // They might go with the object that is deleted.
-    [`GET ${SHOP}/persistentvolumeclaims`, 403, 'refuses a read'],
+    [`GET ${SHOP}/persistentvolumeclaims`, 403, 'rejected a read'],
   ] as const)('no plan is made if %s has the status %i', async ([refused, status, message]) => {
     const { world, request } = await afterAccident(new RegExp(`^${refused}$`), status);
     expect(await world.refusalOf(() => world.rollback(request))).toContain(message);

@@ -20,12 +20,15 @@ import { LAST_APPLIED, managersPatch, withLastApplied } from './field-managers.t
 import { collectionPath, eachOf, objectPath, refusalIn, type ServedObject } from './object-paths.ts';
 import { asStored, isAsManifest, isSameButForStatus } from './same-manifest.ts';
 
-/** An API server serves a kind a moment after its definition was created, and sheds load with 429. */
+/**
+ * How long to retry a write. An API server serves a kind only shortly after its CRD was created, and responds with 429 when it is
+ * overloaded.
+ */
 const RETRY_DEADLINE_MS = 30_000;
 const RETRY_MS = 500;
 /** This delay gives Kubernetes' garbage collector time to act on the watch event of a write. */
 const SETTLED_MS = 3_000;
-/** Each conflict means that a controller wrote the status at the same time. */
+/** Maximum number of conflicts for one write. Each conflict means that a controller updated the object's status at the same time. */
 const CONFLICTS_MAX = 8;
 
 type ApiOutcome = Required<
@@ -42,7 +45,7 @@ type ApiOutcome = Required<
  * EtcdOpsError KUBERNETES_FAILED after some objects were written.
  */
 export class ApiWriter {
-  /** Holds the written objects as the API server has returned them. */
+  /** The written objects, as the API server returned them. */
   readonly #written = new Map<ApiStep, ServedObject>();
   readonly #changedMeanwhile: string[] = [];
   readonly #refused: ApiOutcome['refused'] = [];
@@ -52,7 +55,7 @@ export class ApiWriter {
   readonly #context: ApiContext & { orphans: boolean };
   /** Maps each uid in the backup to the object's current uid, for rewriting ownerReferences. */
   readonly #uids: Map<string, string>;
-  /** Groups whose definitions were created just now. */
+  /** The API groups whose CRDs this writer has just created. */
   readonly #newGroups = new Set<string>();
   readonly #beganMs = Date.now();
 
@@ -71,7 +74,10 @@ export class ApiWriter {
     return this.#steps.filter((step) => !this.#written.has(step));
   }
 
-  /** Begins the deletion of an object, unless more than its status has changed since it was read. Returns whether it has begun. */
+  /**
+   * Starts deleting an object, unless something other than its status has changed since it was read. Returns whether the deletion was
+   * started.
+   */
   async delete(key: Buffer, location: ObjectLocation, planned: JsonObject): Promise<boolean> {
     const { api, signal } = this.#context;
     if (signal?.aborted === true) throw cancelled(signal.reason);
@@ -93,8 +99,8 @@ export class ApiWriter {
   }
 
   /**
-   * Reads the written objects again, after the controllers have had time for them.
-   * @param checksContent A replaced object whose content another writer has changed again does not count as verified.
+   * Reads the written objects again to verify them, after the controllers have had time to react to the writes.
+   * @param checksContent If true, a replaced object does not count as verified if another client has changed its content again.
    */
   async readBack({ checksContent }: { checksContent: boolean }): Promise<ApiOutcome> {
     const { api, signal, onProgress } = this.#context;
@@ -158,7 +164,10 @@ export class ApiWriter {
     });
   }
 
-  /** Restores `managedFields`. A refusal is only recorded, because the object already exists and the user may lack the right to patch. */
+  /**
+   * Restores `managedFields`. A rejection is only recorded, because the object already exists and the user may not have permission to patch
+   * it.
+   */
   async #restoreManagers(step: ApiStep): Promise<void> {
     const managers = managersPatch(step);
     if (managers === undefined) return;
@@ -169,7 +178,10 @@ export class ApiWriter {
     }
   }
 
-  /** Fills in the new uids of its owners. Undefined: none of them exists, so Kubernetes would delete it. */
+  /**
+   * Returns the manifest with the new uids of its owners. Returns undefined if none of the owners exists, because Kubernetes would then
+   * delete the object.
+   */
   #withOwners({ key, location, manifest, ownerReferences, isOrphaned }: ApiStep): JsonObject | undefined {
     const owners = ownerReferences.flatMap((owner) => {
       const uid = this.#uids.get(textIn(owner['uid']));
@@ -189,7 +201,7 @@ export class ApiWriter {
     return undefined;
   }
 
-  /** @returns undefined when another client has created it with other content. */
+  /** @returns undefined if another client has already created the object with different content. */
   async #create(step: ApiStep, manifest: JsonObject): Promise<ServedObject | undefined> {
     const { api } = this.#context;
     const { location, volume } = step;
@@ -215,14 +227,15 @@ export class ApiWriter {
       const today = isKubernetesError(error, 409) ? await api.get<ServedObject>(this.#pathOf(step)) : undefined;
       if (today === undefined) throw error;
       if (isAsManifest(today, manifest)) return today;
-      // A controller makes this one with each namespace, without the settings that it had.
+      // A controller creates the default service account with each namespace, but without its previous settings.
       return isDefaultAccount(location) ? await this.#replace(step, today) : undefined;
     }
   }
 
   /**
-   * Keeps uid and finalizers. Controllers write a status many times a second while a release fails, so that alone stops no write.
-   * @returns undefined when anything else has changed since the object was read.
+   * Replaces a live object, and keeps its uid and finalizers. A change to the status alone does not prevent the write, because controllers
+   * update a status many times a second while a release is failing.
+   * @returns undefined if anything else has changed since the object was read.
    */
   async #replace(step: ApiStep, planned: ServedObject): Promise<ServedObject | undefined> {
     const { api } = this.#context;
@@ -280,7 +293,10 @@ function falseForConflict(error: unknown): false {
   return false;
 }
 
-/** Returns the annotations that Kubernetes writes for itself. Without them, it would take a bound claim for a new one. */
+/**
+ * Returns the annotations that Kubernetes controllers write for their own use. Without them, Kubernetes would treat a bound claim as a new
+ * claim.
+ */
 function annotationsOfControllers(object: JsonObject): JsonObject {
   const annotationsOf = (one: JsonObject): JsonObject => objectIn(fieldAt(one, 'metadata', 'annotations'));
   const written = annotationsOf(cleanManifest(object));

@@ -12,7 +12,9 @@ interface Backup extends Pick<UndeleteOptions, 'encryption'> {
   root: string;
 }
 
-/** Returns the uid of the namespace kube-system in the backup and in the live cluster, if both can be read. It identifies a cluster. */
+/**
+ * Returns the uid of the namespace kube-system in the backup and in the live cluster, if both can be read. That uid identifies a cluster.
+ */
 export async function clusterUidsAt(
   api: ObjectApi,
   { moment, root, encryption }: Backup,
@@ -27,7 +29,7 @@ export async function clusterUidsAt(
   return backups === undefined || live === undefined ? undefined : { backups, live };
 }
 
-/** Returns both uids of kube-system if they differ, which means that the API server belongs to another cluster than the backup. */
+/** Returns both uids of kube-system if they differ, which means that the API server does not belong to the cluster that was backed up. */
 export async function otherClusterAt(api: ObjectApi, backup: Backup): Promise<UndeleteResult['otherCluster']> {
   const uids = await clusterUidsAt(api, backup);
   return uids?.backups === uids?.live ? undefined : uids;

@@ -2,7 +2,10 @@ import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { locateIn } from '@etcd-ops/kubernetes/objects';
 import { eachOf, refusalInPlan, stablePath } from './object-paths.ts';
 
-/** Returns a function that filters etcd keys to the objects that an API server has. A forbidden object counts as existing. */
+/**
+ * Returns a function that filters etcd keys to the objects that exist on an API server. An object that the user may not read counts as
+ * existing.
+ */
 export function existingAt(api: ObjectApi, registryPrefixes: readonly string[]): (keys: string[]) => Promise<string[]> {
   return async (keys) => {
     const existing: string[] = [];

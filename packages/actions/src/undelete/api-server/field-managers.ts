@@ -4,8 +4,9 @@ import type { PortableObject } from '@etcd-ops/undo/undelete';
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /**
- * Returns the merge patch that gives a written object its old field managers. An API server makes the writer the owner of every field that a
- * request sets, so this takes a second request, which sets none. Otherwise the next server-side apply would conflict with etcd-ops.
+ * Returns the merge patch that gives a written object its old field managers back. Without it, the next server-side apply would conflict
+ * with etcd-ops. An API server makes the client the manager of every field that a request sets, so this needs a second request, which sets
+ * no field.
  */
 export function managersPatch({ source }: PortableObject): JsonObject | undefined {
   const entries = fieldAt(source.stored.object, 'metadata', 'managedFields');
@@ -17,8 +18,8 @@ export function managersPatch({ source }: PortableObject): JsonObject | undefine
 }
 
 /**
- * Restores the last-applied annotation, which `kubectl apply --server-side` needs to take over fields from a client-side apply. A copy
- * under another key does not get it.
+ * Restores the last-applied annotation, which `kubectl apply --server-side` needs to adopt fields from a client-side apply. An object that
+ * is copied to another key does not get the annotation.
  */
 export function withLastApplied(manifest: JsonObject, { source, key }: PortableObject): JsonObject {
   const applied = fieldAt(source.stored.object, 'metadata', 'annotations', LAST_APPLIED);

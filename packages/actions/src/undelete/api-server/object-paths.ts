@@ -4,7 +4,7 @@ import type { JsonObject, ObjectLocation } from '@etcd-ops/kubernetes/objects';
 
 const CONCURRENCY = 8;
 
-/** An object as an API server answers. */
+/** An object as an API server returns it. */
 export type ServedObject = JsonObject & { metadata: JsonObject & { uid: string; resourceVersion: string } };
 
 type Place = Pick<ObjectLocation, 'plural' | 'namespace' | 'name'>;
@@ -28,7 +28,7 @@ export function stablePath(location: ObjectLocation): string {
   return objectPath(location.group === '' ? 'v1' : `${location.group}/v1`, location);
 }
 
-/** Returns the object that an ownerReference names by kind and name, whatever its uid is now. */
+/** Finds the object that an ownerReference refers to by kind and name, regardless of its current uid. */
 export async function findOwner(
   api: ObjectApi,
   { apiVersion, kind, name }: { apiVersion: string; kind: string; name: string },
@@ -48,42 +48,46 @@ export async function findOwner(
 }
 
 /**
- * Returns the error if it concerns only one request, such as a 403, so that the caller can go on with other objects.
- * @throws EtcdOpsError KUBERNETES_FAILED when it would refuse all: no answer, or no valid credential.
+ * Returns the error if it concerns only one request, such as a 403, so that the caller can continue with other objects.
+ * @throws EtcdOpsError KUBERNETES_FAILED if all requests would fail, because the API server does not respond or the credentials are
+ * invalid.
  */
 export function refusalIn(error: unknown): KubernetesError {
   if (!isKubernetesError(error)) throw error;
   if (error.status !== 0 && error.status !== 401) return error;
   throw new EtcdOpsError('KUBERNETES_FAILED', {
-    message: error.status === 0 ? error.message : 'The API server does not accept the credential of the kubeconfig',
+    message: error.status === 0 ? error.message : 'The API server does not accept the credentials in the kubeconfig',
   });
 }
 
 /**
- * Works like `refusalIn`, for the reads of a plan.
- * @throws EtcdOpsError KUBERNETES_FAILED also when the API server still sheds load: that says nothing about the object, so a plan without
- * it would be wrong.
+ * Works like `refusalIn`, for the reads that planning needs.
+ * @throws EtcdOpsError KUBERNETES_FAILED also if the API server keeps responding with 429. That says nothing about the object, so a plan
+ * that left the object out would be wrong.
  */
 export function refusalInPlan(error: unknown): KubernetesError {
   if (!isKubernetesError(error, 429)) return refusalIn(error);
   throw new EtcdOpsError('KUBERNETES_FAILED', {
-    message: { en: 'The API server keeps answering that it has too many requests', zh: 'API server 持续答复请求过多' },
+    message: {
+      en: 'The API server is overloaded, and keeps responding with "too many requests"',
+      zh: 'API server 过载，持续返回“请求过多”',
+    },
   });
 }
 
-/** @throws EtcdOpsError KUBERNETES_FAILED for the refusal of a read without which nothing can be compared. */
+/** @throws EtcdOpsError KUBERNETES_FAILED for a rejected read that is required for any comparison. */
 export function readRefused(error: unknown): never {
   const { message } = refusalInPlan(error);
   throw new EtcdOpsError('KUBERNETES_FAILED', {
-    message: { en: `The API server refuses a read: ${message}`, zh: `API server 拒绝了读取：${message}` },
+    message: { en: `The API server rejected a read: ${message}`, zh: `API server 拒绝了读取：${message}` },
     remedy: (say) => ({
-      en: `Use a kubeconfig with this right, or select fewer objects with ${say.option('namespace')} and ${say.option('kind')}.`,
+      en: `Use a kubeconfig that has this permission, or select fewer objects with ${say.option('namespace')} and ${say.option('kind')}.`,
       zh: '请改用具有该权限的 kubeconfig，或用 --namespace 和 --kind 缩小范围。',
     }),
   });
 }
 
-/** Works on a few items at a time. After a failure it begins no more, and throws when those under way have ended. */
+/** Runs `work` on a few items at a time. After a failure, it starts no further item, and throws once the running items have finished. */
 export async function eachOf<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
   const queue = items.toReversed();
   const worker = async (): Promise<void> => {

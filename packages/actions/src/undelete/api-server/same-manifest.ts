@@ -10,7 +10,7 @@ import {
   type JsonValue,
 } from '@etcd-ops/kubernetes/objects';
 
-/** Whether an object that an API server has is what a manifest says, apart from what controllers add. */
+/** Returns whether an object from an API server matches a manifest, ignoring what controllers add. */
 export function isAsManifest(served: JsonObject, manifest: JsonObject): boolean {
   const isService = manifest['kind'] === 'Service' && manifest['apiVersion'] === 'v1';
   const [left, right] = [served, manifest].map((object) => {
@@ -33,7 +33,7 @@ export function isAsStored(served: JsonObject, stored: JsonObject): boolean {
   return isDeepStrictEqual(left, right);
 }
 
-/** Removes what an API server adds only while it answers: the revision, and the type of claim templates. */
+/** Removes the fields that an API server adds to its responses but does not store: the resourceVersion, and the type of claim templates. */
 export function asStored(object: JsonObject): JsonObject {
   const { resourceVersion: _revision, ...metadata } = objectIn(object['metadata']);
   const spec = objectIn(object['spec']);
@@ -46,8 +46,8 @@ export function asStored(object: JsonObject): JsonObject {
 }
 
 /**
- * Removes the cluster IPs and node ports from a Service's spec. Without managedFields, cleaning a manifest again drops even those that a
- * user chose, so they are compared separately.
+ * Removes the cluster IPs and node ports from a Service's spec, so that they can be compared separately. Without managedFields, cleaning a
+ * manifest a second time would drop even the values that a user chose.
  */
 function withoutAddresses({
   clusterIP,
@@ -68,8 +68,8 @@ function hasChosenAddresses(served: JsonObject, manifest: JsonObject): boolean {
 }
 
 /**
- * Drops null and empty fields. An API server prints an empty message as null, as {} or not at all. An empty selector stays, because it
- * selects everything.
+ * Drops null and empty fields, because an API server returns an empty protobuf message as null, as {} or not at all. An empty selector is
+ * kept, because it selects everything.
  */
 function pruned(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return value.map(pruned);

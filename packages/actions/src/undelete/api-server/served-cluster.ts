@@ -23,7 +23,7 @@ const PAGE_OBJECTS = 500;
 
 export type ServedPair = KeyValue & { key: Buffer; value: Buffer };
 
-/** A read that the API server refused. If it was for a whole kind, the key ends with `*`. */
+/** A read that the API server rejected. If the read was for a whole kind, the key ends with `*`. */
 interface Refused {
   key: string;
   location: ObjectLocation;
@@ -31,29 +31,29 @@ interface Refused {
 }
 
 interface ReadScope {
-  /** Other namespaces are listed only with `triesAll`, and only if the user may. */
+  /** The namespaces to list. Other namespaces are listed only with `triesAll`, and only if the user has permission. */
   namespaces?: readonly string[] | undefined;
   triesAll?: boolean;
-  /** A refusal is an error. Otherwise it is noted, and the objects are absent. */
+  /** If true, a rejected read throws. Otherwise the rejection is recorded, and the objects are treated as absent. */
   isStrict?: boolean;
 }
 
 /**
- * Shows the objects of an API server under the keys that they have in etcd. A value is the object as JSON, and its revision is the
- * resourceVersion. Each kind is listed once, when it is first needed. Names of keys are latin1 text.
+ * Presents the objects of an API server under the keys that they have in etcd. A value is the object as JSON, and its revision is the
+ * resourceVersion. Each kind is listed once, when it is first needed. Key names are latin1 text.
  */
 export class ServedCluster {
   readonly api: ObjectApi;
   readonly root: string;
   readonly #discovery: Discovery;
   readonly #reach: ReadScope;
-  /** Maps each key or prefix that the API server refused to show to its message. */
+  /** Maps each key or prefix that the API server refused to read to the error message. */
   readonly #refusals: Map<string, string>;
   /** Caches the listings by revision and prefix. */
   readonly #listings = new Map<string, ReadonlyMap<string, ServedPair>>();
 
   /**
-   * @param backup Tells the registry prefix, and the custom kinds.
+   * @param backup The backed-up state, from which the registry prefix and the custom kinds are read.
    * @throws EtcdOpsError KUBERNETES_FAILED; SelectionError
    */
   static async open(
@@ -78,7 +78,10 @@ export class ServedCluster {
     return new ServedCluster(this.api, this.root, this.#discovery, { isStrict: true });
   }
 
-  /** Returns whether the API server can tell if this key exists. It cannot for a key that is not an object, or whose read was refused. */
+  /**
+   * Returns whether the API server can show if this key exists. It cannot for a key that is not a Kubernetes object, or whose read was
+   * rejected.
+   */
   shows(name: string): boolean {
     return this.isObject(name) && ![...this.#refusals.keys()].some((hidden) => covers(hidden, name));
   }
@@ -90,7 +93,7 @@ export class ServedCluster {
     return kind !== undefined || this.#discovery.defined.has(kindPrefix) || this.#kindOf(location) !== undefined;
   }
 
-  /** Returns what the API server has refused to show so far, among the kinds and namespaces of a selection. */
+  /** Returns the reads that the API server has rejected so far, among the kinds and namespaces of a selection. */
   refusalsAmong({ namespace: namespaces, kind }: Pick<KeysRequest, 'namespace' | 'kind'>): Refused[] {
     const kinds = kind?.map((word) => word.replace(/\/.*/s, ''));
     const selector = selectObjects({ namespaces, kinds, registryPrefixes: [this.root] });
@@ -102,11 +105,11 @@ export class ServedCluster {
     });
   }
 
-  /** Returns the present revision of etcd, which every list names. */
+  /** Returns the current revision of etcd, which every list response contains. */
   async revision(): Promise<number> {
     const namespace = this.#reach.namespaces?.[0] ?? 'default';
     let refusal: unknown;
-    // Events may be in an etcd of their own.
+    // Events may be stored in a separate etcd, which has different revisions.
     for (const { apiVersion, plural, isNamespaced, kind } of this.#discovery.kinds) {
       if (!isNamespaced || kind === 'Event') continue;
       try {
@@ -123,7 +126,7 @@ export class ServedCluster {
 
   /**
    * Yields the objects in the order of their keys.
-   * @param revision 0: now.
+   * @param revision The revision to read, or 0 for the current revision.
    */
   async *range({ from, to }: KeyRange, revision = 0): AsyncGenerator<ServedPair, void, undefined> {
     const [first = '', end] = [from, to].map((key) => key && Buffer.from(key).toString('latin1'));
@@ -138,7 +141,7 @@ export class ServedCluster {
   }
 
   /**
-   * @param revision 0: now.
+   * @param revision The revision to read, or 0 for the current revision.
    * @throws EtcdOpsError ETCD_COMPACTED
    */
   async get(key: Uint8Array, revision = 0): Promise<ServedPair | undefined> {
@@ -156,7 +159,7 @@ export class ServedCluster {
         const object = await this.api.get<ServedObject>(objectPath(kind.apiVersion, location!));
         return object && pairOf(kind, object);
       }
-      // Only a list can be asked for an exact revision.
+      // Only a list request can read at an exact revision.
       const text = Buffer.from(own, 'latin1').toString();
       const fieldSelector = `metadata.name=${text.replaceAll(/[\\,=]/g, '\\$&')}`;
       return (await this.#readList(kind, namespace, revision, { fieldSelector })).get(name);
@@ -195,8 +198,8 @@ export class ServedCluster {
   }
 
   /**
-   * Presents the live objects through the interface of a backed-up state (`Moment`). `valueOf` can replace the value of an object.
-   * @param valueOf Replaces the value of an object.
+   * Presents the live objects through the interface of a backed-up state (`Moment`).
+   * @param valueOf Can replace the value of an object.
    */
   moment(revision: number, valueOf = async ({ value }: ServedPair): Promise<Uint8Array> => value): Moment {
     const range = (keys: KeyRange = {}) => this.range(keys);
@@ -244,7 +247,7 @@ export class ServedCluster {
     return parts.filter((one) => one !== undefined);
   }
 
-  /** Returns undefined if the API server refuses. */
+  /** Lists the objects of a kind. Returns undefined if the API server rejects the request. */
   async #list(kind: ServedKind, namespace: string | undefined, revision: number) {
     const prefix = namespace === undefined ? kind.kindPrefix : `${kind.kindPrefix}${namespace}/`;
     const known = this.#listings.get(`${revision} ${prefix}`);
@@ -298,7 +301,7 @@ function pairOf({ apiVersion, kind, kindPrefix }: ServedKind, object: ServedObje
   const path = [textIn(namespace), textIn(name)].filter((part) => part !== '').join('/');
   return {
     key: Buffer.concat([Buffer.from(kindPrefix, 'latin1'), Buffer.from(path)]),
-    // The items of a list do not name their kind.
+    // The items of a list do not include their kind.
     value: jsonValue(asStored({ apiVersion, kind, ...object })),
     modRevision: Number(resourceVersion),
     createRevision: 0,
@@ -307,7 +310,7 @@ function pairOf({ apiVersion, kind, kindPrefix }: ServedKind, object: ServedObje
   };
 }
 
-/** Returns the namespace in which a whole range lies. */
+/** Returns the namespace that contains the whole key range, if there is one. */
 function onlyNamespace({ kindPrefix }: ServedKind, first: string, end: string | undefined): string | undefined {
   const [namespace] = first.slice(kindPrefix.length).split('/');
   const folder = `${kindPrefix}${namespace}/`;
@@ -318,7 +321,7 @@ function covers(hidden: string, name: string): boolean {
   return hidden.endsWith('/') ? name.startsWith(hidden) : name === hidden;
 }
 
-/** Returns the first key after those with a prefix that ends with a slash. */
+/** Returns the end of the key range for a prefix that ends with a slash. */
 function endOf(prefix: string): string {
   return `${prefix.slice(0, -1)}0`;
 }
@@ -334,20 +337,20 @@ async function findRegistryRoot(
   if (found.length === 1) return found[0]!;
   if (found.length === 0) {
     throw new SelectionError(
-      { en: 'The backups hold no objects of Kubernetes', zh: '备份中没有 Kubernetes 对象' },
+      { en: 'The backups contain no Kubernetes objects', zh: '备份中没有 Kubernetes 对象' },
       {
-        en: 'Name the endpoints of etcd instead of --kubeconfig.',
+        en: 'Specify the endpoints of etcd instead of --kubeconfig.',
         zh: '请改为指定 etcd 的 endpoints，不要使用 --kubeconfig。',
       },
     );
   }
   throw new SelectionError(
     {
-      en: `The backups hold several Kubernetes clusters: ${found.join(', ')}`,
+      en: `The backups contain several Kubernetes clusters: ${found.join(', ')}`,
       zh: `备份中有多个 Kubernetes 集群：${found.join('、')}`,
     },
     {
-      en: 'Name that of the kubeconfig with --registry-prefix.',
+      en: 'Use --registry-prefix to select the cluster that the kubeconfig points to.',
       zh: '请用 --registry-prefix 指定 kubeconfig 对应的集群。',
     },
   );

@@ -14,11 +14,11 @@ export interface ServedKind {
 }
 
 export interface Discovery {
-  /** In the order of their keys. */
+  /** The kinds, sorted by their key prefix. */
   kinds: ServedKind[];
   /** The API server's error for each custom kind whose CRD could not be read, by key prefix. Such a kind may not be stored in this etcd. */
   refusals: Map<string, string>;
-  /** The prefixes of the custom kinds that the backups define. */
+  /** The key prefixes of the custom kinds whose CRDs are in the backups. */
   defined: ReadonlySet<string>;
 }
 
@@ -30,8 +30,8 @@ interface Resource {
 }
 
 /**
- * Finds the kinds whose objects have keys below a registry prefix. Those of extension servers, such as metrics or Calico's views of its
- * own resources, are in no backup, so they would all look new.
+ * Finds the kinds whose objects are stored below a registry prefix. The kinds of extension API servers, such as metrics or Calico's views
+ * of its own resources, are excluded. They are in no backup, so all their objects would appear to be new.
  * @throws EtcdOpsError KUBERNETES_FAILED
  */
 export async function discoverKinds(
@@ -96,7 +96,7 @@ async function readResources(
     try {
       byVersion.set(apiVersion, (await api.get<{ resources: Resource[] }>(groupPath(apiVersion)))?.resources ?? []);
     } catch (error) {
-      // An extension server that is down answers with 503.
+      // An extension API server that is down causes a 503 response.
       if (isStored(splitApiVersion(apiVersion).group) || refusalInPlan(error).status !== 503) readRefused(error);
     }
   });

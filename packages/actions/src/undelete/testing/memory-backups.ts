@@ -4,7 +4,7 @@ import type { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import type { BackupRepository } from '../../reads/index.ts';
 import type { UndeleteBackups } from '../undelete-backups.ts';
 
-/** The backups of a `MemoryEtcd`. Deletions are searched and pins are stored in a real repository, but no moment is restored from it. */
+/** The backups of a `MemoryEtcd`. Deletions are searched and pins are stored in a real repository, but no state is restored from it. */
 export class MemoryBackups implements UndeleteBackups {
   readonly directory: string;
   isFile = false;
@@ -30,7 +30,7 @@ export class MemoryBackups implements UndeleteBackups {
     return this.#ends.at(-1)?.revision ?? 0;
   }
 
-  /** Stores a full at the first call, and afterwards a delta. Returns the revision. */
+  /** Stores a full snapshot on the first call, and a delta on later calls. Returns the revision. */
   async catchUp(): Promise<number> {
     const { revision, operations } = this.#etcd;
     if (revision === this.newest) return revision;

@@ -2,7 +2,7 @@ import type { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { factsOf, objectIn, textIn } from '@etcd-ops/kubernetes/objects';
 import { ROOT, type MemoryObjects } from './memory-objects.ts';
 
-/** The controllers of Kubernetes that destroy things. They act at once, so that a write in the wrong order always has its harm. */
+/** The Kubernetes controllers that delete things. They act immediately, so that a write in the wrong order always causes damage. */
 export class MemoryControllers {
   /** The volumes whose disks a provisioner has deleted. */
   readonly erased: string[] = [];

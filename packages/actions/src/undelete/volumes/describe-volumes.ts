@@ -56,7 +56,10 @@ export async function describeVolumes(
   };
 }
 
-/** Returns a revision from which a saved key can be read. Keys may come from several moments, so it is the first since the last write. */
+/**
+ * Returns a revision at which a backed-up key can be read. Keys may come from several points in time, so this is the first of those
+ * revisions after the key's last write.
+ */
 function revisionWith(name: string, { keys, moment, deletions = [] }: SavedKeys): number {
   const bytes = Buffer.from(name, 'latin1');
   const { modRevision } = keys.find(({ key }) => key.equals(bytes))!;

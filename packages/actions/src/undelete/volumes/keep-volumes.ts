@@ -18,9 +18,12 @@ import { eachOf } from '../api-server/object-paths.ts';
 import type { UndeleteResult } from '../undelete-result.ts';
 import type { VolumeAccess } from './volume-access.ts';
 
-/** Each conflict means that a controller wrote the object at the same time. */
+/** Maximum number of attempts for one write. Each conflict means that a controller wrote the object at the same time. */
 const ATTEMPTS_MAX = 8;
-/** The controller binds a claim as soon as it sees it, and looks at all volumes every 15 s (`--pvclaimbinder-sync-period`). */
+/**
+ * How long to wait for a claim to be bound. The controller binds a claim as soon as it sees it, and rechecks all volumes every 15 s
+ * (`--pvclaimbinder-sync-period`).
+ */
 const BINDING_MS_MAX = 60_000;
 const BINDING_POLL_MS = 500;
 
@@ -38,14 +41,15 @@ export interface VolumeContext {
   clock?: Pick<Clock, 'now' | 'sleep'>;
 }
 
-/** True for a plan that has work with volumes, even if it writes no key. */
+/** Returns whether a plan has changes to make to volumes, even if it writes no key. */
 export function hasVolumeWork({ volumes = [], pendingDeletions = [] }: VolumeReport): boolean {
   return volumes.length > 0 || pendingDeletions.some(({ action }) => action === 'cancel');
 }
 
 /**
- * Gives the endangered volumes of a plan the policy Retain, and then cancels the pending deletions if the request allows it. A volume is
- * `endangered` if its claim is deleted and its reclaim policy would erase the disk. It becomes `kept`, or `lost` if it is already gone.
+ * Sets the reclaim policy of a plan's endangered volumes to Retain, and then cancels the pending deletions if the request allows it. A
+ * volume is `endangered` if its claim is deleted and its reclaim policy would erase the disk. Its state becomes `kept`, or `lost` if the
+ * volume is already gone.
  */
 export async function keepVolumes<Report extends VolumeReport>(
   report: Report,
@@ -91,8 +95,8 @@ async function cancel(location: ObjectLocation, options: { orphans: boolean }, a
 }
 
 /**
- * Waits until Kubernetes has bound the kept volumes to their claims, and then gives them their own policies. A volume whose claim is not
- * back keeps the policy Retain. So does one whose claim GitOps may prune again, and one whose disk may be gone.
+ * Waits until Kubernetes has bound the protected volumes to their claims, and then restores their original reclaim policies. A volume keeps
+ * the policy Retain if its claim was not restored, if GitOps may prune the claim again, or if its disk may be gone.
  */
 export async function returnVolumes<Report extends VolumeReport>(
   report: Report,
@@ -125,8 +129,8 @@ export async function returnVolumes<Report extends VolumeReport>(
 }
 
 /**
- * Restores a volume's original reclaim policy once it is bound to its claim, and then returns `bound`. `unbound` means to try again later.
- * With `kept` (its claim is not safely back) and `bound-and-kept`, the policy stays Retain.
+ * Restores a volume's original reclaim policy once it is bound to its claim, and then returns `bound`. The result `unbound` means that the
+ * caller should try again later. With `kept` (the claim is not safely restored) and `bound-and-kept`, the policy stays Retain.
  */
 async function restorePolicy(
   { key, keptFrom, wasReleased }: Volume,

@@ -10,7 +10,7 @@ import { inEachLanguage } from '@etcd-ops/texts';
 import { undeleteCommand } from '../undelete-command.ts';
 import type { VolumeReport } from './keep-volumes.ts';
 
-/** Something that only the user can do, with the words of its commands. The command line and the console show the same. */
+/** A step that the user must do by hand, with its commands. The command line and the console show the same steps. */
 export interface ManualStep {
   text: LocalizedText;
   commands: string[][];
@@ -23,7 +23,7 @@ const objectName = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 export function pauseSteps({ gitOps = [] }: VolumeReport): ManualStep[] {
   return [...Map.groupBy(gitOps, ({ controller }) => controller)].map(([controller, own]) => ({
     text: {
-      en: `${controller} manages these objects, and its next sync undoes whatever differs from Git. Correct Git FIRST, or pause it:`,
+      en: `${controller} manages these objects, and its next sync reverts everything that differs from Git. Correct Git FIRST, or pause the sync:`,
       zh: `这些对象由 ${controller} 管理，下一次同步会撤销与 Git 不一致的内容。请【先】修正 Git，或将其暂停：`,
     },
     commands: own.map(({ pause }) => pause),
@@ -50,16 +50,16 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
     }
     if (keptFrom !== undefined) {
       sentences.push({
-        en: `The policy of ${names} stays Retain, because ${keptFrom} may prune again. Make sure that Git has the application. `,
+        en: `The reclaim policy of ${names} stays Retain, because ${keptFrom} may prune the claim again. Make sure that the application is in Git. `,
         zh: `${keptFrom} 可能再次清理，因此 ${names} 保持 Retain 策略。请确认 Git 中有该应用。`,
       });
     }
-    // The policy Delete would erase a volume whose claim is not back.
+    // Only volumes with a restored claim get the command, because the policy Delete would erase any other volume.
     const commands = returnCommands(named.filter(({ state, claim }) => state === 'kept' && !awaited.has(claim)));
     if (commands.length > 0) {
       sentences.push({
-        en: 'Afterwards, and only while the claim is bound, this ends Retain:',
-        zh: '此后，且仅在 PVC 已绑定时，可用此命令结束 Retain：',
+        en: 'Afterwards, and only while the claim is bound, restore the original reclaim policy with:',
+        zh: '此后，且仅在 PVC 已绑定时，可用此命令恢复原来的回收策略：',
       });
     }
     return {
@@ -71,7 +71,7 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
 
 /**
  * Returns the manual steps that reattach recreated claims to their old disks.
- * @param flags The flags with which `undelete` reaches the backups and the cluster.
+ * @param flags The flags with which `undelete` connects to the backups and the cluster.
  */
 export function oldDiskSteps(
   report: VolumeReport & { timeline?: number | undefined },
@@ -87,7 +87,7 @@ export function oldDiskSteps(
       const [namespace, { revision }] = [locate(own[0]!.key).namespace!, own[0]!];
       const [claims, users] = [own.map(({ key }) => key), own.flatMap((one) => one.users)];
       const fresh = own.flatMap(({ newVolume }) => newVolume ?? []);
-      // A StatefulSet could take the claims of its healthy replicas along, so only the pods of these claims are deleted.
+      // Deleting a StatefulSet could also delete the claims of its healthy replicas, so only the pods of these claims are deleted.
       const pods = own.flatMap((one) =>
         one.users.filter(isSet).flatMap((set) => podOf(objectName(one.key), objectName(set))),
       );
@@ -102,7 +102,7 @@ export function oldDiskSteps(
       const [names, old] = [claims.map(objectName).join(', '), own.map(({ volume }) => volume).join(', ')];
       return {
         text: {
-          en: `The claim ${names} in ${namespace} was created anew, WITHOUT ITS DATA, which is on ${old}. To go back, pause whatever else uses or creates the claim, and run these commands. They keep the new disk, too:`,
+          en: `The claim ${names} in ${namespace} was recreated WITHOUT ITS DATA, which is on ${old}. To switch back to the old disk, pause everything else that uses or creates the claim, and run these commands. They also keep the new disk:`,
           zh: `${namespace} 中的 PVC ${names} 已被重新创建，【不含原数据】；原数据在 ${old} 上。若要换回，请先暂停其他使用或创建该 PVC 的程序，再执行以下命令。新磁盘也会保留：`,
         },
         commands: [
@@ -116,7 +116,9 @@ export function oldDiskSteps(
   );
 }
 
-/** Returns the pod of a StatefulSet's own claim. A claim that its template only names is taken for that of the first pod. */
+/**
+ * Returns the pod that uses a claim of a StatefulSet. A claim that the pod template merely refers to is assumed to belong to the first pod.
+ */
 function podOf(claim: string, set: string): string {
   const pod = `${set}-${claim.slice(claim.lastIndexOf('-') + 1)}`;
   return `pods/${claim.endsWith(`-${pod}`) ? pod : `${set}-0`}`;

@@ -41,7 +41,7 @@ export class SavedRelations {
     return [...(this.#usersByClaim.get(claim) ?? [])];
   }
 
-  /** Returns the controller that applies the first of these objects, or one of their owners. */
+  /** Returns the GitOps controller that manages the first of these objects, or one of their owners. */
   gitOpsOf(keys: readonly string[]): GitOpsOwner | undefined {
     const chain = new Set(keys);
     for (const key of chain) {

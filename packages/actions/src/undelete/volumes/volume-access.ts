@@ -14,7 +14,7 @@ import { refusalIn, stablePath, type ServedObject } from '../api-server/object-p
 
 const RETRY_DEADLINE_MS = 60_000;
 
-/** An object as it was read. Its writes return false if it has changed since, or if they are refused. */
+/** An object as it was read. Its write methods return false if the object has changed since, or if the write is rejected. */
 export interface ReadObject {
   object: JsonObject;
   /** Sets a volume's reclaim policy, and the annotation that records its original one. */
@@ -22,7 +22,10 @@ export interface ReadObject {
   cancelDeletion: (options: { orphans: boolean }) => Promise<boolean>;
 }
 
-/** Reads a volume, claim or namespace of the running cluster. `unreadable`: it is encrypted, or the API server refuses to show it. */
+/**
+ * Reads a volume, claim or namespace from the running cluster. Returns `unreadable` if the object is encrypted, or if the API server
+ * rejects the read.
+ */
 export type VolumeAccess = (location: ObjectLocation) => Promise<ReadObject | 'unreadable' | undefined>;
 
 export function volumesInEtcd(

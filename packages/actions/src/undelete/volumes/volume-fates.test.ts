@@ -233,7 +233,7 @@ test('a pending deletion is cancelled on request, but only in etcd', async () =>
   deleteClaim(world);
   const cancelling = { ...request, cancelDeletion: true };
   const throughApi = { backups: world.backups, target: { kind: 'api-server', api: world.api } } as const;
-  await expect(planUndelete(cancelling, throughApi)).rejects.toThrow('cannot cancel');
+  await expect(planUndelete(cancelling, throughApi)).rejects.toThrow('cannot be cancelled');
   expect(outcomeOf(await world.undelete(cancelling))).toEqual({ [CLAIM]: 'pending cancelled', [VOLUME]: 'bound' });
   world.objects.release(CLAIM);
   world.controllers.run();
