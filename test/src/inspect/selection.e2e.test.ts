@@ -92,14 +92,14 @@ describe('selecting keys and objects', skipFor(missingServers()), () => {
     expect(await run('get /app/limit', fleet)).toMatchObject({
       exitCode: 0,
       stdout: '',
-      stderr: expect.stringContaining('found nowhere') as string,
+      stderr: expect.stringContaining('was not found') as string,
     });
     expect((await run('list --verbose', fleet)).stderr).toContain('Cluster prod, known from the fleet');
   });
 
   test.each([
     ['diff 2 latest --kind deploymnt', 'Did you mean deployment?'],
-    ['get secrets -A -l app=web', 'The labels of encrypted objects are not known'],
+    ['get secrets -A -l app=web', 'The labels of encrypted objects cannot be read'],
   ])('%s is refused', async (line, says) => {
     const { exitCode, stdout, stderr } = await run(line);
     expect({ exitCode, stdout }, stderr).toEqual({ exitCode: 2, stdout: '' });
@@ -112,9 +112,9 @@ describe('selecting keys and objects', skipFor(missingServers()), () => {
     ['history cm -n shpo', /^No stored revision/, 'Did you mean -n shop?'],
     ['get /app/limist', /^$/, 'Did you mean /app/limits?'],
     ['get /registry/', /^$/, 'Did you mean --prefix /registry/?'],
-    ['get --namespace never -o json', /"items": ?\[\s*\]/, 'The namespace never is found nowhere'],
-    ['history /never -o json', /^\{.*\[\s*\]\s*\}\s*$/s, 'The key "/never" is found nowhere'],
-    ['usage -n never -o json', /^\{/, 'The namespace never is found nowhere'],
+    ['get --namespace never -o json', /"items": ?\[\s*\]/, 'The namespace never was not found'],
+    ['history /never -o json', /^\{.*\[\s*\]\s*\}\s*$/s, 'The key "/never" was not found'],
+    ['usage -n never -o json', /^\{/, 'The namespace never was not found'],
   ])('%s gives the empty answer with a hint', async (line, answer, hint) => {
     const { exitCode, stdout, stderr } = await run(line);
     expect(exitCode, stderr).toBe(0);

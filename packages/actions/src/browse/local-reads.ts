@@ -44,8 +44,8 @@ import { summarizePlan } from './undelete/summarize-plan.ts';
 const USAGES_KEPT = 32;
 
 /**
- * Answers the console's queries by reading backup repositories and snapshot files in this process. Most queries are about a moment, which
- * is a cluster's key space at one revision. A `place` names the cluster and the moment.
+ * Answers the console's queries by reading backup repositories and snapshot files in this process. Most queries are about a cluster's
+ * keyspace at one point in time (a `Moment`). A `place` identifies the cluster and that point in time.
  */
 export class LocalReads implements Reads {
   readonly #sources: Map<string, ClusterSource>;
@@ -60,7 +60,7 @@ export class LocalReads implements Reads {
     this.#snapshots = new SnapshotFiles(cache);
   }
 
-  /** Adds a source, or replaces the one of the same cluster. */
+  /** Adds a source, or replaces the existing source of the same cluster. */
   add(source: ClusterSource): void {
     this.#sources.set(source.facts.name, source);
   }
@@ -160,7 +160,10 @@ export class LocalReads implements Reads {
     const { now } = body;
     if (now === undefined) {
       throw new EtcdOpsError('USAGE', {
-        message: { en: 'The plan needs `now`: a later moment', zh: '生成计划需要 `now`：一个更晚的时刻' },
+        message: {
+          en: 'The plan needs `now`, a later point in time to compare with',
+          zh: '生成计划需要 `now`：一个用于比较的更晚的时间点',
+        },
       });
     }
     const request = undeleteRequestAt(place, body);
@@ -187,7 +190,7 @@ export class LocalReads implements Reads {
     return await this.#moments.use(source, place.moment, async (moment) => {
       await using held = new AsyncDisposableStack();
       const backups: UndeleteBackups = {
-        // Keys that were edited during a deletion come from later moments than that of the page.
+        // Keys that were edited during a deletion are read from later revisions than the one that the console shows.
         open: async ({ revision = moment.facts.revision, timeline = 0 }) =>
           revision === moment.facts.revision
             ? moment
@@ -239,7 +242,7 @@ export class LocalReads implements Reads {
     });
   }
 
-  /** Opens a moment, and keeps it open until `held` is disposed. */
+  /** Opens the state at a point in time, and keeps it open until `held` is disposed. */
   async #openScoped(source: ClusterSource, id: string, held: AsyncDisposableStack): Promise<StoredMoment> {
     const [opened, released] = [Promise.withResolvers<StoredMoment>(), Promise.withResolvers<void>()];
     const use = this.#moments
@@ -256,8 +259,8 @@ export class LocalReads implements Reads {
   }
 
   /**
-   * Runs `read` with the moment open, and with the later moment `since` if there is one. The later one is opened first, because its
-   * database usually contains the earlier one.
+   * Runs `read` with the requested state open, and with the later state `since` if there is one. The later state is opened first, because
+   * the history in its database usually contains the earlier state.
    */
   async #withBoth<Result>(
     { cluster, moment }: MomentPlace,
@@ -282,7 +285,7 @@ async function ownRepository(source: ClusterSource): Promise<BackupRepository> {
   if (repository !== undefined) return repository;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: 'The console lists deletions only from a repository of etcd-ops',
+      en: 'The console lists deletions only from an etcd-ops repository',
       zh: '控制台只能列出 etcd-ops 仓库中的删除记录',
     },
     remedy: (say) => ({

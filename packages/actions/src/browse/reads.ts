@@ -28,11 +28,11 @@ export interface SnapshotChoice {
 export interface PageBackups {
   /** The backups, or the selected keys that a restorer has read from them. */
   backups: UndeleteBackups | SavedKeys;
-  /** The flags with which a command reaches the same backups. */
+  /** The flags with which a command connects to the same backups. */
   flags: readonly string[];
 }
 
-/** Names a cluster and a moment of it. A moment is the key space at one revision, written as revision@timeline: `48210377@2`. */
+/** Identifies a cluster and a point in time, which is written as revision@timeline: `48210377@2`. */
 export interface MomentPlace {
   cluster: string;
   moment: string;
@@ -47,7 +47,7 @@ export interface Reads extends AsyncDisposable {
   activity(cluster: string, query: ActivityQuery): Promise<Activity>;
   /** @throws EtcdOpsError TIME_NOT_RESTORABLE, REVISION_NOT_RESTORABLE in a gap. */
   findMoment(cluster: string, query: FindMomentQuery): Promise<Moment>;
-  /** Starts opening the moment, and returns the progress. Other reads wait until it is open. */
+  /** Starts opening the state at a point in time, and returns the progress. Other reads wait until it is open. */
   open(place: MomentPlace): Promise<Opening>;
   tree(place: MomentPlace, query: TreeQuery): Promise<TreePage>;
   /** Returns the result of `tree` as gzipped JSON. Only sources that already have that form implement it. */
@@ -59,10 +59,13 @@ export interface Reads extends AsyncDisposable {
   searchValues(place: MomentPlace, query: ValueSearchQuery): Promise<SearchPage>;
   value(place: MomentPlace, query: ValueQuery): Promise<Value>;
   history(cluster: string, query: HistoryQuery): Promise<History>;
-  /** The timeline that the running cluster continues; undefined: none of the backups. */
+  /** Returns the timeline that the running cluster continues, or undefined if it continues no timeline in the backups. */
   continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined>;
   deleted(cluster: string, query: DeletedQuery): Promise<Deleted>;
-  /** Plans an undelete without the running cluster, against the later moment that `now` names. A fleet takes its newest by default. */
+  /**
+   * Plans an undelete without the running cluster, by comparing with the later point in time in `now`. For a fleet, the default is the
+   * newest backup.
+   */
   planAgainstBackup(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
   /** Keeps the backups that an undelete needs open while `use` runs. */
   withBackups<Result>(
@@ -71,7 +74,7 @@ export interface Reads extends AsyncDisposable {
     use: (opened: PageBackups) => Promise<Result>,
   ): Promise<Result>;
   planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan>;
-  /** Begins to write the moment as a snapshot file, and returns the progress. */
+  /** Starts writing the state at a point in time to a snapshot file, and returns the progress. */
   snapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotState>;
   /** @throws EtcdOpsError STORE_NOT_FOUND before the file is complete. */
   openSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<{ name: string; bytes: number; content: Readable }>;

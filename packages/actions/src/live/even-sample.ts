@@ -1,4 +1,4 @@
-/** Keeps evenly spaced items of a sequence whose length is not known before. */
+/** Keeps an evenly spaced sample of a sequence whose length is not known in advance. */
 export class EvenSample<Item> {
   /** Number of added items. */
   count = 0;
@@ -16,7 +16,7 @@ export class EvenSample<Item> {
     this.shrink(this.#max);
   }
 
-  /** Lets go of items above a smaller maximum, now and later. */
+  /** Lowers the maximum size of the sample, and drops the items above it. */
   shrink(max: number): void {
     this.#max = max;
     while (this.#items.length > max) {

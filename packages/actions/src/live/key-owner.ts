@@ -4,14 +4,14 @@ import { describeLocation, locateIn, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from 
 import type { LiveEtcd } from './live-etcd.ts';
 import { OtherRegistries } from './other-registries.ts';
 
-/** `--etcd-prefix` of API servers: the default, and the two of OpenShift. */
+/** The usual `--etcd-prefix` values of API servers: the default, and the two that OpenShift uses. */
 const REGISTRIES = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
-/** How long a cluster counts as one with or without Kubernetes. */
+/** How long to cache whether a cluster contains Kubernetes data. */
 const KNOWN_MS = 60_000;
 
 /**
- * Tells which keys belong to API servers of Kubernetes. They cache, validate and encode objects, so a raw write can break them. The console
- * refuses to write such keys. A registry is an API server's `--etcd-prefix`.
+ * Determines which keys belong to Kubernetes API servers. API servers cache, validate and encode objects, so a raw write can break them.
+ * The console refuses to write such keys. A registry is an API server's `--etcd-prefix`.
  */
 export class KeyOwners {
   readonly #etcd: LiveEtcd;
@@ -23,7 +23,10 @@ export class KeyOwners {
     this.#others = new OtherRegistries(etcd);
   }
 
-  /** Returns the usual prefixes under which API servers have objects: those with the namespace `default`, which always exists. */
+  /**
+   * Returns the usual prefixes that an API server uses in this cluster. A prefix is in use if it has the namespace `default`, which always
+   * exists.
+   */
   async registries(): Promise<string[]> {
     const nowMs = monotonicMs();
     if (this.#found === undefined || nowMs - this.#found.atMs > KNOWN_MS) {
@@ -41,7 +44,7 @@ export class KeyOwners {
     const registry = usual ?? (await this.#others.above(name));
     if (registry === undefined) return undefined;
     const location = locateIn(name, [registry]);
-    // Custom objects are plain JSON, and those whose definition is gone can only be reached here.
+    // Custom resources are not protected. They are plain JSON, and those whose CRD is gone can be changed only in etcd.
     if (location !== undefined && location.kind === undefined && location.group !== '') return undefined;
     if (location?.kind === undefined) return {};
     const { namespace } = location;
@@ -49,7 +52,7 @@ export class KeyOwners {
     return { edit: ['kubectl', 'edit', ...object], delete: ['kubectl', 'delete', ...object] };
   }
 
-  /** Returns whether keys with this prefix may belong to an API server. `first` is the first of them. */
+  /** Returns whether keys with this prefix may belong to an API server. `first` is the first key with the prefix. */
   async ownsSome(prefix: Uint8Array, first: Uint8Array | undefined): Promise<boolean> {
     if (first === undefined) return false;
     const name = Buffer.from(prefix).toString('latin1');
@@ -58,7 +61,7 @@ export class KeyOwners {
     const registry = usual ?? (await this.#others.above(firstName)) ?? (await this.#others.below(prefix));
     if (registry === undefined) return false;
     if ((await this.ownerOf(first)) !== undefined) return true;
-    // The first key is not protected. That settles it only if the prefix stays within one kind of custom resource.
+    // The first key is not protected. The same is true of the other keys only if the prefix stays within one kind of custom resource.
     const location = locateIn(firstName, [registry]);
     return location === undefined || !name.startsWith(location.kindPrefix);
   }
@@ -70,7 +73,7 @@ export class KeyOwners {
         try {
           return (await this.#etcd.read(key)).pair !== undefined;
         } catch (error) {
-          // A user who may not read it may still write below it.
+          // A user without permission to read this key may still have permission to write below the prefix.
           if (isEtcdOpsError(error) && error.code === 'ETCD_AUTH') return this.#etcd.user !== undefined;
           throw error;
         }

@@ -12,7 +12,10 @@ import { watchKeys } from './live-watch.ts';
 import { LiveWrites } from './live-writes.ts';
 
 export interface LiveClusterOptions extends LiveEtcdOptions {
-  /** These flags let `recover` and `members` reach the cluster and its store, because they take a backup before a change. */
+  /**
+   * The flags with which `recover` and `members` connect to the cluster and its store. They need the store, because they take a backup
+   * before a change.
+   */
   repairFlags?: readonly string[];
 }
 
@@ -22,7 +25,7 @@ export class LiveCluster implements Live, AsyncDisposable {
   readonly writes: LiveWrites;
   readonly leases: LeaseAdmin;
   readonly users: UserAdmin;
-  /** These flags let a printed command reach this cluster. */
+  /** The flags with which a command that the console prints connects to this cluster. */
   readonly flags: readonly string[];
   readonly #etcd: LiveEtcd;
   readonly #backups: OwnBackups | undefined;
@@ -46,8 +49,8 @@ export class LiveCluster implements Live, AsyncDisposable {
   }
 
   /**
-   * Connects when the first page asks for something.
-   * @param flags With which a command reaches this cluster, if the flags of its backups do not have them.
+   * Prepares the connection, which is opened on the first request.
+   * @param flags The flags with which a command connects to this cluster, if they are not already among the flags for its backups.
    */
   static async open(
     { repairFlags = [], ...options }: LiveClusterOptions,

@@ -6,14 +6,14 @@ import { TargetCluster } from '../undelete/target-cluster.ts';
 
 export interface LiveEtcdOptions {
   read: EtcdAccess;
-  /** Access for writing; absent: nothing can be written. */
+  /** The connection settings for writes. If they are absent, nothing can be written. */
   write?: EtcdAccess | undefined;
 }
 
 export interface CallChoice {
-  /** Uses the access for writing. */
+  /** If true, the call uses the connection settings for writes. */
   writes?: boolean;
-  /** The right that etcd requires, for messages. */
+  /** The permission that etcd requires for the call. It is used in error messages. */
   needs?: string;
   timeoutMs?: number;
 }
@@ -49,8 +49,8 @@ export class LiveEtcd implements AsyncDisposable {
     const access = writes ? this.#options.write : this.#options.read;
     if (access === undefined) {
       throw new EtcdOpsError('ETCD_AUTH', {
-        message: { en: 'There is no credential for writing', zh: '没有用于写入的凭证' },
-        remedy: { en: 'Give one.', zh: '请提供凭证。' },
+        message: { en: 'No etcd credentials for writing are configured', zh: '没有配置用于写入的 etcd 凭证' },
+        remedy: { en: 'Configure credentials with write permission.', zh: '请配置具有写权限的凭证。' },
       });
     }
     const user = (access.auth ?? access.maintenanceAuth)?.username;
@@ -63,7 +63,7 @@ export class LiveEtcd implements AsyncDisposable {
     }
   }
 
-  /** Returns the newest revision. Needs no right to any key. */
+  /** Returns the newest revision. This needs no permission on any key. */
   async revision(): Promise<number> {
     const { header } = await this.call('Txn', async ({ kv }, options) => await kv.txn({}, options));
     return Number(header.revision);
@@ -79,7 +79,7 @@ export class LiveEtcd implements AsyncDisposable {
     return { pair: kvs[0] === undefined ? undefined : keyValueOf(kvs[0]), revision: Number(header.revision) };
   }
 
-  /** Returns the keys at a revision; default: the newest. */
+  /** Returns a view of the keys at a revision, by default the newest. */
   async moment(revision?: number): Promise<LiveMoment> {
     const at = revision ?? (await this.revision());
     const facts = {

@@ -83,7 +83,7 @@ export class LiveKeys {
     return await searchValues(await this.#etcd.moment(revision), query);
   }
 
-  /** Returns a value; that of a Secret only if `reveals` is true. */
+  /** Returns the value of a key. The content of a Secret is included only if `reveals` is true. */
   async value({ key, revision }: LiveValueQuery, { reveals }: { reveals: boolean }): Promise<LiveValue> {
     const bytes = keyBytes(key);
     const { pair, revision: read } = await this.#etcd.read(bytes, revision);
@@ -98,8 +98,8 @@ export class LiveKeys {
   }
 
   /**
-   * Returns the uncompacted versions of a key: those since its creation, or all if it is deleted. `begins` says why there are no older
-   * ones, where `cut` means that `VERSIONS_MAX` was reached.
+   * Returns the uncompacted versions of a key: those since its creation, or all versions if the key is deleted. `begins` says why there are
+   * no older versions. Its value `cut` means that `VERSIONS_MAX` was reached.
    */
   async history({ key }: { key: string }): Promise<LiveHistory> {
     const bytes = keyBytes(key);
@@ -133,7 +133,10 @@ export class LiveKeys {
   }
 }
 
-/** Chooses the registry prefixes for the key tree: the default one, or else both of OpenShift. The tree of a backup does the same. */
+/**
+ * Chooses the registry prefixes for the key tree: the default prefix, or else both prefixes of OpenShift. The tree of a backup does the
+ * same.
+ */
 function shownRegistries(found: readonly string[]): readonly string[] {
   return found.length === 0 || found.includes(REGISTRY_PREFIX) ? [REGISTRY_PREFIX] : OPENSHIFT_PREFIXES;
 }
@@ -142,7 +145,7 @@ async function* oldestFirst(entries: readonly HistoryEntry[]): AsyncGenerator<Hi
   yield* entries.toReversed();
 }
 
-/** Returns the prefixes that the user may read, for a user who may not read all keys. etcd tells each user about their own roles. */
+/** Returns the prefixes that the user may read, for a user who may not read all keys. etcd lets every user read their own roles. */
 async function permittedFolders(etcd: LiveEtcd): Promise<TreePage> {
   const { user } = etcd;
   if (user === undefined) return { items: [] };

@@ -8,10 +8,12 @@ import type { LiveEtcd } from './live-etcd.ts';
 
 const LEASES_MAX = 500;
 const EXAMPLES_MAX = 5;
-/** A listing needs a call to etcd for each lease. All pages share it for this long per lease, so etcd gets at most 25 calls a second. */
+/**
+ * How long a listing is cached, per lease. A listing needs one call to etcd for each lease, so this limits etcd to 25 such calls a second.
+ */
 const FRESH_MS_PER_LEASE = 40;
 
-/** Leases of a running cluster. */
+/** Lists and manages the leases of a running cluster. */
 export class LeaseAdmin {
   readonly #etcd: LiveEtcd;
   readonly #owners: KeyOwners;
@@ -22,7 +24,7 @@ export class LeaseAdmin {
     this.#owners = owners;
   }
 
-  /** Returns the leases that end first, as they were at `asOf`. */
+  /** Returns the leases that expire first, as they were at the time `asOf`. */
   async list(): Promise<LiveLeases> {
     const known = this.#listed;
     if (known !== undefined && performance.now() < known.untilMs) return await known.leases;
@@ -84,7 +86,7 @@ export class LeaseAdmin {
       return { id: action.id };
     }
     const { TTL, keys } = await this.#facts(ID);
-    // For a lease that has ended, etcd says so when it is revoked.
+    // An expired lease is not reported here, because etcd returns the error when the lease is revoked.
     const hasEnded = Number(TTL) < 0;
     if (action.keys !== undefined && action.keys !== keys.length && !hasEnded) {
       throw new LiveChangeError('LEASE_CHANGED');
@@ -108,7 +110,7 @@ export class LeaseAdmin {
     );
   }
 
-  /** Renews a lease once; the stream that etcd has for it stays open only for the answer. */
+  /** Renews a lease once. The KeepAlive stream is closed as soon as etcd has responded. */
   async #renew(ID: string): Promise<void> {
     await this.#etcd.call(
       'LeaseKeepAlive',

@@ -18,7 +18,7 @@ export async function liveMembers(access: EtcdAccess, flags: readonly string[]):
   return describeMembers(assessCluster(await readMembers(access, { hash: 'never', split: 'sides' })), flags);
 }
 
-/** Converts an assessment for the console's page of members. `flags` are added to the advised commands. */
+/** Converts a health assessment for the console's members page. `flags` are added to the suggested commands. */
 export function describeMembers(cluster: Assessment, flags: readonly string[] = []): LiveMembers {
   const isUnasked = ({ endpoint, state }: AssessedMember): boolean => endpoint === undefined && state === 'unreachable';
   const problems = judgeHealth({ members: cluster }, { nowMs: cluster.facts.atMs });

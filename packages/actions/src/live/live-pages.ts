@@ -18,15 +18,17 @@ import { LiveCluster } from './live-cluster.ts';
 /** How long a long poll waits for a change. It is below the time within which the restorer service must answer a request. */
 const WATCH_MS = 2_500;
 
-/** `reveals` says whether the answer may contain the values of Secrets. */
+/** `reveals` says whether the response may contain the values of Secrets. */
 const reveals = { reveals: z.boolean() };
 const membersSchema = z.object({ flags: z.array(z.string()).optional() });
 const watchSchema = liveWatchQuerySchema.extend({ after: z.string().max(32).exactOptional() });
 
-/** Changes after a position. */
+/** The result of one long poll: the changes after a given revision. */
 export interface WatchedChanges {
   events: ChangesEvent[];
-  /** Set if nothing changed. The next poll continues from this revision, because that of the last change may be compacted by then. */
+  /**
+   * Set if nothing changed. The next poll continues from this revision, because the revision of the last change may be compacted by then.
+   */
   quietUntil?: string;
   /** etcd ended the watch. */
   hasEnded: boolean;
@@ -64,12 +66,12 @@ const CALLS: Readonly<Record<LiveCall, (live: Live, query: unknown, signal: Abor
   changeUsers: async ({ users }, query) => await users.act(userActionSchema.parse(query)),
 };
 
-/** The other end of `RemoteLive`: carries out its calls in a running cluster. */
+/** The server side of `RemoteLive`, which runs its calls against a running cluster. */
 export interface LiveHandlers extends AsyncDisposable {
   answer(call: LiveCall, query: object, signal: AbortSignal): Promise<LiveOutcome>;
 }
 
-/** Connects to a running cluster for consoles that reach it only over NATS. */
+/** Connects to a running cluster on behalf of consoles that can reach it only over NATS. */
 export async function openLivePages(access: EtcdAccess): Promise<LiveHandlers> {
   const live = await LiveCluster.open({ read: access, write: access });
   return {

@@ -7,13 +7,15 @@ const READ_OF_FOLDER_MAX = 5_000;
 /** After this time, a page is returned with the folders found so far. */
 const PAGE_MS_MAX = 2_500;
 
-/** The reads that a level of the tree needs. */
+/** The read operations that are needed to list one level of the key tree. */
 export interface CountableKeys {
   keys(range: KeyRange): AsyncIterable<{ key: Buffer }>;
   count(range: KeyRange): Promise<number>;
 }
 
-/** Returns one level of the key tree of a running cluster. Reads few keys of large folders. */
+/**
+ * Returns one level of the key tree of a running cluster. For large folders, only some of the keys are listed, and the rest are counted.
+ */
 export async function liveTree(
   moment: CountableKeys,
   { prefix, separator, after, limit }: Omit<TreeOptions, 'now'>,

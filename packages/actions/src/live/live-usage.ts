@@ -8,13 +8,13 @@ const VALUES_READ_MAX = 6_000;
 /** At least this many values are sampled from each part, however many parts there are. */
 const VALUES_OF_PART_MIN = 4;
 const SAMPLE_OF_PART_MAX = 1_000;
-/** Keys in the samples of all parts, which are in memory: with many parts, each has a smaller sample. */
+/** Maximum number of keys in the samples of all parts, which are kept in memory. With many parts, each part gets a smaller sample. */
 const SAMPLED_KEYS_MAX = 200_000;
 /** Only the folders with the most keys are kept, because there may be millions and the number of values to read is limited. */
 const FOLDERS_MAX = VALUES_READ_MAX;
 const READS_AT_ONCE = 50;
 
-/** The reads that the map needs. */
+/** The read operations that the usage map needs. */
 export interface MeasurableKeys {
   keys(range: KeyRange): AsyncIterable<{ key: Buffer }>;
   get(key: Buffer): Promise<KeyValue | undefined>;
@@ -30,7 +30,7 @@ export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit
   const ofRest = await readSizes(moment, rest.sample.list(SAMPLE_OF_PART_MAX));
   let valuesRead = ofRest.length;
   let bytesRead = sumOf(ofRest);
-  /** Mean size of what was read so far, for parts that are not read any more. */
+  /** Returns the mean size of the values read so far. It is the estimate for parts whose values are not read. */
   const mean = (): number => bytesRead / Math.max(1, valuesRead);
   const total = { keys: rest.keys, bytes: Math.round(mean() * rest.keys) };
   const parts: Usage['parts'] = [];
@@ -67,14 +67,14 @@ interface Group {
 
 type Groups = Map<LevelPart | 'keys', Group>;
 
-/** Folders with few keys that are only summed up. */
+/** The totals of the small folders that are not tracked individually. */
 interface Rest {
   folders: number;
   keys: number;
   sample: EvenSample<Buffer>;
 }
 
-/** Returns the parts of a level, those with few keys first, so that they leave their share of the reads to larger ones. */
+/** Returns the parts of a level. Parts with few keys come first, so that larger parts can use the reads that they do not need. */
 export async function countKeys(
   moment: MeasurableKeys,
   { range, partOf, isInOrder }: UsageLevel,

@@ -10,7 +10,7 @@ import type { LiveEtcd } from './live-etcd.ts';
 type Action = z.output<typeof userActionSchema>;
 type Auth = Etcd3['auth'];
 
-const NEEDS = 'the role root';
+const NEEDS = 'the root role';
 const NO_END = Buffer.alloc(1);
 
 /** Users, roles and permissions of a running cluster. */

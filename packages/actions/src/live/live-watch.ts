@@ -6,15 +6,15 @@ import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
 import type { ChangesEvent, WatchStart } from './live.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
-/** Changes that wait for a slow reader; later ones are counted, not kept. */
+/** Maximum number of changes to queue for a slow reader. Further changes are counted, but dropped. */
 const WAITING_MAX = 2_000;
 const TEXT_MAX = 300;
 
 type Change = LiveChanges['changes'][number];
 
 /**
- * Yields the changes below a prefix as they happen, from now on or from where the browser stopped. Ends when etcd closes the connection:
- * the browser then connects again and names the last revision that it has.
+ * Yields the changes below a prefix as they happen, starting at the current revision or where the browser stopped. It ends when etcd closes
+ * the connection. The browser then reconnects, and sends the last revision that it has received.
  */
 export async function* watchKeys(etcd: LiveEtcd, { prefix, after, signal }: WatchStart): AsyncGenerator<ChangesEvent> {
   const range = rangeOf(prefix);
@@ -23,7 +23,7 @@ export async function* watchKeys(etcd: LiveEtcd, { prefix, after, signal }: Watc
     newest = await readableRevision(etcd, range);
   } catch (error) {
     if (after === undefined || isEtcdOpsError(error, 'ETCD_AUTH')) throw error;
-    // The browser connects again until etcd answers.
+    // The browser keeps reconnecting until etcd responds.
     return;
   }
   let isGap = false;
@@ -80,17 +80,17 @@ async function openWatcher(
   { range, from }: { range: WatchedRange; from: number },
   queue: ChangeQueue,
 ): Promise<Watcher> {
-  // In the etcd3 client, a namespace gets its own watch stream. On the shared one, a refused watch would block all later ones.
+  // In the etcd3 client, a namespace gets its own watch stream. On the shared stream, a rejected watch would block all later watches.
   const keys = (await etcd.client()).namespace('');
   const watcher = keys.watch().inRange(range).startRevision(String(from)).watcher();
   watcher.on('data', (response) => queue.add(response));
   watcher.on('disconnected', () => queue.finish('closed'));
-  // Only for compacted revisions does etcd cancel a watch without a reason, which would follow the colon.
+  // etcd cancels a watch without a reason only if its revision is compacted. Any other reason follows the colon.
   watcher.on('error', ({ message }) => queue.finish(/compacted|canceled: $/.test(message) ? 'compacted' : 'closed'));
   return watcher;
 }
 
-/** Changes between etcd and a browser. */
+/** The queue of changes that were received from etcd and not yet sent to the browser. */
 class ChangeQueue {
   end: 'closed' | 'compacted' | undefined;
   #changes: Change[] = [];
@@ -101,7 +101,8 @@ class ChangeQueue {
   add({ events }: IWatchResponse): void {
     const last = events.at(-1);
     if (last === undefined) return;
-    // The header has the newest revision of etcd, also while older changes are still to come.
+    // The revision of the last event is used, because the response header has etcd's newest revision even while older changes are still
+    // pending.
     this.#revision = Number(last.kv.mod_revision);
     for (const event of events) {
       if (this.#changes.length < WAITING_MAX) this.#changes.push(changeOf(event));
@@ -115,7 +116,7 @@ class ChangeQueue {
     this.#wake.abort();
   }
 
-  /** Waits for changes; undefined when the watch has ended without one. */
+  /** Waits for changes. Returns undefined if the watch has ended without any. */
   async take(signal: AbortSignal): Promise<Omit<LiveChanges, 'isGap'> | undefined> {
     const either = AbortSignal.any([signal, this.#wake.signal]);
     if (!either.aborted) await once(either, 'abort');

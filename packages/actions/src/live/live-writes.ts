@@ -14,13 +14,16 @@ import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
 const EXAMPLES_MAX = 5;
-/** A deleted prefix can be undone if its keys fit into a few requests. */
+/** Maximum number of keys for which the deletion of a prefix can be undone. They must fit into a few requests. */
 const UNDO_KEYS_MAX = 10 * CHANGES_MAX;
 const UNDO_BYTES_MAX = 4_000_000;
-/** Deleting a million keys takes etcd some seconds. */
+/** The timeout for deleting a prefix. etcd takes several seconds to delete a million keys. */
 const DELETION_MS_MAX = 120_000;
 
-/** Writes return the old values for an undo. Those of Secrets are withheld unless `reveals` is set, so that a write cannot leak them. */
+/**
+ * Writes return the old values so that they can be undone. The values of Secrets are withheld unless `reveals` is set, so that a write
+ * cannot leak them.
+ */
 interface UndoOptions {
   reveals: boolean;
 }
@@ -103,7 +106,7 @@ export class LiveWrites {
     const key = keyBytes(prefix);
     const range = { key, range_end: Buffer.from(prefixRange(key).to ?? [0]) };
     const compare: ICompare[] = [{ ...range, target: 'Mod', result: 'Less', mod_revision: revision + 1 }];
-    // Only the answer tells what was deleted: others may have deleted some of the keys since the user saw them.
+    // Only the response shows what was deleted, because other clients may have deleted some of the keys since the user saw them.
     const success: IRequestOp[] = [{ request_delete_range: { ...range, prev_kv: canUndo } }];
     const answer = await this.#etcd.call('Txn', async ({ kv }, call) => await kv.txn({ compare, success }, call), {
       writes: true,
@@ -116,7 +119,10 @@ export class LiveWrites {
     return { outcome: 'done', revision: Number(answer.header.revision), keys: Number(deleted), undo };
   }
 
-  /** Returns whether the keys of a prefix may be sent back with their values, and are small enough for it. */
+  /**
+   * Returns whether the deletion of a prefix can be undone: the values of its keys may be shown to the user, and are small enough to
+   * return.
+   */
   async #canUndelete(prefix: Uint8Array, { revision, reveals }: UndoOptions & { revision: number }): Promise<boolean> {
     let bytes = 0;
     for await (const { key, value } of (await this.#etcd.moment(revision)).range(prefixRange(prefix))) {
@@ -126,7 +132,7 @@ export class LiveWrites {
     return true;
   }
 
-  /** @throws EtcdOpsError ETCD_COMPACTED, USAGE when etcd does not have the older value that a change names. */
+  /** @throws EtcdOpsError ETCD_COMPACTED or USAGE if etcd does not have the older value that a change refers to. */
   async #valueOf(key: Buffer, { put }: LiveChange): Promise<Buffer | undefined> {
     if (put === undefined) return undefined;
     if ('text' in put) return Buffer.from(put.text);

@@ -8,12 +8,12 @@ import type { Restorers } from '../reads/restorers.ts';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 
-/** The members of a class that others may call. */
+/** The public members of a class. */
 type PublicOf<Class> = Pick<Class, keyof Class>;
 
 export interface WatchStart {
   prefix: string;
-  /** The `id` of the last event that the reader has. */
+  /** The `id` of the last event that the reader has received. */
   after: string | undefined;
   signal: AbortSignal;
 }
@@ -30,31 +30,31 @@ export interface Live {
   readonly writes: PublicOf<LiveWrites>;
   readonly leases: PublicOf<LeaseAdmin>;
   readonly users: PublicOf<UserAdmin>;
-  /** @param flags For the commands in its advice, if the caller reaches the cluster in another way. */
+  /** @param flags The flags for the suggested commands, if the caller connects to the cluster in another way. */
   members(flags?: readonly string[]): Promise<LiveMembers>;
   /** Yields the changes below a prefix as they happen. */
   watch(start: WatchStart): AsyncIterable<ChangesEvent>;
   /** Reads the live keys for comparisons with the backups. */
   readonly running: RunningKeys;
   /**
-   * Returns how undelete and rollback reach the cluster, until `opened` is disposed.
-   * @param writer Is given for a request that writes. The audit trail of a fleet names its user.
+   * Returns the connection that undelete and rollback use. It stays open until `opened` is disposed.
+   * @param writer Set for a request that writes. A fleet records its user in the audit trail.
    */
   undoAccess(opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess>;
 }
 
-/** This process's direct access to a cluster's backups. A rollback needs it, to protect the current state from retention first. */
+/** This process's direct access to a cluster's backups. A rollback needs it to pin the current state before it writes. */
 export interface OwnBackups {
   /** @param opened Closes what a request has opened. */
   open(cluster: string, opened: AsyncDisposableStack): UndeleteBackups;
-  /** Returns the flags with which a command reaches the same backups. */
+  /** Returns the flags with which a command connects to the same backups. */
   flags(cluster: string): string[];
 }
 
 /** How an undelete or rollback is carried out: by a fleet's `restorers` over NATS, or by this process directly on the `cluster`. */
 export type UndoAccess = {
-  /** The revision that the cluster has now. */
+  /** The cluster's current revision. */
   revision: number;
-  /** The flags with which a command reaches the cluster in the same way. */
+  /** The flags with which a command connects to the cluster in the same way. */
   flags: readonly string[];
 } & ({ restorers: Restorers } | { cluster: TargetCluster; backups: OwnBackups | undefined });

@@ -7,15 +7,15 @@ const SLASH = 0x2f;
 /** How long the answer for one prefix is cached. */
 const KNOWN_MS = 60_000;
 const KNOWN_MAX = 1_000;
-/** Prefixes are seldom more than one folder: `/registry`, `/tenants/a`. */
+/** Maximum depth of a registry prefix. Prefixes are seldom deeper than `/registry` or `/tenants/a`. */
 const DEPTH_MAX = 4;
 /** Limits of a search below a prefix. */
 const FOLDERS_MAX = 100;
 const SEARCH_MS_MAX = 1_000;
 
 /**
- * Finds Kubernetes data under a non-default `--etcd-prefix`, which is called a registry. A key prefix is one if
- * `<prefix>/namespaces/default` holds a Namespace, because every Kubernetes cluster has that object.
+ * Finds Kubernetes data under a non-default `--etcd-prefix`, which the code calls a registry. A key prefix is a registry if
+ * `<prefix>/namespaces/default` contains a Namespace, because every Kubernetes cluster has that object.
  */
 export class OtherRegistries {
   readonly #etcd: Pick<LiveEtcd, 'read' | 'moment'>;
@@ -25,7 +25,7 @@ export class OtherRegistries {
     this.#etcd = etcd;
   }
 
-  /** Returns the prefix of the API server that has this key. API servers put a slash before every prefix. */
+  /** Returns the prefix of the API server that owns this key. API servers start every prefix with a slash. */
   async above(key: string): Promise<string | undefined> {
     if (!key.startsWith('/')) return undefined;
     const names = key.split('/', DEPTH_MAX + 2).slice(0, -1);
@@ -64,7 +64,7 @@ export class OtherRegistries {
       const { pair } = await this.#etcd.read(Buffer.from(folder + REGISTRY_WITNESS, 'latin1'));
       return pair !== undefined && isStoredNamespace(pair.value);
     } catch (error) {
-      // Users may write their own folder without the right to read what is beside it.
+      // A user may have permission to write one folder, but not to read the keys next to it.
       if (isEtcdOpsError(error, 'ETCD_AUTH')) return false;
       throw error;
     }

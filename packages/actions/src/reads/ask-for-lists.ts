@@ -18,8 +18,8 @@ import type { DiffReadRequest, HistoryReadRequest, UsageReadRequest } from './re
 import type { DiffResult, EarlierWrite, HistoryResult, UsageResult, ValuesOfChange } from './read-results.ts';
 
 /**
- * Asks a restorer, the service that reads the backups, over NATS for the history of keys. With `needsEarlier`, it first fetches their
- * values at `since`, with which the first changes can be compared.
+ * Asks a restorer (the service that reads the backups) over NATS for the history of keys. With `needsEarlier`, it first fetches the keys'
+ * values at `since`, so that the first changes can be compared with them.
  */
 export async function askForHistory(
   { live: _live, needsEarlier = false, ...request }: HistoryReadRequest,
@@ -80,7 +80,7 @@ export async function askForHistory(
   };
 }
 
-/** Asks a restorer over NATS to compare two moments. */
+/** Asks a restorer over NATS to compare two points in time. */
 export async function askForDiff(request: DiffReadRequest, context: RemoteReadContext): Promise<DiffResult> {
   const message = { ...request, from: encodeWord(request.from), to: encodeWord(request.to) };
   const { first, pages } = await askRestorers({ read: 'diff', answer: diffAnswerSchema }, message, context);
@@ -130,7 +130,7 @@ export async function askForUsage(request: UsageReadRequest, context: RemoteRead
 }
 
 /**
- * Formats a point in the history for a request: `latest`, a pin, an ISO time, or a revision such as `48213` or `48213@2` (with its timeline).
+ * Formats a point in time for a request: `latest`, a pin, an ISO time, or a revision such as `48213` or `48213@2` (with its timeline).
  * @throws EtcdOpsError USAGE for `live`, because restorers do not read the running cluster for a comparison.
  */
 function encodeWord(word: MomentWord): string {
@@ -144,7 +144,7 @@ function encodeWord(word: MomentWord): string {
       zh: 'restorer 只比较备份，不读取运行中的集群',
     },
     remedy: {
-      en: 'Leave --nats away to compare with `live`, and name the repository.',
+      en: 'To compare with `live`, omit --nats and specify the repository.',
       zh: '要与 `live` 比较，请去掉 --nats 并指定仓库。',
     },
   });

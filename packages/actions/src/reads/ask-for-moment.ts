@@ -4,13 +4,16 @@ import type { RemoteReadContext } from './read-context.ts';
 import type { MomentReadRequest } from './read-requests.ts';
 import type { KeysResult } from './read-results.ts';
 
-/** Each batch is read to its end, because a restorer keeps an unfinished read for a minute. kubectl asks for pages of this size. */
+/**
+ * The number of keys in a batch, which is also the page size of kubectl. Each batch is read completely, because a restorer keeps an
+ * unfinished read open for a minute.
+ */
 const BATCH_KEYS = 500;
 const FIRST_KEY = Buffer.of(0);
 
 /**
- * Opens a moment (the key space at one revision of the backups) that the restorer service serves over NATS. A first read of a dummy key
- * resolves `point`, such as a time, to a revision. All later reads name that revision, so newer backups do not change their results.
+ * Opens the backed-up keyspace at one point in time, as the restorer service serves it over NATS. A first read of a dummy key resolves
+ * `point`, such as a time, to a revision. All later reads use that revision, so newer backups do not change their results.
  */
 export async function askForMoment(
   point: MomentReadRequest,

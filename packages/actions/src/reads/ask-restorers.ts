@@ -18,7 +18,7 @@ export async function askRestorers<Answer extends Page>(
   { restorers, signal }: RemoteReadContext,
 ): Promise<{ first: Answer; pages: AsyncIterable<Answer> }> {
   const { bus, cluster, onOpening, onAnswer } = restorers;
-  // Restorers refuse fields that they do not know, so those without a meaning for this request are left out.
+  // Restorers reject unknown fields, so fields that do not apply to this request are omitted.
   const message = {
     cluster,
     ...request,
@@ -42,13 +42,15 @@ export async function* entriesOf<Answer, Entry>(
   for await (const page of pages) yield* list(page);
 }
 
-/** @throws EtcdOpsError BUS_MESSAGE_INVALID for a fact that the first page of an answer lacks. */
+/** @throws EtcdOpsError BUS_MESSAGE_INVALID if a required field is missing from the first page of a response. */
 export function required<Fact>(fact: Fact | undefined): Fact {
   if (fact !== undefined) return fact;
-  throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: 'The first page of the answer lacks its facts' });
+  throw new EtcdOpsError('BUS_MESSAGE_INVALID', {
+    message: "A required field is missing from the first page of the restorer's response",
+  });
 }
 
-/** Turns the warnings of an answer into hints. Restorers up to 0.7 send none with a diff or a history. */
+/** Reports the warnings in a response as hints. Restorers up to version 0.7 send no warnings with a diff or a history. */
 export function receiveWarnings(
   { warnings = [], warningFacts }: Partial<SentWarnings>,
   { onHint }: RemoteReadContext,
@@ -57,7 +59,7 @@ export function receiveWarnings(
   for (const [index, en] of warnings.entries()) onHint?.({ en, zh: chinese[index] ?? en });
 }
 
-/** Returns the facts of a moment that a restorer has opened. Its warnings become hints. */
+/** Returns the metadata of the point in time that a restorer has opened, and reports its warnings as hints. */
 export function receiveMoment(sent: MomentDescription | undefined, context: RemoteReadContext): MomentFacts {
   const { reached, warnings, warningFacts, ...moment } = required(sent);
   receiveWarnings({ warnings, warningFacts }, context);
@@ -88,7 +90,7 @@ export function missingExplainer(
     for await (const _ of entriesOf(pages, (page) => page.history)) return;
     const what = key ?? (names.length === 0 ? namespace! : names).join(', ');
     context.onHint?.({
-      en: `"${what}" is found nowhere on the newest timeline. Check the spelling, and the name of the cluster.`,
+      en: `"${what}" was not found on the newest timeline. Check the spelling, and the name of the cluster.`,
       zh: `最新的时间线中找不到 "${what}"。请检查拼写与集群名称。`,
     });
   };
@@ -98,7 +100,7 @@ export function decodeValue(base64: string | undefined): Buffer | undefined {
   return base64 === undefined ? undefined : Buffer.from(base64, 'base64');
 }
 
-/** Messages have the ids of leases in hex, as unsigned numbers. */
+/** Decodes a lease id from a NATS message, where it is an unsigned hexadecimal number. */
 export function decodeLease(hex: string | undefined): bigint {
   return hex === undefined ? 0n : BigInt.asIntN(64, BigInt(`0x${hex}`));
 }

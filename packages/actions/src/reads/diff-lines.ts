@@ -1,7 +1,7 @@
 import { tryParseJson } from '@etcd-ops/core';
 import { diffArrays } from 'diff';
 
-/** The comparison takes time in the square of the changed lines; values with more are shown whole. */
+/** Values with more changed lines than this are shown in full, because the time for a diff grows with the square of that number. */
 const CHANGED_LINES_MAX = 2_000;
 
 /** Returns all lines: `- ` before removed, `+ ` before added, and two spaces before unchanged ones. */
@@ -13,12 +13,12 @@ export function diffLines(old: string[], fresh: string[]): string[] {
   );
 }
 
-/** Single-line JSON is formatted, so that one changed field is one changed line. */
+/** Splits a text into lines. Single-line JSON is indented first, so that one changed field is one changed line. */
 export function linesOfText(text: string): string[] {
   return (indentJson(text) ?? text).replace(/\n$/, '').split('\n');
 }
 
-/** Only inserts line breaks between values: numbers beyond 2^53 and duplicate names stay unchanged. */
+/** Indents JSON by only inserting line breaks between values, so that numbers above 2^53 and duplicate names stay unchanged. */
 function indentJson(text: string): string | undefined {
   if (!/^\s*[[{]/.test(text) || text.trimEnd().includes('\n')) return undefined;
   if (tryParseJson(text) === undefined) return undefined;

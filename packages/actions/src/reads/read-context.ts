@@ -15,7 +15,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { Restorers } from './restorers.ts';
 import type { ListedBackups } from '../moment/listed-backups.ts';
 
-/** The fields of a request that choose a moment, which is the cluster's key space at one revision of the backups. */
+/** The fields of a request that choose a point in time in the backups. */
 export type MomentPoint = Pick<
   GetRequest,
   | 'revision'
@@ -28,50 +28,55 @@ export type MomentPoint = Pick<
   | 'allowOlder'
 >;
 
-/** A moment that a read opens. */
+/** A point in time that a read opens. */
 export interface ReadPoint extends MomentPoint {
-  /** The moment is the one before the newest deletion of these objects. */
+  /** Selects the revision before the newest deletion of these objects. */
   beforeDeleteObjects?: Partial<SelectionWords>;
-  /** The moment only serves to look names up. The user has not asked for it, so its warnings are not shown. */
+  /** Set if the state is opened only to look up names. The user has not asked for this state, so its warnings are not shown. */
   isLookup?: true;
 }
 
 export interface BackupRepository extends ListedBackups {
   identities: Identities | undefined;
-  /** A file or the backups of another tool, made to look like a repository: it has no ids of clusters, and it does not grow. */
+  /**
+   * True for a file or another tool's backups that are presented as a repository. Such a repository has no cluster ids, and gets no new
+   * backups.
+   */
   isImitated?: boolean;
 }
 
-/** The backups of one cluster, in a repository or in one file. The caller closes all that was opened when the read has ended. */
+/** The backups of one cluster, in a repository or in one file. When the read has ended, the caller closes everything that was opened. */
 export type ReadBackups = {
-  /** Opens a moment. Without any field, it is the newest one. */
+  /** Opens the state at a point in time. If `point` has no fields, the newest state is opened. */
   open: (point: ReadPoint) => Promise<StoredMoment>;
 } & (
   | { repository: () => Promise<BackupRepository>; openPlanned: (plan: RestorePlan) => Promise<Moment> }
-  /** Returns the path of the plain database. */
+  /** Returns the path of the plain database file. */
   | { file: () => Promise<string> }
 );
 
-/** The running cluster, for reads that compare with it or go beyond the backups. */
+/** The running cluster, for reads that compare with it or that need changes after the newest backup. */
 export interface RunningCluster {
   moment: () => Promise<Moment>;
   history: (selection: KeySelection, afterRevision: number) => Promise<HistoryEntry[]>;
 }
 
 interface SharedContext {
-  /** The keys of the API server. They reveal the labels and the changed fields of encrypted objects. */
+  /** The API server's encryption keys. They are needed to read the labels and the changed fields of encrypted objects. */
   encryption?: EncryptionConfig | undefined;
   signal: AbortSignal;
-  /** Gets the hints for the user that do not belong to the result. */
+  /** Receives hints for the user that are not part of the result. */
   onHint?: ((hint: LocalizedText) => void) | undefined;
 }
 
 export interface LocalReadContext extends SharedContext {
   backups: ReadBackups;
-  /** Gets the warnings about the ends of a diff or a history. An opened moment has its own among its facts. */
+  /**
+   * Receives the warnings about the start and the end of a diff or a history. The warnings of an opened state are in its `facts` instead.
+   */
   onWarnings?: (warnings: readonly Warning[]) => void;
   cluster?: RunningCluster | undefined;
-  /** A comparison reads the running cluster through this API server instead of etcd. */
+  /** If set, a comparison reads the running cluster through this API server instead of etcd. */
   api?: ObjectApi | undefined;
   /** Full snapshots are unpacked here while a history is read. By default, that is the temporary directory. */
   scratchDir?: string | undefined;
@@ -82,5 +87,5 @@ export interface RemoteReadContext extends SharedContext {
   restorers: Restorers;
 }
 
-/** A read runs in this process, or on the restorers of a fleet. Its result is the same. */
+/** The context of a read, which runs either in this process or on the restorers of a fleet. The result is the same. */
 export type ReadContext = LocalReadContext | RemoteReadContext;

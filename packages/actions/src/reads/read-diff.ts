@@ -19,13 +19,16 @@ import type { DiffReadRequest } from './read-requests.ts';
 import type { DiffResult, ReadResult, ValuesOfChange } from './read-results.ts';
 import { historyOfBackups, selectForRead, type ReadSelection } from './select-for-read.ts';
 
-/** Opens the running cluster as one side of a diff. Read through an API server, it needs the other side to recognise unchanged objects. */
+/**
+ * Opens the running cluster as one side of a diff. If the cluster is read through an API server, the other side is needed to recognise
+ * unchanged objects.
+ */
 type OpenLive = (openOther: () => Promise<Moment>) => Promise<Moment>;
 type Compared = ReadResult & { compared: Comparison };
 
 /**
- * Implements `etcd-ops diff`: finds the selected keys that were created, changed and deleted between two moments (states of the cluster).
- * `from` and `to` are each a revision, a time, `latest` for the newest backup, or `live` for the running cluster.
+ * Implements `etcd-ops diff`: finds the selected keys that were created, changed and deleted between two points in time. `from` and `to`
+ * are each a revision, a time, `latest` for the newest backup, or `live` for the running cluster.
  * @throws SelectionError; EtcdOpsError of the backups.
  */
 export async function readDiff(request: DiffReadRequest, context: ReadContext): Promise<DiffResult> {
@@ -55,8 +58,9 @@ export async function readDiff(request: DiffReadRequest, context: ReadContext): 
 }
 
 /**
- * Deltas show which keys were written, and only the whole states show which of them have their old value again. Those
- * are fetched for a named state and for `values`. A comparison with the running cluster goes by values anyway.
+ * Returns whether a diff compares the values of two complete states. Deltas show only which keys were written, not which of them have their
+ * old value again. Complete states are fetched for a named backup and for `values`. A comparison with the running cluster always compares
+ * values.
  */
 function comparesValues({ from, to, values }: DiffReadRequest): boolean {
   const kinds = [from.kind, to.kind];
@@ -87,8 +91,8 @@ async function compareInFile(
     if (word.kind === 'latest') return file;
     if (word.kind === 'revision' && word.timeline === undefined) return file.at(word.revision);
     throw new EtcdOpsError('USAGE', {
-      message: { en: 'A file has neither times nor timelines', zh: '文件中没有时间与时间线' },
-      remedy: { en: 'Name revisions of it, latest or live.', zh: '请指定其中的 revision、latest 或 live。' },
+      message: { en: 'A file records no times or timelines', zh: '文件中没有时间与时间线' },
+      remedy: { en: 'Specify a revision in the file, latest or live.', zh: '请指定其中的 revision、latest 或 live。' },
     });
   };
   const [earlier, later] = [await momentAt(from, to), await momentAt(to, from)];
@@ -107,7 +111,7 @@ async function compareInRepository(
   const { signal, progress, onWarnings } = context;
   const repository = await backups.repository();
   const { store, inventory, identities } = repository;
-  /** The running cluster needs no plan. */
+  /** Returns the restore plan for one side of the diff, or undefined for the running cluster, which needs none. */
   const planFor = async (word: MomentWord): Promise<RestorePlan | undefined> => {
     if (word.kind === 'live') return undefined;
     if (word.kind === 'snapshot') requirePin(inventory.retention?.pins ?? [], word.key);
@@ -115,7 +119,7 @@ async function compareInRepository(
     return (await resolveMoment(repository, target, { signal, allowOlder })).plan;
   };
   const [before, after] = [await planFor(from), await planFor(to)];
-  // A diff shows neither leases nor users, which are all that a cut full lacks.
+  // The warning `fullCut` is dropped, because it concerns only leases and users, which a diff does not show.
   onWarnings?.(distinctWarnings(before?.warnings ?? [], after?.warnings ?? []).filter(({ id }) => id !== 'fullCut'));
   const opening = new Map<RestorePlan | undefined, Promise<Moment>>();
   const open = (plan: RestorePlan | undefined): Promise<Moment> => {
@@ -142,7 +146,7 @@ async function compareInRepository(
 
 /**
  * Resolves the selection against both sides of a diff.
- * @param sides The later moment comes first, because its database usually contains the earlier one.
+ * @param sides The later state comes first, because the history in its database usually contains the earlier state.
  */
 async function selectInBoth(
   request: DiffReadRequest,

@@ -25,7 +25,8 @@ import type { HistoryResult } from './read-results.ts';
 import { decrypter, historyOfBackups, selectForRead } from './select-for-read.ts';
 
 /**
- * Reads every revision that changed the selected keys. Unless `fields` is false, the writes of objects say which fields they changed.
+ * Reads every revision that changed the selected keys. Unless `fields` is false, each write of a Kubernetes object lists the fields that it
+ * changed.
  * @throws SelectionError; EtcdOpsError of the backups.
  */
 export async function readHistory(request: HistoryReadRequest, context: ReadContext): Promise<HistoryResult> {
@@ -34,7 +35,7 @@ export async function readHistory(request: HistoryReadRequest, context: ReadCont
     ? (await import('./ask-for-lists.ts')).askForHistory(request, context)
     : readHere(request, context));
   const decrypt = decrypter(context);
-  // Restorers name the changed fields themselves, but they never get the keys of encrypted objects.
+  // Restorers compute the changed fields themselves, except for encrypted objects, because they never receive the encryption keys.
   const addsFields = request.fields !== false && (!isRemote || (request.values === true && decrypt !== undefined));
   return addsFields
     ? { ...history, entries: notedHistory(history.entries, { earlier: history.earlier, decrypt }) }
@@ -72,7 +73,10 @@ async function readHere(request: HistoryReadRequest, context: LocalReadContext):
   };
 }
 
-/** Returns the warnings about the ends of a history. An end that cannot be restored does not keep it from being read. */
+/**
+ * Returns the warnings about the start and the end of a history. The history can be read even if one of these two points cannot be
+ * restored.
+ */
 async function warningsOfEnds(
   { since, time, revision, timeline, live }: HistoryReadRequest,
   repository: BackupRepository,
@@ -133,6 +137,9 @@ async function* withLive(
 
 function noTimesInFile(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: { en: 'A file has no times: --since is for repositories', zh: '文件中没有时间：--since 只适用于仓库' },
+    message: {
+      en: 'A file records no times, so --since works only with a repository',
+      zh: '文件中没有时间：--since 只适用于仓库',
+    },
   });
 }

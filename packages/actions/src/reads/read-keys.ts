@@ -5,7 +5,7 @@ import type { KeysResult } from './read-results.ts';
 import { selectAtMoment } from './select-for-read.ts';
 
 /**
- * Implements `etcd-ops get`: opens the selected keys at one revision (a moment) of the backups or, with `live`, of the running cluster.
+ * Implements `etcd-ops get`: opens the selected keys at one revision of the backups or, with `live`, of the running cluster.
  * @throws SelectionError; EtcdOpsError of the backups.
  */
 export async function readKeys(request: KeysReadRequest, context: ReadContext): Promise<KeysResult> {

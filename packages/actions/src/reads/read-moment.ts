@@ -9,7 +9,7 @@ export interface ReadableMoment extends Pick<Moment, 'facts' | 'get' | 'keys' | 
 }
 
 /**
- * Opens a whole moment, for a reader that does not know in advance which keys it needs.
+ * Opens the whole keyspace at a point in time, for a caller that does not know in advance which keys it needs.
  * @throws EtcdOpsError of the backups.
  */
 export async function readMoment(point: MomentReadRequest, context: ReadContext): Promise<ReadableMoment> {
@@ -28,8 +28,8 @@ export async function readMoment(point: MomentReadRequest, context: ReadContext)
 }
 
 /**
- * Returns the time to show for a moment: the requested time, or else the time at which etcd reached the revision. After a warning it is
- * always the latter, because the backups may not have the state of the requested time.
+ * Returns the time to show for an opened state: the requested time, or else the time at which etcd reached the revision. If there was a
+ * warning, it is always the time of the revision, because the backups may not have the state at the requested time.
  */
 export function timeOfMoment(
   { time }: Pick<MomentPoint, 'time'>,

@@ -9,7 +9,7 @@ import type { MomentPoint } from './read-context.ts';
  */
 type Fields<Message> = Omit<Message, 'cluster' | keyof KeysRequest> & KeysRequest;
 
-/** A point in the backups as the user names it: a revision, a time, a pin or `latest`. */
+/** A point in time as the user specifies it: a revision, a time, a pin or `latest`. */
 export type BackupWord = Exclude<MomentWord, { kind: 'live' }>;
 
 export interface KeysReadRequest extends Fields<GetRequest> {
@@ -20,7 +20,7 @@ export interface KeysReadRequest extends Fields<GetRequest> {
 export type MomentReadRequest = MomentPoint & Pick<GetRequest, 'destination'>;
 
 export interface HistoryReadRequest extends Fields<HistoryRequest> {
-  /** Continues with what the running cluster has written since the newest backup. */
+  /** Also includes the changes that the running cluster has made since the newest backup. */
   live?: boolean;
   /**
    * The caller also wants the values from before the first change (`HistoryResult.earlier`). Over NATS they are fetched first, because the

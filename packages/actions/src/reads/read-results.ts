@@ -4,15 +4,13 @@ import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
 /** What the results of `get`, `history`, `diff` and `usage` have in common. */
 export interface ReadResult {
   /**
-   * Gives a hint about a key, object or namespace that is found nowhere. Call it after reading. It may read the whole history.
-   * @throws SelectionError for the wrong registry prefix.
+   * Reports a hint if a selected key, object or namespace never existed. Call it after reading. It may read the whole history.
+   * @throws SelectionError if the registry prefix is wrong.
    */
   explainMissing: (read: { isEmpty: boolean }) => Promise<void>;
 }
 
-/**
- * The selected keys at one revision (a moment). If they are streamed over NATS, they can be iterated only once, and not narrowed further.
- */
+/** The selected keys at one revision. If they are streamed over NATS, they can be iterated only once, and cannot be narrowed further. */
 export interface KeysResult extends ReadResult {
   moment: Pick<Moment, 'facts' | 'keys' | 'range'>;
   count: () => Promise<number>;
@@ -21,13 +19,13 @@ export interface KeysResult extends ReadResult {
 export type EarlierWrite = Pick<HistoryEntry, 'key' | 'put'>;
 
 export interface HistoryResult extends ReadResult {
-  /** A file has neither a cluster nor a timeline. */
+  /** The cluster and timeline of the history. Both are absent for a file. */
   origin: { cluster?: string; timeline?: number };
   /** The writes and deletions, oldest first. */
   entries: AsyncIterable<NotedEntry>;
   /** Yields the writes that lead to the state before the first entry. */
   earlier?: (() => AsyncIterable<EarlierWrite> | Iterable<EarlierWrite>) | undefined;
-  /** The timeline before this one, if the request named none. */
+  /** The previous timeline, if the request did not specify a timeline. */
   earlierTimeline?: number | undefined;
 }
 
@@ -41,8 +39,8 @@ export interface DiffResult extends ReadResult {
   after: ComparedSide;
   changes: AsyncIterable<KeyChange> | Iterable<KeyChange>;
   /**
-   * Call it after reading the changes.
-   * @throws EtcdOpsError KUBERNETES_FAILED if an API server has refused to show some of the selected objects.
+   * Checks that all selected keys were compared. Call it after reading the changes.
+   * @throws EtcdOpsError KUBERNETES_FAILED if an API server has refused to return some of the selected objects.
    */
   assertComplete?: (() => void) | undefined;
   /** This function exists only if the request asked for values. */
@@ -52,6 +50,6 @@ export interface DiffResult extends ReadResult {
 export interface UsageResult extends ReadResult {
   report: UsageReport;
   facts: MomentFacts;
-  /** The revision of the earlier moment. */
+  /** The revision of the earlier state that the usage is compared with. */
   since: number | undefined;
 }

@@ -8,7 +8,7 @@ const DEPTH = 2;
 const LIMIT = 20;
 
 /**
- * Measures the space that the selected keys take, by prefix. With `since`, it also measures them at that earlier moment.
+ * Measures the space that the selected keys use, by prefix. With `since`, it also measures them at that earlier point in time.
  * @throws SelectionError; EtcdOpsError of the backups.
  */
 export async function readUsage(request: UsageReadRequest, context: ReadContext): Promise<UsageResult> {

@@ -5,7 +5,7 @@ import { sendWarnings, type MomentFacts } from '@etcd-ops/core';
 export interface Restorers {
   bus: Bus;
   cluster: string;
-  /** The restorer names this user in the audit trail of a write. */
+  /** The user that the restorer records in the audit trail of a write. */
   user?: string | undefined;
   /** This is called while the restorer opens the backups. */
   onOpening?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;

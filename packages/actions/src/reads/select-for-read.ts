@@ -12,7 +12,7 @@ export interface ReadSelection extends ReadResult {
   objects: SelectedKeys['objects'];
 }
 
-/** Returns all that the backups have ever held, in all timelines. Nothing is opened before it is read. */
+/** Returns a source for the whole history in the backups, in all timelines. Nothing is opened until the source is read. */
 export function historyOfBackups({ backups, signal, scratchDir, progress }: LocalReadContext): KeySource {
   if ('file' in backups) {
     return historySource(async function* (keys) {
@@ -50,7 +50,7 @@ export async function selectForRead(
   };
 }
 
-/** Opens the moment (the key space at one revision) that a request names, and resolves the request's selectors in it. */
+/** Opens the keyspace at the point in time that a request specifies, and resolves the request's selectors in it. */
 export async function selectAtMoment<Opened extends Moment>(
   request: KeysReadRequest,
   open: (point: ReadPoint) => Promise<Opened>,
@@ -78,7 +78,7 @@ export async function selectAtMoment<Opened extends Moment>(
   return { ...selected, moment: await open({ ...request, beforeDeleteObjects }) };
 }
 
-/** Returns a function that decrypts a value, and leaves it as it is if no key fits. */
+/** Returns a function that decrypts a value, or returns the value unchanged if no encryption key matches. */
 export function decrypter({ encryption }: Pick<ReadContext, 'encryption'>) {
   return encryption && ((key: Buffer, value: Uint8Array): Uint8Array => encryption.open(key, value) ?? value);
 }

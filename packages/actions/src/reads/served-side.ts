@@ -26,7 +26,7 @@ export class ServedSide {
   readonly #api: ObjectApi;
   readonly #request: DiffReadRequest;
   readonly #context: LocalReadContext;
-  /** Selected keys of the backups that no API server shows. */
+  /** The selected keys in the backups that are not visible through an API server. */
   readonly #plainKeys = { count: 0, first: '' };
   #served: ServedCluster | undefined;
 
@@ -36,14 +36,16 @@ export class ServedSide {
     this.#context = context;
   }
 
-  /** Opens the running cluster as a moment. Unchanged objects reuse the bytes that they have in `other`, so that they compare as equal. */
+  /**
+   * Opens the running cluster as a `Moment`. Unchanged objects reuse the bytes that they have in `other`, so that they compare as equal.
+   */
   async open(other: Moment): Promise<Moment> {
     const { registryPrefix, namespace: namespaces } = this.#request;
     this.#served = await ServedCluster.open(this.#api, other, { registryPrefix, namespaces });
     return this.#served.moment(await this.#served.revision(), (pair) => this.#valueOf(pair, other));
   }
 
-  /** Leaves out the keys that only seem to be gone, because the API server does not show them. */
+  /** Filters out the keys that only appear to be deleted, because they are not visible through the API server. */
   async *known(changes: AsyncIterable<KeyChange> | Iterable<KeyChange>): AsyncGenerator<KeyChange, void, undefined> {
     for await (const change of changes) {
       const [served, name] = [this.#served!, change.key.toString('latin1')];
@@ -67,7 +69,7 @@ export class ServedSide {
           zh: `无法得知 ${names}${more > 0 ? ` 及另外 ${more} 种类型` : ''} 是否有变化：${message}`,
         },
         remedy: {
-          en: 'Use a kubeconfig that may list them, or select the other kinds with --kind.',
+          en: 'Use a kubeconfig that has permission to list them, or select only the other kinds with --kind.',
           zh: '请改用可以列出它们的 kubeconfig，或用 --kind 选择其他类型。',
         },
       });
@@ -76,11 +78,11 @@ export class ServedSide {
     if (count === 0) return;
     throw new EtcdOpsError('KUBERNETES_FAILED', {
       message: {
-        en: `The API server does not show ${formatCount(count)} of the selected keys, such as ${first}, so they were not compared`,
+        en: `${formatCount(count)} of the selected keys, such as ${first}, cannot be read through the API server, so they were not compared`,
         zh: `所选 key 中有 ${formatCount(count)} 个（如 ${first}）不是 API server 提供的对象，因此未作比较`,
       },
       remedy: {
-        en: 'Select objects with --namespace or --kind, or name the endpoints of etcd instead of --kubeconfig.',
+        en: 'Select objects with --namespace or --kind, or specify the endpoints of etcd instead of --kubeconfig.',
         zh: '请用 --namespace 或 --kind 选择对象，或改为指定 etcd 的 endpoints。',
       },
     });
@@ -92,7 +94,7 @@ export class ServedSide {
     if (then === undefined) return value;
     const { stored } = openValue(key, Buffer.from(then.value), this.#context.encryption);
     const listed = objectIn(parseJson(value));
-    // An equal modRevision proves an object unchanged, even if it is encrypted or a newer server adds defaults to it.
+    // An equal modRevision shows that an object is unchanged, even if it is encrypted or a newer API server adds defaults to it.
     const hasSameUid = !('object' in stored) || factsOf(stored.object).uid === factsOf(listed).uid;
     if (hasSameUid && then.modRevision === modRevision) return then.value;
     if (!('object' in stored)) return value;

@@ -4,13 +4,14 @@ import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 const REMEDY: LocalizedText = {
-  en: 'Give the file that kube-apiserver reads with --encryption-provider-config.',
+  en: 'Specify the file that kube-apiserver reads with --encryption-provider-config.',
   zh: '请提供 kube-apiserver 通过 --encryption-provider-config 读取的文件。',
 };
 
 /**
- * Reads the EncryptionConfiguration of an API server, and older ones with retired keys. No message quotes the files: they hold secrets.
- * @returns undefined without files.
+ * Reads the EncryptionConfiguration of an API server, and older configurations with retired keys. Error messages never quote the files,
+ * because they contain secrets.
+ * @returns undefined if no file is given.
  * @throws UsageError naming the file, and the line or field.
  */
 export async function readEncryptionConfig(
@@ -39,13 +40,13 @@ async function readDocument(path: string): Promise<unknown> {
     return plainValue(document);
   } catch (error) {
     if (!(error instanceof NoPlainValue)) throw error;
-    throw invalid(path, { en: 'its aliases cannot be resolved', zh: '无法解析其中的别名' });
+    throw invalid(path, { en: 'its YAML aliases cannot be resolved', zh: '无法解析其中的别名' });
   }
 }
 
 function describeFault({ fault, path }: RulesFault): LocalizedText {
   if (fault === 'kind') {
-    return { en: 'it lacks "kind: EncryptionConfiguration"', zh: '缺少 "kind: EncryptionConfiguration"' };
+    return { en: '"kind: EncryptionConfiguration" is missing', zh: '缺少 "kind: EncryptionConfiguration"' };
   }
   const field = path
     .map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`))
@@ -53,10 +54,10 @@ function describeFault({ fault, path }: RulesFault): LocalizedText {
     .slice(1);
   return fault === 'secret'
     ? {
-        en: `${field} is not the base64 of 32 bytes (with AES also 16 or 24)`,
+        en: `${field} must be 32 bytes in base64 (AES also accepts 16 or 24 bytes)`,
         zh: `${field} 不是 32 字节（AES 也可为 16 或 24 字节）的 base64 编码`,
       }
-    : { en: `${field} is missing or has the wrong form`, zh: `${field} 缺失或格式错误` };
+    : { en: `${field} is missing or has the wrong format`, zh: `${field} 缺失或格式错误` };
 }
 
 function invalid(path: string, reason: LocalizedText): UsageError {

@@ -17,7 +17,9 @@ export interface FoundKey {
   value: () => Promise<Uint8Array | undefined>;
 }
 
-/** Yields the selected keys. A history yields a key once for each value that it had, oldest first. */
+/**
+ * A source that yields the selected keys. If the source is a history, it yields a key once for each value that the key had, oldest first.
+ */
 export type KeySource = (selection: KeySelection) => AsyncIterable<FoundKey>;
 
 /**
@@ -26,7 +28,7 @@ export type KeySource = (selection: KeySelection) => AsyncIterable<FoundKey>;
 export interface KeySources {
   /** States of the keyspace at single revisions, from a backup or from the live cluster. */
   moments: readonly KeySource[];
-  /** All that the backups have ever held. It is read only for what no moment has. */
+  /** The whole history in the backups. It is read only for names that are not found in `moments`. */
   history?: KeySource | undefined;
 }
 
@@ -56,7 +58,7 @@ interface Repository {
   identities: Identities | undefined;
 }
 
-/** The history of all timelines, or of one with those that it came from. */
+/** Returns a source for the history of all timelines, or of one timeline and the timelines that it descends from. */
 export function repositorySource(
   open: () => Promise<Repository>,
   { timeline, ...options }: Omit<KeyHistoryOptions, 'range'> & { timeline?: number | undefined },

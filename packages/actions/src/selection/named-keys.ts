@@ -20,11 +20,11 @@ import { didYouMean, SelectionError } from './selection-error.ts';
 interface Named {
   what: LocalizedText;
   selection: KeySelection;
-  /** Returns what to write instead, judging by the keys of a moment. */
+  /** Suggests a correction for the name, based on the keys at one point in time. */
   suggest: (moment: KeySource) => Promise<Remedy | undefined>;
 }
 
-/** Limit of the keys that are compared with a misspelt one. */
+/** Maximum number of keys to compare with a misspelt key. */
 const NEIGHBOURS_MAX = 20_000;
 const CHECK_SPELLING = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
 
@@ -59,10 +59,11 @@ export class NamedKeys {
   }
 
   /**
-   * Explains what a read did not find. An empty answer is true also for a name that never existed, so that is a hint and no error.
-   * @param read `isEmpty`: the read found nothing at all.
-   * @returns hints about names that no source has ever had, about a prefix without keys, or about a search that could not be finished.
-   * @throws SelectionError for the wrong registry prefix, because the objects exist below another one.
+   * Explains what a read did not find. An empty result is correct even for a name that never existed, so this gives hints instead of
+   * errors.
+   * @param read `isEmpty` is true if the read found nothing at all.
+   * @returns hints about names that appear in no source, about a prefix without keys, or about a search that could not be finished.
+   * @throws SelectionError if the registry prefix is wrong, because the objects exist below another prefix.
    */
   async explainMissing(sources: KeySources, read: { isEmpty: boolean }): Promise<LocalizedText[]> {
     if (!read.isEmpty && this.selection.isSelected === undefined) return [];
@@ -84,22 +85,25 @@ export class NamedKeys {
   }
 
   /**
-   * Returns the error for the first key, object or namespace that no source has ever had.
-   * @throws SelectionError for the wrong registry prefix.
+   * Returns the error for the first key, object or namespace that appears in no source.
+   * @throws SelectionError if the registry prefix is wrong.
    */
   async findUnknown(sources: KeySources, { isEmpty }: { isEmpty: boolean }): Promise<SelectionError | undefined> {
     if (isEmpty && this.#objects !== undefined) await requireRegistry(this.#objects.registryPrefixes, sources.moments);
     for (const one of this.#unseen) {
       if (await isInAny(allOf(sources), one.selection)) continue;
       const [moment] = sources.moments;
-      const message = { en: `${one.what.en} is found nowhere`, zh: `任何地方都找不到${one.what.zh}` };
+      const message = { en: `${one.what.en} was not found`, zh: `找不到${one.what.zh}` };
       return new SelectionError(message, (moment && (await one.suggest(moment))) ?? CHECK_SPELLING);
     }
     return undefined;
   }
 }
 
-/** The search for a name reads more than the command itself, so its failure must not replace the command's own result. */
+/**
+ * Returns whether an error comes from the search for a misspelt name. That search reads more than the command itself, so its failure must
+ * not replace the command's own result.
+ */
 export function isFailedSearch(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error) && !(error instanceof SelectionError) && error.code !== 'CANCELLED';
 }
@@ -111,7 +115,7 @@ function hintFrom({ said: { message, remedy } }: SelectionError): LocalizedText 
 function emptyPrefix(prefix: string): LocalizedText {
   const isPattern = /[*?]/.test(prefix);
   return {
-    en: `No key begins with "${prefix}" in what was read${isPattern ? '; a prefix is no pattern, so leave * and ? out' : ''}`,
+    en: `No key begins with "${prefix}" in the data that was read${isPattern ? '; a prefix is not a pattern, so omit * and ?' : ''}`,
     zh: `所读内容中没有以 "${prefix}" 开头的 key${isPattern ? '；前缀不是通配模式，请去掉 * 与 ?' : ''}`,
   };
 }
@@ -123,7 +127,7 @@ function namedKey(written: string): Named {
     const below = await listKeys(moment, { ranges: [prefixRange(keyBytes(prefix))] });
     if (below.length === 1) return didYouMean(keyText(below[0]!));
     if (below.length > 1) return (say) => didYouMean(say.option('prefix', prefix));
-    // The keys of its own folder first: in a large store, those of the whole would be cut off before it.
+    // The key's own folder is searched first, because in a large keyspace the search of all keys would reach its limit before that folder.
     for (const folder of [key.subarray(0, key.lastIndexOf('/') + 1), Buffer.alloc(0)]) {
       const nearest = nearestName(written, (await listKeys(moment, { ranges: [prefixRange(folder)] })).map(keyText));
       if (nearest !== undefined) return didYouMean(nearest);
@@ -156,7 +160,7 @@ async function namedObjects({ namespaces, kinds, names, registryPrefixes }: Obje
     const within = namespaces?.join(', ');
     return {
       what: {
-        en: `The object ${shown}${within === undefined ? '' : ` of the namespace ${within}`}`,
+        en: `The object ${shown}${within === undefined ? '' : ` in the namespace ${within}`}`,
         zh: `${within === undefined ? '' : `命名空间 ${within} 中的`}对象 ${shown}`,
       },
       selection: selectionOf({ namespaces, kinds: ofKinds, names: [name] }),
@@ -172,7 +176,7 @@ async function namedObjects({ namespaces, kinds, names, registryPrefixes }: Obje
       },
     };
   };
-  // A short name may have become several kinds, of which one is enough.
+  // A short name may have been expanded to several kinds. It is enough if the object exists in one of them.
   const pairs = Map.groupBy(kinds?.filter((word) => word.includes('/')) ?? [], (word) => parseKindWord(word).name!);
   return [
     ...(namespaces ?? []).map(namespace),
@@ -187,7 +191,7 @@ async function namedObjects({ namespaces, kinds, names, registryPrefixes }: Obje
 }
 
 const OTHER_REGISTRY: Remedy = (say) => ({
-  en: `There are no namespaces at all; if the API server has another --etcd-prefix, give it as ${say.option('registry-prefix')}.`,
+  en: `No namespaces were found at all; if the API server uses a different --etcd-prefix, pass it as ${say.option('registry-prefix')}.`,
   zh: '这里没有任何命名空间；若 API server 使用其他 --etcd-prefix，请用 --registry-prefix 给出。',
 });
 

@@ -6,7 +6,8 @@ import { didYouMean, SelectionError } from './selection-error.ts';
 
 /**
  * Looks for a mistake in a selection that matched no key in the backups, such as a misspelt name. Returns normally if it finds none.
- * @throws SelectionError for a key, object or namespace that the source does not have, with the nearest one, and for a pattern as a prefix.
+ * @throws SelectionError for a key, object or namespace that is not in the source, with the most similar name; also for a prefix that
+ * contains wildcards.
  */
 export async function requireNamed(selected: ResolvedSelection, source: KeySource): Promise<void> {
   if (selected.by === 'prefix') return await refusePattern(selected.prefix, source);
@@ -30,7 +31,7 @@ async function refusePattern(prefix: string, source: KeySource): Promise<void> {
   if (wildcard === -1 || (await isInAny([source], { ranges: [prefixRange(keyBytes(prefix))] }))) return;
   throw new SelectionError(
     {
-      en: `No key begins with "${prefix}": a prefix is no pattern`,
+      en: `No key begins with "${prefix}": a prefix is not a pattern`,
       zh: `没有以 "${prefix}" 开头的 key：前缀不是通配模式`,
     },
     (say) => didYouMean(say.option('prefix', `'${prefix.slice(0, wildcard)}'`)),

@@ -11,7 +11,7 @@ import { SelectionError } from './selection-error.ts';
 
 /**
  * Checks whether a wrong registry prefix is the reason why a selection of objects was empty.
- * @throws SelectionError when the sources have no namespace below these prefixes, but have those of an API server below another one.
+ * @throws SelectionError if the sources have no namespace below these prefixes, but have namespaces below another prefix.
  */
 export async function requireRegistry(
   registryPrefixes: readonly string[] | undefined,
@@ -21,12 +21,12 @@ export async function requireRegistry(
   if (await isInAny(sources, selectionOfObjects(selectObjects({ kinds: ['namespaces'], registryPrefixes })))) return;
   const given = registryPrefixes?.map((prefix) => prefix.replace(/\/$/, '')) ?? [];
   const clusters = [...(await findRegistries(sources))].map(prefixesOfCluster);
-  // OpenShift's second prefix has no namespaces, and may be named alone.
+  // OpenShift's second prefix has no namespaces, and the user may have specified only that prefix.
   if (clusters.length === 0 || clusters.flat().some((prefix) => given.includes(prefix))) return;
   const flag = (say: Surface): string => say.option('registry-prefix', shellWord(clusters[0]!.join(',')));
   throw new SelectionError(
     {
-      en: `Kubernetes keeps its objects below ${clusters.flat().join(', ')} here`,
+      en: `In this etcd, Kubernetes stores its objects below ${clusters.flat().join(', ')}`,
       zh: `这里的 Kubernetes 对象位于 ${clusters.flat().join('、')} 之下`,
     },
     (say) => ({ en: `Add ${flag(say)}.`, zh: `请加上 ${flag(say)}。` }),

@@ -15,7 +15,7 @@ import { z } from 'zod';
 import { allOf, type FoundKey, type KeySource, type KeySources } from './key-sources.ts';
 import { didYouMean, SelectionError } from './selection-error.ts';
 
-/** A kind that Kubernetes itself does not have. */
+/** A kind that is not built into Kubernetes. */
 interface CustomKind {
   plural: string;
   group: string;
@@ -32,9 +32,9 @@ const definitionSchema = z.object({
 });
 
 /**
- * Replaces the names that only the cluster knows by `plural.group`: short names, kinds and categories of its custom resources. The data is
- * read only for `all` and for words that are no built-in kind.
- * @throws SelectionError for a kind that neither Kubernetes nor the data has.
+ * Expands the short names, kinds and categories of a cluster's custom resources to `plural.group`. The cluster's data is read only for
+ * `all` and for names that are not a built-in kind.
+ * @throws SelectionError for a kind that is neither built in nor found in the data.
  */
 export async function resolveKinds(
   kinds: readonly string[],
@@ -63,7 +63,10 @@ export async function resolveKinds(
   return [...new Set(resolved)];
 }
 
-/** Kinds without a definition, such as those of OpenShift's own API servers, are known from the keys of their objects. */
+/**
+ * Adds the custom kinds that are found in the data. Kinds without a CRD, such as those of OpenShift's own API servers, are derived from the
+ * keys of their objects.
+ */
 async function addKinds(
   known: Map<string, CustomKind>,
   source: KeySource,
@@ -89,7 +92,7 @@ async function addKinds(
   }
   for (const [name, { value }] of definitions) {
     const stored = readStoredObject((await value()) ?? new Uint8Array());
-    // A definition is named `plural.group`, so an encrypted one still tells that much.
+    // A CRD is named `plural.group`, so its plural and group are known even if its value is encrypted.
     const { resource: plural, group = '' } = parseKindWord(name);
     const names = definitionSchema.safeParse('object' in stored ? stored.object : undefined).data?.spec.names;
     const others = names === undefined ? [] : [names.kind.toLowerCase(), names.singular, ...names.shortNames];
@@ -119,18 +122,24 @@ function unknownKind(written: string, word: KindWord, custom: readonly CustomKin
   const nearest = nearestName(word.resource, spellings);
   return new SelectionError(
     {
-      en: `There is no kind ${kind}, in Kubernetes or in this cluster`,
+      en: `The kind ${kind} is neither built into Kubernetes nor defined in this cluster`,
       zh: `Kubernetes 与该集群中都没有 ${kind} 类型`,
     },
     nearest === undefined
-      ? { en: 'Write it as `kubectl api-resources` lists it.', zh: '请按 `kubectl api-resources` 列出的名称书写。' }
+      ? {
+          en: 'Write the kind as `kubectl api-resources` lists it.',
+          zh: '请按 `kubectl api-resources` 列出的名称书写。',
+        }
       : didYouMean(nearest),
   );
 }
 
 function notAPair(written: string): Error {
   return new SelectionError(
-    { en: `${written} is neither a kind nor a kind with a name`, zh: `${written} 既不是类型，也不是“类型/名称”` },
-    { en: 'Write it like deploy/web, and the namespace with -n.', zh: '请写成 deploy/web，命名空间用 -n 给出。' },
+    { en: `${written} does not have the form KIND or KIND/NAME`, zh: `${written} 既不是类型，也不是“类型/名称”` },
+    {
+      en: 'Write an object as deploy/web, and specify its namespace with -n.',
+      zh: '请写成 deploy/web，命名空间用 -n 给出。',
+    },
   );
 }

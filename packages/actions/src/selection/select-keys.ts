@@ -4,7 +4,7 @@ import type { KeySources } from './key-sources.ts';
 import { labelledKeys, type LabelContext } from './select-labels.ts';
 import { SelectionError } from './selection-error.ts';
 
-/** The words that select keys, named like the flags and the fields of requests. Without any, all keys are selected. */
+/** The options that select keys. They have the same names as the flags and the request fields. If none is set, all keys are selected. */
 export interface KeysRequest {
   key?: string | undefined;
   /** This is the exclusive end of the range that begins at `key`. */
@@ -21,12 +21,12 @@ export interface KeysRequest {
 
 export interface SelectContext {
   sources: KeySources;
-  /** Default: any value in the moments. */
+  /** Where to read the labels from. By default, an object matches if any of its versions in the opened states matches. */
   labels?: Partial<LabelContext> | undefined;
 }
 
 export interface SelectedKeys extends KeySelection {
-  /** Set where Kubernetes objects are selected. */
+  /** Set if Kubernetes objects are selected. */
   objects?: ObjectSelection;
 }
 
@@ -53,7 +53,7 @@ export async function selectKeys(request: KeysRequest, context: SelectContext): 
 }
 
 /**
- * Returns the objects that a request names, with kinds and labels resolved, so that their keys alone decide.
+ * Returns the objects that a request selects. Kinds and labels are resolved, so that the selection can be tested on the key alone.
  * @throws SelectionError
  */
 export async function selectObjectWords(
@@ -62,7 +62,7 @@ export async function selectObjectWords(
 ): Promise<ObjectSelection> {
   const { namespace: namespaces, registryPrefix: registryPrefixes, selector } = request;
   const { kind: written, objectName: names } = request;
-  // The tables of Kubernetes are loaded only now, because a read of plain keys does not need them.
+  // The tables of Kubernetes kinds are imported only here, because a read of plain keys does not need them.
   const { resolveKinds } = await import('./resolve-kinds.ts');
   const kinds = written && (await resolveKinds(written, { sources, registryPrefixes }));
   const objects = { namespaces, kinds, names, registryPrefixes };
@@ -78,18 +78,18 @@ function refuseContradictions(request: KeysRequest): void {
   if (keys !== undefined && namesObjects(request)) {
     throw new SelectionError(
       {
-        en: `Both the key ${keys} and objects of Kubernetes are selected`,
+        en: `The key ${keys} and Kubernetes objects cannot be selected together`,
         zh: `同时指定了 key ${keys} 与 Kubernetes 对象`,
       },
       (say) => ({
-        en: `Name keys, or objects by ${say.option('namespace')}, ${say.option('kind')} and ${say.option('object-name')}.`,
+        en: `Select either keys, or objects with ${say.option('namespace')}, ${say.option('kind')} and ${say.option('object-name')}.`,
         zh: '请给出 key，或用 --namespace、--kind、--object-name 指定对象。',
       }),
     );
   }
   if (fromKey && (prefix !== undefined || end !== undefined)) {
     throw wrongKeys({
-      en: '--from-key goes up to the last key: it cannot be combined with --prefix or an end',
+      en: '--from-key selects all keys up to the last one, so it cannot be combined with --prefix or an end key',
       zh: '--from-key 一直读到最后一个 key，不能同时给出 --prefix 或结束 key',
     });
   }
@@ -105,12 +105,12 @@ function refuseContradictions(request: KeysRequest): void {
 }
 
 export function noKey(): SelectionError {
-  return wrongKeys({ en: 'No key is named', zh: '没有给出 key' });
+  return wrongKeys({ en: 'No key is given', zh: '没有给出 key' });
 }
 
 export function wrongKeys(message: Remedy): SelectionError {
   return new SelectionError(message, (say) => ({
-    en: `Write KEY, or ${say.option('prefix')} P for all keys with that prefix; ${say.option('prefix')} "" is every key.`,
+    en: `Specify a KEY, or use ${say.option('prefix')} P for all keys with that prefix; ${say.option('prefix')} "" selects every key.`,
     zh: '请写 KEY；或用 --prefix P 读取以此开头的所有 key，--prefix "" 表示全部。',
   }));
 }

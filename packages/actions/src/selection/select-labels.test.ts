@@ -17,7 +17,7 @@ function sourceOf(values: readonly Value[]): KeySource {
 async function outcomeOf(sources: KeySource[], counts: LabelContext['counts']): Promise<string> {
   return await labelledKeys('app=web', { ranges: [{}] }, { sources, counts }).then(
     (keys) => (keys.has(KEY) ? 'selected' : 'left'),
-    (error: unknown) => (String(error).includes('are not known') ? 'refused' : String(error)),
+    (error: unknown) => (String(error).includes('encrypted objects cannot be read') ? 'refused' : String(error)),
   );
 }
 

@@ -7,13 +7,13 @@ export interface LabelContext {
   sources: readonly KeySource[];
   /** For a key with several versions, whether the labels of `any` version may match, or only those of the `last` one. */
   counts: 'any' | 'last';
-  /** Opens a value that is encrypted at rest. */
+  /** Decrypts a value that the API server has encrypted at rest. */
   decrypt?: ((key: Buffer, value: Uint8Array) => Uint8Array) | undefined;
 }
 
 /**
  * Returns the keys of the selected objects whose labels match, as latin1 text.
- * @throws SelectionError for a text that is no selector, and where the labels of an object cannot be read: it might match.
+ * @throws SelectionError for an invalid selector, and if the labels of an object cannot be read, because that object might match.
  */
 export async function labelledKeys(
   selector: string,
@@ -26,7 +26,7 @@ export async function labelledKeys(
     throw new SelectionError(
       { en: `"${shortened(selector)}" is not a label selector`, zh: `"${shortened(selector)}" 不是有效的标签选择器` },
       {
-        en: 'Write it as for kubectl: app=web,tier!=db or "env in (test,prod)".',
+        en: 'Use the syntax of kubectl: app=web,tier!=db or "env in (test,prod)".',
         zh: '写法同 kubectl：app=web,tier!=db 或 "env in (test,prod)"。',
       },
     );
@@ -50,11 +50,11 @@ export async function labelledKeys(
   const count = formatCount(unread.size);
   throw new SelectionError(
     {
-      en: `The labels of encrypted objects are not known: ${count} of the selected ones, such as ${first}`,
+      en: `The labels of encrypted objects cannot be read, which affects ${count} of the selected objects, such as ${first}`,
       zh: `无法得知加密对象的标签：所选对象中有 ${count} 个，如 ${first}`,
     },
     (say) => ({
-      en: `Give the keys of the API server with --encryption-config, or select other kinds with ${say.option('kind')}.`,
+      en: `Pass the API server's encryption keys with --encryption-config, or select other kinds with ${say.option('kind')}.`,
       zh: '请用 --encryption-config 给出 API server 的密钥，或用 --kind 选择其他类型。',
     }),
   );

@@ -1,7 +1,7 @@
 import { EtcdOpsError, renderOn, type Remedy } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** A selection that names nothing, with its sentences in each language. */
+/** The error for a selection that is invalid or matches nothing, with its message in each language. */
 export class SelectionError extends EtcdOpsError {
   readonly said: { message: LocalizedText; remedy: LocalizedText };
 

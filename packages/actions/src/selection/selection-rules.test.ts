@@ -98,7 +98,7 @@ function liveContext(): LocalRollbackContext {
   return { cluster } as unknown as LocalRollbackContext;
 }
 
-/** `get`, `diff` and `usage` read the selected moment, and `history` filters one span. */
+/** `get`, `diff` and `usage` read the selected point in time, and `history` filters one span. */
 async function expectRead(request: KeysRequest, wanted: readonly string[]): Promise<void> {
   const selected = await selectKeys(request, { sources });
   expect(await keysOf(selectedMoment(moment, selected))).toEqual(wanted);

@@ -107,7 +107,9 @@ test('prints Kubernetes objects as kubectl does, and reports those that are encr
     const none = await run(process.execPath, [MAIN, 'get', '--namespace', 'shop', '--kind', 'cm', ...source]);
     expect(none).toMatchObject({ stdout: '', stderr: 'etcd-ops: No such object at revision 5\n' });
     expect(await get(['--namespace', 'shop', '--count-only', ...source])).toBe('3\n');
-    await expect(get(['/a', '--namespace', 'shop', ...source])).rejects.toThrow('Both the key /a and objects');
+    await expect(get(['/a', '--namespace', 'shop', ...source])).rejects.toThrow(
+      'The key /a and Kubernetes objects cannot be selected together',
+    );
   } finally {
     await files.remove();
   }

@@ -16,14 +16,14 @@ const CHANGES_SHOWN = 5;
 
 interface HistoryPage {
   timeline: number;
-  /** The page has only versions below this revision. */
+  /** If set, the page contains only versions below this revision. */
   before?: number | undefined;
   limit?: number | undefined;
 }
 
 /**
- * Describes a page of the versions of one key, newest first, with the changes in each. `entries` are oldest first. Decodes only the values
- * of the page and the one before it, because that takes far longer than to find them.
+ * Describes a page of the versions of one key, newest first, with the changes in each. `entries` are oldest first. Only the values on the
+ * page and the version before them are decoded, because decoding takes far longer than finding the versions.
  */
 export async function describeHistory(
   entries: AsyncIterable<HistoryEntry>,
@@ -53,7 +53,8 @@ export async function describeHistory(
         ? []
         : managersOf(old, object, { reachedMs, isTimeClose, earlierUid });
     if (object !== undefined) earlierUid = uidOf(object);
-    // `changedFields` leaves out the values of a Secret. They may be shown here, because its history needs the right to read it.
+    // `changedFields` omits the values of a Secret. They may be shown here, because viewing a Secret's history requires permission to read
+    // it.
     const comparesAllFields = old === undefined || object === undefined || isSecret;
     const changes =
       !isChange || previous === undefined

@@ -8,7 +8,7 @@ export class KeptAnswers<Answer> {
     this.#max = max;
   }
 
-  /** Returns whether the answer to this question is cached and complete. */
+  /** Returns whether the result of this query is cached and complete. */
   has(question: string): boolean {
     const answer = this.#answers.get(question);
     return answer !== undefined && this.#complete.has(answer);

@@ -11,7 +11,10 @@ import type { TreeItem, TreePage } from '../schemas/moments.ts';
 
 const SLASH = '/';
 
-/** Key counts of a folder. `keys` existed at the shown revision. The others count the keys deleted, changed and added since then. */
+/**
+ * The key counts of a folder. `keys` counts the keys at the shown revision. The other fields count the keys that were deleted, changed and
+ * added since then.
+ */
 export interface Counts {
   keys: number;
   gone: number;
@@ -28,19 +31,19 @@ export interface TreeOptions {
   /** Last item of the previous page. */
   after: Buffer | undefined;
   limit: number;
-  /** The later moment to compare with, or undefined for no comparison. */
+  /** The later state to compare with, or undefined for no comparison. */
   now: Moment | undefined;
 }
 
 export interface Child extends Counts {
-  /** Prefix of a folder, up to its slash, or a key. */
+  /** A key, or the prefix of a folder including its slash. */
   start: Buffer;
   isFolder: boolean;
 }
 
 /**
- * Returns one page of the console's key tree: the folders and keys directly below `prefix`, with their key counts. A moment is the key
- * space at one revision. `then` is the moment that is shown, and `now` an optional later one to compare it with.
+ * Returns one page of the console's key tree: the folders and keys directly below `prefix`, with their key counts. `then` is the keyspace
+ * at the point in time that is shown, and `now` is an optional later state to compare it with.
  */
 export async function keyTree(
   then: Moment,
@@ -50,9 +53,9 @@ export async function keyTree(
   const from = after === undefined ? whole.from : (endOfChild(after, separator) ?? whole.to);
   if (from === undefined) return { items: [] };
   const children = new Map<string, Child>();
-  /** Start of the first child that is left to the next page. */
+  /** The start of the first child that belongs to the next page. */
   let end = whole.to;
-  /** Undefined when the page would have more children than `max`. */
+  /** Finds or adds the child that contains a key. Returns undefined if the page would then have more than `max` children. */
   const childWith = (key: Buffer, max: number): Child | undefined => {
     const name = startOf(key, prefix.length, separator).start.toString('latin1');
     const known = children.get(name);
@@ -91,7 +94,7 @@ export async function keyTree(
   };
 }
 
-/** Yields how each key has changed since, as the name of the count that it adds to. */
+/** Yields each key that differs between the two states, with the name of the count that it adds to. */
 export async function* countedChanges(
   then: Moment,
   now: Moment,
@@ -121,7 +124,9 @@ function startOf(key: Buffer, prefixLength: number, separator: string): { start:
   return end === -1 ? { start: key, isFolder: false } : { start: key.subarray(0, end + 1), isFolder: true };
 }
 
-/** Returns the first key after the folder below a prefix that holds a key; undefined for a key directly below the prefix. */
+/**
+ * Returns the end of the key range of the folder below a prefix that contains a key. Returns undefined for a key directly below the prefix.
+ */
 export function endOfFolder(key: Buffer, prefixLength: number, separator = SLASH): Uint8Array | undefined {
   const { start, isFolder } = startOf(key, prefixLength, separator);
   return isFolder ? prefixRange(start).to : undefined;

@@ -12,9 +12,9 @@ import {
 } from './object-tree.ts';
 import { quickTree, type ReadPage } from './quick-tree.ts';
 
-/** An outline holds the number of Kubernetes objects of each kind in each namespace. */
+/** Number of outlines to cache. An outline has the number of Kubernetes objects of each kind in each namespace. */
 const OUTLINES_KEPT = 8;
-/** A page has at most 10,000 items, and usually a few. */
+/** Number of pages to cache. A page has at most 10,000 items, and usually only a few. */
 const PAGES_KEPT = 16;
 
 /** Serves pages of the console's key tree and object tree. Results are cached, because counting reads every key below a folder. */

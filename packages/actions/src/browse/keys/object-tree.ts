@@ -80,12 +80,12 @@ export async function objectTree(
   return { ...page, items: page.items.filter(({ key }) => key !== undefined) };
 }
 
-/** Whether a node is that of one kind, whose objects are listed without an outline. */
+/** Returns whether a node stands for a single kind, whose objects can be listed without an outline. */
 export function isListOfObjects(node: string): boolean {
   return node !== '' && (JSON.parse(node) as string[]).length > 1;
 }
 
-/** Returns the first key after the objects of the same kind and namespace; undefined for a key that is no object. */
+/** Returns the first key after the objects of the same kind and namespace. Returns undefined for a key that is not a Kubernetes object. */
 export function endOfKind(key: Buffer, registries: readonly string[]): Uint8Array | undefined {
   const location = locateIn(key.toString('latin1'), registries);
   if (location === undefined) return undefined;

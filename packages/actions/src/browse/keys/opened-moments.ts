@@ -11,25 +11,25 @@ interface Opened extends OpenProgress {
   name: string;
   moment: Promise<StoredMoment>;
   hasFailed: boolean;
-  /** A backup file that the moment reads from turned out to be damaged. */
+  /** True if a backup file that this state is read from turned out to be damaged. */
   isDamaged: boolean;
   /** Number of reads in progress. */
   readers: number;
 }
 
-/** Maximum number of open moments; each has two open files. */
+/** Maximum number of open states. Each has two open files. */
 const KEPT = 8;
-/** How long a request waits for a moment before it returns the progress. */
+/** How long a request waits for a state to open before it returns the progress instead. */
 const SOON_MS = 100;
 
 /**
- * An LRU cache of open moments. A moment is a cluster's key space at one revision, restored from the backups, with an id such as
- * `48210377@2` (revision@timeline). Only one is opened at a time, because each opening restores a database.
+ * An LRU cache of open states. A state (`Moment`) is a cluster's keyspace at one point in time, restored from the backups, with an id such
+ * as `48210377@2` (revision@timeline). Only one state is being opened at a time, because opening it restores a database.
  */
 export class OpenedMoments implements AsyncDisposable {
   readonly #cache: MomentCacheOptions;
   readonly #cancel = new AbortController();
-  /** The map is keyed by cluster and moment, and the most recently used entry is last. */
+  /** The open states, by cluster and id. The most recently used entry is last. */
   readonly #opened = new Map<string, Opened>();
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -37,11 +37,11 @@ export class OpenedMoments implements AsyncDisposable {
     this.#cache = cache;
   }
 
-  /** Starts opening the moment if it is not open, and returns the progress. A failure is thrown once; the next call tries again. */
+  /** Starts opening the state if it is not open, and returns the progress. A failure is thrown once, and the next call tries again. */
   async progress(source: ClusterSource, id: string): Promise<OpenProgress> {
     const opened = this.#entry(source, id);
     try {
-      // A cached moment opens within this time. A later failure stays for the next call, which would otherwise open the moment again.
+      // A cached state opens within this time. A later failure is kept for the next call, which would otherwise open the state again.
       await withTimeout(opened.moment, SOON_MS);
     } catch (error) {
       this.#opened.delete(opened.name);
@@ -51,7 +51,7 @@ export class OpenedMoments implements AsyncDisposable {
     return { isOpen, bytesDone, bytesTotal };
   }
 
-  /** Keeps the moment open until `read` has ended. */
+  /** Runs `read`, and keeps the state open until it has finished. */
   async use<Result>(
     source: ClusterSource,
     id: string,
@@ -63,7 +63,7 @@ export class OpenedMoments implements AsyncDisposable {
       return await read(await this.#momentOf(opened));
     } catch (error) {
       if (isEtcdOpsError(error, 'OBJECT_DAMAGED')) {
-        // The next call opens it anew, from other backups if there are any.
+        // The next call opens the state again, from other backups if there are any.
         if (this.#opened.get(opened.name) === opened) this.#opened.delete(opened.name);
         opened.isDamaged = true;
       }

@@ -2,14 +2,14 @@ import type { KeyRange, Moment } from '@etcd-ops/core';
 import type { TreePage } from '../schemas/moments.ts';
 import { NO_COUNTS } from './key-tree.ts';
 
-/** Reading this many keys takes about 50 ms, and to count a million takes seconds. */
+/** Maximum number of keys to count. Reading this many takes about 50 ms, while counting a million takes seconds. */
 const READS_MAX = 30_000;
 
-/** Reads a page of the tree from a moment, and from a later one to compare with. */
+/** Reads a page of the tree from one state, and from an optional later state to compare with. */
 export type ReadPage = (then: Moment, now: Moment | undefined) => Promise<TreePage>;
 
 interface QuickTreeOptions {
-  /** Returns the first key after the folder of a key; undefined for a key that is shown itself. */
+  /** Returns the first key after the folder that contains a key. Returns undefined for a key that is listed directly on the page. */
   endOfFolder: (key: Buffer) => Uint8Array | undefined;
 }
 
@@ -57,7 +57,7 @@ type Scan = <Entry extends { key: Uint8Array }>(
   range: KeyRange,
 ) => AsyncIterable<Entry>;
 
-/** Wraps a moment so that its range reads go through `scan`. The wrapper has only the methods that a tree uses. */
+/** Wraps a `Moment` so that its range reads go through `scan`. The wrapper has only the methods that a tree uses. */
 function scanned(moment: Moment, scan: Scan): Moment {
   const lists: Pick<Moment, 'facts' | 'get' | 'keys' | 'range'> = {
     facts: moment.facts,

@@ -7,12 +7,12 @@ import { readValue } from './show-value.ts';
 /** After this time, a page is returned with what was found so far. */
 const PAGE_MS_MAX = 500;
 
-/** Characters on each side of a match in a value. */
+/** Number of characters to show on each side of a match in a value. */
 const AROUND = 40;
-/** How the pages write what they cannot show: `\xff`, `\n`, `\t`, `⟨U+202E⟩`. */
+/** Matches the escapes with which the console shows unprintable characters: `\xff`, `\n`, `\t`, `⟨U+202E⟩`. */
 const ESCAPE = /(\\x[0-9a-f]{2}|\\[nt]|⟨U\+[0-9a-f]{4,5}⟩)/i;
 
-/** Finds keys that contain a text, ignoring case. Invisible characters and bytes may be typed as the pages show them. */
+/** Finds keys that contain a text, ignoring case. Invisible characters and bytes may be typed as the console shows them. */
 export async function searchKeys(moment: Pick<Moment, 'keys'>, query: SearchQuery): Promise<SearchPage> {
   const wanted = query.text.toLowerCase();
   const bytes = ESCAPE.test(query.text) ? unescaped(query.text) : undefined;
@@ -32,7 +32,7 @@ function unescaped(text: string): Buffer {
   return Buffer.concat(parts);
 }
 
-/** Finds keys whose value contains a text, ignoring case. Protobuf stores its texts as they are, so they are found, too. */
+/** Finds keys whose value contains a text, ignoring case. Protobuf stores strings unencoded, so they are found too. */
 export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSearchQuery): Promise<SearchPage> {
   // A regular expression is used because `toLowerCase` can change a text's length, which would shift the excerpt's offsets.
   const wanted = new RegExp(query.text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`), 'i');

@@ -9,10 +9,10 @@ const HEX_BYTES_MAX = 4_096;
 const OBJECT_PREFIX = 'k8s\0';
 const CBOR_PREFIX = '\u00d9\u00d9\u00f7';
 
-/** A value in every format that the page offers. */
+/** A value in every format that the console offers. */
 export interface ReadValue {
   shown: ShownValue;
-  /** Undefined when the value has no fields. */
+  /** The decoded fields. Undefined if the value is not structured data. */
   fields: JsonValue | undefined;
 }
 
@@ -47,7 +47,7 @@ export function readValue(pair: KeyValue): ReadValue {
   };
 }
 
-/** Returns the facts of a value without its content. */
+/** Returns the metadata of a value without its content. */
 export function withoutContent({ text: _text, json: _json, yaml: _yaml, ...facts }: ShownValue): ShownValue {
   return { ...facts, hex: '' };
 }
@@ -100,7 +100,7 @@ function shownText(value: Uint8Array): string | undefined {
   }
 }
 
-/** Truncation may have cut the last character. */
+/** Removes an incomplete last character, which truncating a value may have left. */
 function withoutCutCharacter(bytes: Uint8Array): Uint8Array {
   let end = bytes.length;
   while (end > 0 && (bytes[end - 1]! & 0xc0) === 0x80) end--;

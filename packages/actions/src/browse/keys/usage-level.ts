@@ -9,7 +9,7 @@ export type PartName = Pick<UsagePart, 'name' | 'node' | 'key'>;
 /** A folder, kind, namespace or key. */
 export interface LevelPart {
   isKey: boolean;
-  /** Called only for the parts that are shown. */
+  /** Returns the name of the part. It is called only for the parts that are shown. */
   describe: () => PartName;
 }
 
@@ -17,17 +17,20 @@ export interface LevelPart {
 export interface UsageLevel {
   path: Usage['path'];
   range: KeyRange;
-  /** Returns the same object for all keys of a part; undefined for a key that is not on this level. Keys come in order. */
+  /**
+   * Returns the part that a key belongs to, as the same object for all its keys. Returns undefined for a key that is not on this level.
+   * Keys must be passed in order.
+   */
   partOf: (key: Buffer) => LevelPart | undefined;
-  /** All keys of a part follow one another, so that it is complete when the next one begins. */
+  /** True if all keys of a part are consecutive, so that a part is complete when the next part begins. */
   isInOrder: boolean;
 }
 
 type Level = Pick<UsageQuery, 'by' | 'node'>;
 
 /**
- * Returns the level of the usage map that a query names: its key range, and how its keys are grouped.
- * @throws EtcdOpsError USAGE for a `node` that is not from an answer.
+ * Returns the level of the usage map that a query specifies: its key range, and how its keys are grouped.
+ * @throws EtcdOpsError USAGE for a `node` that does not come from an earlier response.
  */
 export async function usageLevel(moment: Pick<Moment, 'keys'>, { by, node }: Level): Promise<UsageLevel> {
   if (by === 'key') return levelOfFolder(await deepestFolder(moment, Buffer.from(node, 'base64url')));
@@ -54,7 +57,7 @@ function levelOfFolder(prefix: Buffer): UsageLevel {
   };
 }
 
-/** Skips folders that have only one folder, such as `/registry/`. */
+/** Skips folders that contain only a single subfolder, such as `/registry/`. */
 async function deepestFolder(moment: Pick<Moment, 'keys'>, from: Buffer): Promise<Buffer> {
   const firstOf = async (range: KeyRange): Promise<Buffer | undefined> => {
     for await (const { key } of moment.keys(range)) return key;
@@ -130,7 +133,7 @@ function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly stri
   };
 }
 
-/** Name of the part with all keys that belong to no object; the only one without `node` and `key`. */
+/** The name of the part that collects all keys that are not Kubernetes objects. It is the only part without `node` and `key`. */
 const OTHERS = '…';
 
 /** Returns the name of the kind with this key prefix, such as `pods`. The `x` is a dummy object name, which makes the prefix a key. */
@@ -149,9 +152,9 @@ function namesIn(node: string): string[] {
   }
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `${JSON.stringify(node.slice(0, 100))} is no part of this map`,
+      en: `${JSON.stringify(node.slice(0, 100))} is not a node of this usage map`,
       zh: `${JSON.stringify(node.slice(0, 100))} 不是此图的一部分`,
     },
-    remedy: { en: 'Take the `node` of a part from an answer.', zh: '请使用应答中某一部分的 `node`。' },
+    remedy: { en: 'Use the `node` of a part from an earlier response.', zh: '请使用先前响应中某一部分的 `node`。' },
   });
 }

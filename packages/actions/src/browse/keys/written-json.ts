@@ -1,16 +1,19 @@
 import type { JsonValue } from '@etcd-ops/kubernetes/objects';
 import { stringify, type ScalarTag } from 'yaml';
 
-/** Source: the proposal "JSON.parse source text access", which Node has and TypeScript's library does not declare yet. */
+/** Functions from the proposal "JSON.parse source text access", which Node implements but TypeScript's library does not declare yet. */
 const { rawJSON, isRawJSON } = JSON as unknown as {
   rawJSON: (text: string) => unknown;
   isRawJSON: (value: unknown) => value is { rawJSON: string };
 };
 
-/** A fraction, an exponent or a negative zero after a character that may precede a number. */
+/** Matches numbers that `JSON.stringify` may spell differently: those with a fraction or an exponent, and negative zero. */
 const MAY_BE_REWRITTEN = /[:,[]\s*(?:-?\d+[.eE]|-0)/;
 
-/** Returns parsed JSON whose numbers keep their spelling in `text`. `JSON.parse` turns `1.0` into `1`, and to many programs they differ. */
+/**
+ * Returns parsed JSON whose numbers keep their spelling in `text`. `JSON.parse` turns `1.0` into `1`, but many programs treat the two
+ * differently.
+ */
 export function withWrittenNumbers(parsed: JsonValue, text: string): JsonValue {
   if (!MAY_BE_REWRITTEN.test(text)) return parsed;
   const keep = (_name: string, value: unknown, context?: { source?: string }): unknown =>

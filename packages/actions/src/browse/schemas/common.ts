@@ -1,15 +1,18 @@
 import { z } from 'zod';
 
-export const revisionSchema = z.int().min(0).describe('A revision of etcd');
+export const revisionSchema = z.int().min(0).describe('An etcd revision');
 export const timeSchema = z.iso.datetime().describe('A time in UTC');
-/** Text, or all bytes as `\x2f` if they are not text: the form that every command accepts. */
+/** A key as text, or with every byte escaped like `\x2f` if it is not text. Every command accepts this form. */
 export const keySchema = z
   .string()
   .min(1)
   .max(262_144)
-  .describe('A key: text, or all its bytes as \\x2f if it is not text');
+  .describe('A key as text, or with every byte escaped like \\x2f if it is not text');
 
-/** `48210377@2`: a revision and its timeline. Its keys never change, so an address with it stays valid. */
+/**
+ * The id of a point in time: a revision and its timeline, such as `48210377@2`. The keys at that point never change, so a URL with this id
+ * stays valid.
+ */
 export const momentIdSchema = z
   .string()
   .regex(/^\d{1,15}@\d{1,9}$/)

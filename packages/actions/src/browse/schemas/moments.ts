@@ -3,8 +3,8 @@ import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.
 import { warningsShape } from './warnings-shape.ts';
 
 /**
- * Selects a moment by revision, time or pin, or as the last one before a deletion. A moment is a cluster's key space at one revision. A
- * timeline is one unbroken history of revisions, and a new one begins when the cluster's history diverges, as after a restore.
+ * Selects a point in time by revision, time or pin, or as the last revision before a deletion. A timeline is one unbroken history of
+ * revisions. A new timeline begins when the cluster's history diverges, for example after a restore.
  */
 export const findMomentQuerySchema = z.object({
   revision: z.coerce.number().int().min(1).exactOptional(),
@@ -28,7 +28,7 @@ export const momentSchema = z.object({
 });
 export type Moment = z.infer<typeof momentSchema>;
 
-/** The progress of opening a moment, which may have to be restored from the backups before it can be read. */
+/** The progress of opening a point in time, which may have to be restored from the backups before it can be read. */
 export const openingSchema = z.discriminatedUnion('state', [
   z.object({
     state: z.literal('opening'),
@@ -38,7 +38,7 @@ export const openingSchema = z.discriminatedUnion('state', [
   z.object({
     state: z.literal('open'),
     moment: momentSchema,
-    hasObjects: z.boolean().describe('It holds objects of Kubernetes'),
+    hasObjects: z.boolean().describe('Whether the state contains Kubernetes objects'),
   }),
 ]);
 export type Opening = z.infer<typeof openingSchema>;
@@ -55,36 +55,47 @@ export const selectionSchema = z.union([
       .describe('Only these kinds, named as for kubectl'),
   }),
   z.strictObject({ prefix: z.string().max(262_144) }),
-  z.strictObject({ deletion: z.string().min(1).max(64).describe('Its id; the moment must be the one before it') }),
+  z.strictObject({
+    deletion: z
+      .string()
+      .min(1)
+      .max(64)
+      .describe('The id of a deletion; the point in time must be the revision before it'),
+  }),
   z.strictObject({ key: keySchema }),
   z.strictObject({ keys: z.array(keySchema).min(1).max(1_000) }),
 ]);
 export type Selection = z.infer<typeof selectionSchema>;
 
 export const treeQuerySchema = z.object({
-  by: z.enum(['object', 'key']).default('key').describe('Namespaces and kinds, or the parts of raw keys'),
-  node: z.string().max(400_000).default('').describe('The `node` of a folder; empty: the top'),
+  by: z.enum(['object', 'key']).default('key').describe('Group by namespace and kind, or by the segments of raw keys'),
+  node: z.string().max(400_000).default('').describe('The `node` of a folder; empty for the top level'),
   separator: z
     .string()
     .regex(/^[!-~]$/)
     .default('/')
-    .describe('What ends the names of folders in raw keys'),
-  since: momentIdSchema.exactOptional().describe('A second moment, with which `gone`, `changed` and `added` compare'),
-  after: z.string().max(400_000).exactOptional().describe('`next` of the page before'),
+    .describe('The character that separates folders in raw keys'),
+  since: momentIdSchema
+    .exactOptional()
+    .describe('A second point in time to compare with, for `gone`, `changed` and `added`'),
+  after: z.string().max(400_000).exactOptional().describe('The `next` value of the previous page'),
   limit: z.coerce.number().int().min(1).max(5_000).default(1_000),
-  counts: z.enum(['always', 'if-quick']).exactOptional().describe('`if-quick`: leaves large folders uncounted'),
+  counts: z
+    .enum(['always', 'if-quick'])
+    .exactOptional()
+    .describe('With `if-quick`, the keys of large folders are not counted'),
 });
 export type TreeQuery = z.infer<typeof treeQuerySchema>;
 
 const treeItemSchema = z.object({
   name: z.string(),
-  node: z.string().exactOptional().describe('Only folders have one'),
-  key: keySchema.exactOptional().describe('Only keys have one'),
-  keys: z.int().describe('The number of its keys in the opened moment'),
-  gone: z.int().describe('Keys that are not there any more'),
+  node: z.string().exactOptional().describe('Set only for folders'),
+  key: keySchema.exactOptional().describe('Set only for keys'),
+  keys: z.int().describe('The number of keys in this item at the opened point in time'),
+  gone: z.int().describe('The number of keys that were deleted since'),
   changed: z.int(),
-  added: z.int().describe('Keys that came since'),
-  select: selectionSchema.exactOptional().describe('Selects all its keys in the request for a plan'),
+  added: z.int().describe('The number of keys that were added since'),
+  select: selectionSchema.exactOptional().describe('The selection of all keys in this item, for use in a plan request'),
 });
 export type TreeItem = z.infer<typeof treeItemSchema>;
 
@@ -94,7 +105,9 @@ export const treePageSchema = z.object({
   isUncounted: z
     .literal(true)
     .exactOptional()
-    .describe('The keys of folders were not counted, and are given as 0: ask again without `counts`'),
+    .describe(
+      'The keys in folders were not counted, and are reported as 0; repeat the request without `counts` to count them',
+    ),
 });
 export type TreePage = z.infer<typeof treePageSchema>;
 
@@ -107,16 +120,16 @@ export type SearchQuery = z.infer<typeof searchQuerySchema>;
 
 /** The HTTP server sets `secrets`, so a browser cannot choose it. */
 export const valueSearchQuerySchema = searchQuerySchema.extend({
-  secrets: z.boolean().default(false).describe('Also looks into Secrets'),
+  secrets: z.boolean().default(false).describe('Also search in Secrets'),
 });
 export type ValueSearchQuery = z.infer<typeof valueSearchQuerySchema>;
 
 export const searchPageSchema = z.object({
   keys: z.array(keySchema),
-  next: keySchema.exactOptional().describe('More may follow behind this key'),
+  next: keySchema.exactOptional().describe('More results may follow after this key'),
   excerpts: z
     .array(z.object({ key: keySchema, before: z.string(), match: z.string(), after: z.string() }))
     .exactOptional()
-    .describe('Of a search in values: the first match in each, except in Secrets'),
+    .describe('For a search in values, the first match in each value, except in Secrets'),
 });
 export type SearchPage = z.infer<typeof searchPageSchema>;

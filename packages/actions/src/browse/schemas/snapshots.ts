@@ -8,7 +8,7 @@ export const snapshotQuerySchema = z.object({
     .enum(['true', 'false'])
     .default('true')
     .describe(
-      'Clients remember revisions, as Kubernetes does: the restored ones continue above all that they have seen',
+      'Bump the revision above any that clients have seen, for clients that remember revisions, such as Kubernetes',
     ),
 });
 export type SnapshotQuery = z.infer<typeof snapshotQuerySchema>;
@@ -17,13 +17,18 @@ export type SnapshotQuery = z.infer<typeof snapshotQuerySchema>;
 export const snapshotPlanSchema = z.object({
   deltas: z.int(),
   bytesToFetch: z.number(),
-  databaseBytes: z.number().describe('About the size of the file'),
-  quotaBytes: z.number().optional().describe('With which etcd will start; absent: unknown or turned off'),
-  estimatedSeconds: z.number().exactOptional().describe('As long as the last test restore took'),
+  databaseBytes: z.number().describe('The approximate size of the file'),
+  quotaBytes: z
+    .number()
+    .optional()
+    .describe('The quota with which etcd will start; absent if it is unknown or disabled'),
+  estimatedSeconds: z.number().exactOptional().describe('The duration of the last test restore'),
   continuesAt: revisionSchema.exactOptional(),
   ...warningsShape,
-  command: z.array(z.string()).describe('Writes the same file: the words of a command line'),
-  commandStart: z.array(z.string()).describe('The same without the file, to which data directories can be added'),
+  command: z.array(z.string()).describe('The command line that writes the same file'),
+  commandStart: z
+    .array(z.string())
+    .describe('The same command without the file, to which data directories can be added'),
 });
 export type SnapshotPlan = z.infer<typeof snapshotPlanSchema>;
 
@@ -33,7 +38,7 @@ export const snapshotStateSchema = z.discriminatedUnion('state', [
     state: z.literal('ready'),
     name: z.string(),
     bytes: z.int(),
-    sha256: z.string().describe('Of the whole file, as `sha256sum` prints it'),
+    sha256: z.string().describe('The checksum of the whole file, as `sha256sum` prints it'),
   }),
 ]);
 export type SnapshotState = z.infer<typeof snapshotStateSchema>;

@@ -5,8 +5,8 @@ import { selectionSchema } from './moments.ts';
 export const clusterSchema = z.object({
   name: z.string(),
   source: z.enum(['repository', 'file', 'fleet', 'etcd']),
-  place: z.string().describe('The store, file or endpoints that it is read from'),
-  hasDownloads: z.literal(true).exactOptional().describe('Of a fleet: this server writes snapshot files itself'),
+  place: z.string().describe('The store, file or endpoints that the cluster is read from'),
+  hasDownloads: z.literal(true).exactOptional().describe('In a fleet, set if this server writes snapshot files itself'),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 
@@ -20,11 +20,12 @@ export type Point = z.infer<typeof pointSchema>;
 
 /**
  * What a cluster's backups can restore, as the console draws it on a time axis. `fulls` are full snapshots, and `gaps` are revisions that
- * no backup has. A fork starts a new numbered timeline, as after a restore. A pin keeps retention from deleting a revision.
+ * are in no backup. `forks` are the points where the history diverged and a new timeline began, for example after a restore. A pin keeps
+ * retention from deleting a revision.
  */
 export const timelineSchema = z.object({
   asOf: timeSchema,
-  newest: pointSchema.exactOptional().describe('The newest state that can be restored; absent: none'),
+  newest: pointSchema.exactOptional().describe('The newest state that can be restored; absent if there is none'),
   ranges: z
     .array(
       z.object({
@@ -35,7 +36,7 @@ export const timelineSchema = z.object({
         toTime: timeSchema.exactOptional(),
       }),
     )
-    .describe('Every revision in these can be restored'),
+    .describe('Ranges in which every revision can be restored'),
   fulls: z.array(
     pointSchema.extend({
       bytes: z.int(),
@@ -51,18 +52,24 @@ export const timelineSchema = z.object({
           }),
         )
         .exactOptional()
-        .describe('Its proofs, newest first, without comparisons that lacked a key'),
-      isLeaving: z.literal(true).exactOptional().describe('Retention removes it next'),
+        .describe(
+          'The verification results of this snapshot, newest first, without checks for which the encryption key was missing',
+        ),
+      isLeaving: z.literal(true).exactOptional().describe('The next garbage collection removes this snapshot'),
     }),
   ),
   gaps: z.array(
     z.object({
       timeline: z.int().min(0),
-      after: pointSchema.describe('The last state before it that can be restored'),
-      before: pointSchema.exactOptional().describe('The first one behind it; absent: none yet'),
+      after: pointSchema.describe('The last restorable state before the gap'),
+      before: pointSchema
+        .exactOptional()
+        .describe('The first restorable state after the gap; absent if there is none yet'),
     }),
   ),
-  forks: z.array(pointSchema.extend({ cause: z.string() })).describe('Where the cluster did not go on as captured'),
+  forks: z
+    .array(pointSchema.extend({ cause: z.string() }))
+    .describe("The points at which the cluster's history diverged from the captured changes"),
   pins: z.array(
     pointSchema.extend({
       id: z.string(),
@@ -71,20 +78,23 @@ export const timelineSchema = z.object({
       alarm: z
         .object({ deletion: z.string(), time: timeSchema, isUndone: z.boolean().exactOptional() })
         .exactOptional()
-        .describe('The deletion whose alarm made the pin, and when it began'),
-      unpinCommand: z.array(z.string()).exactOptional().describe('Releases the pin, where the console itself cannot'),
+        .describe('The deletion whose alarm created the pin, and when the deletion began'),
+      unpinCommand: z
+        .array(z.string())
+        .exactOptional()
+        .describe('The command that removes the pin, if the console cannot remove it'),
     }),
   ),
   retention: z
     .object({ en: z.string(), zh: z.string() })
     .exactOptional()
-    .describe('What the retention in force keeps; absent: unknown'),
+    .describe('What the active retention policy keeps; absent if it is unknown'),
   restoreMs: z.number().exactOptional().describe('Duration of the last test restore'),
   recoveryMs: z
     .number()
     .exactOptional()
-    .describe('Time from the start of the last test restore until an etcd on it took a write'),
-  provedAt: timeSchema.exactOptional().describe('When a restore was last proven equal to the cluster'),
+    .describe('Time from the start of the last test restore until an etcd on the restored data accepted a write'),
+  provedAt: timeSchema.exactOptional().describe('When a test restore last matched the cluster'),
   isProofUnknown: z.literal(true).exactOptional().describe('The record of a test restore cannot be read'),
 });
 export type Timeline = z.infer<typeof timelineSchema>;
@@ -99,23 +109,25 @@ export type ActivityQuery = z.infer<typeof activityQuerySchema>;
 export const activitySchema = z.object({
   from: timeSchema,
   to: timeSchema,
-  writes: z.array(z.int()).describe('Puts in each step of time'),
+  writes: z.array(z.int()).describe('The number of puts in each time interval'),
   deletes: z.array(z.int()),
   isEstimated: z
     .boolean()
-    .describe('More was captured than is read for this: revisions are counted, and no deletes told apart'),
+    .describe('There are too many changes to read, so revisions are counted, and deletes are not counted separately'),
   bursts: z
     .array(
       z.object({
-        time: timeSchema.describe('By when the first of them was deleted'),
+        time: timeSchema.describe('The time by which the first key was deleted'),
         seconds: z.number(),
         deletes: z.int(),
-        under: z.string().describe('What the deleted keys have in common: a prefix; empty: nothing'),
+        under: z.string().describe('The common prefix of the deleted keys; empty if there is none'),
         namespace: z.string().exactOptional(),
-        select: selectionSchema.exactOptional().describe('Names them, for a plan'),
-        before: pointSchema.describe('The last state before them'),
+        select: selectionSchema
+          .exactOptional()
+          .describe('The selection of the deleted keys, for use in a plan request'),
+        before: pointSchema.describe('The last state before the deletion'),
       }),
     )
-    .describe('Many deletes at once, the largest first'),
+    .describe('Deletions of many keys at once, the largest first'),
 });
 export type Activity = z.infer<typeof activitySchema>;

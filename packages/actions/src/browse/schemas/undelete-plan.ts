@@ -4,12 +4,15 @@ import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.
 
 const { registryPrefix, ...selectionShape } = undoSelectionShape;
 
-/** Selects keys with the fields of `etcdops.undelete`. The items of a tree have `key`, `kinds` and one `namespace`, which are taken, too. */
+/**
+ * Selects keys with the fields of `etcdops.undelete`. It also accepts `key`, `kinds` and a single `namespace`, which the items of the key
+ * tree use.
+ */
 const requestSelectionSchema = z
   .strictObject({
     ...selectionShape,
     namespace: z.union([z.string().min(1).max(253), selectionShape.namespace.unwrap()]).exactOptional(),
-    selector: selectionShape.selector.describe('Labels, as for `kubectl -l`; needs the right to read values'),
+    selector: selectionShape.selector.describe('Labels, as for `kubectl -l`; requires permission to read values'),
     key: keySchema.exactOptional().describe('Instead of `keys`'),
     kinds: selectionShape.kind.describe('Instead of `kind`'),
     ...deletionsShape,
@@ -23,7 +26,7 @@ const requestSelectionSchema = z
 
 export const planRequestSchema = z.strictObject({
   select: requestSelectionSchema,
-  now: momentIdSchema.exactOptional().describe('The state that it is compared with; absent: the running cluster'),
+  now: momentIdSchema.exactOptional().describe('The point in time to compare with; if absent, the running cluster'),
   registryPrefix: registryPrefix.describe('Default: as found in the data'),
   ...undeleteOptionsShape,
 });
@@ -34,9 +37,9 @@ export type PlanRequest = z.infer<typeof planRequestSchema>;
  * first. `returns` counts the deleted keys that would be recreated.
  */
 export const undeleteSummarySchema = z.object({
-  returns: z.int().describe('Keys that are not there now'),
-  overwritten: z.int().describe('Keys that are written over what changed since'),
-  changed: z.int().describe('Keys that changed since and stay as they are'),
+  returns: z.int().describe('The number of deleted keys that are recreated'),
+  overwritten: z.int().describe('The number of keys that changed since and are overwritten'),
+  changed: z.int().describe('The number of keys that changed since and are not overwritten'),
   equal: z.int(),
   groups: z
     .array(
@@ -47,19 +50,22 @@ export const undeleteSummarySchema = z.object({
         examples: z.array(z.string()),
       }),
     )
-    .describe('In the order of writing'),
+    .describe('In the order in which they are written'),
   leftOut: z.array(z.object({ reason: z.string(), keys: z.int(), examples: z.array(z.string()) })),
   different: z
     .array(z.object({ key: keySchema, name: z.string() }))
     .exactOptional()
-    .describe('The first keys that changed since, whether they are overwritten or stay'),
+    .describe('The first keys that changed since, whether or not they are overwritten'),
   comparedWith: z.object({ revision: revisionSchema, time: timeSchema.exactOptional() }),
-  command: z.array(z.string()).describe('Does the same: the words of a command line'),
+  command: z.array(z.string()).describe('The equivalent command line'),
   commandUses: z
     .enum(['nats', 'endpoints', 'kubeconfig'])
     .exactOptional()
-    .describe('How the command reaches the running cluster; absent: it has no flag for that'),
-  plan: z.string().exactOptional().describe('Confirms this plan; only of a comparison with the running cluster'),
+    .describe('How the command connects to the running cluster; absent if it has no flag for that'),
+  plan: z
+    .string()
+    .exactOptional()
+    .describe('The token that confirms this plan; set only for a comparison with the running cluster'),
   terminating: z
     .array(z.string())
     .exactOptional()
@@ -67,44 +73,52 @@ export const undeleteSummarySchema = z.object({
   skipsTerminating: z
     .boolean()
     .exactOptional()
-    .describe('The plan leaves them out; otherwise it cannot be written yet'),
+    .describe('Set if the plan skips the terminating namespaces; otherwise the plan cannot be applied yet'),
   holders: z
     .array(z.object({ name: z.string(), finalizers: z.array(z.string()) }))
     .exactOptional()
-    .describe('The first objects that keep them from going'),
+    .describe('The first objects that block the deletion of these namespaces'),
   missingReferences: z
     .array(z.string())
     .exactOptional()
-    .describe('The first objects that the written ones need, and that will not exist'),
+    .describe('The first objects that the restored objects need, but that will not exist'),
   guessedTtl: z
     .object({ keys: z.int(), seconds: z.int() })
     .exactOptional()
-    .describe('Keys whose lease has no TTL in the backups, and the one that they get'),
+    .describe('Keys whose lease has no TTL in the backups, and the TTL that they get instead'),
   otherCluster: z
     .object({ backups: z.string(), live: z.string() })
     .exactOptional()
-    .describe('The backups are of another cluster than the live one: writing needs `allowOtherCluster`'),
+    .describe(
+      'The backups belong to a different cluster than the running one, so writing requires `allowOtherCluster`',
+    ),
   volumes: z
     .array(z.object({ name: z.string(), claim: z.string(), policy: z.string(), isEndangered: z.boolean() }))
     .exactOptional()
-    .describe('PersistentVolumes that have or need the policy Retain until their claims are back'),
-  keepCommands: z.array(z.array(z.string())).exactOptional().describe('Keep the endangered volumes by hand'),
+    .describe('PersistentVolumes that have or need the reclaim policy Retain until their claims are restored'),
+  keepCommands: z
+    .array(z.array(z.string()))
+    .exactOptional()
+    .describe('Commands that set the volumes at risk to Retain by hand'),
   keepPlan: z
     .string()
     .exactOptional()
     .describe(
-      'In the place of `plan`, it has only the endangered volumes kept, also while a namespace is being deleted',
+      'A token to send instead of `plan` to only protect the volumes at risk; it also works while a namespace is being deleted',
     ),
   pendingDeletions: z
     .array(z.string())
     .exactOptional()
-    .describe('Claims and volumes that `cancelDeletion` takes out of their deletion'),
+    .describe('Claims and volumes whose pending deletion `cancelDeletion` cancels'),
   manualSteps: z
     .array(z.object({ text: z.object({ en: z.string(), zh: z.string() }), commands: z.array(z.array(z.string())) }))
     .exactOptional()
-    .describe('What only the user can do: pause GitOps, check a disk, end Retain, or go back to an old disk'),
+    .describe('Manual steps: pause GitOps, check a disk, restore a reclaim policy, or switch back to an old disk'),
   emptyClaims: z.array(z.string()).exactOptional().describe('Claims that do not get their data back'),
   kubeTargets: z.array(z.string()).exactOptional().describe('What `kubeTarget` may name'),
-  notFound: z.array(z.string()).exactOptional().describe('Named keys that neither the moment nor the cluster has'),
+  notFound: z
+    .array(z.string())
+    .exactOptional()
+    .describe('Requested keys that exist neither at the chosen point in time nor in the cluster'),
 });
 export type UndeleteSummary = z.infer<typeof undeleteSummarySchema>;

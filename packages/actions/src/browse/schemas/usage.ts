@@ -6,9 +6,9 @@ export const usageQuerySchema = z.object({
   by: z
     .enum(['kind', 'namespace', 'key'])
     .default('key')
-    .describe('Objects of Kubernetes by kind or by namespace, or the parts of raw keys'),
-  node: z.string().max(400_000).default('').describe('The `node` of a part; empty: the top'),
-  since: momentIdSchema.exactOptional().describe('An earlier moment: also tells the sizes of then'),
+    .describe('Group Kubernetes objects by kind or by namespace, or raw keys by their segments'),
+  node: z.string().max(400_000).default('').describe('The `node` of a part; empty for the top level'),
+  since: momentIdSchema.exactOptional().describe('An earlier point in time whose sizes are returned as well'),
   limit: z.coerce.number().int().min(1).max(2_000).default(300),
 });
 export type UsageQuery = z.infer<typeof usageQuerySchema>;
@@ -18,26 +18,26 @@ export type LiveUsageQuery = z.infer<typeof liveUsageQuerySchema>;
 
 const amountsSchema = z.object({
   keys: z.int(),
-  bytes: z.int().describe('Keys with their current values'),
-  keysBefore: z.int().exactOptional().describe('At the earlier moment'),
+  bytes: z.int().describe('The size of the keys and their current values'),
+  keysBefore: z.int().exactOptional().describe('The number of keys at the earlier point in time'),
   bytesBefore: z.int().exactOptional(),
 });
 export type UsageAmounts = z.infer<typeof amountsSchema>;
 
 const partSchema = amountsSchema.extend({
-  name: z.string().describe('Empty: objects without a namespace'),
-  node: z.string().exactOptional().describe('Only what has parts of its own'),
-  key: keySchema.exactOptional().describe('Only keys have one'),
+  name: z.string().describe('Empty for objects without a namespace'),
+  node: z.string().exactOptional().describe('Set only for a part that contains further parts'),
+  key: keySchema.exactOptional().describe('Set only for keys'),
 });
 export type UsagePart = z.infer<typeof partSchema>;
 
 export const usageSchema = z.object({
   path: z
     .array(z.object({ name: z.string(), node: z.string() }))
-    .describe('From the top to this level. Folders that have only one folder are skipped'),
+    .describe('The path from the top level to this level. Folders that contain only a single subfolder are skipped'),
   total: amountsSchema,
-  parts: z.array(partSchema).describe('The largest first; with `since`, the largest change'),
-  more: z.int().describe('How many smaller ones there are'),
-  isEstimated: z.boolean().describe('Sizes come from a part of the keys'),
+  parts: z.array(partSchema).describe('Sorted by size, largest first; with `since`, by the change in size'),
+  more: z.int().describe('The number of smaller parts that are not listed'),
+  isEstimated: z.boolean().describe('Whether the sizes are estimated from a sample of the keys'),
 });
 export type Usage = z.infer<typeof usageSchema>;

@@ -4,12 +4,12 @@ import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.
 const secretsSchema = z
   .literal('hide')
   .exactOptional()
-  .describe('Of a Secret, answers without its content, and needs no right to it');
+  .describe('For a Secret, omit the content, so that no permission to read Secrets is required');
 
 export const valueQuerySchema = z.object({
   key: keySchema,
   secrets: secretsSchema,
-  since: momentIdSchema.exactOptional().describe('Compare with the same key at this moment'),
+  since: momentIdSchema.exactOptional().describe('Compare with the same key at this point in time'),
 });
 export type ValueQuery = z.infer<typeof valueQuerySchema>;
 
@@ -18,31 +18,31 @@ export const shownValueSchema = z.object({
   createRevision: revisionSchema,
   version: z.int(),
   bytes: z.int(),
-  lease: z.string().exactOptional().describe('In hexadecimal digits'),
+  lease: z.string().exactOptional().describe('The lease id in hexadecimal'),
   stored: z.enum(['text', 'json', 'protobuf', 'binary', 'encrypted']),
-  kind: z.string().exactOptional().describe('Of an object of Kubernetes'),
+  kind: z.string().exactOptional().describe('The kind, if the value is a Kubernetes object'),
   encryption: z.string().exactOptional().describe('Provider and key name of a value that the cluster encrypted'),
   text: z.string().exactOptional(),
   json: z.string().exactOptional(),
   yaml: z.string().exactOptional(),
-  hex: z.string().describe('The first bytes, two digits each'),
-  isCut: z.boolean().describe('Too large to be shown whole: text and hex are its beginning'),
+  hex: z.string().describe('The first bytes, as two hexadecimal digits each'),
+  isCut: z.boolean().describe('The value is too large to show in full, so `text` and `hex` contain only its beginning'),
 });
 export type ShownValue = z.infer<typeof shownValueSchema>;
 
 const fieldChangeSchema = z.object({
   path: z.string(),
-  before: z.string().exactOptional().describe('Absent: it was not there'),
+  before: z.string().exactOptional().describe('Absent if the field did not exist'),
   after: z.string().exactOptional(),
 });
 export type FieldChange = z.infer<typeof fieldChangeSchema>;
 
 export const valueSchema = z.object({
-  value: shownValueSchema.exactOptional().describe('Absent: the key was not there'),
+  value: shownValueSchema.exactOptional().describe('Absent if the key did not exist'),
   since: shownValueSchema.exactOptional(),
-  changes: z.array(fieldChangeSchema).describe('Fields that differ, of values that have fields'),
+  changes: z.array(fieldChangeSchema).describe('The fields that differ, if the values are structured data'),
   isEqual: z.literal(true).exactOptional().describe('Both values have the same bytes'),
-  isHidden: z.literal(true).exactOptional().describe('A Secret, whose content was left out'),
+  isHidden: z.literal(true).exactOptional().describe('The value is a Secret, and its content is omitted'),
 });
 export type Value = z.infer<typeof valueSchema>;
 
@@ -62,15 +62,18 @@ export const historySchema = z.object({
         revision: revisionSchema,
         timeline: z.int().min(0),
         time: timeSchema.exactOptional(),
-        isTimeClose: z.boolean().describe('False: it may have been written long before that time'),
+        isTimeClose: z.boolean().describe('False if the version may have been written long before that time'),
         action: z.enum(['created', 'changed', 'deleted']),
         bytes: z.int(),
         changes: z.array(fieldChangeSchema),
-        managers: z.array(z.string()).exactOptional().describe('Of an object: the programs that wrote this version'),
+        managers: z
+          .array(z.string())
+          .exactOptional()
+          .describe('For a Kubernetes object, the field managers that wrote this version'),
       }),
     )
     .describe('Newest first'),
-  older: z.int().describe('How many more there are'),
-  isSecret: z.literal(true).exactOptional().describe('It was a Secret, whatever its name'),
+  older: z.int().describe('The number of older versions that are not listed'),
+  isSecret: z.literal(true).exactOptional().describe('The key contained a Secret, regardless of its name'),
 });
 export type History = z.infer<typeof historySchema>;

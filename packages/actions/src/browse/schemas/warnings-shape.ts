@@ -1,8 +1,8 @@
 import { z } from 'zod';
 
 /**
- * The schema fields for the warnings in a response. Each English text comes with an id and facts, from which the receiver translates
- * it. Services of 0.2 and before send no ids.
+ * The schema fields for the warnings in a response. Each English text comes with an id and parameters (`facts`), with which the receiver
+ * can translate it. Services of version 0.2 and earlier send no ids.
  */
 export const warningsShape = {
   warnings: z.array(z.string()),

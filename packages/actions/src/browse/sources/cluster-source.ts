@@ -43,7 +43,7 @@ export interface SnapshotWriter {
   write(path: string, state: StateId, options: SnapshotOptions & SnapshotSource): Promise<{ bytes: number }>;
 }
 
-/** The backups of one cluster as the console reads them, from a repository or a file. A moment is the key space at one revision. */
+/** The backups of one cluster as the console reads them, from a repository or a file. */
 export interface ClusterSource {
   readonly facts: Cluster;
   /** Writes states as snapshot files. */
@@ -53,7 +53,7 @@ export interface ClusterSource {
   };
   /** Flags with which a command reads the same source: `--bucket`, `/backups`, ... */
   readonly flags: readonly string[];
-  /** Returns the objects of a repository in our own format. */
+  /** Returns the store and the inventory, if the source is a repository in the format of etcd-ops. */
   repository?(): Promise<Pick<SnapshotSource, 'store' | 'inventory' | 'identities'> | undefined>;
   timeline(): Promise<Timeline>;
   activity(query: ActivityQuery): Promise<Activity>;

@@ -22,7 +22,7 @@ export async function continuedTimeline(source: Source, running: RunningKeys): P
   return change === undefined || (await hasChange(running, change)) ? newest.timeline : undefined;
 }
 
-/** Caches the last change in each source's newest backup, because without deltas, finding it reads a whole full. */
+/** Caches the last change in each source's newest backup. If there are no deltas, finding that change reads a whole full snapshot. */
 const lastChanges = new WeakMap<Source, { id: string; change: Promise<HistoryEntry | undefined> }>();
 
 async function findLastChange(source: Source, newest: StateId): Promise<HistoryEntry | undefined> {
@@ -38,13 +38,15 @@ async function findLastChange(source: Source, newest: StateId): Promise<HistoryE
 
 async function readLastChange(source: Source, newest: StateId): Promise<HistoryEntry | undefined> {
   for await (const change of source.changesAt(newest)) {
-    // The row with which a restore raises the revision has no key.
+    // The row with which a restore bumps the revision has no key.
     if (change.key.length > 0) return change;
   }
   return undefined;
 }
 
-/** Returns whether etcd made this change at this revision. A compacted or forbidden read cannot disprove it, and counts as true. */
+/**
+ * Returns whether etcd made this change at this revision. If the revision is compacted or the read is not permitted, the result is true.
+ */
 async function hasChange(running: RunningKeys, { key, revision, put }: HistoryEntry): Promise<boolean> {
   try {
     const found = await running.readAt(key, revision);

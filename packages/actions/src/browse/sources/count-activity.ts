@@ -7,8 +7,8 @@ type Timeline = Inventory['timelines'][number];
 type DeltaEntry = Timeline['deltas'][number];
 
 /**
- * Above this size, deltas are counted by the revisions in their names and not read, so that a long time span does not fetch a day of
- * changes.
+ * Above this total size, deltas are not read, and only the revisions in their names are counted. Otherwise a long time span could download
+ * a whole day of changes.
  */
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
@@ -16,7 +16,7 @@ const READ_BYTES_MAX = 32 * 1024 * 1024;
 const DELTA_COUNTS = new DeltaCounts();
 const READS = new ReadCache();
 
-/** Puts and deletions in each step of a time span. */
+/** The number of puts and deletes in each interval of a time span. */
 interface Counts {
   fromMs: number;
   toMs: number;
@@ -24,7 +24,7 @@ interface Counts {
   deletes: number[];
 }
 
-/** The revisions of a delta above `after`. None of them was seen before `beginsMs`. */
+/** The revisions of a delta above `after`. None of them was captured before `beginsMs`. */
 interface Span {
   delta: DeltaEntry;
   after: number;
@@ -52,7 +52,7 @@ export async function countActivity(
   const cached = { ...source, store: withReadCache(source.store, READS) };
   if (isEstimated) for (const span of all) estimate(span, counts);
   else for await (const tallies of DELTA_COUNTS.of(all, counts, cached)) count(tallies, counts);
-  // Deletions are read from their summaries, and where backups have none, from the deltas.
+  // Deletions are read from their summaries, or from the deltas if there is no summary.
   const affordable = timelines.filter(
     ({ timeline, spans }) => !isEstimated || unsummarizedBytes(inventory, timeline, spans) <= READ_BYTES_MAX,
   );
@@ -65,7 +65,10 @@ export async function countActivity(
   return { from, to, isEstimated, writes: counts.writes.map(Math.ceil), deletes: counts.deletes, bursts };
 }
 
-/** Returns the revisions around a time span, each once: a merged delta stays beside its parts until these are removed. */
+/**
+ * Returns the revisions around a time span, without duplicates. A merged delta overlaps the deltas that it was merged from until they are
+ * deleted.
+ */
 function spansOf(deltas: readonly DeltaEntry[], fromMs: number, toMs: number): Span[] {
   const spans: Span[] = [];
   let before: DeltaEntry | undefined;

@@ -1,10 +1,10 @@
 import { fetchDeltas, type DeltaEntry, type DeltaReader, type Identities, type ObjectStore } from '@etcd-ops/core';
 import { RecentlyUsed } from './recently-used.ts';
 
-/** Maximum number of cached tallies, about 20 MB. A busy cluster has at most 50 a second, so this covers an hour. */
+/** Maximum number of cached tallies, about 20 MB. A busy cluster produces at most 50 per second, so this covers an hour. */
 const TALLIES_MAX = 250_000;
 
-/** The changes that were observed at one time. */
+/** The number of changes that were captured at the same time. */
 export interface Tally {
   timeMs: number;
   writes: number;

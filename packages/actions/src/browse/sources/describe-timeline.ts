@@ -16,7 +16,7 @@ import {
 import type { Point, Timeline } from '../schemas/timeline.ts';
 import { isoTime } from './cluster-source.ts';
 
-/** The rules by which old backups are removed. */
+/** The retention policy, which determines when old backups are deleted. */
 export interface Retention {
   policy: RetentionPolicy;
   orphanGraceMs: number;
@@ -25,8 +25,8 @@ export interface Retention {
 
 /**
  * Builds the data of the console's timeline from a repository's listing: the restorable revision ranges, the gaps between them, and the
- * full snapshots. It also marks forks, where the cluster's history diverged, and pins, which keep retention from deleting a revision.
- * `proofs` are the recorded results of test restores.
+ * full snapshots. It also marks the points where the cluster's history diverged (`forks`), and the pins, which keep retention from deleting
+ * a revision. `proofs` are the recorded results of test restores.
  */
 export function describeTimeline(inventory: Inventory, proofs: Proofs, retention?: Retention): Timeline {
   const ranges = restorableRanges(inventory);
@@ -105,7 +105,7 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
   };
 }
 
-/** Keys of the fulls that the next garbage collection removes or marks. */
+/** Returns the object keys of the full snapshots that the next garbage collection deletes or marks for deletion. */
 function leavingFulls(
   inventory: Inventory,
   { provenChains }: Proofs,

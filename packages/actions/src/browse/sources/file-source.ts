@@ -12,7 +12,7 @@ import type { FindMomentQuery, Moment } from '../schemas/moments.ts';
 import { momentId, type ClusterSource, type OpenOptions, type StateId } from './cluster-source.ts';
 
 export interface FileSourceOptions {
-  /** Plain database file; for a compressed one, its decompressed copy. */
+  /** The path of the plain database file. For a compressed file, this is its decompressed copy. */
   path: string;
   /** The path that the user gave. */
   shown: string;
@@ -23,10 +23,10 @@ export interface FileSourceOptions {
   revision: number;
 }
 
-/** A database file has one timeline, without times. */
+/** The timeline number of a database file, which has a single timeline and no timestamps. */
 const TIMELINE = 0;
 
-/** Reads moments from a snapshot file or a stopped data directory. */
+/** Reads the keyspace at any revision in a snapshot file, or in the data directory of a stopped member. */
 export class FileSource implements ClusterSource {
   readonly facts: Cluster;
   readonly flags: readonly string[];
@@ -65,7 +65,7 @@ export class FileSource implements ClusterSource {
           zh: `${shown} 是单个文件，其中没有记录时间与固定点`,
         },
         remedy: {
-          en: `Name a revision from ${Math.max(1, compactRevision)} to ${newest}.`,
+          en: `Specify a revision from ${Math.max(1, compactRevision)} to ${newest}.`,
           zh: `请指定 ${Math.max(1, compactRevision)} 到 ${newest} 之间的 revision。`,
         },
       });
@@ -73,10 +73,10 @@ export class FileSource implements ClusterSource {
     if (revision < Math.max(1, compactRevision) || revision > newest) {
       throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
         message: {
-          en: `${shown} holds the revisions ${Math.max(1, compactRevision)} to ${newest}, not ${revision}`,
+          en: `${shown} contains the revisions ${Math.max(1, compactRevision)} to ${newest}, not ${revision}`,
           zh: `${shown} 包含 revision ${Math.max(1, compactRevision)} 至 ${newest}，没有 ${revision}`,
         },
-        remedy: { en: 'Name one of these.', zh: '请指定其中之一。' },
+        remedy: { en: 'Specify a revision in that range.', zh: '请指定该范围内的 revision。' },
         facts: { path: shown, revision },
       });
     }

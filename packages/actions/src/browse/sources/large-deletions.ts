@@ -13,7 +13,10 @@ import { commonFolder, deletionsSince, isContainer, type ListedDeletion } from '
 type Timeline = Inventory['timelines'][number];
 type Burst = Activity['bursts'][number];
 
-/** Deletions of fewer keys get a label only if there are hardly any others, because many programs delete single keys all the time. */
+/**
+ * A deletion of fewer keys than this gets a label in the chart only if there are hardly any other deletions, because many programs delete
+ * single keys all the time.
+ */
 const KEYS_MIN = 10;
 const FEW_DELETIONS = 3;
 const LABELS_MAX = 5;
@@ -72,7 +75,7 @@ export async function largeDeletions(
   );
 }
 
-/** Returns the timeline as it was soon after a time, so that a query about last week does not read all that came since. */
+/** Returns the timeline as it was shortly after a given time, so that a query about last week does not read all later deltas. */
 function upTo(timeline: Timeline, timeMs: number): Timeline {
   const last = timeline.deltas.reduce(
     (least, delta) => (delta.lastObservedMs >= timeMs ? Math.min(least, delta.last) : least),
@@ -96,7 +99,8 @@ function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'nam
   const all = [...new Set(removals.map(({ removal }) => removal.key))];
   const under = asText(commonFolder(all));
   const namespace = kind === 'Namespace' ? name : isContainer(root.object?.location) ? undefined : own;
-  // Controllers recreate an object's dependents, so the roots are enough. That is not so for the content of a namespace or CRD.
+  // Controllers recreate an object's dependents, so restoring the roots is enough. That does not apply to the contents of a namespace or
+  // CRD.
   const keys = isContainer(root.object?.location) ? all : [...new Set(removals.map((one) => one.root.key))];
   const isFolder = root.object === undefined && under !== '';
   const isWide =

@@ -1,4 +1,4 @@
-/** A map that forgets the least recently used values once their sizes add up to more than a limit. */
+/** A map that evicts the least recently used values once their total size exceeds a limit. */
 export class RecentlyUsed<Value> {
   readonly #sizeMax: number;
   readonly #entries = new Map<string, { value: Value; size: number }>();

@@ -37,37 +37,43 @@ import type { WantedMoment } from '../../restore/restore-request.ts';
 export interface RepositorySourceOptions {
   name: string;
   store: ObjectStore;
-  /** Takes the place of the store's listing, as for a converted copy. */
+  /** Replaces the listing of the store, for example for a converted copy of another tool's backups. */
   readInventory?: () => Promise<Inventory>;
-  /** Has the captured changes stored, where a daemon or fleet is known. */
+  /** Asks the daemon or fleet, if one is known, to upload its backlog. */
   flush?: (options: FlushOptions) => Promise<UnstoredChanges | undefined>;
   identities: Identities | undefined;
-  /** True for a converted copy of another tool's backups. It is temporary, so its moments are not cached. */
+  /** True for a converted copy of another tool's backups. The copy is temporary, so the states restored from it are not cached. */
   isTranslated: boolean;
   flags: readonly string[];
   /** The flags with which `unpin` finds the repository. Without them, that command is not offered. */
   storeFlags?: readonly string[];
-  /** The retention rules, with which the timeline marks the fulls that are removed next. */
+  /** The retention policy, with which the timeline marks the full snapshots that are deleted next. */
   retention?: Retention;
-  /** Without it, no snapshot files are offered. */
+  /** Writes snapshot files for download. Without it, the console offers none. */
   snapshotWriter?: SnapshotWriter;
 }
 
-/** What a user asks for is answered from the present names. The several requests of one page share them. */
+/**
+ * The maximum age of the store's listing for a user's request. It is short, so that the listing is current but is shared by the requests of
+ * one page.
+ */
 const ASKED: ListingAges = { others: 2_000 };
-/** An open page asks for its timeline and its chart all day. Most of these ages are those that a restorer's checks keep anyway. */
+/**
+ * The maximum ages of the store's listing for the timeline and the chart, which an open page polls all day. Most are the ages at which a
+ * restorer's checks refresh the listing anyway.
+ */
 const POLLED: ListingAges = { delta: 65_000, pin: 120_000, full: 120_000, others: 11 * 60_000 };
 /** Maximum number of pins whose exact time is looked up, at one read each. Older pins get the end time of their delta. */
 const TIMED_PINS_MAX = 50;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 
-/** Serves the console from one cluster's backup repository: its timeline, key histories, and moments (the key space at one revision). */
+/** Serves the console from one cluster's backup repository: its timeline, key histories, and the keyspace at any point in time. */
 export class RepositorySource implements ClusterSource {
   readonly facts: Cluster;
   readonly flags: readonly string[];
   readonly snapshots?: NonNullable<ClusterSource['snapshots']>;
   readonly #options: RepositorySourceOptions;
-  /** Caches the time of each moment. */
+  /** Caches the time of each revision. */
   readonly #times = new Map<string, { time?: string }>();
 
   constructor(options: RepositorySourceOptions) {
@@ -112,7 +118,7 @@ export class RepositorySource implements ClusterSource {
   async findMoment(query: FindMomentQuery): Promise<Moment> {
     const to = momentOfQuery(query);
     const { flush } = this.#options;
-    // Pages often ask for a revision that they have already shown, so the kept listing is tried first.
+    // The console often asks for a revision that it has already shown, so the cached listing is tried first.
     if (flush === undefined || to.kind === 'revision') {
       try {
         return await this.#withInventory(ASKED, (inventory) => this.#findIn(inventory, to));
@@ -155,7 +161,7 @@ export class RepositorySource implements ClusterSource {
     yield* history.read(options);
   }
 
-  /** Returns the time under which the pages show a moment; nothing if it cannot be read now. */
+  /** Returns the time that the console shows for a revision, or an empty object if the time cannot be read. */
   async #timeOf({ revision, timeline }: StateId, inventory: Inventory): Promise<{ time?: string }> {
     const id = momentId({ revision, timeline });
     if (!this.#times.has(id)) {
@@ -179,7 +185,10 @@ export class RepositorySource implements ClusterSource {
     return await (this.#options.readInventory?.() ?? readInventory(await this.#listed(ages), this.#options.name));
   }
 
-  /** Reads once more with a whole listing if retention has removed an object since the last one. */
+  /**
+   * Runs `read` with the cached listing. If retention has deleted an object since that listing, it retries once with a complete new
+   * listing.
+   */
   async #withInventory<Result>(ages: ListingAges, read: (inventory: Inventory) => Promise<Result>): Promise<Result> {
     try {
       return await read(await this.#inventory(ages));

@@ -15,7 +15,7 @@ import { parseMomentId, type ClusterSource } from './cluster-source.ts';
 
 export interface WantedSnapshot {
   source: ClusterSource;
-  /** A moment is written as revision and timeline, such as `48210377@2`. */
+  /** The point in time, as revision and timeline, such as `48210377@2`. */
   moment: string;
   /** If true, the snapshot's revision is bumped above any that clients may have seen. */
   safeBump: boolean;
@@ -41,12 +41,14 @@ const KEPT_MS = 3_600_000;
 /** How long a request waits for the file before it returns the progress. */
 const SOON_MS = 100;
 
-/** Writes moments as standard snapshot files, one after another, and keeps the last ones for some time to be downloaded. */
+/**
+ * Writes past states as standard etcd snapshot files, one at a time, and keeps the newest files for a while so that they can be downloaded.
+ */
 export class SnapshotFiles implements AsyncDisposable {
   readonly #cache: MomentCacheOptions;
   readonly #cancel = new AbortController();
   readonly #files = new Map<string, Entry>();
-  /** Made for the first file. */
+  /** The temporary directory, which is created when the first file is written. */
   #scratch: ScratchDirectory | undefined;
   #queue: Promise<unknown> = Promise.resolve();
   #count = 0;
@@ -55,12 +57,12 @@ export class SnapshotFiles implements AsyncDisposable {
     this.#cache = cache;
   }
 
-  /** Tells size and time, before anything is written. */
+  /** Estimates the size of a file and the time to write it, without writing anything. */
   async plan({ source, moment, safeBump }: WantedSnapshot): Promise<SnapshotPlan> {
     return await snapshotsOf(source).plan(parseMomentId(moment), safeBump);
   }
 
-  /** Begins to write the file unless it exists, and returns how far it is. A failure is thrown once; the next call tries again. */
+  /** Starts writing the file unless it exists, and returns the progress. A failure is thrown once, and the next call tries again. */
   async state(wanted: WantedSnapshot): Promise<SnapshotState> {
     const name = snapshotCacheKey(wanted);
     const entry = this.#files.get(name) ?? this.#begin(name, wanted);
@@ -83,7 +85,7 @@ export class SnapshotFiles implements AsyncDisposable {
     if (ready === undefined) {
       throw new EtcdOpsError('STORE_NOT_FOUND', {
         message: { en: 'The snapshot file does not exist any more', zh: '该快照文件已不存在' },
-        remedy: { en: 'Have it written again.', zh: '请重新生成。' },
+        remedy: { en: 'Generate the file again.', zh: '请重新生成。' },
       });
     }
     return { name: fileName(wanted), bytes: ready.bytes, content: createReadStream(ready.path) };
@@ -100,7 +102,7 @@ export class SnapshotFiles implements AsyncDisposable {
     const before = this.#queue;
     const write = async (): Promise<SnapshotFile> => {
       await before;
-      // In the cache, what a killed process leaves behind is removed when any moment is opened.
+      // The directory is inside the cache, where the leftovers of a killed process are deleted the next time that any state is opened.
       this.#scratch ??= await new MomentCache(this.#cache).scratch();
       const path = join(this.#scratch.path, `${++this.#count}.db`);
       const { bytes } = await snapshotsOf(source).write(path, parseMomentId(moment), {
@@ -140,7 +142,7 @@ function snapshotsOf({ snapshots, facts }: ClusterSource): NonNullable<ClusterSo
   if (snapshots !== undefined) return snapshots;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The console writes no snapshot files of ${facts.name}`,
+      en: `The console cannot write snapshot files for ${facts.name}`,
       zh: `控制台不能为 ${facts.name} 生成快照文件`,
     },
     remedy: { en: 'Use `etcd-ops restore --to-file`.', zh: '请使用 `etcd-ops restore --to-file`。' },

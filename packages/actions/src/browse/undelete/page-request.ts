@@ -3,7 +3,9 @@ import { requestFields, type UndeleteRequest } from '../../undelete/undelete-req
 import type { MomentPlace } from '../reads.ts';
 import { parseMomentId } from '../sources/cluster-source.ts';
 
-/** Converts an undelete request from the console, which has the moment in its URL and the keys in `select`. Options keep their names. */
+/**
+ * Converts an undelete request from the console, which has the point in time in its URL and the keys in `select`. Options keep their names.
+ */
 export function undeleteRequestAt(place: MomentPlace, body: PlanRequest & { plan?: string }): UndeleteRequest {
   const { select, now: _now, plan: _plan, ...options } = body;
   const { key, keys = key === undefined ? undefined : [key], kinds, kind = kinds, namespace, ...selection } = select;

@@ -20,7 +20,7 @@ export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'co
     const created = steps.filter(({ action }) => action === 'create').length;
     return { returns: created, overwritten: steps.length - created };
   };
-  // The kind as kubectl names it, which also selects it.
+  // Objects are grouped by the kind's name in kubectl, which can also be used to select them.
   const groups = Map.groupBy(returns, ({ key, kind }) =>
     kind === undefined ? folderOf(key) : nameOf(key).split('/')[0]!,
   );

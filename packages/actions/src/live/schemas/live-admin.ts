@@ -8,12 +8,12 @@ export const liveLeasesSchema = z.object({
     z.object({
       id: leaseIdSchema,
       ttl: z.int().describe('Seconds left'),
-      granted: z.int().describe('Seconds after each renewal'),
-      keys: z.int().describe('Keys that are deleted when it ends'),
+      granted: z.int().describe('The TTL in seconds after each renewal'),
+      keys: z.int().describe('The number of keys that are deleted when the lease expires'),
       examples: z.array(keySchema),
     }),
   ),
-  more: z.int().describe('Leases that are not listed'),
+  more: z.int().describe('The number of leases that are not listed'),
 });
 export type LiveLeases = z.infer<typeof liveLeasesSchema>;
 
@@ -23,7 +23,11 @@ export const leaseActionSchema = z.discriminatedUnion('action', [
   z.strictObject({
     action: z.literal('revoke'),
     id: leaseIdSchema,
-    keys: z.int().min(0).exactOptional().describe('Refuses if the lease has another number of keys by now'),
+    keys: z
+      .int()
+      .min(0)
+      .exactOptional()
+      .describe('The expected number of keys; the request fails if the lease has a different number'),
   }),
 ]);
 export type LeaseAction = z.infer<typeof leaseActionSchema>;
@@ -33,7 +37,7 @@ const nameSchema = z.string().min(1).max(1_000);
 const accessSchema = z.enum(['Read', 'Write', 'Readwrite']);
 
 export const liveUsersSchema = z.object({
-  isEnforced: z.boolean().exactOptional().describe('Absent: etcd is too old to tell'),
+  isEnforced: z.boolean().exactOptional().describe('Absent if etcd is too old to report it'),
   users: z.array(z.object({ name: z.string(), roles: z.array(z.string()) })),
   roles: z.array(
     z.object({
@@ -43,7 +47,7 @@ export const liveUsersSchema = z.object({
           access: accessSchema,
           key: z.string(),
           kind: z.enum(['key', 'prefix', 'range']),
-          end: z.string().describe('Of a range'),
+          end: z.string().describe('The end of the key range'),
         }),
       ),
     }),
@@ -62,7 +66,7 @@ export const userActionSchema = z.discriminatedUnion('action', [
   z.strictObject({
     action: z.literal('add-user'),
     user: nameSchema,
-    password: z.string().describe('Empty: the user logs in with a certificate'),
+    password: z.string().describe('Empty if the user logs in with a certificate'),
   }),
   z.strictObject({ action: z.literal('set-password'), user: nameSchema, password: z.string().min(1) }),
   z.strictObject({ action: z.literal('delete-user'), user: nameSchema }),
@@ -77,7 +81,7 @@ export type UserAction = z.input<typeof userActionSchema>;
 
 export const liveWatchQuerySchema = z.object({ prefix: z.string().max(262_144).default('') });
 
-/** One message of the watch: changes in their order. */
+/** One message of a watch, with its changes in revision order. */
 export const liveChangesSchema = z.object({
   revision: revisionSchema,
   changes: z.array(
@@ -86,11 +90,11 @@ export const liveChangesSchema = z.object({
       key: keySchema,
       action: z.enum(['created', 'changed', 'deleted']),
       bytes: z.int(),
-      text: z.string().exactOptional().describe('The beginning of the value; absent: no text, or a Secret'),
+      text: z.string().exactOptional().describe('The beginning of the value; absent if it is not text, or is a Secret'),
     }),
   ),
-  lost: z.int().describe('Changes left out before these, because the reader was too slow'),
-  isGap: z.boolean().describe('etcd compacted what happened before these'),
+  lost: z.int().describe('The number of earlier changes that were dropped because the reader was too slow'),
+  isGap: z.boolean().describe('Earlier changes are missing, because etcd has compacted them'),
 });
 export type LiveChanges = z.infer<typeof liveChangesSchema>;
 
@@ -98,26 +102,26 @@ export const memberSchema = z.object({
   name: z.string(),
   answers: z.boolean(),
   state: z.string().exactOptional().describe('healthy, waiting, cut-off, behind, unreachable, lost or unstarted'),
-  differs: z.literal(true).exactOptional().describe('Its data is not that of the majority'),
+  differs: z.literal(true).exactOptional().describe("The member's data differs from the majority"),
   isLeader: z.boolean(),
   isLearner: z.boolean(),
   version: z.string().exactOptional(),
   databaseBytes: z.number().exactOptional(),
   inUseBytes: z.number().exactOptional(),
-  raftLag: z.number().exactOptional().describe('Raft entries that it still has to apply'),
-  latencyMs: z.number().exactOptional().describe('Duration of a consistent read through it'),
+  raftLag: z.number().exactOptional().describe('The number of raft entries that the member still has to apply'),
+  latencyMs: z.number().exactOptional().describe('Duration of a linearizable read through the member'),
   peerUrl: z.string().exactOptional(),
   clientUrl: z.string().exactOptional(),
-  answeredAt: timeSchema.exactOptional().describe('Of a member that does not answer: its last answer, if known'),
+  answeredAt: timeSchema.exactOptional().describe('For an unreachable member, the time of its last response, if known'),
 });
 export type ClusterMember = z.infer<typeof memberSchema>;
 
 export const healthProblemSchema = z.object({
   id: z.string().describe('As in `status -o json`'),
   severity: z.enum(['critical', 'warning']),
-  since: timeSchema.exactOptional().describe('When it began or was first seen, if known'),
+  since: timeSchema.exactOptional().describe('When the problem began or was first seen, if known'),
   message: z.string().describe('One sentence'),
-  advice: z.string().describe('What to do; it leads to the command'),
+  advice: z.string().describe('What to do; this text introduces the command'),
   command: z.array(z.string()),
   manual: z.string().describe('The section of the manual'),
 });
@@ -125,7 +129,9 @@ export type HealthProblem = z.infer<typeof healthProblemSchema>;
 
 export const liveMembersSchema = z.object({
   members: z.array(memberSchema),
-  unasked: z.array(z.string()).describe('Members of which the server knows no address that it may use'),
+  unasked: z
+    .array(z.string())
+    .describe('Members that were not queried, because the server has no address that it may use for them'),
   advice: z
     .array(z.object({ problem: z.string(), en: z.string(), zh: z.string() }))
     .exactOptional()

@@ -3,13 +3,16 @@ import { keySchema, revisionSchema } from '../../browse/schemas/common.ts';
 import { searchQuerySchema, treeQuerySchema } from '../../browse/schemas/moments.ts';
 import { historySchema, shownValueSchema } from '../../browse/schemas/values.ts';
 
-/** What the console learns when it connects to a running etcd. "Live" in these schemas means that cluster, as opposed to its backups. */
+/**
+ * The information that the console gets when it connects to a running etcd. "Live" in these schemas means that cluster, as opposed to its
+ * backups.
+ */
 export const reachedStateSchema = z.object({
   state: z.literal('live'),
-  revision: revisionSchema.describe('The newest'),
+  revision: revisionSchema.describe('The newest revision'),
   endpoints: z.array(z.string()),
-  hasObjects: z.boolean().describe('It holds objects of Kubernetes'),
-  canWrite: z.boolean().describe('The server has a credential for writing'),
+  hasObjects: z.boolean().describe('Whether the cluster contains Kubernetes objects'),
+  canWrite: z.boolean().describe('Whether the server has etcd credentials for writing'),
 });
 export type ReachedState = z.infer<typeof reachedStateSchema>;
 
@@ -18,7 +21,7 @@ const atRevision = z.coerce
   .int()
   .min(1)
   .exactOptional()
-  .describe('Reads at this revision, as long as etcd has it; absent: the newest');
+  .describe('The revision to read, which must not be compacted; default: the newest');
 
 export const liveTreeQuerySchema = treeQuerySchema.omit({ since: true, counts: true }).extend({ revision: atRevision });
 export type LiveTreeQuery = z.infer<typeof liveTreeQuerySchema>;
@@ -30,16 +33,16 @@ export const liveValueQuerySchema = z.object({ key: keySchema, revision: atRevis
 export type LiveValueQuery = z.infer<typeof liveValueQuerySchema>;
 
 export const liveValueSchema = z.object({
-  revision: revisionSchema.describe('Of the cluster when it was read'),
-  value: shownValueSchema.exactOptional().describe('Absent: the key does not exist'),
-  isHidden: z.boolean().describe('A Secret: its content is only in `secret-value`'),
+  revision: revisionSchema.describe("The cluster's revision at the time of the read"),
+  value: shownValueSchema.exactOptional().describe('Absent if the key does not exist'),
+  isHidden: z.boolean().describe('The value is a Secret, whose content only `secret-value` returns'),
   owner: z
     .object({
-      edit: z.array(z.string()).exactOptional().describe('The words of a kubectl command'),
+      edit: z.array(z.string()).exactOptional().describe('The kubectl command that edits the object'),
       delete: z.array(z.string()).exactOptional(),
     })
     .exactOptional()
-    .describe('The key belongs to the API server of Kubernetes, so it cannot be written here'),
+    .describe('The key belongs to a Kubernetes API server, so the console cannot write it'),
 });
 export type LiveValue = z.infer<typeof liveValueSchema>;
 
@@ -49,7 +52,11 @@ export const liveHistorySchema = historySchema.pick({ versions: true }).extend({
 export type LiveHistory = z.infer<typeof liveHistorySchema>;
 
 export const liveTimelineSchema = z.object({
-  timeline: z.int().min(0).exactOptional().describe('Absent: none, as after a restore that no backup has followed yet'),
+  timeline: z
+    .int()
+    .min(0)
+    .exactOptional()
+    .describe('Absent if the cluster continues no timeline, such as after a restore that is not backed up yet'),
 });
 export type LiveTimeline = z.infer<typeof liveTimelineSchema>;
 
@@ -57,18 +64,22 @@ export type LiveTimeline = z.infer<typeof liveTimelineSchema>;
 const contentSchema = z.union([
   z.strictObject({ text: z.string() }),
   z.strictObject({ base64: z.base64() }),
-  z.strictObject({ revision: revisionSchema.min(1).describe('The value that the key had then, while etcd has it') }),
+  z.strictObject({
+    revision: revisionSchema
+      .min(1)
+      .describe('Use the value that the key had at this revision, which must not be compacted'),
+  }),
 ]);
 export const leaseIdSchema = z
   .string()
   .regex(/^[0-9a-f]{1,16}$/)
-  .describe('In hexadecimal digits');
+  .describe('The lease id in hexadecimal');
 
 export const liveChangeSchema = z.strictObject({
   key: keySchema,
-  expect: revisionSchema.describe('The revision of its value; 0: it does not exist'),
-  put: contentSchema.exactOptional().describe('The new value; absent: the key is deleted'),
-  lease: leaseIdSchema.exactOptional().describe('Absent: it keeps its lease, and a new key has none'),
+  expect: revisionSchema.describe('The expected mod revision of the key; 0 if the key must not exist'),
+  put: contentSchema.exactOptional().describe('The new value; if absent, the key is deleted'),
+  lease: leaseIdSchema.exactOptional().describe('If absent, an existing key keeps its lease, and a new key has none'),
 });
 export type LiveChange = z.infer<typeof liveChangeSchema>;
 
@@ -78,10 +89,10 @@ export const liveWriteRequestSchema = z.strictObject({ changes: z.array(liveChan
 const writtenSchema = z.object({
   outcome: z.literal('done'),
   revision: revisionSchema,
-  undo: z.array(liveChangeSchema).describe('Changes that restore what was there before'),
+  undo: z.array(liveChangeSchema).describe('The changes that restore the previous values'),
 });
 
-/** `changed`: another writer was faster, and nothing was written. */
+/** The result of a write. `changed` means that another client changed a key first, and nothing was written. */
 export const liveWriteAnswerSchema = z.discriminatedUnion('outcome', [
   writtenSchema,
   z.object({ outcome: z.literal('changed'), keys: z.array(keySchema) }),
@@ -94,15 +105,15 @@ export const livePrefixQuerySchema = z.object({ prefix: prefixSchema });
 export const livePrefixSchema = z.object({
   revision: revisionSchema,
   keys: z.int(),
-  examples: z.array(keySchema).describe('The first of them'),
-  isOwned: z.boolean().describe('Some belong to the API server of Kubernetes'),
-  canUndo: z.boolean().describe('Few and small enough to be undeleted with one click'),
+  examples: z.array(keySchema).describe('The first keys with the prefix'),
+  isOwned: z.boolean().describe('Whether some of the keys belong to a Kubernetes API server'),
+  canUndo: z.boolean().describe('Whether the keys are few and small enough to be undeleted with one click'),
 });
 export type LivePrefix = z.infer<typeof livePrefixSchema>;
 
 export const livePrefixDeletionSchema = z.strictObject({
   prefix: prefixSchema,
-  revision: revisionSchema.describe('Nothing is deleted if any of the keys was written after it'),
+  revision: revisionSchema.describe('Nothing is deleted if any of the keys was written after this revision'),
 });
 export type LivePrefixDeletion = z.infer<typeof livePrefixDeletionSchema>;
 
