@@ -114,7 +114,7 @@ function settleRevision(path: string, store: StoreRevisions, options: CompactSto
   if (keepHistory && revision !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Either a revision to compact at is given, or the history is kept',
+        en: 'Specify either a revision to compact at or that all history is kept, but not both',
         zh: '指定压缩 revision 与保留历史只能二选一',
       },
     });
@@ -124,19 +124,19 @@ function settleRevision(path: string, store: StoreRevisions, options: CompactSto
   if (!Number.isSafeInteger(revision) || revision < 1) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `The revision ${revision} to compact at is not a whole number above 0`,
+        en: `The compaction revision must be a positive integer, but it is ${revision}`,
         zh: `压缩 revision ${revision} 不是正整数`,
       },
     });
   }
   if (revision < store.compactRevision) {
     throw new EtcdOpsError('ETCD_COMPACTED', {
-      message: `${path} is compacted at ${store.compactRevision} already: it cannot be compacted at ${revision}`,
+      message: `${path} is already compacted at revision ${store.compactRevision}, so it cannot be compacted at ${revision}`,
     });
   }
   if (revision > store.revision) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: `${path}: revision ${revision} is above the file's last one, ${store.revision}`,
+      message: `${path}: revision ${revision} is higher than the last revision in the file, ${store.revision}`,
     });
   }
   return revision;

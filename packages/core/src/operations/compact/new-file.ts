@@ -43,7 +43,7 @@ export class NewFile implements AsyncDisposable {
       const code = error instanceof Error && 'code' in error ? error.code : undefined;
       if (code === 'EEXIST') throw occupied(this.path);
       if (NO_LINKS.includes(code)) return await renameDurably(this.workPath, this.path);
-      throw new EtcdOpsError('DISK_FAILED', { message: `Cannot publish ${this.path}`, cause: error });
+      throw new EtcdOpsError('DISK_FAILED', { message: `Cannot create ${this.path}`, cause: error });
     }
   }
 
@@ -64,5 +64,5 @@ async function removeStale(path: string): Promise<void> {
 }
 
 function occupied(path: string): EtcdOpsError {
-  return new EtcdOpsError('TARGET_OCCUPIED', { message: { en: `${path} exists already`, zh: `${path} 已存在` } });
+  return new EtcdOpsError('TARGET_OCCUPIED', { message: { en: `${path} already exists`, zh: `${path} 已存在` } });
 }

@@ -22,7 +22,7 @@ export function checkSnapshotHash(source: BoltFile, signal: AbortSignal | undefi
       const [found, stored] = [await hashing, await readTrailer(source)];
       if (found.equals(stored)) return;
       throw new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', {
-        message: `${source.path}: its SHA-256 is ${found.toString('hex')}, etcd appended ${stored.toString('hex')}`,
+        message: `${source.path}: its SHA-256 is ${found.toString('hex')}, but etcd appended ${stored.toString('hex')}`,
       });
     },
   };

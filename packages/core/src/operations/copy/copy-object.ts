@@ -184,11 +184,11 @@ class ObjectChecksum {
     const { key, bytes, kind, sha256 } = this.#item;
     // A record that was rewritten since the listing is judged by its own checksum, in `assertDocument`.
     if (this.#bytes !== bytes && !isRewritable(key)) {
-      throw damagedObject(key, `it has ${this.#bytes} bytes and ${bytes} were listed`);
+      throw damagedObject(key, `it has ${this.#bytes} bytes, but the store listed it with ${bytes}`);
     }
     const expected = this.#endsInHash ? this.#tail.toString('hex') : kind === 'full' ? sha256 : undefined;
     if (expected !== undefined && this.#hash.digest('hex') !== expected) {
-      throw damagedObject(key, `its SHA-256 is not the one that ${kind === 'full' ? 'its manifest' : 'it'} records`);
+      throw damagedObject(key, `its SHA-256 does not match the one in ${kind === 'full' ? 'its manifest' : 'its trailer'}`);
     }
   }
 }
@@ -197,10 +197,10 @@ class ObjectChecksum {
 function assertDocument({ key, kind, sha256 }: CopyItem, body: Buffer): void {
   if (kind === 'delta' || kind === 'leases' || kind === 'host-files' || kind === 'summary') return;
   try {
-    if (body.length > DOCUMENT_BYTES_MAX) throw damagedObject(key, `${body.length} bytes are too many for a document`);
+    if (body.length > DOCUMENT_BYTES_MAX) throw damagedObject(key, `${body.length} bytes exceed the limit for metadata`);
     if (kind !== 'manifest') return decodeDocument(key, body);
     if (decodeManifest(body).storedSha256 !== sha256) {
-      throw damagedObject(key, 'it has been replaced while it was copied');
+      throw damagedObject(key, 'it was replaced while it was being copied');
     }
   } catch (error) {
     blameSource(error);

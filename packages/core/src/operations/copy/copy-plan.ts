@@ -244,12 +244,12 @@ export function isRewritable(key: string): boolean {
 export function otherObject(key: string, targetName: string): EtcdOpsError {
   return new EtcdOpsError('STORE_EXISTS', {
     message: {
-      en: `${key} exists in ${targetName} with other content than in the source`,
+      en: `${key} already exists in ${targetName}, and its content differs from the source`,
       zh: `${targetName} 中已有 ${key}，且内容与源不同`,
     },
     remedy: {
-      en: "Nothing was overwritten. Run verify on both stores. If the target's object is damaged, delete it and copy again. If neither is, find out what else writes there.",
-      zh: '未覆盖任何内容。请对两个存储运行 verify。若目标中的对象已损坏，请删除它后重新复制；若两边都完好，请查明还有什么在写入。',
+      en: 'Nothing was overwritten. Run `etcd-ops verify` on both stores. If the object in the target is damaged, delete it and copy again. If both objects are intact, find out what else writes to the target.',
+      zh: '未覆盖任何内容。请对两个存储运行 `etcd-ops verify`。若目标中的对象已损坏，请删除它后重新复制；若两边都完好，请查明还有什么在写入目标。',
     },
     facts: { key },
   });

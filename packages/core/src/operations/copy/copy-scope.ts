@@ -77,7 +77,7 @@ function chainOf(timelines: readonly CopiedTimeline[], key: string): CopiedTimel
   }
   throw new EtcdOpsError('STORE_NOT_FOUND', {
     message: { en: `There is no full snapshot ${key} in the repository`, zh: `仓库中没有全量备份 ${key}` },
-    remedy: { en: '`etcd-ops list` shows the keys of all fulls.', zh: '`etcd-ops list` 会列出所有全量备份的 key。' },
+    remedy: { en: '`etcd-ops list` shows all full snapshots.', zh: '`etcd-ops list` 会列出所有全量备份。' },
   });
 }
 

@@ -85,12 +85,12 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
   const [place, key] = [options.target.description, receiptKey(options.cluster)];
   throw new EtcdOpsError('STORE_EXISTS', {
     message: {
-      en: `${place} got its last backups from another store, through ${host} at ${startedAt}`,
+      en: `${place} received its last backups from a different store (copied by the host ${host} at ${startedAt})`,
       zh: `${place} 最近的备份来自另一个存储（主机 ${host}，${startedAt}）`,
     },
     remedy: {
-      en: `If the first store is only away, bring it back. A clone or a rehearsal needs an off-site store of its own. If this store replaces the other one, delete ${key} in the copy.`,
-      zh: `若第一存储只是暂时不可用，请将其恢复。克隆或演练的主机需要自己的异地存储。若本存储要取代另一个，请删除副本中的 ${key}。`,
+      en: `If the primary store is only unreachable, make it available again. A cloned host or a recovery drill needs its own off-site store. If this store permanently replaces the primary store, delete ${key} in the off-site copy.`,
+      zh: `若主存储只是暂时无法访问，请将其恢复。克隆的主机或恢复演练需要单独的异地存储。若本存储要永久取代主存储，请删除异地副本中的 ${key}。`,
     },
     facts: { key },
   });

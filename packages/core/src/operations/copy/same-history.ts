@@ -136,12 +136,12 @@ function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOp
   if (mismatch.kind === 'unknown') {
     return new EtcdOpsError('STORE_EXISTS', {
       message: {
-        en: `The backups of ${cluster} in ${place} were begun separately, and could not be compared with those to be copied`,
-        zh: `${place} 中 ${cluster} 的备份是单独开始的，且无法与要复制的备份比较`,
+        en: `The backups of ${cluster} in ${place} were started independently of the source, and it could not be verified that both are from the same cluster`,
+        zh: `${place} 中 ${cluster} 的备份是独立于源开始的，且无法确认两者来自同一个集群`,
       },
       remedy: {
-        en: 'Nothing was copied. If the backups are encrypted, run copy once with --identity-file and a key for each side. Otherwise copy into an empty bucket or folder.',
-        zh: '未复制任何内容。若备份已加密，请运行一次 copy，并用 --identity-file 给出双方的密钥；否则请复制到空的 bucket 或目录。',
+        en: 'Nothing was copied. If the backups are encrypted, run copy once with --identity-file and the encryption keys of both stores. Otherwise, copy into an empty bucket or directory.',
+        zh: '未复制任何内容。若备份已加密，请运行一次 copy，并用 --identity-file 给出两个存储的密钥；否则请复制到空的 bucket 或目录。',
       },
       facts: { key },
       cause: mismatch.cause,
@@ -150,20 +150,20 @@ function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOp
   const evidence =
     mismatch.kind === 'id'
       ? {
-          en: `Its id is ${mismatch.theirs}, and that of the source is ${mismatch.ours}`,
-          zh: `其 id 为 ${mismatch.theirs}，而源的 id 为 ${mismatch.ours}`,
+          en: `That cluster has the ID ${mismatch.theirs}, but the cluster in the source has the ID ${mismatch.ours}`,
+          zh: `该集群的 ID 为 ${mismatch.theirs}，而源中集群的 ID 为 ${mismatch.ours}`,
         }
       : {
-          en: `Its revision ${mismatch.revision} holds a different change than that of the source`,
+          en: `Revision ${mismatch.revision} contains a different change there than in the source`,
           zh: `其 revision ${mismatch.revision} 的变更与源中的不同`,
         };
   return new EtcdOpsError('STORE_EXISTS', {
     message: {
-      en: `${place} has backups of another cluster under the name ${cluster}. ${evidence.en}`,
+      en: `${place} contains backups of a different cluster under the name ${cluster}. ${evidence.en}`,
       zh: `${place} 中名为 ${cluster} 的备份属于另一个集群：${evidence.zh}`,
     },
     remedy: {
-      en: 'Nothing was copied. Give each cluster a destination of its own: another bucket or folder.',
+      en: 'Nothing was copied. Use a separate bucket or directory as the copy destination of each cluster.',
       zh: '未复制任何内容。请为每个集群使用单独的副本位置：另一个 bucket 或目录。',
     },
     facts: { key },

@@ -83,7 +83,7 @@ export async function holdLock(path: string): Promise<AsyncDisposable | undefine
   throw new EtcdOpsError('DISK_FAILED', {
     message: { en: `${path} cannot be locked`, zh: `无法锁定 ${path}` },
     remedy: {
-      en: 'Check that this user may read it, and that flock or perl is installed.',
+      en: 'Check that the current user has permission to read this path, and that flock or perl is installed.',
       zh: '请确认当前用户可以读取它，且已安装 flock 或 perl。',
     },
   });
@@ -137,11 +137,11 @@ async function isLocked(path: string): Promise<boolean | undefined> {
 
 function useUnknown(path: string): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_IN_USE', {
-    message: { en: `It is unknown whether an etcd uses ${path}`, zh: `无法确定是否有 etcd 正在使用 ${path}` },
-    cause: new Error('There is no /proc/locks, and neither flock nor perl could try the lock.'),
+    message: { en: `Cannot determine whether etcd is using ${path}`, zh: `无法确定是否有 etcd 正在使用 ${path}` },
+    cause: new Error('There is no /proc/locks, and the lock could not be tested with flock or perl.'),
     remedy: {
-      en: 'Mount /proc, or install flock or perl, and check that this user may read the file. Nothing was touched.',
-      zh: '请挂载 /proc，或安装 flock 或 perl，并确认当前用户可以读取该文件。未改动任何内容。',
+      en: 'Nothing was changed. Mount /proc, or install flock or perl, and check that the current user has permission to read the file.',
+      zh: '未改动任何内容。请挂载 /proc，或安装 flock 或 perl，并确认当前用户可以读取该文件。',
     },
     facts: { path },
   });

@@ -88,7 +88,7 @@ export async function inspectDataDir(options: InspectOptions): Promise<DataDirSt
   if (!segments.ok) return brokenBy(segments.error, undefined);
   let clusterId: bigint | undefined;
   try {
-    if (segments.value.length === 0) throw new Broken(`${walDir} holds no write-ahead log`);
+    if (segments.value.length === 0) throw new Broken(`${walDir} contains no write-ahead log`);
     const wal = await scanWal(segments.value, options.signal);
     clusterId = wal.clusterId;
     return await inspectMember({ snapDir, databasePath, wal, segments: segments.value }, options);
@@ -129,11 +129,11 @@ async function inspectMember(
   const start = startOf(wal, snapDir, { info, etcdVersion: options.etcdVersion, warnings });
   const lastIndex = checkLog(wal, start, found.segments);
   if (info.consistentIndex > BigInt(lastIndex)) {
-    throw new Broken(`the database has applied entry ${info.consistentIndex}, and the log ends at ${lastIndex}`);
+    throw new Broken(`the database has applied entry ${info.consistentIndex}, but the log ends at ${lastIndex}`);
   }
   if (info.consistentIndex < BigInt(start.index) && !isFile(snapDatabase(snapDir, start.index))) {
     throw new Broken(
-      `the database has applied entry ${info.consistentIndex}, and the raft snapshot begins at ${start.index}`,
+      `the database has applied entry ${info.consistentIndex}, but the raft snapshot begins at ${start.index}`,
     );
   }
   const digest = options.digestOf === undefined ? undefined : digestFrom(file, options.digestOf);
@@ -197,11 +197,11 @@ async function compareWithLog(
 ): Promise<void> {
   const { runs, syncedCommit: commit } = await salvageWal(segmentsFrom(segments, Number(info.consistentIndex)), signal);
   if (commit > lastIndex) {
-    throw new Broken(`the log breaks off after entry ${lastIndex}, and goes on to the committed entry ${commit}`);
+    throw new Broken(`the log is unreadable after entry ${lastIndex}, but entries up to ${commit} are committed`);
   }
   const match = matchLog(file, runs);
   if (match.kind === 'contradicts') {
-    throw new Broken(`the database does not hold what entry ${match.index} of the log wrote`);
+    throw new Broken(`the database does not contain what entry ${match.index} of the log wrote`);
   }
 }
 
@@ -223,14 +223,14 @@ async function replayIfPossible(
 function checkLog(wal: WalSummary, start: { index: number }, segments: readonly WalSegment[]): number {
   const first = segments[0]!;
   if (first.firstIndex > start.index) {
-    throw new Broken(`the log begins at entry ${first.firstIndex}, and no usable raft snapshot reaches it`);
+    throw new Broken(`the log begins at entry ${first.firstIndex}, and no usable raft snapshot covers earlier entries`);
   }
   const lastIndex = Math.max(wal.lastIndex ?? 0, start.index);
   if (wal.entriesFrom !== undefined && wal.lastIndex! > start.index && wal.entriesFrom > start.index + 1) {
-    throw new Broken(`entries ${start.index + 1} to ${wal.entriesFrom - 1} are missing in the log`);
+    throw new Broken(`entries ${start.index + 1} to ${wal.entriesFrom - 1} are missing from the log`);
   }
   if (wal.hardState !== undefined && wal.hardState.commit > lastIndex) {
-    throw new Broken(`the log says that entry ${wal.hardState.commit} is committed, and ends at ${lastIndex}`);
+    throw new Broken(`the log marks entry ${wal.hardState.commit} as committed, but ends at ${lastIndex}`);
   }
   return lastIndex;
 }
@@ -261,12 +261,12 @@ function shapeOf(dataDir: string, separateWalDir: string | undefined): DataDirSt
   if (names.includes('member') && isDirectory(join(dataDir, 'member'))) {
     const inside = entriesOf(join(dataDir, 'member'));
     const known = inside !== 'file' && inside.every((name) => MEMBER_ENTRY.test(name) || name === RECEIPT_NAME);
-    if (!known) return { kind: 'foreign', reason: `${dataDir}/member holds files that etcd does not write` };
+    if (!known) return { kind: 'foreign', reason: `${dataDir}/member contains files that etcd does not write` };
     return inside.length === 0 && walNames.length === 0 ? { kind: 'missing' } : undefined;
   }
-  if (names.length > 0) return { kind: 'foreign', reason: `${dataDir} holds '${names[0]}' and no 'member'` };
+  if (names.length > 0) return { kind: 'foreign', reason: `${dataDir} contains '${names[0]}', but no 'member' directory` };
   if (walNames.length > 0) {
-    return { kind: 'broken', reason: `${separateWalDir} holds a log, and ${dataDir} no data`, clusterId: undefined };
+    return { kind: 'broken', reason: `${separateWalDir} contains a log, but ${dataDir} is empty`, clusterId: undefined };
   }
   return { kind: 'missing' };
 }

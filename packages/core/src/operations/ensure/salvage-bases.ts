@@ -48,18 +48,18 @@ export async function openBase(
   const [index, term] = [Number(info.consistentIndex), Number(info.term ?? 0) || undefined];
   const refuse = (rule: string): Error => new EtcdOpsError('MVCC_DAMAGED', { message: `${path}: ${rule}` });
   // etcd creates such a database when it finds none, also in a cluster that did not begin empty.
-  if (index === 0) throw refuse('it has applied no entry');
+  if (index === 0) throw refuse('it has not applied any raft entry');
   const run = log.runs.find((one) => one[0]!.index <= index + 1 && index <= one.at(-1)!.index) ?? [];
   const own = run.find((entry) => entry.index === index);
   const isOtherTerm = own !== undefined && term !== undefined && own.term !== term;
-  if (isBackup && (own === undefined || isOtherTerm)) throw refuse(`the log does not have its last entry, ${index}`);
+  if (isBackup && (own === undefined || isOtherTerm)) throw refuse(`its last entry, ${index}, is not in the log`);
   await checkPagesAndRows(file, signal);
   readLeases(file);
   // A deposed leader's entries stay in the log until the next leader replaces them, which the damage may have undone.
   const later = isOtherTerm ? [] : run.filter((entry) => entry.index > index);
   const entries = (later[0]?.term ?? 0) < (term ?? 0) ? [] : later;
   const match = matchLog(file, isOtherTerm ? [] : log.runs);
-  if (match.kind === 'contradicts') throw refuse(`it does not hold what entry ${match.index} of the log wrote`);
+  if (match.kind === 'contradicts') throw refuse(`it does not contain what entry ${match.index} of the log wrote`);
   if (isBackup && match.kind === 'unconfirmed') throw refuse('no entry of the log wrote its last revision');
   return { path, entries, end: entries.at(-1) ?? { index, term: term ?? own?.term } };
 }

@@ -33,7 +33,7 @@ export function listSnapFiles(snapDir: string): { usable: SnapFile[]; damaged: {
 /** Checks the CRC and reads the log position of the snapshot; does not interpret its content. */
 function readSnapPlace(path: string): { index: number; term: number } {
   const { size } = statSync(path);
-  if (size > SNAP_BYTES_MAX) throw new ProtoError(`${size} bytes are more than ${SNAP_BYTES_MAX}`);
+  if (size > SNAP_BYTES_MAX) throw new ProtoError(`its ${size} bytes exceed the limit of ${SNAP_BYTES_MAX}`);
   const file = new ProtoMessage(readFileSync(path), [1, 2]);
   const body = file.bytes(2);
   if (file.varint(1) !== BigInt(crc32c(body) >>> 0)) throw new ProtoError('its CRC does not match its bytes');

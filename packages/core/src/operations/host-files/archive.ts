@@ -67,10 +67,10 @@ export async function unpackHostFiles(name: string, packed: Buffer): Promise<Hos
     assertTree(files);
   } catch (cause) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
-      message: { en: `${name} does not hold the files of a host`, zh: `${name} 中不是主机的文件` },
+      message: { en: `${name} is not a valid archive of host files`, zh: `${name} 不是有效的主机文件归档` },
       remedy: (say) => ({
-        en: `Use the files beside another full: ${say.command('list')} shows them.`,
-        zh: `请使用另一个全量备份旁的文件：${say.command('list')} 会列出它们。`,
+        en: `Use the host files that were backed up with another full snapshot. ${say.command('list')} shows them.`,
+        zh: `请使用随另一个全量备份一起备份的主机文件。${say.command('list')} 会列出它们。`,
       }),
       facts: { key: name },
       cause,

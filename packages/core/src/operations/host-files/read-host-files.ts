@@ -51,8 +51,8 @@ export async function readHostFiles(paths: readonly string[], exclude: readonly 
   return await retry(read, retries).catch((error: unknown) => {
     if (!(error instanceof ChangedError)) throw error;
     const remedy = {
-      en: 'Name only files that are at rest; leave logs and databases out with --files-exclude.',
-      zh: '请只指定不会变动的文件；用 --files-exclude 排除日志和数据库。',
+      en: 'Back up only files that rarely change. Exclude logs and databases with --files-exclude.',
+      zh: '请只备份很少变动的文件，并用 --files-exclude 排除日志和数据库。',
     };
     throw refusedFile(error.path, { problem: 'changing', why: 'it keeps changing', remedy });
   });
@@ -124,7 +124,7 @@ class Reader {
       throw refusedFile(shown(path), {
         problem: 'kind',
         why,
-        remedy: { en: 'Leave it out with --files-exclude.', zh: '请用 --files-exclude 排除它。' },
+        remedy: { en: 'Exclude it with --files-exclude.', zh: '请用 --files-exclude 排除它。' },
       });
     }
   }
@@ -145,11 +145,11 @@ class Reader {
 
   async #read(path: Buffer, stats: BigIntStats): Promise<Buffer> {
     if (stats.size > HOST_FILE_BYTES_MAX) {
-      throw tooMuch(path, `it has more than ${HOST_FILE_BYTES_MAX / MEBIBYTE} MiB`);
+      throw tooMuch(path, `it is larger than ${HOST_FILE_BYTES_MAX / MEBIBYTE} MiB`);
     }
     this.#bytes += Number(stats.size);
     if (this.#bytes > HOST_FILES_BYTES_MAX) {
-      throw tooMuch(path, `all files together have more than ${HOST_FILES_BYTES_MAX / MEBIBYTE} MiB`);
+      throw tooMuch(path, `the total size of the files exceeds ${HOST_FILES_BYTES_MAX / MEBIBYTE} MiB`);
     }
     // Does not follow a link, nor wait for a pipe, that took the place of the file.
     const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
@@ -184,7 +184,7 @@ function shown(path: Buffer): string {
 
 function tooMuch(path: Buffer, why: string): Error {
   const remedy = {
-    en: 'Name only certificates, keys, configuration and manifests; leave the rest out with --files-exclude.',
+    en: 'Back up only certificates, keys, configuration and manifests. Exclude other files with --files-exclude.',
     zh: '请只指定证书、密钥、配置和清单；其余的用 --files-exclude 排除。',
   };
   return refusedFile(shown(path), { problem: 'size', why, remedy });
@@ -201,7 +201,7 @@ function unreadable(path: Buffer, error: unknown): Error {
   // Removed or replaced since it was found.
   if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ELOOP') return new ChangedError(shown(path));
   if (code === 'EACCES') {
-    const why = 'this user may not read it';
+    const why = 'the current user has no permission to read it';
     return refusedFile(shown(path), {
       problem: 'rights',
       why,

@@ -113,8 +113,8 @@ export function chooseHostFiles(
   const hosts = [...new Set(found.map((entry) => entry.host))].toSorted();
   const { cluster } = inventory;
   throw new EtcdOpsError('HOST_FILES_MISSING', {
-    message: `The backups of ${cluster} hold no files of the host ${host}${hosts.length === 0 ? '' : `, only of ${hosts.join(', ')}`}`,
-    ...(hosts.length === 0 ? {} : { remedy: `Name the host: --files-host ${hosts[0]}` }),
+    message: `The backups of ${cluster} contain no files of the host ${host}${hosts.length === 0 ? '' : `, only of ${hosts.join(', ')}`}`,
+    ...(hosts.length === 0 ? {} : { remedy: `Specify the host: --files-host ${hosts[0]}` }),
     facts: { cluster, host, hosts: hosts.join(', ') },
   });
 }

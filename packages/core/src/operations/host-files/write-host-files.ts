@@ -76,7 +76,7 @@ export async function writeHostFiles(
   } catch (error) {
     if (isEtcdOpsError(error)) throw error;
     throw new EtcdOpsError('DISK_FAILED', {
-      message: `The files could not be restored below ${directory}`,
+      message: `The files could not be restored to ${directory}`,
       facts: { path: directory },
       cause: error,
     });
@@ -98,9 +98,9 @@ async function missingFiles(files: readonly HostFile[], tree: Tree, overwrite: b
   const more = occupied.length > SHOWN_MAX ? ` and ${occupied.length - SHOWN_MAX} more` : '';
   const names = occupied.slice(0, SHOWN_MAX).map((path) => shownPath(path).slice(1));
   throw new EtcdOpsError('TARGET_OCCUPIED', {
-    message: `${shownPath(tree.root.subarray(1))} already has other files in these places: ${names.join(', ')}${more}`,
+    message: `${shownPath(tree.root.subarray(1))} already contains different files at these paths: ${names.join(', ')}${more}`,
     remedy: {
-      en: 'Nothing was written. Restore to an empty directory and compare, or replace them with --files-overwrite.',
+      en: 'Nothing was written. Restore to an empty directory and compare the files, or replace them with --files-overwrite.',
       zh: '未写入任何内容。请恢复到空目录后比较，或用 --files-overwrite 覆盖它们。',
     },
     facts: { path: shownPath(tree.root.subarray(1)) },
@@ -217,7 +217,7 @@ class Tree {
 function refused(requested: Buffer, place: Buffer): EtcdOpsError {
   const [from, to] = [requested, place].map((path) => shownPath(path.subarray(1)));
   return new EtcdOpsError('TARGET_REFUSED', {
-    message: from === to ? `${from} is not a folder` : `${from} leads to ${to}, which is no folder below the directory`,
+    message: from === to ? `${from} is not a directory` : `${from} links to ${to}, which is not a directory inside the target`,
     remedy: { en: 'Restore to an empty directory.', zh: '请恢复到空目录。' },
     facts: { path: from },
   });

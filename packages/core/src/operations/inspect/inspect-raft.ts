@@ -46,7 +46,7 @@ export async function inspectWal(segments: readonly WalSegment[], signal?: Abort
   // A new segment repeats the hard state and has no entries yet.
   if (hardState !== undefined && lastIndex !== undefined && hardState.commit > reached) {
     throw new EtcdOpsError('WAL_DAMAGED', {
-      message: `${segments.at(-1)?.path}: it says that entry ${hardState.commit} is committed, and ends at ${reached}`,
+      message: `${segments.at(-1)?.path}: the log marks entry ${hardState.commit} as committed, but ends at ${reached}`,
     });
   }
   return { ...summary, ...counts };
@@ -62,7 +62,7 @@ function refuseDamagedLength({ path, offset, rule }: NonNullable<WalSummary['tor
   const recordBytes = source.read(offset, WAL_LENGTH_FIELD_BYTES).readBigUInt64LE() & 0x00ff_ffff_ffff_ffffn;
   if (recordBytes <= BigInt(bytesLeft) || bytesLeft < SECTOR_BYTES) return;
   if (source.read(source.bytes - SECTOR_BYTES, SECTOR_BYTES).some((byte) => byte !== 0)) return;
-  throw new EtcdOpsError('WAL_DAMAGED', { message: `${path}: at byte ${offset}: ${rule}, and zeros are at its end` });
+  throw new EtcdOpsError('WAL_DAMAGED', { message: `${path}: at byte ${offset}: ${rule}, although the file ends with zeros` });
 }
 
 export interface InspectedRaftSnapshot extends RaftSnapshot {

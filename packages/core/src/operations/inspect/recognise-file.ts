@@ -66,8 +66,8 @@ export function recogniseFile(path: string): RecognisedFile {
   throw new EtcdOpsError('OBJECT_DAMAGED', {
     message: { en: `${path} is not a file of etcd or etcd-ops: ${begins}`, zh: `${path} 不是 etcd 或 etcd-ops 的文件` },
     remedy: {
-      en: 'Name a full, a delta, a manifest, a .wal, a .snap, a db or a data directory.',
-      zh: '请指定全量备份、增量、manifest、.wal、.snap、db 或数据目录。',
+      en: 'Specify a full snapshot, a delta, a manifest, a .wal file, a .snap file, a db file or a data directory.',
+      zh: '请指定全量备份、增量备份、manifest、.wal 文件、.snap 文件、db 文件或数据目录。',
     },
   });
 }

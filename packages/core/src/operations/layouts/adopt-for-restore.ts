@@ -176,7 +176,7 @@ class Adopter {
     const { source, onObject, signal } = this.#options;
     let done = 0;
     for (const key of keys) {
-      if (signal?.aborted === true) throw new EtcdOpsError('CANCELLED', { message: 'The reading was cancelled' });
+      if (signal?.aborted === true) throw new EtcdOpsError('CANCELLED', { message: 'Reading the backups was cancelled' });
       const object = this.#objects.get(key)!;
       if (!this.#adopted.has(key)) {
         const createdAtMs = object.createdSeconds * 1000;

@@ -111,7 +111,7 @@ async function checkFull(path: string, signal: AbortSignal | undefined): Promise
   const hashes = hasher.finish();
   if (hashes.bodySha256 !== hashes.trailer) {
     throw new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', {
-      message: `its SHA-256 is ${hashes.bodySha256}, etcd appended ${hashes.trailer}`,
+      message: `its SHA-256 is ${hashes.bodySha256}, but etcd appended ${hashes.trailer}`,
     });
   }
   using file = BoltFile.open(path);

@@ -75,14 +75,14 @@ export class EventScanner {
     yield* this.push(NOTHING);
     if (this.#state === 'end') return;
     throw new EtcdOpsError('DELTA_DAMAGED', {
-      message: `JSON, byte ${this.#base}: the list of events does not end`,
+      message: `JSON, byte ${this.#base}: the list of events is truncated`,
     });
   }
 
   /** Reads one bracket, comma or event. */
   #step(cursor: JsonCursor): KeyEvent | undefined {
     const byte = cursor.peek();
-    if (this.#state === 'end') throw cursor.damaged('bytes follow the list of events');
+    if (this.#state === 'end') throw cursor.damaged('unexpected bytes follow the list of events');
     if (this.#state === 'begin') {
       cursor.expect(OPEN_BRACKET);
       this.#state = 'first';
@@ -152,7 +152,7 @@ function readTime(cursor: JsonCursor, text: string): number | undefined {
   if (text === '') return undefined;
   const [, seconds, fraction = '', zone] = TIME.exec(text) ?? [];
   const observedMs = Date.parse(`${seconds}.${fraction.padEnd(3, '0').slice(0, 3)}${zone}`);
-  if (seconds === undefined || Number.isNaN(observedMs)) throw cursor.damaged('a time is not one of RFC 3339');
+  if (seconds === undefined || Number.isNaN(observedMs)) throw cursor.damaged('a time is not in RFC 3339 format');
   // Go's zero time means that no time was set.
   return observedMs > 0 ? observedMs : undefined;
 }

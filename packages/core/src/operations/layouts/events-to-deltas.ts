@@ -50,16 +50,16 @@ export async function* eventsToDeltas(
     await yielder.tick(piece.add(event, sub++));
   }
   if (revision !== last) {
-    const missing = sub < 0 ? 'it holds no event' : `it ends at revision ${revision}`;
-    throw damaged(`${missing}, and its name promises ${first} to ${last}`);
+    const missing = sub < 0 ? 'it contains no event' : `it ends at revision ${revision}`;
+    throw damaged(`${missing}, but its name says ${first} to ${last}`);
   }
   yield piece.finish();
 }
 
 function requireNext(found: number, revision: number, last: number): void {
   if (found === revision + 1 && found <= last) return;
-  if (found <= revision) throw damaged(`revision ${found} comes behind revision ${revision}`);
-  if (found > last) throw damaged(`it holds revision ${found}, and its name ends at ${last}`);
+  if (found <= revision) throw damaged(`revision ${found} comes after revision ${revision}`);
+  if (found > last) throw damaged(`it contains revision ${found}, but its name says that it ends at ${last}`);
   throw damaged(missingRevisionsText(revision + 1, found - 1));
 }
 

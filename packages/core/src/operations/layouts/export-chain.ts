@@ -60,12 +60,12 @@ export function planExport(
   if (known > head) {
     throw new EtcdOpsError('TARGET_OCCUPIED', {
       message: {
-        en: `The target holds revision ${known} already, and this timeline ends at ${head}`,
+        en: `The target already contains revision ${known}, but this timeline ends at ${head}`,
         zh: `目标中已有 revision ${known}，而该时间线止于 ${head}`,
       },
       remedy: {
-        en: 'It is the history of another cluster or timeline: export into an empty folder.',
-        zh: '那是另一个集群或时间线的历史：请导出到空目录。',
+        en: 'The target contains backups of another cluster or timeline. Export into an empty directory.',
+        zh: '目标中是另一个集群或时间线的备份。请导出到空目录。',
       },
     });
   }
@@ -155,7 +155,7 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
       yield chunk;
     }
     if (hash.digest('hex') === manifest.plainSha256) return;
-    throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule: 'its SHA-256 is not that of its manifest' });
+    throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule: 'its SHA-256 does not match its manifest' });
   }
   const key = `${folder}/${path}`;
   const packed: AsyncIterable<Buffer> = pipeline(checked, compressStream(codec, 6), ignoreError);

@@ -16,7 +16,7 @@ const NOTHING = Buffer.alloc(0);
 
 /** The remedy for a file that holds no snapshot. */
 export const OTHER_FILE = {
-  en: 'Name a file that `etcdctl snapshot save` has written, or an archive with one.',
+  en: 'Specify a file that `etcdctl snapshot save` wrote, or an archive that contains such a file.',
   zh: '请指定 `etcdctl snapshot save` 生成的文件，或包含该文件的归档。',
 };
 
@@ -56,14 +56,14 @@ export async function* readDeltaJson(
     const end = Math.max(0, bytes.length - SHA256_BYTES);
     const body = bytes.subarray(0, end);
     held = Buffer.from(bytes.subarray(end));
-    if (body.includes(0)) throw wrong('it has zero bytes before the SHA-256 at its end, so it is no JSON');
+    if (body.includes(0)) throw wrong('it contains zero bytes before the SHA-256 at its end, so it is not JSON');
     hash.update(body);
     if (end > 0) yield body;
   }
   if (held.length < SHA256_BYTES) throw wrong('it is too short for the SHA-256 at its end');
   const found = hash.digest('hex');
   if (found !== held.toString('hex')) {
-    throw wrong(`its SHA-256 is ${found}, and ${held.toString('hex')} stands at its end`);
+    throw wrong(`its SHA-256 is ${found}, but the checksum at its end is ${held.toString('hex')}`);
   }
 }
 

@@ -109,12 +109,12 @@ function requireOnlyImports(inventory: Inventory, store: ObjectStore): void {
   if (captured === undefined) return;
   throw new EtcdOpsError('TARGET_OCCUPIED', {
     message: {
-      en: `${inventory.cluster} in ${store.description} holds backups of its own`,
-      zh: `${store.description} 中的 ${inventory.cluster} 已有自己的备份`,
+      en: `${inventory.cluster} in ${store.description} already contains backups that were not imported`,
+      zh: `${store.description} 中的 ${inventory.cluster} 已有并非导入的备份`,
     },
     remedy: {
-      en: `Import them under a name of their own: --cluster-name ${inventory.cluster}-before. \`list\` and \`restore\` also read them where they are, with --layout seed or --layout gardener.`,
-      zh: `请以单独的名称导入：--cluster-name ${inventory.cluster}-before。加上 --layout seed 或 --layout gardener，\`list\` 与 \`restore\` 也能就地读取它们。`,
+      en: `Import under a different name, such as --cluster-name ${inventory.cluster}-before. \`list\` and \`restore\` can also read the old backups without an import, with --layout seed or --layout gardener.`,
+      zh: `请用其他名称导入，例如 --cluster-name ${inventory.cluster}-before。加上 --layout seed 或 --layout gardener，\`list\` 与 \`restore\` 无需导入也能读取旧备份。`,
     },
   });
 }

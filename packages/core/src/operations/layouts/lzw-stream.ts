@@ -14,7 +14,7 @@ const TABLE_LENGTH = 1 << WIDTH_MAX;
 export async function* lzwDecompress(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const decoder = new LzwDecoder();
   for await (const chunk of source) yield* decoder.expand(chunk);
-  if (!decoder.hasEnded) throw damaged('it is cut short');
+  if (!decoder.hasEnded) throw damaged('it is truncated');
 }
 
 class LzwDecoder {
@@ -38,7 +38,7 @@ class LzwDecoder {
     let output = Buffer.allocUnsafe(64 * 1024);
     let used = 0;
     for (const byte of chunk) {
-      if (this.#ended) throw damaged('bytes follow its end');
+      if (this.#ended) throw damaged('unexpected bytes follow its end');
       this.#bits |= byte << this.#bitCount;
       this.#bitCount += 8;
       while (this.#bitCount >= this.#width && !this.#ended) {
@@ -91,5 +91,5 @@ class LzwDecoder {
 }
 
 function damaged(rule: string): EtcdOpsError {
-  return new EtcdOpsError('OBJECT_DAMAGED', { message: `An lzw stream does not decompress: ${rule}` });
+  return new EtcdOpsError('OBJECT_DAMAGED', { message: `An LZW stream cannot be decompressed: ${rule}` });
 }

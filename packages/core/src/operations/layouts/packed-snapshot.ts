@@ -130,7 +130,7 @@ async function peek(source: Bytes): Promise<Peeked> {
 
 function noDatabase(path: string): EtcdOpsError {
   const message = {
-    en: `What ${path} holds does not begin like a snapshot of etcd`,
+    en: `The content of ${path} does not begin like an etcd snapshot`,
     zh: `${path} 中内容的开头不是 etcd 的快照`,
   };
   return new EtcdOpsError('OBJECT_DAMAGED', { message, facts: { path }, remedy: OTHER_FILE });
@@ -138,8 +138,8 @@ function noDatabase(path: string): EtcdOpsError {
 
 function tooLong(path: string, declared: number): EtcdOpsError {
   const message = {
-    en: `The database in ${path} has ${declared} bytes, and more than as many again follow it`,
-    zh: `${path} 中的数据库为 ${declared} 字节，其后却还有比它更多的内容`,
+    en: `The database in ${path} declares a size of ${declared} bytes, but the file unpacks to more than twice that size`,
+    zh: `${path} 中的数据库声明的大小为 ${declared} 字节，但文件解包后超过该大小的两倍`,
   };
   return new EtcdOpsError('OBJECT_DAMAGED', { message, facts: { path }, remedy: OTHER_FILE });
 }
@@ -147,7 +147,7 @@ function tooLong(path: string, declared: number): EtcdOpsError {
 function severalSnapshots(path: string, first: string, second: string): EtcdOpsError {
   return new EtcdOpsError('OBJECT_DAMAGED', {
     message: {
-      en: `The archive ${path} holds several snapshots, among them ${first} and ${second}: unpack it, and name one`,
+      en: `The archive ${path} contains several snapshots, including ${first} and ${second}: unpack it, and specify one of them`,
       zh: `归档 ${path} 中有多个快照，其中包括 ${first} 和 ${second}：请先解包，再指定其中一个`,
     },
     facts: { path },
@@ -159,12 +159,12 @@ function noSnapshot(path: string, names: readonly string[]): EtcdOpsError {
   const shown = [...names.slice(0, NAMES_SHOWN), ...(names.length > NAMES_SHOWN ? ['...'] : [])].join(', ');
   return new EtcdOpsError('OBJECT_DAMAGED', {
     message: {
-      en: `No file in the archive ${path} is a snapshot of etcd (${shown})`,
+      en: `No file in the archive ${path} is an etcd snapshot (${shown})`,
       zh: `归档 ${path} 中没有任何文件是 etcd 的快照（${shown}）`,
     },
     facts: { path },
     remedy: {
-      en: 'If the snapshot is encrypted or in a further archive, unpack it and name that file.',
+      en: 'If the snapshot is encrypted or inside a nested archive, unpack it first and specify the unpacked file.',
       zh: '若快照已加密或位于内层归档中，请先解包，再指定该文件。',
     },
   });

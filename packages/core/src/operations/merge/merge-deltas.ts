@@ -70,10 +70,10 @@ export async function mergeDeltas(job: MergeJob, options: MergeOptions): Promise
   if (recipients === undefined && [...job.inputs, ...job.leases].some(({ encryption }) => encryption !== undefined)) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: `The deltas ${job.first} to ${job.last} of ${job.cluster} are encrypted, but no recipient is set for the merged delta`,
-        zh: `${job.cluster} 的增量 ${job.first} 至 ${job.last} 已加密，但没有为合并后的增量设置接收者`,
+        en: `The deltas ${job.first} to ${job.last} of ${job.cluster} are encrypted, but no recipient (public key) is set to encrypt the merged delta`,
+        zh: `${job.cluster} 的增量备份 ${job.first} 至 ${job.last} 已加密，但没有设置用于加密合并结果的接收者（公钥）`,
       },
-      remedy: { en: 'Name the same recipients as for backups.', zh: '请指定与备份相同的接收者。' },
+      remedy: { en: 'Specify the same recipients as for the backups.', zh: '请指定与备份相同的接收者。' },
     });
   }
   const diverged = await findDivergence(options.store, job.overlaps ?? [], options);

@@ -63,7 +63,7 @@ export class IndexFile implements Disposable {
     const header = this.#bytes(0, HEADER_BYTES);
     const [keys, rows, records, , end] = [0, 1, 2, 3, 4].map((at) => header.readDoubleLE(INDEX_MAGIC.length + at * 8));
     if (!header.subarray(0, INDEX_MAGIC.length).equals(INDEX_MAGIC) || end !== this.#fileBytes) {
-      throw indexDamaged(path, 'its header does not fit it');
+      throw indexDamaged(path, 'its header does not match its content');
     }
     this.keyCount = keys!;
     this.rowCount = rows!;

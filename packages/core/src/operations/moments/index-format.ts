@@ -48,8 +48,8 @@ export function indexDamaged(path: string, rule: string): EtcdOpsError {
   return new EtcdOpsError('DISK_FAILED', {
     message: { en: `${path} is damaged: ${rule}`, zh: `索引 ${path} 已损坏` },
     remedy: {
-      en: 'Remove the folder that contains it; the next call builds the index again.',
-      zh: '请删除它所在的目录；下次调用会重建索引。',
+      en: 'Delete the directory that contains this index file. The next command rebuilds the index.',
+      zh: '请删除该索引文件所在的目录，下一条命令会重建索引。',
     },
   });
 }

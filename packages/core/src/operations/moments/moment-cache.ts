@@ -153,10 +153,10 @@ function makePrivate(path: string): void {
     if (uid !== own && own !== 0) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
-          en: `${path} belongs to another user, who could read what is put there`,
-          zh: `${path} 属于另一个用户，对方可以读取放入其中的内容`,
+          en: `${path} belongs to another user, who could read the cached etcd data`,
+          zh: `${path} 属于另一个用户，对方可以读取缓存的 etcd 数据`,
         },
-        remedy: { en: 'Name a directory of your own with --cache-dir.', zh: '请用 --cache-dir 指定属于自己的目录。' },
+        remedy: { en: 'Specify a directory that you own with --cache-dir.', zh: '请用 --cache-dir 指定属于自己的目录。' },
         facts: { path },
       });
     }
@@ -165,7 +165,7 @@ function makePrivate(path: string): void {
     if (cause instanceof EtcdOpsError) throw cause;
     throw new EtcdOpsError('DISK_FAILED', {
       message: { en: `The cache directory ${path} cannot be created`, zh: `无法创建缓存目录 ${path}` },
-      remedy: { en: 'Name another directory with --cache-dir.', zh: '请用 --cache-dir 指定其他目录。' },
+      remedy: { en: 'Specify another directory with --cache-dir.', zh: '请用 --cache-dir 指定其他目录。' },
       facts: { path },
       cause,
     });

@@ -190,8 +190,8 @@ class CachedRuns extends SingleRuns {
       throw new DamagedObjectError('OBJECT_DAMAGED', full, {
         rule: `it was damaged after it had been checked: ${describeError(cause)}`,
         remedy: {
-          en: 'Try again: the moment is then restored from other backups, if there are any.',
-          zh: '请重试：若有其他备份，该时刻会改用它们恢复。',
+          en: 'Try again. The next attempt uses other backups for this point in time, if there are any.',
+          zh: '请重试。若有其他备份，下次会改用它们恢复该时间点。',
         },
         cause,
       });
@@ -259,7 +259,7 @@ function describeLower({ path, bytes }: LowerFile): CachedLower {
   try {
     return { path, bytes, origin: originOf(path) };
   } catch (cause) {
-    throw new EtcdOpsError('OBJECT_DAMAGED', { message: `${path} was removed while it was read`, cause });
+    throw new EtcdOpsError('OBJECT_DAMAGED', { message: `${path} was deleted while it was being read`, cause });
   }
 }
 

@@ -31,7 +31,7 @@ export class RowPage {
     this.#pages.read(head.buffer, pageSize, id * pageSize);
     const overflow = head.view.getUint32(OVERFLOW_OFFSET, true);
     if (readUint64(head.view, 0) !== id || id + overflow >= highWaterMark) {
-      throw boltDamaged(path, id, 'its header does not fit it');
+      throw boltDamaged(path, id, 'its header does not match its content');
     }
     const byteLength = (overflow + 1) * pageSize;
     const whole = this.#page.own(byteLength);

@@ -17,11 +17,11 @@ export function revisionMissing(
 ): EtcdOpsError {
   const held = lowest === newest ? `only revision ${newest}` : `the revisions ${lowest} to ${newest}`;
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: `${source} holds ${held}, not ${wanted}`,
+    message: `${source} contains ${held}, not ${wanted}`,
     remedy:
       lowest === newest
-        ? { en: 'Name this revision, or omit it.', zh: '请指定该 revision，或将其省略。' }
-        : { en: 'Name one of these, or omit it for the newest state.', zh: '请指定其中之一；省略则使用最新状态。' },
+        ? { en: 'Specify that revision, or omit the revision.', zh: '请指定该 revision，或将其省略。' }
+        : { en: 'Specify a revision in that range, or omit the revision to get the newest state.', zh: '请指定该范围内的 revision；省略则使用最新状态。' },
     facts: { path: source, revision: wanted },
   });
 }
@@ -165,9 +165,9 @@ export class StoreMoment implements StoredMoment {
     const value = this.#rootPage === 0 ? file.bucket(ROW_BUCKET)?.get(key) : this.#page.valueOf(page, key);
     if (value !== undefined) return scanKeyValue(value);
     throw new EtcdOpsError('BOLT_DAMAGED', {
-      message: `${file.path}: page ${page} does not hold the row of revision ${main} that its index names: the file was changed since`,
+      message: `${file.path} changed after it was indexed: page ${page} does not contain the row of revision ${main}`,
       remedy: {
-        en: 'Repeat the call: the index of a changed file is built again.',
+        en: 'Run the command again. The index of a changed file is rebuilt automatically.',
         zh: '请重新执行：文件改变后会重建其索引。',
       },
     });

@@ -64,7 +64,7 @@ export async function readWholeTail(
   if (hole !== undefined || lastIndex < afterIndex) {
     const found = hole === undefined ? `ends at entry ${lastIndex}` : `continues at entry ${hole}`;
     throw new EtcdOpsError('WAL_DAMAGED', {
-      message: `${segments.at(-1)?.path}: the database has applied entry ${afterIndex}, and the log ${found}`,
+      message: `${segments.at(-1)?.path}: the database has applied entry ${afterIndex}, but the log ${found}`,
     });
   }
   return { entries: entries.filter(({ data }) => data.length > 0), lastIndex };
@@ -72,9 +72,9 @@ export async function readWholeTail(
 
 function tooMuch(segments: readonly WalSegment[], afterIndex: number): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `${segments.at(-1)?.path}: the log holds more than ${TAIL_BYTES_MAX} bytes behind entry ${afterIndex}, the last that the database has`,
+    message: `${segments.at(-1)?.path}: the log contains more than ${TAIL_BYTES_MAX} bytes after entry ${afterIndex}, the last entry that the database has applied`,
     remedy: {
-      en: 'Start an etcd of the same version from a copy of the directory, and take a snapshot of it.',
+      en: 'Start the same version of etcd on a copy of the data directory, and take a snapshot from that etcd.',
       zh: '请用该目录的副本启动相同版本的 etcd，再对它做快照。',
     },
   });

@@ -99,7 +99,7 @@ export function requireContiguous(
     const main = block.main(row);
     if (main !== revision && main !== revision + 1) {
       throw new DamagedObjectError('DELTA_DAMAGED', objectKey, {
-        rule: `revision ${main} follows ${revision}: there is a hole`,
+        rule: `revision ${main} follows ${revision}, so revisions are missing`,
       });
     }
     revision = main;
@@ -123,6 +123,6 @@ export function countRows(block: RowBlock, from: number, to: number, appended: A
 
 export function endsEarly(reached: Revision, wanted: Revision): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: `The planned objects end at revision ${reached}, not at ${wanted}`,
+    message: `The selected backups end at revision ${reached}, not at ${wanted}`,
   });
 }

@@ -37,12 +37,12 @@ export async function readFullFacts(file: BoltFile, options: RestoreOptions): Pr
   const info = readStoreInfo(file);
   const { manifest } = full;
   if (info.revision !== manifest.revision || info.compactRevision !== manifest.compactRevision) {
-    const rule = `it holds the revision ${info.revision}, compacted at ${info.compactRevision}; its manifest says ${manifest.revision}, ${manifest.compactRevision}`;
+    const rule = `it is at revision ${info.revision}, compacted at ${info.compactRevision}, but its manifest says ${manifest.revision}, compacted at ${manifest.compactRevision}`;
     throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule });
   }
   if (revision < info.compactRevision || revision < info.revision !== cutFull) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: `The plan asks ${full.key} for revision ${revision}, which it cannot give`,
+      message: `The restore plan needs revision ${revision}, which cannot be restored from ${full.key}`,
     });
   }
   const leases = readLeases(file);
@@ -156,10 +156,10 @@ export function checkDatabase(
   const found = [info.revision, info.compactRevision, Number(info.consistentIndex)];
   if (found.some((value, index) => value !== expected[index])) {
     throw new EtcdOpsError('PROOF_FAILED', {
-      message: `The restored file is at revision, compact revision and raft index ${found.join(', ')}; it should be at ${expected.join(', ')}`,
+      message: `The revision, compact revision and raft index of the restored database are ${found.join(', ')}, but should be ${expected.join(', ')}`,
       remedy: {
-        en: 'This is a defect of etcd-ops: nothing was left behind; please report it with the plan.',
-        zh: '这是 etcd-ops 的缺陷：未留下任何文件；请连同恢复计划一起报告。',
+        en: 'No files were left behind. This is a bug in etcd-ops: please report it, and include the restore plan.',
+        zh: '未留下任何文件。这是 etcd-ops 的缺陷，请连同恢复计划一起报告。',
       },
     });
   }

@@ -201,10 +201,10 @@ async function checkedReader(entry: DeltaEntry, source: DeltaSource, sha256: str
   const reader = await DeltaReader.open(source);
   const { facts } = reader;
   if (sha256 !== undefined && facts.sha256 !== sha256) {
-    throw damaged(entry, `its SHA-256 is ${sha256}, it says ${facts.sha256}`);
+    throw damaged(entry, `its SHA-256 is ${sha256}, but the checksum at its end is ${facts.sha256}`);
   }
   if (facts.firstRevision !== entry.first || facts.lastRevision !== entry.last) {
-    throw damaged(entry, `it holds the revisions ${facts.firstRevision} to ${facts.lastRevision}, unlike its name`);
+    throw damaged(entry, `it contains the revisions ${facts.firstRevision} to ${facts.lastRevision}, which does not match its name`);
   }
   return reader;
 }
@@ -269,7 +269,7 @@ function fileDeltaSource(file: FileHandle, bytes: number, memory: DeltaMemory): 
 }
 
 function wrongSize(entry: DeltaEntry, bytes: number): DamagedObjectError {
-  return damaged(entry, `it has ${bytes} bytes, the listing says ${entry.bytes}`);
+  return damaged(entry, `it has ${bytes} bytes, but the store listed it with ${entry.bytes}`);
 }
 
 function damaged(entry: DeltaEntry, rule: string): DamagedObjectError {

@@ -207,7 +207,7 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
   await target.finish(target.bytes);
   if (storedBytes !== manifest.storedBytes) throw wrongSize(options, storedBytes);
   if (target.bytes !== manifest.plainBytes) {
-    const rule = `it holds ${target.bytes} plain bytes, its manifest says ${manifest.plainBytes}`;
+    const rule = `it unpacks to ${target.bytes} bytes, but its manifest says ${manifest.plainBytes}`;
     throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule });
   }
   return { method: 'streamed', bytes: target.bytes };
@@ -261,6 +261,6 @@ function missing({ full }: FetchFullOptions, cause: unknown): never {
 }
 
 function wrongSize({ full }: FetchFullOptions, bytes: number): DamagedObjectError {
-  const rule = `it has ${bytes} bytes, its manifest says ${full.manifest.storedBytes}`;
+  const rule = `it has ${bytes} bytes, but its manifest says ${full.manifest.storedBytes}`;
   return new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule });
 }

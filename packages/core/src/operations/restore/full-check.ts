@@ -85,7 +85,7 @@ class CrcCheck implements FullCheck {
     const { storedCrc32 } = this.#full.manifest;
     const found = crc32Hex(this.#storedSum);
     if (storedCrc32 === undefined || storedCrc32 === found) return;
-    throw damaged(this.#full, `its CRC-32 is ${found}, and its manifest says ${storedCrc32}`);
+    throw damaged(this.#full, `its CRC-32 is ${found}, but its manifest says ${storedCrc32}`);
   }
 }
 
@@ -124,7 +124,7 @@ class Sha256Check implements FullCheck {
       if (plain.sha256 !== plainSha256) throw wrongSha256(this.#full, plain.sha256);
     }
     if (skipHashCheck || plain.bodySha256 === plain.trailer) return;
-    const rule = `its SHA-256 is ${plain.bodySha256}, etcd appended ${plain.trailer}`;
+    const rule = `its SHA-256 is ${plain.bodySha256}, but etcd appended ${plain.trailer}`;
     throw new DamagedObjectError('SNAPSHOT_HASH_MISMATCH', this.#full.key, { rule });
   }
 }

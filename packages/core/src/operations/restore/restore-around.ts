@@ -89,7 +89,7 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
   if (safeBump !== undefined && rest.bumpRevision !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Either a bump is given, or a safe one is to be computed',
+        en: 'Specify either a fixed revision bump or an automatic safe bump, but not both',
         zh: '指定 revision 提升量与自动计算安全的提升量只能二选一',
       },
     });
@@ -154,11 +154,11 @@ export function refusePartialBump(
   if (dataDirs.length >= initialCluster.length) return;
   throw new EtcdOpsError('MEMBER_ALONE', {
     message: {
-      en: `A safe bump changes with time, and only ${dataDirs.length} of ${initialCluster.length} members would get this one`,
-      zh: `安全的提升量随时间变化，而 ${initialCluster.length} 个成员中只有 ${dataDirs.length} 个会得到这次的值`,
+      en: `The safe revision bump depends on the current time, so members that are restored separately would get different revisions, and this restore covers only ${dataDirs.length} of ${initialCluster.length} members`,
+      zh: `安全的 revision 提升量取决于当前时间，分别恢复的成员会得到不同的 revision，而本次只恢复 ${initialCluster.length} 个成员中的 ${dataDirs.length} 个`,
     },
     remedy: (say) => ({
-      en: `Restore all members at once, or give all of them the same bump: by ${by} revisions, marked compacted (${say.option('bump-revision', by)} ${say.option('mark-compacted')}), is safe for now.`,
+      en: `Restore all members at once, or give all of them the same bump. At present, a bump by ${by} revisions, marked compacted, is safe (${say.option('bump-revision', by)} ${say.option('mark-compacted')}).`,
       zh: `请一次恢复所有成员，或为它们指定相同的提升量：目前 --bump-revision ${by} --mark-compacted 是安全的。`,
     }),
     facts: { path: dataDirs[0]?.dataDir },

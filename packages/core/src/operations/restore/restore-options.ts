@@ -173,7 +173,7 @@ export function directoriesOf(members: readonly { dataDir: string; walDir?: stri
  */
 export function settleOptions(options: RestoreOptions): RestoreSettings {
   const membership = options.membership ?? computeMembership(options.initialCluster, options.token);
-  if (options.dataDirs.length === 0) throw usage({ en: 'No data directory is named', zh: '没有指定数据目录' });
+  if (options.dataDirs.length === 0) throw usage({ en: 'No data directory is specified', zh: '没有指定数据目录' });
   const members = options.dataDirs.map((wanted) => settleMember(wanted, membership));
   checkPlaces(directoriesOf(members), options);
   if (new Set(members.map(({ member }) => member.id)).size !== members.length) {
@@ -183,13 +183,13 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
   const target = options.target ?? targetOfVersion(etcdVersion);
   if (target === undefined) {
     throw usage({
-      en: `The full was made by etcd '${etcdVersion}': name the target release line (${ETCD_TARGETS.join(', ')})`,
+      en: `The full snapshot was taken from etcd '${etcdVersion}': specify the etcd version to restore for (${ETCD_TARGETS.join(', ')})`,
       zh: `该全量备份由 etcd '${etcdVersion}' 生成：请指定目标版本系列（${ETCD_TARGETS.join('、')}）`,
     });
   }
   if (options.lastKeys !== undefined && options.bumpRevision !== undefined) {
     throw usage({
-      en: 'Keys cannot be added to a store whose revision is raised',
+      en: 'Keys cannot be added in a restore that bumps the revision',
       zh: '提升 revision 时不能再添加 key',
     });
   }

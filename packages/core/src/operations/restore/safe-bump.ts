@@ -92,13 +92,13 @@ const DAY_MS = 86_400_000;
 
 function explain(bump: Omit<SafeBump, 'explanation'>, latestMs: number): string {
   const rate = bump.rateIsAssumed
-    ? `${bump.ratePerSecond} revisions a second are assumed, more than an etcd writes and than anything captured shows`
-    : `${bump.ratePerSecond} revisions a second are allowed for, since names do not tell how fast revisions came in between`;
+    ? `The cluster is assumed to have written ${bump.ratePerSecond} revisions per second since then, which is more than etcd can write and more than the backups show`
+    : `The cluster is assumed to have written ${bump.ratePerSecond} revisions per second since then, which is the highest rate that the backups do not rule out`;
   const lag =
     latestMs === 0
-      ? `no time of a capture is known, so it is assumed to be ${Math.ceil(bump.lagMs / 1000)} s ago, a day more than the newest full is old`
-      : `the last capture was seen at ${new Date(latestMs).toISOString()}, ${Math.ceil(bump.lagMs / 1000)} s before the latest possible end of the old cluster`;
-  return `Revision ${bump.highestCaptured} is the highest that was ever captured; ${rate}; ${lag}. Twice that many revisions above it, no watcher can have passed ${bump.revision}: bumped by ${bump.by}.`;
+      ? `The time of the last captured change is unknown, so it is assumed to be ${Math.ceil(bump.lagMs / 1000)} s ago, one day before the newest full snapshot`
+      : `The last change was captured at ${new Date(latestMs).toISOString()}, and the old cluster may have run for another ${Math.ceil(bump.lagMs / 1000)} s`;
+  return `The highest revision in the backups is ${bump.highestCaptured}. ${lag}. ${rate}. With a safety factor of two, no watcher can have passed revision ${bump.revision}, so the revision is bumped by ${bump.by}.`;
 }
 
 /** Revisions with their observation times, from names and manifests. */

@@ -24,7 +24,7 @@ export async function remainsAt(
   if (!isOurs && !entries.includes(MARKER)) return 'foreign';
   const marker = await readMarker(work);
   if (await isAtWork(work, marker, { signal })) {
-    throw occupied(work, `the process ${marker.pid} of ${marker.host} restores into it`);
+    throw occupied(work, `the process ${marker.pid} on ${marker.host} is restoring into it`);
   }
   return marker;
 }

@@ -59,7 +59,7 @@ export class StagedDirectory {
     { request, onStale = async () => undefined, signal }: PrepareOptions = {},
   ): Promise<StagedDirectory> {
     const target = resolve(path);
-    if (activeTargets.has(target)) throw occupied(target, 'another restore of this process works on it');
+    if (activeTargets.has(target)) throw occupied(target, 'another restore in this process is using it');
     activeTargets.add(target);
     let stage: StagedDirectory | undefined;
     try {
@@ -94,7 +94,7 @@ export class StagedDirectory {
    */
   static async leftAt(path: string, signal?: AbortSignal): Promise<StagedDirectory | undefined> {
     const target = resolve(path);
-    if (activeTargets.has(target)) throw occupied(target, 'another restore of this process works on it');
+    if (activeTargets.has(target)) throw occupied(target, 'another restore in this process is using it');
     for (const inside of [true, false]) {
       const work = workOf(target, inside);
       const marker = await remainsAt(work, signal);
@@ -143,14 +143,14 @@ export class StagedDirectory {
     let to = this.target;
     if (this.#inside) {
       if (entries.length !== 1) {
-        throw new Error(`${this.content} holds ${entries.length} entries; one rename publishes one`);
+        throw new Error(`${this.content} contains ${entries.length} entries, but a rename can publish only one`);
       }
       from = join(this.content, entries[0]!);
       to = join(this.target, entries[0]!);
     }
     // rename(2) would replace a file, or an empty directory, that another process has created.
     if ((await entryType(to)) !== undefined) {
-      throw occupied(this.target, `${basename(to)} appeared while the restore ran`);
+      throw occupied(this.target, `another process created ${basename(to)} during the restore`);
     }
     await rename(from, to);
     this.#published = to;
@@ -188,7 +188,7 @@ export class StagedDirectory {
   /** @throws EtcdOpsError TARGET_OCCUPIED when `isLost`. */
   async refuseIfLost(): Promise<void> {
     if (await this.isLost()) {
-      throw occupied(this.target, 'another restore considered this one dead and took over its directory');
+      throw occupied(this.target, 'this restore was unresponsive, so another restore took over its directory');
     }
   }
 
@@ -205,8 +205,8 @@ export class StagedDirectory {
       await claim.take();
     } else {
       const left = await remainsAt(this.#work, signal);
-      if (left === 'foreign') throw occupied(this.#work, 'it was not made by a restore of etcd-ops');
-      if (left === undefined) throw occupied(this.#work, 'another restore has only now ended');
+      if (left === 'foreign') throw occupied(this.#work, 'it was not created by an etcd-ops restore');
+      if (left === undefined) throw occupied(this.#work, 'another restore was using it until just now');
       await inheritRemains(this.#work, { claim, left, onStale });
       await this.note();
     }
@@ -244,10 +244,10 @@ async function isEmptyDirectory(target: string): Promise<boolean> {
   const type = await entryType(target);
   if (type === undefined) return false;
   if (type === 'other') throw occupied(target, 'it is not a directory');
-  if (type === 'dangling') throw occupied(target, 'it is a link to something that is not there');
+  if (type === 'dangling') throw occupied(target, 'it is a symbolic link whose target does not exist');
   const held = readdirSync(target).filter(occupies);
   if (held.length > 0) {
-    throw occupied(target, `it holds '${held[0]}'${held.length > 1 ? ` and ${held.length - 1} more` : ''}`);
+    throw occupied(target, `it contains '${held[0]}'${held.length > 1 ? ` and ${held.length - 1} more` : ''}`);
   }
   return true;
 }

@@ -32,21 +32,21 @@ interface Place {
 function refuseOverlap(one: Place, other: Place): void {
   if (one.given === other.given) {
     throw usage({
-      en: `The directory ${one.given} is named twice: every one needs its own place`,
-      zh: `目录 ${one.given} 出现了两次：每个目录都需要单独的位置`,
+      en: `The directory ${one.given} is specified twice: each data and WAL directory must be separate`,
+      zh: `目录 ${one.given} 出现了两次：各数据目录和 WAL 目录必须相互独立`,
     });
   }
   if (one.real === other.real) {
     throw usage({
-      en: `${other.given} and ${one.given} are the same directory: every one needs its own place`,
-      zh: `${other.given} 与 ${one.given} 是同一个目录：每个目录都需要单独的位置`,
+      en: `${other.given} and ${one.given} are the same directory: each data and WAL directory must be separate`,
+      zh: `${other.given} 与 ${one.given} 是同一个目录：各数据目录和 WAL 目录必须相互独立`,
     });
   }
   const [outer, inner] = one.real.length < other.real.length ? [one, other] : [other, one];
   if (inner.real.startsWith(join(outer.real, sep))) {
     throw usage({
-      en: `The directory ${inner.given} is inside ${outer.given}: every one needs its own place`,
-      zh: `目录 ${inner.given} 位于 ${outer.given} 之内：每个目录都需要单独的位置`,
+      en: `The directory ${inner.given} is inside ${outer.given}: each data and WAL directory must be separate`,
+      zh: `目录 ${inner.given} 位于 ${outer.given} 之内：各数据目录和 WAL 目录必须相互独立`,
     });
   }
 }
@@ -61,10 +61,10 @@ function refuseInRepository({ given, real }: Place, root: string, cluster: strin
   if (folder !== own && !/^t\d{8}$/.test(timeline ?? '')) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The directory ${given} is inside of the repository ${join(root, folder!)}: backups and data of etcd do not go together`,
+      en: `The directory ${given} is inside the repository ${join(root, folder!)}: etcd's data must not be stored among the backups`,
       zh: `目录 ${given} 位于仓库 ${join(root, folder!)} 之内：备份与 etcd 的数据不能放在一起`,
     },
-    remedy: { en: 'Name a directory outside of the bucket.', zh: '请指定 bucket 之外的目录。' },
+    remedy: { en: 'Specify a directory outside the backup store.', zh: '请指定备份存储之外的目录。' },
     facts: { path: given },
   });
 }

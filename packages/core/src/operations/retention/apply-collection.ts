@@ -129,8 +129,8 @@ async function finishInFullStore(
     message: describeError(refusal),
     facts: refusal.facts,
     remedy: {
-      en: 'The store has no room for the marks. While no restore runs, give `etcd-ops gc apply` the same rules and --garbage-collection-grace 0s, which needs none.',
-      zh: '存储已没有空间写入标记。请在没有恢复任务运行时，用相同的规则执行 `etcd-ops gc apply` 并加上 --garbage-collection-grace 0s，这样无需标记。',
+      en: 'The store is full, so the backups could not be marked for deletion. Make sure that no restore is running, then run `etcd-ops gc apply` with the same rules and --garbage-collection-grace 0s, which deletes without marking.',
+      zh: '存储已满，无法为备份写入删除标记。请确认没有恢复任务在运行，再用相同的规则执行 `etcd-ops gc apply` 并加上 --garbage-collection-grace 0s，这样无需标记即可删除。',
     },
   });
 }

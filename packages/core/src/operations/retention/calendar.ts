@@ -48,7 +48,7 @@ function offsetsOf(timeZone: string): (timeMs: number) => number {
   if (!isTimeZone(timeZone)) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: `${timeZone} is not a time zone`, zh: `${timeZone} 不是时区` },
-      remedy: { en: 'Use an IANA name, as Asia/Shanghai, or UTC.', zh: '请使用 IANA 名称，如 Asia/Shanghai 或 UTC。' },
+      remedy: { en: 'Use an IANA name such as Asia/Shanghai or UTC.', zh: '请使用 IANA 名称，如 Asia/Shanghai 或 UTC。' },
     });
   }
   const format = new Intl.DateTimeFormat('en-US', {

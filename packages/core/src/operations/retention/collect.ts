@@ -89,7 +89,7 @@ function neededByUnavailable(inventory: Inventory): Map<string, string> {
       ...leases.filter(({ revision }) => from <= revision && revision <= to),
     ];
   });
-  return new Map(needed.map(({ key }) => [key, 'a full that cannot be read now may need it']));
+  return new Map(needed.map(({ key }) => [key, 'a temporarily unreadable full snapshot may need it']));
 }
 
 /**
@@ -105,8 +105,8 @@ export function livePins(records: RetentionRecords, nowMs: number): StoredRecord
         zh: `无法读取固定点 ${unreadable.key}，因此不知道它保护的是什么`,
       },
       remedy: {
-        en: 'Nothing is removed until it is gone: `etcd-ops unpin` takes it away by its id, and `pin` makes a new one.',
-        zh: '在它消失之前不会删除任何内容：`etcd-ops unpin` 可按 ID 解除它，`pin` 可重新固定。',
+        en: 'No backups are deleted while this pin exists. Remove it by its ID with `etcd-ops unpin`, and create a new pin with `pin`.',
+        zh: '只要该固定点存在，就不会删除任何备份。请用 `etcd-ops unpin` 按 ID 解除它，再用 `pin` 重新固定。',
       },
     });
   }

@@ -28,15 +28,15 @@ export function decideDeltas(
   const decide = (delta: DeltaEntry): { remove: boolean; code: RetentionCode; reason: string } => {
     const keep = (code: RetentionCode, reason: string) => ({ remove: false, code, reason });
     const remove = (code: RetentionCode, reason: string) => ({ remove: true, code, reason });
-    if (inWindow.meets(delta)) return keep('window', 'inside of the point-in-time window');
+    if (inWindow.meets(delta)) return keep('window', 'inside the point-in-time window');
     const need = needed.find(({ set }) => set.meets(delta));
     if (need !== undefined) return keep(need.code === 'rule' ? 'needed' : need.code, whyNeeded(need));
-    if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full needs it');
+    if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full snapshot needs it');
     // A delta beyond the newest full stays while its timeline is active, because the gap before it may be filled, or a full may follow.
     if (delta.last > newest && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
-    if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full needs it');
-    if (!isOld(delta)) return keep('young', 'no chain reaches it, but it is young');
-    return remove('stranded', 'no chain reaches it');
+    if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full snapshot needs it');
+    if (!isOld(delta)) return keep('young', 'not part of any chain, but uploaded recently');
+    return remove('stranded', 'not part of any chain');
   };
   return timeline.deltas.map((delta) => {
     const { remove, code, reason } = decide(delta);
@@ -45,6 +45,6 @@ export function decideDeltas(
 }
 
 function whyNeeded({ code, reason }: { code: RetentionCode; reason: string }): string {
-  if (code === 'rule') return 'a kept full needs it';
+  if (code === 'rule') return 'a kept full snapshot needs it';
   return code === 'pinned' ? 'a pinned revision needs it' : reason;
 }

@@ -128,12 +128,12 @@ export async function requireFreeName(
   if (rival === undefined) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The name ${name} has belonged to revision ${rival.revision} since ${rival.createdAt}`,
-      zh: `名称 ${name} 自 ${rival.createdAt} 起已用于 revision ${rival.revision}`,
+      en: `A pin named ${name} already exists: it has pinned revision ${rival.revision} since ${rival.createdAt}`,
+      zh: `名为 ${name} 的固定点已存在：它自 ${rival.createdAt} 起固定了 revision ${rival.revision}`,
     },
     remedy: (say) => ({
-      en: `Choose another name, or release this one with ${say.command('unpin', name)}.`,
-      zh: `请换一个名称，或用 ${say.command('unpin', name)} 释放该名称。`,
+      en: `Choose another name, or remove the existing pin with ${say.command('unpin', name)}.`,
+      zh: `请换一个名称，或用 ${say.command('unpin', name)} 解除现有的固定点。`,
     }),
   });
 }

@@ -45,10 +45,10 @@ export interface CutoffCollection extends Collection {
 }
 
 const REASONS = {
-  later: 'has nothing from before the moment',
-  before: 'has data from before the moment',
+  later: 'has no data from before the point in time',
+  before: 'has data from before the point in time',
   pinned: 'a pin needs it',
-  damaged: 'cannot be read, so it may have data from before the moment',
+  damaged: 'cannot be read, so it may have data from before the point in time',
 };
 
 /**

@@ -72,7 +72,7 @@ function decideObjects(
   const replaced = superseded(whole, options);
   for (const { key, bytes } of allDeltas(whole.timelines)) {
     if (!replaced.has(key)) continue;
-    const reason = 'a larger delta holds the same revisions';
+    const reason = 'a merged delta contains the same revisions';
     decided.set(key, { decision: { keys: [key], kind: 'delta', bytes, code: 'superseded', reason }, remove: true });
   }
   const inventory = without(whole, replaced);
@@ -100,9 +100,9 @@ function superseded(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOpt
 }
 
 const ORPHANS = {
-  manifest: 'a full without manifest',
-  data: 'a manifest without its full',
-  full: 'files of a host without their full',
+  manifest: 'a full snapshot without a manifest',
+  data: 'a manifest without its full snapshot',
+  full: 'host files without their full snapshot',
 };
 
 /** Decides about incomplete fulls, files whose full is gone, and damaged objects. */
@@ -114,7 +114,7 @@ function decideRest(inventory: Inventory, options: RetentionOptions, plan: Reten
     const what = ORPHANS[entry.missing];
     const facts = { keys: [entry.key], kind: 'orphan', bytes: entry.bytes } as const;
     if (isOld) plan.remove.push({ ...facts, keys: [entry.key], code: 'orphan', reason: what });
-    else plan.keep.push({ ...facts, keys: [entry.key], code: 'young', reason: `${what}, perhaps being written` });
+    else plan.keep.push({ ...facts, keys: [entry.key], code: 'young', reason: `${what}, possibly still being uploaded` });
   }
   for (const { key, reason } of inventory.damaged) {
     const why = `${reason}: left for an operator to decide`;

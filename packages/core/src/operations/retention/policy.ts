@@ -104,7 +104,7 @@ export function describeRule(rule: RetentionRule): string {
     case 'always':
       return 'the policy keeps everything';
     case 'last':
-      return rule.count === 1 ? 'the newest full' : `among the newest ${rule.count} fulls`;
+      return rule.count === 1 ? 'the newest full snapshot' : `among the newest ${rule.count} full snapshots`;
     case 'each':
       return `the newest of its ${rule.period}, for ${rule.count} ${rule.period}${rule.count === 1 ? '' : 's'}`;
     case 'within':

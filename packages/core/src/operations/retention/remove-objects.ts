@@ -50,7 +50,7 @@ export async function removeObjects(
   let refusedInARow = 0;
   for (const decision of decisions) {
     if (options.signal?.aborted === true) {
-      throw new EtcdOpsError('CANCELLED', { message: 'Deleting by retention was cancelled' });
+      throw new EtcdOpsError('CANCELLED', { message: 'Garbage collection was cancelled' });
     }
     if (refusedInARow >= REFUSED_IN_A_ROW_MAX) {
       result.untried.push(decision);

@@ -32,11 +32,11 @@ export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Pr
   if (!existsSync(join(member, 'snap')) || !existsSync(log)) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${resolve(dataDir)} is no data directory of etcd: member/snap or the write-ahead log is missing`,
+        en: `${resolve(dataDir)} is not an etcd data directory: member/snap or the write-ahead log is missing`,
         zh: `${resolve(dataDir)} 不是 etcd 的数据目录：缺少 member/snap 或预写日志`,
       },
       remedy: {
-        en: 'Name the directory of --data-dir, and with --wal-dir that of the log where it is a separate one.',
+        en: "Specify the directory that etcd uses as --data-dir. If the write-ahead log is in a separate directory, add --wal-dir.",
         zh: '请指定 etcd 的 --data-dir；若日志在单独的目录中，请用 --wal-dir 指定。',
       },
     });

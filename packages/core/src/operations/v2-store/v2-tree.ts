@@ -191,6 +191,6 @@ function nodeFrom(json: unknown): Node {
 }
 
 function asObject(value: unknown): Record<string, unknown> {
-  if (typeof value !== 'object' || value === null) throw new ProtoError('the v2 store has not the shape of one');
+  if (typeof value !== 'object' || value === null) throw new ProtoError('the v2 store has an invalid structure');
   return value as Record<string, unknown>;
 }

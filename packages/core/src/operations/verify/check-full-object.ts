@@ -68,13 +68,13 @@ async function hashLocalFull(path: string, { full, signal, onBytes }: CheckFullO
   });
   const found = hasher.finish();
   if (found.bytes !== storedBytes) {
-    throw damaged(full, `it has ${found.bytes} bytes, its manifest says ${storedBytes}`);
+    throw damaged(full, `it has ${found.bytes} bytes, but its manifest says ${storedBytes}`);
   }
   if (found.sha256 !== storedSha256) {
     throw damaged(full, `its SHA-256 is ${found.sha256}, not what its manifest says`);
   }
   if (found.bodySha256 !== found.trailer) {
-    const rule = `its SHA-256 is ${found.bodySha256}, etcd appended ${found.trailer}`;
+    const rule = `its SHA-256 is ${found.bodySha256}, but etcd appended ${found.trailer}`;
     throw new DamagedObjectError('SNAPSHOT_HASH_MISMATCH', full.key, { rule });
   }
 }
@@ -85,7 +85,7 @@ async function checkDatabase(path: string, full: FullEntry, signal: AbortSignal 
   const info = readStoreInfo(file);
   for (const field of ['revision', 'compactRevision', 'lastRevisionRows'] as const) {
     if (info[field] === full.manifest[field]) continue;
-    throw damaged(full, `its ${field} is ${info[field]}, its manifest says ${full.manifest[field]}`);
+    throw damaged(full, `its ${field} is ${info[field]}, but its manifest says ${full.manifest[field]}`);
   }
   const { lastRevisionDigest } = full.manifest;
   const digest = info.lastRevisionDigest;
@@ -94,7 +94,7 @@ async function checkDatabase(path: string, full: FullEntry, signal: AbortSignal 
       ? lastRevisionDigest === digest
       : digestFits(lastRevisionDigest, digest);
   if (!fits) {
-    throw damaged(full, `its rows of revision ${info.revision} do not have the digest that its manifest records`);
+    throw damaged(full, `its changes at revision ${info.revision} do not match the checksum in its manifest`);
   }
   const yielder = new Yielder({ signal });
   for (const leaf of file.bucket(ROW_BUCKET)!.leaves()) {

@@ -14,43 +14,43 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
     found.timeline < newest && (found.deltas.length === 0 || recorded.has(found.timeline));
   return [
     ...inventory.damaged.map(({ key, reason, isUnavailable }): Finding => {
-      const remedy = 'Restores avoid it; what can still be restored is shown. Keep it until you know the cause.';
+      const remedy = 'Restores skip this object. The report shows what can still be restored. Keep the object until you know the cause.';
       return { id: 'unusable', kind: isUnavailable ? 'note' : 'damaged', what: key, why: reason, remedy };
     }),
     ...inventory.incomplete.map(({ key, missing }): Finding => {
       if (missing === 'data') {
-        const remedy = 'Look for what deleted it: nothing of etcd-ops removes data before its manifest.';
-        return { id: 'full-gone', kind: 'damaged', what: key, why: 'its full is gone', remedy };
+        const remedy = 'Find out what deleted the snapshot. etcd-ops never deletes a snapshot before its manifest.';
+        return { id: 'full-gone', kind: 'damaged', what: key, why: 'the full snapshot of this manifest is missing', remedy };
       }
-      const why = 'it has no manifest: an upload that is running, or was interrupted';
+      const why = 'it has no manifest, so its upload is still running or was interrupted';
       return {
         id: 'no-manifest',
         kind: 'note',
         what: key,
         why,
-        remedy: 'The garbage collector removes it when it is old enough.',
+        remedy: 'If the upload does not finish, garbage collection deletes it later.',
       };
     }),
     ...groupDoubts(inventory.doubts ?? []).map(({ key, reason }): Finding => {
-      const remedy = 'Restores avoid it where they can. See "A proof failed" in docs/operations/proofs.md.';
+      const remedy = 'Restores use other backups where possible. See docs/operations/proofs.md#a-proof-failed.';
       return { id: 'in-doubt', kind: 'failed', what: key, why: reason, remedy };
     }),
     ...gaps(inventory)
       .filter(isMeant)
       .map((gap): Finding => {
         const remedy =
-          'It was deleted or never captured. Bring it back from a copy, or see "Lost backups" in docs/operations/retention.md.';
+          'These revisions were deleted or never captured. Copy the backups back from another store, or see docs/operations/retention.md#lost-backups.';
         return { id: 'gap', kind: 'partial', what: `timeline ${gap.timeline}`, why: describeGap(gap), remedy };
       }),
     ...inventory.timelines
       .filter((found) => isMeant(found) && found.fulls.length === 0 && !hasExpired(found))
       .map((found): Finding => {
-        const remedy = 'For a managed cluster, a full snapshot of it follows by itself; otherwise take one.';
+        const remedy = 'If a daemon backs up this cluster, it takes a full snapshot automatically. Otherwise, take one yourself.';
         return {
           id: 'no-full',
           kind: 'partial',
           what: `timeline ${found.timeline}`,
-          why: 'it has no full yet',
+          why: 'it has no full snapshot yet',
           remedy,
         };
       }),
@@ -61,8 +61,8 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
             id: 'foreign' as const,
             kind: 'note' as const,
             what: `${inventory.foreign.length} other files`,
-            why: `they are not etcd-ops': ${inventory.foreign.slice(0, 3).join(', ')}`,
-            remedy: 'They are left alone.',
+            why: `they were not written by etcd-ops: ${inventory.foreign.slice(0, 3).join(', ')}`,
+            remedy: 'etcd-ops ignores these files.',
           },
         ]),
   ];

@@ -260,7 +260,7 @@ function furtherBytes(plan: RestorePlan, options: ProveChainOptions): number {
   const { scratchBytesMax } = options;
   if (scratchBytesMax !== undefined && needed > scratchBytesMax) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
-      message: `The proof needs ${needed} bytes of scratch space, and may use ${scratchBytesMax}`,
+      message: `The test restore needs ${needed} bytes of temporary disk space, but the limit is ${scratchBytesMax}`,
     });
   }
   return needed - (options.unpacked?.isCopy === true ? plan.full.manifest.plainBytes : 0);

@@ -83,7 +83,7 @@ export function outcomeFindings(outcome: ProofOutcome, rehearse: Rehearsal | und
   const findings = databaseFindings(outcome);
   if (why === undefined) return findings;
   const kind = rehearse?.isRequired === true ? 'partial' : 'note';
-  const remedy = 'Give this process more memory, or run the proof on another host.';
+  const remedy = 'Give this process more memory, or run the test restore on another host.';
   return [...findings, { id: 'not-rehearsed', kind, what: `the restore of revision ${revision}`, why, remedy }];
 }
 
@@ -93,7 +93,7 @@ function databaseFindings({ revision, databaseBytes, quotaBytes, isQuotaAssumed,
     return [{ id: failure.step, kind: 'failed', what, why: failure.problem, remedy: REMEDIES[failure.step] }];
   }
   if (isQuotaAssumed !== true || databaseBytes <= (quotaBytes ?? Infinity)) return [];
-  const why = `its ${databaseBytes} bytes exceed etcd's default quota, and the backups do not record the cluster's`;
+  const why = `its ${databaseBytes} bytes exceed etcd's default quota, and the backups do not record the quota of the cluster`;
   return [
     {
       id: 'default-quota',
@@ -106,8 +106,8 @@ function databaseFindings({ revision, databaseBytes, quotaBytes, isQuotaAssumed,
 }
 
 const REMEDIES: Readonly<Record<NonNullable<ProofOutcome['failure']>['step'], string>> = {
-  quota: 'Raise --quota-backend-bytes of the cluster, or delete keys; a restored cluster needs the larger quota, too.',
-  boot: 'Restore into a folder and start etcd there to see its whole log.',
-  write: 'An alarm of the cluster is restored with it: see `etcd-ops members`, and `restore --clear-alarms`.',
-  check: 'The restored cluster works, but does not hold what your check expects.',
+  quota: "Increase the cluster's --quota-backend-bytes, or delete keys. A restored cluster needs the larger quota, too.",
+  boot: 'Restore into a directory, and start etcd on it to see the complete etcd log.',
+  write: "The cluster's alarms are restored together with its data. Check them with `etcd-ops members`, or use `restore --clear-alarms`.",
+  check: 'The restored cluster works, but does not contain what your check expects.',
 };

@@ -1,7 +1,7 @@
 import { describeError, isEtcdOpsError } from '../../base/errors.ts';
 import type { Finding } from './verify-report.ts';
 
-export const UNREADABLE_REMEDY = 'Give an identity that opens it.';
+export const UNREADABLE_REMEDY = 'Provide a key that can decrypt this backup.';
 
 /** Returns whether an error means that no available key decrypts an object. Such an object counts as neither damaged nor verified. */
 export function isUnreadableHere(error: unknown): boolean {

@@ -48,7 +48,7 @@ import { makeScratch } from '../../disk/scratch-directory.ts';
 // - An object that cannot be read here, or that retention removed meanwhile, does not count as damaged.
 // - Only fulls that came from the cluster confirm a chain.
 
-const PROOF_REMEDY = 'Do not trust this chain alone. See "A proof failed" in docs/operations/proofs.md.';
+const PROOF_REMEDY = 'Do not rely on this backup chain alone. See docs/operations/proofs.md#a-proof-failed.';
 
 export interface VerifyOptions {
   store: ObjectStore;
@@ -232,13 +232,13 @@ class Verification {
     } else if (!(error instanceof DamagedObjectError)) {
       throw error;
     } else if (error.code === 'STORE_NOT_FOUND') {
-      const why = 'it was removed meanwhile';
+      const why = 'it was deleted during the verification';
       this.#addFinding({
         id: 'removed',
         kind: 'note',
         what,
         why,
-        remedy: 'Nothing: a larger delta holds its records, or nothing needs them.',
+        remedy: 'No action is needed: a merged delta contains its lease records, or no backup needs them.',
       });
     } else this.#addFinding({ id: 'leases-damaged', kind: 'damaged', what, why: error.rule, remedy: LEASES_REMEDY });
   }
@@ -264,7 +264,7 @@ class Verification {
   }
 
   #noteDiffering({ key: what }: DeltaEntry, revision: number, other: string): void {
-    const why = `its rows of revision ${revision} are not those of ${other}`;
+    const why = `its changes at revision ${revision} differ from those in ${other}`;
     this.#addFinding({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
   }
 
@@ -318,8 +318,8 @@ class Verification {
         id: 'not-comparable',
         kind: 'note',
         what: key,
-        why: `it is no witness any more: ${reason}`,
-        remedy: 'Nothing needs it.',
+        why: `this hash recorded from etcd cannot be used: ${reason}`,
+        remedy: 'No action is needed: restores do not use it.',
       });
     }
   }
@@ -345,8 +345,8 @@ class Verification {
       if (isUnreadableHere(error)) {
         this.#addFinding(unreadableFinding(key, error));
       } else if (await this.#wasRemoved(error, timeline)) {
-        const why = 'it was removed meanwhile, and nothing needs it any more';
-        this.#addFinding({ id: 'removed', kind: 'note', what: key, why, remedy: 'Nothing: retention did it.' });
+        const why = 'it was deleted during the verification, and no backup needs it any more';
+        this.#addFinding({ id: 'removed', kind: 'note', what: key, why, remedy: 'No action is needed: garbage collection deleted it.' });
       } else if (error instanceof DamagedObjectError) {
         this.#damagedKeys.add(key);
         const remedy = error.code === 'STORE_NOT_FOUND' ? GONE_REMEDY : DAMAGE_REMEDY;
@@ -379,11 +379,11 @@ class Verification {
 }
 
 const DAMAGE_REMEDY =
-  'Restores avoid it where they can. Find the cause (disk, store, another writer), and take a full snapshot now.';
+  'Restores use other backups where possible. Find the cause (the disk, the store, or another program that writes to it), and take a full snapshot now.';
 const LEASES_REMEDY =
-  'Restores warn, and assume a TTL for leases that only this object records. Find the cause (disk, store, another writer), and take a full snapshot now.';
+  'Restores print a warning, and assume a TTL for leases that only this object records. Find the cause (the disk, the store, or another program that writes to it), and take a full snapshot now.';
 const GONE_REMEDY =
-  'It was lost or removed; restores avoid it where they can. Find the cause, and take a full snapshot now.';
+  'The object was lost or deleted. Restores use other backups where possible. Find the cause, and take a full snapshot now.';
 
 /**
  * Returns the digests that each delta must match: those of the fulls whose last revision it contains. (The check of a delta itself covers
@@ -409,17 +409,17 @@ function claimsFor(inventory: Inventory, deltas: readonly DeltaEntry[]): Map<str
 function leftFinding(before: readonly RestorableRange[], left: readonly RestorableRange[]): Finding {
   const ranges = (found: typeof left): string[] => found.map(({ timeline, from, to }) => `${timeline}/${from}-${to}`);
   if (ranges(before).join() === ranges(left).join()) {
-    const why = 'everything can still be restored without it, by another chain';
-    return { id: 'left', kind: 'note', what: 'the damage', why, remedy: 'Restores avoid it automatically.' };
+    const why = 'everything can still be restored from other backups';
+    return { id: 'left', kind: 'note', what: 'the damage', why, remedy: 'Restores skip the damaged objects automatically.' };
   }
   const still = left.map(({ timeline, from, to }) => `${from} to ${to} (timeline ${timeline})`).join(', ');
-  const why = `without what is damaged, these revisions can be restored: ${still === '' ? 'none' : still}`;
+  const why = `without the damaged objects, these revisions can be restored: ${still === '' ? 'none' : still}`;
   return {
     id: 'left',
     kind: 'partial',
     what: 'what is left',
     why,
-    remedy: 'Take a full now: `etcd-ops snapshot --once --like-daemon`.',
+    remedy: 'Take a full snapshot now: `etcd-ops snapshot --once --like-daemon`.',
   };
 }
 
@@ -431,12 +431,12 @@ function proofFindings(record: ProofRecord): Finding[] {
   const why = problem === undefined ? verdict : withoutObjectKey(full, problem);
   if (verdict === 'failed') findings.push({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
   else if (verdict === 'open') {
-    const remedy = lacksKey ? UNREADABLE_REMEDY : 'The next full of the cluster, or the next witness, proves it.';
+    const remedy = lacksKey ? UNREADABLE_REMEDY : 'The chain can be compared once the next full snapshot or the next hash from etcd is stored.';
     findings.push({ id: lacksKey ? 'unreadable' : 'unproven', kind: lacksKey ? 'partial' : 'note', what, why, remedy });
   }
   for (const { outcome, key, with: other, revision, reason } of comparisons) {
     if (outcome !== 'unusable') continue;
-    const remedy = 'None: it proves nothing about this chain.';
+    const remedy = 'No action is needed: it only cannot be compared with this chain.';
     findings.push({
       id: 'not-comparable',
       kind: 'note',

@@ -209,12 +209,12 @@ async function extendOne(
   const lock = await store.objectLock!(key).catch(asFailure);
   if (lock instanceof EtcdOpsError) return refusal ?? lock;
   if ((lock?.retainUntilMs ?? 0) >= retainUntilMs) return undefined;
-  const message = `${store.description} accepted a later lock for ${key}, but does not show it`;
+  const message = `${store.description} accepted the extension of the lock on ${key}, but does not report the new date`;
   return (
     refusal ??
     new EtcdOpsError('STORE_REFUSED', {
       message,
-      remedy: { en: 'Allow the credentials to read locks.', zh: '请授予该凭证读取对象锁的权限。' },
+      remedy: { en: 'Give the credentials permission to read object locks.', zh: '请授予该凭证读取对象锁的权限。' },
     })
   );
 }
@@ -235,7 +235,7 @@ export function lockFailure({ failed, untried, incomplete }: LockReport): EtcdOp
       zh: `有 ${count} 个对象的锁定未能延长，如 ${first.key}`,
     },
     remedy: {
-      en: 'The credentials need the permission to read and to set the retention of objects, for this length of time.',
+      en: 'The credentials need permission to read and set object retention, for a period of this length.',
       zh: '凭证需要有读取和设置对象保留期的权限，且允许该时长。',
     },
     facts: { key: first.key },
@@ -244,9 +244,9 @@ export function lockFailure({ failed, untried, incomplete }: LockReport): EtcdOp
 
 function notLockable({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
-    message: { en: `${description} does not lock objects`, zh: `${description} 未开启对象锁定` },
+    message: { en: `${description} does not have Object Lock enabled`, zh: `${description} 未开启对象锁定` },
     remedy: {
-      en: 'Use a bucket with object lock: docs/operations/locked-buckets.md.',
+      en: 'Use a bucket with Object Lock. See docs/operations/locked-buckets.md.',
       zh: '请使用已开启对象锁定的 bucket，见 docs/zh/operations/locked-buckets.md。',
     },
   });
@@ -255,11 +255,11 @@ function notLockable({ description }: ObjectStore): EtcdOpsError {
 function lockedByBucket({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: {
-      en: `${description} locks all objects by one policy, so single locks cannot be extended`,
+      en: `${description} locks all objects with one bucket policy, so the lock of a single object cannot be extended`,
       zh: `${description} 用同一条策略锁定所有对象，无法单独延长`,
     },
     remedy: {
-      en: 'Make the policy of the bucket longer by the time between two fulls.',
+      en: "Extend the bucket's retention period by the interval between two full snapshots.",
       zh: '请将 bucket 的保留策略再延长两次全量备份的间隔。',
     },
   });
@@ -268,11 +268,11 @@ function lockedByBucket({ description }: ObjectStore): EtcdOpsError {
 function unknownPeriod({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: {
-      en: `The newest state and the pins are not kept locked: ${description} does not show its default period of locks, and no new object shows one`,
-      zh: `最新状态和固定点未能保持锁定：${description} 不显示其默认锁定时长，新对象上也看不到锁定`,
+      en: `The locks on the newest backups and the pins were not extended, because the default lock period is unknown: ${description} does not report it, and no new object shows a lock`,
+      zh: `默认锁定时长未知，因此未延长最新备份和固定点的锁定：${description} 不显示该时长，新对象上也看不到锁定`,
     },
     remedy: {
-      en: 'Give the bucket a default period, and let the credentials write objects and read their locks. `protect --until` needs no default.',
+      en: 'Set a default lock period on the bucket, and give the credentials permission to write objects and read their locks. `protect --until` works without a default period.',
       zh: '请为 bucket 设置默认锁定时长，并允许凭证写入对象和读取其锁定。`protect --until` 不需要默认值。',
     },
   });
@@ -281,15 +281,15 @@ function unknownPeriod({ description }: ObjectStore): EtcdOpsError {
 function noTime({ description }: ObjectStore, isUnknown: boolean): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: isUnknown
-      ? { en: `${description} does not show a default time for locks`, zh: `${description} 不显示默认的锁定时长` }
-      : { en: `${description} has no default time for locks`, zh: `${description} 没有默认的锁定时长` },
-    remedy: { en: 'Give --until.', zh: '请指定 --until。' },
+      ? { en: `${description} does not report a default lock period`, zh: `${description} 不显示默认的锁定时长` }
+      : { en: `${description} has no default lock period`, zh: `${description} 没有默认的锁定时长` },
+    remedy: { en: 'Specify --until.', zh: '请指定 --until。' },
   });
 }
 
 function noMode({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: { en: `${description} has no default mode for locks`, zh: `${description} 没有默认的锁定模式` },
-    remedy: { en: 'Give --lock-mode compliance or governance.', zh: '请指定 --lock-mode compliance 或 governance。' },
+    message: { en: `${description} has no default lock mode`, zh: `${description} 没有默认的锁定模式` },
+    remedy: { en: 'Specify --lock-mode compliance or governance.', zh: '请指定 --lock-mode compliance 或 governance。' },
   });
 }

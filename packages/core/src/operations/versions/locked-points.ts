@@ -88,7 +88,7 @@ export async function readProtection(
     const newest = keysOfPart(parts.at(-1)!).at(-1)!;
     // Credentials that may not read the bucket's settings may still read locks.
     if (objectLock === undefined && (await store.objectLock(newest)) === undefined) {
-      return { kind: 'unknown', reason: 'the credentials may not read whether the bucket locks objects' };
+      return { kind: 'unknown', reason: "the credentials have no permission to read the bucket's Object Lock setting" };
     }
     let count = 0;
     const read = parts
@@ -99,7 +99,7 @@ export async function readProtection(
     if (objectLock?.defaultDays !== undefined && [...locks.values()].every((lock) => lock === undefined)) {
       return {
         kind: 'unknown',
-        reason: 'no backup shows a lock: they are older than the rule, or the credentials may not read locks',
+        reason: 'no backup shows a lock: the backups are older than the lock setting, or the credentials have no permission to read locks',
       };
     }
     const isLiftable = [...locks.values()].some((lock) => lock?.mode === 'governance' && endOf(lock, nowMs) > 0);

@@ -56,7 +56,7 @@ async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): P
     (thrown: unknown) => {
       const cause = firstFailure(thrown);
       if (isEtcdOpsError(cause) || !(cause instanceof Error && 'syscall' in cause)) throw cause;
-      throw new EtcdOpsError('DISK_FAILED', { message: `The full cannot be unpacked in ${scratch.path}`, cause });
+      throw new EtcdOpsError('DISK_FAILED', { message: `The full snapshot cannot be unpacked in ${scratch.path}`, cause });
     },
   );
   const compaction = await scanChain(chain, limits, options);

@@ -181,7 +181,7 @@ async function requestedRevision(
     case 'revisions':
       return revision - whole('The number of revisions to keep', keep.count);
     case 'duration':
-      return keep.ms === 0 ? revision : await revisionBefore(whole('The time of history to keep', keep.ms), options);
+      return keep.ms === 0 ? revision : await revisionBefore(whole('The duration of history to keep', keep.ms), options);
   }
 }
 
@@ -208,6 +208,6 @@ async function revisionBefore(ms: number, options: HistoryOptions): Promise<Revi
 function whole(name: string, value: number): number {
   if (Number.isFinite(value) && value >= 0) return Math.ceil(value);
   throw new EtcdOpsError('USAGE', {
-    message: { en: `${name} must not be negative, and is ${value}`, zh: `${name} 不能为负数，当前为 ${value}` },
+    message: { en: `${name} must not be negative, but is ${value}`, zh: `${name} 不能为负数，当前为 ${value}` },
   });
 }

@@ -53,8 +53,8 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
       zh: `revision ${plan.revision} 时没有以 ${names} 开头的 key`,
     },
     remedy: (say) => ({
-      en: `Check the spelling; ${say.command('usage')} lists the prefixes of a moment.`,
-      zh: `请检查拼写；${say.command('usage')} 可列出某个时刻的前缀。`,
+      en: `Check the spelling. ${say.command('usage')} lists the key prefixes at a point in time.`,
+      zh: `请检查拼写。${say.command('usage')} 可列出某个时间点的 key 前缀。`,
     }),
   });
 }
