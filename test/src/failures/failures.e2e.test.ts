@@ -399,7 +399,7 @@ describe('restore', skipFor(reason), () => {
       context.skip('a small file system cannot be mounted here');
     }
     try {
-      expectFailure(await restore(), { code: 'DISK_FAILED', exitCode: 12, says: /etcd/, remedy: /free space/ });
+      expectFailure(await restore(), { code: 'DISK_FAILED', exitCode: 12, says: /etcd/, remedy: /Free up disk space/ });
       expect(left()).toEqual([]);
     } finally {
       execFileSync('umount', [disk]);

@@ -54,7 +54,7 @@ test('compares a snapshot file with the live cluster, reads it, and rewrites it 
   });
   const found = await json('diff', ['9', 'latest', '--from-file', file, '--cache-dir', files.file('cache')]);
   expect(found).toMatchObject({ changes: [{ key: '/app/deleted', change: 'created' }] });
-  await expect(json('restore', ['--from-file', file, '--to-file', written])).rejects.toThrow('exists already');
+  await expect(json('restore', ['--from-file', file, '--to-file', written])).rejects.toThrow('already exists');
   const dataDir = files.file('by-etcd.etcd');
   // The options with which k3s and RKE2 call the same library; the names are the defaults.
   const likeK3s = ['--initial-cluster-token=', `--wal-dir=${join(dataDir, 'member', 'wal')}`];

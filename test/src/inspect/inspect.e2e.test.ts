@@ -239,7 +239,7 @@ function defineTests(release: string): void {
       '--safe-bump',
       '--verbose',
     ]);
-    expect(table.stdout).toMatch(/reason +Revision \d+ is the highest that was ever captured/);
+    expect(table.stdout).toMatch(/reason +The highest revision in the backups is \d+/);
   });
 }
 

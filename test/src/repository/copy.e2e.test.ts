@@ -94,7 +94,11 @@ describe('etcd-ops copy', skipFor(reason), () => {
     mkdirSync(strange.slice(0, strange.lastIndexOf('/')), { recursive: true });
     writeFileSync(strange, 'of somebody else');
     const args = ['--to-bucket', scratch.file('strange')];
-    expectFailure(await copy(...args), { code: 'STORE_EXISTS', exitCode: 9, says: /with other content/ });
+    expectFailure(await copy(...args), {
+      code: 'STORE_EXISTS',
+      exitCode: 9,
+      says: /its content differs from the source/,
+    });
     const told = await runCli(['copy', ...source, ...args], { env: CHINESE });
     expectChineseFailure(told, { code: 'STORE_EXISTS', exitCode: 9 });
     expect(readFileSync(strange, 'utf8')).toBe('of somebody else');

@@ -53,7 +53,10 @@ describe('etcd-ops verify --boot', skipFor(missingServers()), () => {
     expect((await backUp()).exitCode).toBe(0);
 
     const tooSmall = await verify('--prove', '--quota-backend-bytes', '10000');
-    expect([tooSmall.exitCode, tooSmall.stdout]).toEqual([11, expect.stringContaining('Raise --quota-backend-bytes')]);
+    expect([tooSmall.exitCode, tooSmall.stdout]).toEqual([
+      11,
+      expect.stringContaining("Increase the cluster's --quota-backend-bytes"),
+    ]);
     const unchecked = await verify('--then', 'echo "$ETCDCTL_ENDPOINTS"; exit 3');
     expect([unchecked.exitCode, unchecked.stderr]).toEqual([11, expect.stringMatching(/^http:\/\/127\.0\.0\.1:/m)]);
     expect((await runCli(['status', ...repository])).stdout).toMatch(/did not produce a working copy.*exit code 3/s);

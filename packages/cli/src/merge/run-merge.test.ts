@@ -20,7 +20,9 @@ test('merge and compact only add objects, and never store in clear what is encry
   expect(await keysIn(repository)).toEqual(before);
 
   await typeCommand(mergeCommand, ...encrypted);
-  await expect(typeCommand(mergeCommand, '--windows', '30d', ...flags)).rejects.toThrow('no recipient is set');
+  await expect(typeCommand(mergeCommand, '--windows', '30d', ...flags)).rejects.toThrow(
+    'no recipient (public key) is set',
+  );
   await expect(typeCommand(compactCommand, ...flags)).rejects.toThrow('would be stored unencrypted');
   await typeCommand(compactCommand, '--revision', '24', ...encrypted);
   await expect(typeCommand(compactCommand, ...flags)).rejects.toThrow('would be stored unencrypted');

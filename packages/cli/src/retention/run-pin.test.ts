@@ -68,7 +68,7 @@ test('a name means the pinned revision of its own timeline, until it is released
   expect(await diff('before-3.6')).toBe(await diff('25@1'));
   await expect(diff('before-3.7')).rejects.toMatchObject({ code: 'USAGE' });
   await expect(restore('before-3.7')).rejects.toThrow('; named pins: Before-3.6');
-  await expect(pin('9 --name before-3.6')).rejects.toThrow('has belonged to revision 25');
+  await expect(pin('9 --name before-3.6')).rejects.toThrow('it has pinned revision 25');
   await unpin('before-3.6');
   expect(await pin('9 --name before-3.6')).toMatchObject({ name: 'before-3.6', revision: 9 });
 });

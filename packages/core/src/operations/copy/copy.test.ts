@@ -180,7 +180,7 @@ describe('a whole repository', () => {
     await expect(ofOther()).rejects.toMatchObject({ code: 'STORE_EXISTS' });
     await copy();
     const content = await contentOf(one.target);
-    await expect(ofOther({ dryRun: true })).rejects.toThrow('were begun separately');
+    await expect(ofOther({ dryRun: true })).rejects.toThrow('were started independently');
     await expect(ofOther()).rejects.toMatchObject({ code: 'STORE_EXISTS' });
     expect(await contentOf(one.target)).toEqual(content);
   });

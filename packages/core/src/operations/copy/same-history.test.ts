@@ -49,10 +49,14 @@ test.for<[string, Begun, RegExp]>([
   ['an idle cluster', { revision: 10 }, /^joined$/],
   ['one row that outlived a compaction', { revision: 20, keepsAfter: 9 }, /^joined$/],
   ['the same capture', { revision: 20, keepsAfter: 15, capturedBy: 'a' }, /^joined$/],
-  ['nothing in common', { revision: 20, keepsAfter: 15, capturedBy: 'b' }, /could not be compared/],
+  [
+    'nothing in common',
+    { revision: 20, keepsAfter: 15, capturedBy: 'b' },
+    /could not be verified that both are from the same cluster/,
+  ],
   ['a twin that is ahead', { revision: 20, divergesAt: 10 }, /another cluster.*revision 10 /],
   ['a name that a fleet has reused', { revision: 5, divergesAt: 2, capturedBy: 'a' }, /another cluster.*revision 2 /],
-  ['another id', { revision: 20, clusterId: '2' }, /another cluster.*Its id is/],
+  ['another id', { revision: 20, clusterId: '2' }, /another cluster.*That cluster has the ID/],
 ])('a store that was begun anew, with %s', async ([, begun, expected]) => {
   for (const isBack of [false, true]) {
     await using stores = await TwoStores.make();
@@ -69,8 +73,8 @@ test.for<[string, Begun, RegExp]>([
 
 test.for<[string, Begun, RegExp]>([
   ['the same rows', { revision: 20 }, /^joined$/],
-  ['a twin', { revision: 20, divergesAt: 10 }, /other content/],
-  ['another id', { revision: 20, clusterId: '2' }, /other content/],
+  ['a twin', { revision: 20, divergesAt: 10 }, /its content differs from the source/],
+  ['another id', { revision: 20, clusterId: '2' }, /its content differs from the source/],
 ])('a store that gets its timeline record during the copy, with %s', async ([, begun, expected]) => {
   await using stores = await TwoStores.make();
   const { store: source } = await begin(join(stores.directory, 'old'), minute(0), { revision: 10 });
@@ -112,9 +116,9 @@ const APART = { revision: 20, keepsAfter: 15 };
 test.for<[string, Begun, RegExp]>([
   ['share a backup', APART, /^joined$/],
   ['have one timeline record', APART, /^joined$/],
-  ['cannot be read', { revision: 20 }, /could not be compared/],
+  ['cannot be read', { revision: 20 }, /could not be verified that both are from the same cluster/],
   ['are briefly away', { revision: 20 }, /a test wants it/],
-  ['differ in a later timeline', { revision: 20 }, /Its id is/],
+  ['differ in a later timeline', { revision: 20 }, /That cluster has the ID/],
 ])('two stores that %s', async ([how, begun, expected]) => {
   await using stores = await TwoStores.make();
   const { directory, source } = stores;

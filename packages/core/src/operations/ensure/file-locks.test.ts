@@ -31,6 +31,6 @@ test('without any of them, a file does not count as free', async () => {
   writeFileSync(folder.file('db'), '');
   vi.stubEnv('PATH', folder.path);
   await expect(findLockHolder([folder.file('db')], folder.file('no list'))).rejects.toThrow(
-    'It is unknown whether an etcd uses',
+    'Cannot determine whether etcd is using',
   );
 });

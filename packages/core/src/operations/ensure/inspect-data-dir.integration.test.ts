@@ -37,7 +37,9 @@ test.each(versions)('a log without a .snap file gives the same verdict as etcd %
   const [, minor] = version.split('.').map(Number);
   const startsWithout = minor! >= 7;
   expect(await inspectDataDir({ dataDir })).toMatchObject(
-    startsWithout ? sound : { kind: 'broken', reason: expect.stringContaining('no usable raft snapshot reaches it') },
+    startsWithout
+      ? sound
+      : { kind: 'broken', reason: expect.stringContaining('no usable raft snapshot covers earlier entries') },
   );
   // When an older cluster is upgraded, the version of the etcd that will start decides.
   expect(await inspectDataDir({ dataDir, etcdVersion: '3.7' })).toMatchObject(sound);

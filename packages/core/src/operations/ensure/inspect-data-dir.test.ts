@@ -63,14 +63,17 @@ test.for<[Shape, string]>([
   [{ applied: 7 }, '3 entries ahead'],
   [{ isRemoved: true }, 'removed'],
   [{ first: 6, snapshot: 5, applied: 5 }, '5 entries ahead'],
-  [{ first: 7, snapshot: 5 }, 'no usable raft snapshot reaches it'],
-  [{ first: 6, snapshot: 5, without: `snap/${raftSnapshotName(2, 5)}` }, 'no usable raft snapshot reaches it'],
-  [{ first: 6, snapshot: 5, commit: 4 }, 'no usable raft snapshot reaches it'],
+  [{ first: 7, snapshot: 5 }, 'no usable raft snapshot covers earlier entries'],
+  [
+    { first: 6, snapshot: 5, without: `snap/${raftSnapshotName(2, 5)}` },
+    'no usable raft snapshot covers earlier entries',
+  ],
+  [{ first: 6, snapshot: 5, commit: 4 }, 'no usable raft snapshot covers earlier entries'],
   [{ snapshot: 5, applied: 4 }, 'the raft snapshot begins at 5'],
   [{ applied: 11 }, 'the log ends at 10'],
-  [{ commit: 11 }, 'entry 11 is committed'],
+  [{ commit: 11 }, 'marks entry 11 as committed'],
   [{ without: 'snap/db' }, 'db is missing'],
-  [{ without: 'wal' }, 'holds no write-ahead log'],
+  [{ without: 'wal' }, 'contains no write-ahead log'],
 ])('a directory with %j: %s', async ([shape, verdict]) => {
   await using dataDir = tempDir();
   writeDataDir(dataDir.path, shape);

@@ -136,13 +136,13 @@ test('what cannot be backed up is refused by name', async () => {
   await refused(join(home, 'missing'), /missing cannot be backed up: it does not exist/);
   await writeFile(join(home, 'huge'), '');
   await truncate(join(home, 'huge'), 16 * 1024 * 1024 + 1);
-  await refused(home, /huge cannot be backed up: it has more than 16 MiB/);
+  await refused(home, /huge cannot be backed up: it is larger than 16 MiB/);
   await truncate(join(home, 'huge'), 15 * 1024 * 1024);
   for (const name of ['more', 'most']) {
     await writeFile(join(home, name), '');
     await truncate(join(home, name), 15 * 1024 * 1024);
   }
-  await refused(home, /together have more than 32 MiB/);
+  await refused(home, /total size of the files exceeds 32 MiB/);
   await rm(join(home, 'huge'));
   await using server = createServer().listen(join(home, 'a.sock'));
   await new Promise((resolve) => server.once('listening', resolve));

@@ -132,7 +132,9 @@ describe('a log file', () => {
     const start = next(next(0));
     const flipped = Buffer.from(whole);
     flipped[start + 3] = 1;
-    await expect(inspectWal([walSegmentOf(written('length.wal', flipped))])).rejects.toThrow('zeros are at its end');
+    await expect(inspectWal([walSegmentOf(written('length.wal', flipped))])).rejects.toThrow(
+      'the file ends with zeros',
+    );
     const last = whole.indexOf(Buffer.from('PUT'));
     const cut = await inspectWal([walSegmentOf(written('cut.wal', whole.subarray(0, last)))]);
     expect(cut).toMatchObject({
@@ -143,6 +145,6 @@ describe('a log file', () => {
 
   test('is damaged when it ends before its committed index', async () => {
     const path = written('short.wal', logOf(4));
-    await expect(inspectWal([walSegmentOf(path)])).rejects.toThrow('entry 4 is committed, and ends at 3');
+    await expect(inspectWal([walSegmentOf(path)])).rejects.toThrow('marks entry 4 as committed, but ends at 3');
   });
 });

@@ -133,9 +133,9 @@ function eventOf(kv: object, rest: object = {}): string {
 
 describe('refuses hostile JSON with a clear message', () => {
   test.each([
-    ['', 'does not end'],
+    ['', 'is truncated'],
     ['{}', "'[' is missing"],
-    ['[', 'does not end'],
+    ['[', 'is truncated'],
     ['[]x', 'bytes follow'],
     ['[{}]', 'no kv'],
     ['[{"etcdEvent":null}]', 'no kv'],
@@ -157,7 +157,7 @@ describe('refuses hostile JSON with a clear message', () => {
     [eventOf(PUT).replace('"key"', `"x":${'['.repeat(40)}${']'.repeat(40)},"key"`), 'nested too deeply'],
     [eventOf(PUT).replace('"key"', '"x":nothing,"key"'), 'not valid JSON'],
     [eventOf(PUT).replace('"YQ=="', '"\\q"'), 'escape'],
-    [eventOf(PUT).slice(0, -1), 'does not end'],
+    [eventOf(PUT).slice(0, -1), 'is truncated'],
   ])('%s', (json, rule) => {
     for (const chunkBytes of [1, 1 << 20]) {
       expect(() => scan(json, chunkBytes)).toThrow(expect.objectContaining({ code: 'DELTA_DAMAGED' }));
@@ -192,12 +192,12 @@ describe('revisions must match the name', () => {
   const at = (revision: number): KeyEvent => ({ ...nine, kv: { ...nine.kv, modRevision: revision } });
   test.each([
     [[nine, nineToo], 9, 10, 'ends at revision 9'],
-    [[], 9, 10, 'holds no event'],
+    [[], 9, 10, 'contains no event'],
     [[ten], 9, 10, 'revision 9 is missing'],
     [[nine, at(12)], 9, 12, 'revisions 10 to 11 are missing'],
-    [[nine, ten, nineToo], 9, 10, 'revision 9 comes behind revision 10'],
-    [[nine, ten], 9, 9, 'its name ends at 9'],
-    [[at(8), nine], 9, 9, 'revision 8 comes behind'],
+    [[nine, ten, nineToo], 9, 10, 'revision 9 comes after revision 10'],
+    [[nine, ten], 9, 9, 'its name says that it ends at 9'],
+    [[at(8), nine], 9, 9, 'revision 8 comes after'],
   ])('%#: %s', async (events, first, last, rule) => {
     await expect(rowsOf(events, first, last)).rejects.toMatchObject({ code: 'DELTA_DAMAGED' });
     await expect(rowsOf(events, first, last)).rejects.toThrow(rule);

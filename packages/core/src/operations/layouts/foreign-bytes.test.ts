@@ -11,7 +11,7 @@ import type { ForeignObject } from './foreign-repository.ts';
 const MIB = 1024 * 1024;
 
 test.for([
-  ['a full of zeros', adoptFull, 0, /does not begin like a snapshot/],
+  ['a full of zeros', adoptFull, 0, /does not begin like an etcd snapshot/],
   ['a delta of zeros', adoptDelta, 0, /zero bytes/],
   ['a delta of blanks', adoptDelta, ' ', /its SHA-256 is/],
 ] as const)('%s from another tool is refused, and never unpacked onto the disk', async ([, adopt, fill, reason]) => {

@@ -383,9 +383,11 @@ describe('the merge plan', () => {
     expect(planMerges(inventory, { windowsMs, settleMs: 10 * minute, bytesMax: 512 * 1024 * 1024 }, nowMs)).toEqual([]);
   });
 
-  test('refuses windows that do not nest', () => {
+  test('refuses windows that are invalid: each must be a whole multiple', () => {
     for (const windowsMs of [[], [60_000, 90_000], [60_000, 60_000], [0]]) {
-      expect(() => planMerges(inventoryOf([], []), { ...policy, windowsMs }, 0)).toThrow('do not nest');
+      expect(() => planMerges(inventoryOf([], []), { ...policy, windowsMs }, 0)).toThrow(
+        'are invalid: each must be a whole multiple',
+      );
     }
   });
 });
@@ -396,5 +398,5 @@ test('one encrypted delta among plain ones is not merged without a recipient', a
   inventory.timelines[0]!.deltas = [plain!, { ...other!, encryption: 'age' }];
   const [job] = planMerges(inventory, POLICY, LATER_MS);
   const options = { store: new TestRepository(scratch.file()).store, scratchDir: scratch.file() };
-  await expect(mergeDeltas(job!, options)).rejects.toThrow('no recipient is set');
+  await expect(mergeDeltas(job!, options)).rejects.toThrow('no recipient (public key) is set');
 });

@@ -49,6 +49,6 @@ describe.each(versions)('moments of etcd %s', (version) => {
       keys += found.length;
     }
     expect(keys).toBeGreaterThan(5000);
-    expect(() => opened.at(revisions[149]!)).toThrow(/holds the revisions/);
+    expect(() => opened.at(revisions[149]!)).toThrow(/contains the revisions/);
   });
 });

@@ -138,7 +138,7 @@ describe('a moment of a file', () => {
     }
     await using moment = await openFileMoment(path, { revision: 5, cache: newCache() });
     expect(await keysOf(moment)).toEqual(['a@5']);
-    expect(() => moment.at(4)).toThrow(/holds the revisions 5 to 10, not 4/);
+    expect(() => moment.at(4)).toThrow(/contains the revisions 5 to 10, not 4/);
   });
 
   test('reads the rows of a snapshot from a real etcd', async () => {

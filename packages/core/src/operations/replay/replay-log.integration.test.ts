@@ -106,7 +106,7 @@ test('reports a log that does not continue from the database', async (context) =
     const segments = listWalSegments(join(other.dataDir, 'member', 'wal'));
     await expect(replayLog(file, segments)).rejects.toMatchObject({
       code: 'WAL_DAMAGED',
-      message: expect.stringMatching(/has applied entry \d+, and the log ends at entry \d+$/),
+      message: expect.stringMatching(/has applied entry \d+, but the log ends at entry \d+$/),
     });
   } finally {
     await files.remove();

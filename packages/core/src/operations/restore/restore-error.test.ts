@@ -9,7 +9,7 @@ test('names the required space for a full disk, and not for other disk errors', 
   for (const code of ['ENOSPC', 'EDQUOT']) {
     expect(await restoreError(failure(code), restore)).toMatchObject({
       code: 'DISK_FAILED',
-      remedy: expect.stringMatching(/about 2400 MB .* 128 MB more/),
+      remedy: expect.stringMatching(/about 2400 MB .* another 128 MB/),
     });
   }
   expect(await restoreError(failure('EROFS'), restore)).toMatchObject({

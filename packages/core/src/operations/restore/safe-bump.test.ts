@@ -75,7 +75,7 @@ describe('planSafeBump', () => {
       revision: 50_351_000,
       by: 50_271_000,
     });
-    expect(bump.explanation).toContain('Revision 350000 is the highest');
+    expect(bump.explanation).toContain('The highest revision in the backups is 350000');
     expect(bump.explanation).toContain('bumped by 50271000');
   });
 
@@ -140,7 +140,7 @@ describe('planSafeBump', () => {
       const alone = { ...inventoryOf([]), timelines: [{ timeline: 1, fulls, deltas: [] }] };
       const bump = planSafeBump(alone, { revision: 20, nowMs });
       expect(bump).toMatchObject({ lagMs: 124 * HOUR_MS, highestCapturedMs: undefined });
-      expect(bump.explanation).toContain('a day more than the newest full is old');
+      expect(bump.explanation).toContain('one day before the newest full snapshot');
       // Deltas are more precise, and a derived full created later does not change that.
       const seen = deltaEntry({ first: 11, last: 20, lastObservedMs: START_MS - HOUR_MS });
       const beside = { ...alone, timelines: [{ timeline: 1, fulls, deltas: [seen] }] };

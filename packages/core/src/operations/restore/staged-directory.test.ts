@@ -65,7 +65,7 @@ describe('StagedDirectory', () => {
     await symlink(join(home, 'nowhere'), target);
     await expect(StagedDirectory.prepare(target)).rejects.toMatchObject({
       code: 'TARGET_OCCUPIED',
-      message: `${target}: it is a link to something that is not there`,
+      message: `${target}: it is a symbolic link whose target does not exist`,
     });
     expect(await readdir(home)).toEqual(['data']);
   });
@@ -125,7 +125,7 @@ describe('StagedDirectory', () => {
       join(`${target}.part`, 'etcd-ops-restore.json'),
       JSON.stringify({ place: placeOfPids(), pid: process.ppid, processStart: processStart(process.ppid) }),
     );
-    await expect(StagedDirectory.prepare(target)).rejects.toThrow(/restores into it/);
+    await expect(StagedDirectory.prepare(target)).rejects.toThrow(/is restoring into it/);
   });
 
   test('does not replace a directory that appeared meanwhile', async () => {

@@ -37,7 +37,7 @@ test('accepts separate directories, beside the repository and beside each other'
 });
 
 test('reports a directory that was given twice, even by two names', () => {
-  expect(() => check('a', 'b', 'a')).toThrow(says(/\/a is named twice/));
+  expect(() => check('a', 'b', 'a')).toThrow(says(/\/a is specified twice/));
   mkdirSync(join(home, 'real'));
   symlinkSync(join(home, 'real'), join(home, 'link'));
   expect(() => check('real', 'link')).toThrow(says(/\/real and .*\/link are the same directory/));
@@ -51,13 +51,13 @@ test('refuses a directory inside another one, in either order', () => {
     ['a/wal', 'a'],
     ['here/a/wal', 'a'],
   ]) {
-    expect(() => check(...names)).toThrow(says(/wal is inside .*a: every one/));
+    expect(() => check(...names)).toThrow(says(/wal is inside .*a: each data and WAL directory/));
   }
 });
 
 test('refuses a directory inside the repository, or inside any other one of the bucket', () => {
   symlinkSync(join(home, 'bucket'), join(home, 'elsewhere'));
   for (const name of ['bucket/prod', 'bucket/prod/t00000001/rr', 'elsewhere/prod/new', 'bucket/other/t00000001/x']) {
-    expect(() => check(name)).toThrow(says(/is inside of the repository .*bucket\/(prod|other)/));
+    expect(() => check(name)).toThrow(says(/is inside the repository .*bucket\/(prod|other)/));
   }
 });

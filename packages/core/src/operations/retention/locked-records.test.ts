@@ -140,5 +140,5 @@ test('extending locks fails if the default period cannot be found', async () => 
   const effect = { kind: 'refuse', status: 403, code: 'AuthorizationPermissionMismatch' } as const;
   container.server.faults.add({ operation: 'PutBlob', effect });
   const plan = await planLocks(container.store, await container.inventory(), { nowMs: container.now() });
-  expect(lockFailure(await extendLocks(container.store, plan))?.message).toContain('default period');
+  expect(lockFailure(await extendLocks(container.store, plan))?.message).toContain('default lock period');
 });

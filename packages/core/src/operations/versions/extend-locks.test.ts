@@ -98,7 +98,7 @@ test('a lock that the store accepts but does not show is a failure, and so is a 
   const { bucket, store, plan } = await repository();
   const planned = await plan();
   bucket.extendLock = async () => {};
-  expect(lockFailure(await extendLocks(store, planned))?.message).toContain('does not show it');
+  expect(lockFailure(await extendLocks(store, planned))?.message).toContain('does not report the new date');
   bucket.extendLock = () => Promise.reject(new EtcdOpsError('STORE_DENIED', { message: 'denied' }));
   const report = await extendLocks(store, planned);
   expect(report.extended).toEqual([]);
