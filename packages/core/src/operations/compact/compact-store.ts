@@ -1,8 +1,7 @@
 /**
- *     compactStore(sourcePath, targetPath, { revision?, keepHistory?, signal?, onProgress? }): Promise<CompactStoreReport>
- *
- * Compacts a database file or snapshot at `revision` (default: its last one) and writes the result into a new file: what etcd
- * would have after a compaction at that revision and a defragmentation. Needs no etcd, and does not change the source.
+ * Compacts an etcd database file or snapshot offline, at a given revision (by default, its last one). The result is written to a new file,
+ * and equals what etcd would have after a compaction at that revision and a defragmentation. No etcd is needed, and the source file is not
+ * changed.
  */
 import { open, stat } from 'node:fs/promises';
 import { SyncBehind } from '../../file-io/sync-behind.ts';
@@ -20,20 +19,20 @@ import { NewFile } from './new-file.ts';
 import { PhaseProgress } from '../../file-io/phase-progress.ts';
 import { appendSnapshotHash, checkSnapshotHash } from './snapshot-hash.ts';
 
-/** Pages are read in file order, or nearly so: a larger cache would not help. */
+/** Size of the page cache. Pages are read almost in file order, so a larger cache would not help. */
 const CACHE_BYTES = 2 * 1024 * 1024;
 
-/** Phases, in order. `hash` only for a snapshot file. */
+/** The phases of a compaction, in order. The phase `hash` runs only for a snapshot file. */
 export type CompactPhase = 'scan' | 'rows' | 'buckets' | 'hash';
 
 export interface CompactStoreOptions {
   /** Revision to compact at; default: the file's last revision. Keeps the keys that exist at it, and all later rows. */
   revision?: Revision | undefined;
-  /** Keep every row: removes only free pages and half-full ones. Excludes `revision`. */
+  /** Keeps every row, and only reclaims the space of free and half-full pages. It cannot be combined with `revision`. */
   keepHistory?: boolean | undefined;
   /** Accept a snapshot whose trailing SHA-256 is wrong. */
   skipHashCheck?: boolean | undefined;
-  /** The underlying file that holds the pages which the source lacks. */
+  /** If the source is an overlay that contains only changed pages, this file contains all other pages. */
   lower?: LowerFile | undefined;
   signal?: AbortSignal | undefined;
   /** Reports how many bytes of the source the phase has processed. */
@@ -43,29 +42,29 @@ export interface CompactStoreOptions {
 type BeginPhase = (phase: CompactPhase, settle?: () => Promise<void>) => PhaseProgress;
 
 export interface CompactStoreReport {
-  /** The file's last revision: compaction does not change it. */
+  /** The last revision in the file. A compaction does not change it. */
   revision: Revision;
-  /** Revision of the compaction; -1: never compacted. */
+  /** The compact revision, or -1 if the database was never compacted. */
   compactRevision: Revision;
   rowsKept: number;
   rowsDropped: number;
   /**
-   * CRC-32C over the bucket's name and the copied rows, as read from the source. Compacted at the last revision, it is what HashKV gives for
-   * the source.
+   * CRC-32C of the bucket's name and the copied rows, as read from the source. After a compaction at the last revision, it equals the
+   * HashKV result of the source.
    */
   hash: number;
   sourceBytes: number;
   targetBytes: number;
-  /** True when the target ends with etcd's SHA-256, as the source does: a snapshot file. */
+  /** True if the source is a snapshot file. The target then also ends with etcd's SHA-256. */
   hasSnapshotHash: boolean;
 }
 
 /**
- * Writes a compacted and defragmented copy of a database file. The target appears under its name complete and durable, or not at all. Scans
- * the source twice; needs 30 MB of memory and 32 bytes for each user key.
+ * Writes a compacted and defragmented copy of a database file. The target file appears only when it is complete and synced to disk. The
+ * source is scanned twice, which needs 30 MB of memory plus 32 bytes for each user key.
  *
- * Drops a tombstone at the compact revision, as etcd before 3.4.34 and 3.5.16 does: HashKV and the current revision equal those of newer
- * versions too. Source of the rule: etcd server/storage/mvcc/kvstore_compaction.go.
+ * A tombstone at the compact revision is dropped, as in etcd before 3.4.34 and 3.5.16. HashKV and the current revision are the same as in
+ * newer versions. Source of the rule: etcd server/storage/mvcc/kvstore_compaction.go.
  *
  * @throws EtcdOpsError ETCD_COMPACTED below the source's compact revision, REVISION_NOT_RESTORABLE above its last one, TARGET_OCCUPIED,
  * SNAPSHOT_HASH_MISMATCH, BOLT_DAMAGED, MVCC_DAMAGED, DISK_FAILED, CANCELLED, USAGE.
@@ -108,7 +107,7 @@ export async function compactStore(
   }
 }
 
-/** The revision to compact at; undefined when all history is kept. */
+/** Returns the revision to compact at, or undefined if all history is kept. */
 function settleRevision(path: string, store: StoreRevisions, options: CompactStoreOptions): Revision | undefined {
   const { revision, keepHistory = false } = options;
   if (keepHistory && revision !== undefined) {

@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 
-/** Same extension as this module: the bundle contains JavaScript. */
+/** The worker's file. It has the same extension as this module: `.ts` in the sources, and `.js` in the bundle. */
 const THREAD = new URL(`./sha256-worker${extname(import.meta.url)}`, import.meta.url);
 
 export interface HashJob {
@@ -15,7 +15,7 @@ export interface HashJob {
  * @throws EtcdOpsError DISK_FAILED, CANCELLED
  */
 export async function hashInWorker(job: HashJob, signal?: AbortSignal): Promise<Buffer> {
-  // Loaded only here: most commands start no thread, and it takes a millisecond.
+  // The module is loaded on demand, because loading takes a millisecond and most commands start no thread.
   const { Worker } = process.getBuiltinModule('node:worker_threads');
   const worker = new Worker(THREAD, {
     workerData: job,

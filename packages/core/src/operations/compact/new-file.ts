@@ -4,14 +4,14 @@ import { renameDurably, syncDirectory } from '../../base/atomic-file.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { processExists } from '../../base/process-start.ts';
 
-/** Errors of file systems without hard links. */
+/** The error codes with which a file system reports that it does not support hard links. */
 const NO_LINKS: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK'];
 let workFileCount = 0;
 
-/** A file that appears under its name complete and durable, or not at all. Never replaces an existing file. */
+/** Creates a file atomically: the file appears only when it is complete and synced to disk. An existing file is never replaced. */
 export class NewFile implements AsyncDisposable {
   readonly path: string;
-  /** Path to write to. The writer must sync the file to disk. */
+  /** The temporary path to write to. The caller must sync the file to disk. */
   readonly workPath: string;
 
   private constructor(path: string) {
@@ -20,7 +20,7 @@ export class NewFile implements AsyncDisposable {
   }
 
   /**
-   * Removes files that killed runs left beside the target.
+   * Prepares a new file, and deletes temporary files that killed processes left next to the target.
    * @throws EtcdOpsError TARGET_OCCUPIED, DISK_FAILED
    */
   static async create(path: string): Promise<NewFile> {
@@ -47,7 +47,7 @@ export class NewFile implements AsyncDisposable {
     }
   }
 
-  /** Removes the file if it was not published. */
+  /** Deletes the temporary file, unless `publish` has given it its final name. */
   async [Symbol.asyncDispose](): Promise<void> {
     await rm(this.workPath, { force: true });
   }

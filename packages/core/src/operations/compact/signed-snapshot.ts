@@ -27,9 +27,9 @@ export interface SignedSnapshotOptions<Report> extends Pick<WriteSnapshotOptions
 }
 
 /**
- * Restores to a snapshot file as `writeSnapshot` does, and stores a receipt with the request's id and result beside it. "Signed" refers to
- * that receipt, not to cryptography. While this runs, `isBeingRestored` finds the id at the path of the file. If the process dies before it
- * can report, `finishKilledSnapshot` returns the result from the receipt.
+ * Restores to a snapshot file like `writeSnapshot`, and writes a receipt with the request's ID and result next to the file. "Signed" refers
+ * to this receipt, not to cryptography. During the restore, `isBeingRestored` finds the ID at the path of the file. If the process dies
+ * before it reports the result, `finishKilledSnapshot` reads the result from the receipt.
  *
  * @throws EtcdOpsError as `writeSnapshot`; TARGET_OCCUPIED also while another process writes the file.
  */
@@ -56,12 +56,12 @@ export async function writeSignedSnapshot<Report>(
     if (isEtcdOpsError(error) || systemErrorCode(error) === '') throw error;
     throw new EtcdOpsError('DISK_FAILED', { message: `Cannot write ${path}`, cause: error });
   } finally {
-    // A failed cleanup does not undo the restore.
+    // The restore has succeeded even if this cleanup fails.
     await stage?.close().catch(() => undefined);
   }
 }
 
-/** Returns the result of the request if its file is complete, although its process was killed before it could report. */
+/** Returns the result of a request whose process was killed after it had completed the snapshot file, but before it could report. */
 export async function finishKilledSnapshot(target: string, id: string): Promise<Record<string, unknown> | undefined> {
   const path = resolve(target);
   const receipt = await readReceiptIn(dirname(path));

@@ -9,7 +9,7 @@ import { appendSnapshotHash } from './snapshot-hash.ts';
 export interface WrittenSnapshot {
   path: string;
   bytes: number;
-  /** SHA-256 of the database, in hex; the file ends with it. */
+  /** The SHA-256 of the database, in hex. It is appended to the end of the snapshot file. */
   sha256: string;
 }
 
@@ -21,8 +21,8 @@ export interface WriteSnapshotOptions<Report> {
 }
 
 /**
- * Writes a file in the format of `etcdctl snapshot save` from a restored member: its database, followed by the database's SHA-256. Every
- * tool that restores snapshots accepts it. The file appears complete and durable, or not at all.
+ * Writes a restored member as a file in the format of `etcdctl snapshot save`: the database, followed by its SHA-256. Every tool that
+ * restores etcd snapshots accepts this file. The file appears only when it is complete and synced to disk.
  *
  * @throws EtcdOpsError TARGET_OCCUPIED, DISK_FAILED, CANCELLED, and what `restore` throws.
  */
@@ -32,7 +32,7 @@ export async function writeSnapshot<Report>(
 ): Promise<{ file: WrittenSnapshot; wholeSha256: string; report: Report }> {
   const path = resolve(target);
   await using file = await NewFile.create(path);
-  // On the same file system, so that the database is moved instead of copied.
+  // The temporary directory is on the target's file system, so that the database can be moved instead of copied.
   await using scratch = await makeScratch(dirname(path));
   const dataDir = join(scratch.path, 'restored');
   const report = await options.restore(dataDir);

@@ -9,13 +9,14 @@ import { withoutSuperseded } from './copy-scope.ts';
 export interface BeyondPolicyOptions {
   policy: RetentionPolicy;
   nowMs: number;
-  /** The states that were proven, on either side, newest proof first. */
+  /** The states that passed a test restore in the source or the target, most recently tested first. */
   proven: readonly ProvenState[];
 }
 
 /**
- * Returns the keys of the objects that need not be copied, because the target's retention policy would delete them right away. The policy
- * is applied to the union of source and target. Otherwise each copy would bring back what retention has deleted from the target.
+ * Returns the keys of the objects that need not be copied, because the target's retention policy would delete them immediately. The policy
+ * is applied to the union of source and target. Without this filter, each copy would upload again what garbage collection has deleted from
+ * the target.
  */
 export function beyondPolicy({ source, target }: CopySides, options: BeyondPolicyOptions): Set<string> {
   const inventory: Inventory = {
@@ -37,7 +38,7 @@ export function beyondPolicy({ source, target }: CopySides, options: BeyondPolic
   return new Set(plan.remove.flatMap(({ keys }) => keys));
 }
 
-/** Merges the objects of both sides without duplicates, in inventory order. */
+/** Merges the objects of the source and the target without duplicates, in inventory order. */
 export function mergeTimelines(
   left: readonly TimelineInventory[],
   right: readonly TimelineInventory[],

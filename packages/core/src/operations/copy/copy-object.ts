@@ -17,7 +17,7 @@ import { decodeWitness } from '../../repository/proofs/witness-record.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { isRewritable, otherObject, type CopyItem } from './copy-plan.ts';
 
-/** Objects up to this size are held in memory and committed by a put that never replaces an object. */
+/** Objects up to this size are buffered in memory, and uploaded with a conditional put that never replaces an existing object. */
 export const COPIED_WHOLE_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface CopyObjectOptions {
@@ -30,7 +30,10 @@ export interface CopyObjectOptions {
   onBytes: (bytes: number) => void;
 }
 
-/** One object cannot be copied: the target has another one (`differs`), or the source's is unusable. The copy goes on. */
+/**
+ * A problem that affects only one object: the target has different content under its key (`differs`), or the object is unusable in the
+ * source. The other objects are still copied.
+ */
 export class ObjectProblem extends Error {
   override readonly name = 'ObjectProblem';
   readonly kind: 'damaged' | 'gone' | 'unavailable' | 'differs';
@@ -42,15 +45,16 @@ export class ObjectProblem extends Error {
 }
 
 /**
- * Copies one object and checks as much of its bytes as can be checked in transit: an object that fails a check never becomes visible.
- * @returns false when the target already had the object.
+ * Copies one object, and verifies its bytes in transit as far as possible. An object that fails a check never becomes visible in the
+ * target.
+ * @returns false if the target already had the object.
  * @throws ObjectProblem; EtcdOpsError STORE_EXISTS, STORE_..., CANCELLED.
  */
 export async function copyObject(item: CopyItem, options: CopyObjectOptions): Promise<boolean> {
   const isSmall = item.bytes <= COPIED_WHOLE_BYTES_MAX && item.kind !== 'full';
   if (item.kind === 'delta' && !isSmall) await assertDeltaEnd(item, options);
   if (item.differs === true) {
-    // This finds out whether the damage is in the source. The size of its full was compared with the manifest.
+    // Reading the object shows whether the source is the damaged side. The size of a full snapshot was already compared with its manifest.
     if (isSmall) await readChecked(item, options);
     throw differs(item, options.target);
   }
@@ -71,13 +75,13 @@ async function readChecked(item: CopyItem, options: CopyObjectOptions): Promise<
   return body;
 }
 
-/** Notices with one small read, and without a key, that a large delta was cut short. */
+/** Detects that a large delta is truncated. This takes one small read, and needs no decryption key. */
 async function assertDeltaEnd({ key, bytes }: CopyItem, { source, signal }: CopyObjectOptions): Promise<void> {
   const encryption = key.endsWith('.age') ? 'age' : undefined;
   await readDeltaEnd(source, { key, bytes, encryption }, signal).catch(blameSource);
 }
 
-/** Throws a failed read again, as an `ObjectProblem` if it concerns only that object. */
+/** Rethrows a read error. An error that concerns only this object becomes an `ObjectProblem`. */
 function blameSource(error: unknown): never {
   if (!isEtcdOpsError(error)) throw error;
   if (error.code === 'STORE_NOT_FOUND') throw new ObjectProblem('gone', error);
@@ -85,7 +89,10 @@ function blameSource(error: unknown): never {
   throw isUnavailable(error) ? new ObjectProblem('unavailable', error) : error;
 }
 
-/** A timeline record that appears during a copy may be that of another cluster, so it ends the copy. */
+/**
+ * Builds the error for a key with different content in the target. A timeline record that appears during a copy may belong to another
+ * cluster, so that error aborts the whole copy.
+ */
 function differs({ key }: CopyItem, target: ObjectStore): Error {
   const error = otherObject(key, target.description);
   return parseObjectKey(key)?.kind === 'timeline' ? error : new ObjectProblem('differs', error);
@@ -101,7 +108,7 @@ async function copyWhole(item: CopyItem, options: CopyObjectOptions): Promise<bo
   return false;
 }
 
-/** An object over the size limit is longer than the source's, so it is a different object. */
+/** Ignores the error for a target object that exceeds the size limit. It is longer than the source object, so the two differ. */
 function ignoreSizeLimit(error: unknown): undefined {
   if (!isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;
 }
@@ -113,7 +120,7 @@ async function copyStream(item: CopyItem, options: CopyObjectOptions): Promise<b
     try {
       yield* checkedBytes(item, options);
     } catch (error) {
-      // A store may wrap an error of its source in one of its own.
+      // The error is saved here, because the target store may wrap it in its own error.
       problem = error;
       throw error;
     }
@@ -126,7 +133,7 @@ async function copyStream(item: CopyItem, options: CopyObjectOptions): Promise<b
   return true;
 }
 
-/** Yields the bytes of a source object; fails unless their number equals the listed size and their checksum matches. */
+/** Yields the bytes of a source object. It fails unless the size equals the listed size and the checksum matches. */
 async function* checkedBytes(item: CopyItem, options: CopyObjectOptions): AsyncGenerator<Buffer> {
   const { source, signal, pace, onBytes } = options;
   const checksum = new ObjectChecksum(item);
@@ -139,22 +146,22 @@ async function* checkedBytes(item: CopyItem, options: CopyObjectOptions): AsyncG
     }
     checksum.assert();
   } catch (error) {
-    // Bytes that changed in transit say nothing about the stored object.
+    // If the bytes were corrupted in transit, the stored object may still be intact.
     if (isEtcdOpsError(error, 'OBJECT_DAMAGED')) throw error;
     blameSource(error);
   }
 }
 
 /**
- * Checks a full against its manifest, an unencrypted delta, lease object or summary against the checksum at its end, and every object against its
- * length.
+ * Verifies the bytes of an object while they are copied. A full snapshot is compared with its manifest. An unencrypted delta, lease object
+ * or summary is compared with the checksum at its end. The length of every object is checked.
  */
 class ObjectChecksum {
   readonly #item: CopyItem;
   readonly #hash = createHash('sha256');
   readonly #endsInHash: boolean;
   #bytes = 0;
-  /** The last bytes so far: they may be the checksum. */
+  /** The last bytes that were read. If the object ends here, they are its checksum. */
   #tail: Buffer = Buffer.alloc(0);
 
   constructor(item: CopyItem) {
@@ -182,22 +189,27 @@ class ObjectChecksum {
   /** @throws ObjectProblem */
   assert(): void {
     const { key, bytes, kind, sha256 } = this.#item;
-    // A record that was rewritten since the listing is judged by its own checksum, in `assertDocument`.
+    // A record that was rewritten since the listing may have another size. `assertDocument` verifies it by its own checksum.
     if (this.#bytes !== bytes && !isRewritable(key)) {
       throw damagedObject(key, `it has ${this.#bytes} bytes, but the store listed it with ${bytes}`);
     }
     const expected = this.#endsInHash ? this.#tail.toString('hex') : kind === 'full' ? sha256 : undefined;
     if (expected !== undefined && this.#hash.digest('hex') !== expected) {
-      throw damagedObject(key, `its SHA-256 does not match the one in ${kind === 'full' ? 'its manifest' : 'its trailer'}`);
+      throw damagedObject(
+        key,
+        `its SHA-256 does not match the one in ${kind === 'full' ? 'its manifest' : 'its trailer'}`,
+      );
     }
   }
 }
 
-/** Checks the checksum that a document contains. */
+/** Verifies the checksum that is embedded in a JSON document. */
 function assertDocument({ key, kind, sha256 }: CopyItem, body: Buffer): void {
   if (kind === 'delta' || kind === 'leases' || kind === 'host-files' || kind === 'summary') return;
   try {
-    if (body.length > DOCUMENT_BYTES_MAX) throw damagedObject(key, `${body.length} bytes exceed the limit for metadata`);
+    if (body.length > DOCUMENT_BYTES_MAX) {
+      throw damagedObject(key, `${body.length} bytes exceed the limit for metadata`);
+    }
     if (kind !== 'manifest') return decodeDocument(key, body);
     if (decodeManifest(body).storedSha256 !== sha256) {
       throw damagedObject(key, 'it was replaced while it was being copied');
@@ -225,7 +237,7 @@ function decodeDocument(key: string, body: Buffer): void {
   }
 }
 
-/** Checks the data of a full without a manifest in the target, left by an interrupted copy or by another writer. */
+/** Compares the source with a full snapshot that the target has without a manifest, as left by an interrupted copy or another daemon. */
 async function assertTargetHasSameFull(item: CopyItem, { target, signal, pace }: CopyObjectOptions): Promise<void> {
   const hash = createHash('sha256');
   for await (const chunk of target.stream(item.key, { signal })) {

@@ -20,22 +20,22 @@ export interface CopyItem {
   key: string;
   /** Size as listed in the source. */
   bytes: number;
-  /** For a full: SHA-256 of the stored bytes, in hex. For a manifest: that of its full. */
+  /** The SHA-256 of a full snapshot's stored bytes, in hex. A manifest has the value of its full snapshot. */
   sha256?: string;
-  /** The target has the data of this full without a manifest: read and compare it before use. */
+  /** True if the target has this full snapshot without a manifest. The existing data must be compared with the source before it is used. */
   isInDoubt?: boolean;
-  /** The listings show that the target has something else under this key. Nothing is written. */
+  /** True if the listings show that the target has different content under this key. The object is then not copied. */
   differs?: boolean;
 }
 
 export interface CopyPlan {
-  /** The backups of the source that the target is to have. */
+  /** The backups of the source that the target should have after the copy. */
   timelines: CopiedTimeline[];
   /** Stages run one after the other; the items of a stage may run in parallel. */
   stages: CopyItem[][];
   objects: number;
   bytes: number;
-  /** What the target already has. */
+  /** The objects that the target already has. */
   present: { objects: number; bytes: number };
 }
 
@@ -47,25 +47,25 @@ export interface CopySides {
 
 export interface CopyPlanOptions {
   scope: CopyScope;
-  /** Keys of fulls, deltas, lease objects and proofs that are not copied. */
+  /** Keys of full snapshots, deltas, lease objects and verification results that are not copied. */
   exclude: ReadonlySet<string>;
   /** Deltas of the source that cannot be copied; the smaller deltas that they replace are copied instead. */
   unusable?: ReadonlySet<string>;
-  /** Copy pins that have not expired; only with the scope `all`. */
+  /** Whether to copy the pins that have not expired. It applies only to the scope `all`. */
   pins: boolean;
   nowMs: number;
 }
 
 /**
- * Plans what to copy, in an order that keeps the target a valid repository at every moment: newest chain first; within a chain the data of
- * the full, its manifest, then its deltas; documents last. Pure.
+ * Plans what to copy, in an order that keeps the target a valid repository at all times. The newest chain comes first. Within a chain, the
+ * order is the full snapshot, its manifest, and then its deltas. Metadata documents come last. This function has no side effects.
  * @throws EtcdOpsError NO_BACKUP
  */
 export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   const planner = new CopyPlanner(sides);
   const usable = without(sides.source.inventory, options.unusable ?? new Set());
   const isEmpty = sides.target.inventory.timelines.every(({ fulls }) => fulls.length === 0);
-  // If the source's only full is damaged, its deltas still continue the chain in the target.
+  // Even if the source's only full snapshot is damaged, its deltas can continue a chain that the target already has.
   const takesDeltas = !isEmpty && options.scope.kind === 'all';
   if (
     !sides.source.inventory.timelines.some(
@@ -81,7 +81,8 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
     leases: leases.filter(({ key }) => !options.exclude.has(key)),
   }));
   const documents = documentsOf(sides, timelines, options);
-  // In an empty target the records of the timelines come first: of two copies that start there at the same time, only one can write them.
+  // An empty target gets the timeline records first. If two copies into it start at the same time, only one of them can write these
+  // records.
   const first = isEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
   planner.addStage(first.map((key) => ({ kind: 'document', key })));
   for (const timeline of timelines.toReversed()) addTimeline(planner, timeline, inputsToSend(usable, sides, timeline));
@@ -92,7 +93,10 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   return { ...planner.finish(), timelines };
 }
 
-/** Returns the last inputs of the new merged deltas of which the target has other inputs. Its retention needs them to remove those. */
+/**
+ * Returns small deltas that must be copied although a merged delta replaces them. Garbage collection recognises a merge by its last input.
+ * So if the target already has some inputs of a new merged delta, it needs the last input in order to delete them.
+ */
 function inputsToSend(source: Inventory, { target }: CopySides, { timeline, deltas }: CopiedTimeline): DeltaEntry[] {
   const deltasIn = ({ timelines }: Inventory): DeltaEntry[] =>
     timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
@@ -114,9 +118,11 @@ function addTimeline(
   for (const [index, full] of [...fulls.entries()].toReversed()) {
     planner.addFull(full);
     planner.addStage((full.hostFiles ?? []).map(({ key }) => ({ kind: 'host-files', key })));
-    // Rivals go first and one by one, so that an interrupted copy never has the rest of one history without the proof of the other.
+    // Conflicting deltas (`rivals`) are copied first, one at a time. An interrupted copy then never contains the rest of one history
+    // without the delta that reveals the other history.
     if (full === fulls.at(-1)) for (const { key } of rivals) planner.addStage([{ kind: 'delta', key }]);
-    // Deltas that end at or below this full need an older full. Deltas older than every full follow the oldest one.
+    // Deltas that end at or below this full snapshot belong to an older chain. Deltas that are older than every full snapshot are copied
+    // after the oldest one.
     const begin = index === 0 ? 0 : byLast.findIndex(({ last }) => last > full.revision);
     const start = begin === -1 ? end : Math.min(begin, end);
     planner.addStage(byLast.slice(start, end).map(({ key }) => ({ kind: 'delta', key })));
@@ -126,7 +132,10 @@ function addTimeline(
   planner.addStage(leases.map(({ key }) => ({ kind: 'leases', key })));
 }
 
-/** Records of the timelines and of the cluster, proofs, witnesses and facts of what is copied, and pins. */
+/**
+ * Returns the metadata to copy: the timeline and cluster records, the pins, and the verification results, recorded hashes and cluster facts
+ * that belong to the copied backups.
+ */
 function documentsOf(
   { source, target }: CopySides,
   timelines: readonly CopiedTimeline[],
@@ -139,9 +148,9 @@ function documentsOf(
     ({ record }) => record.until === undefined || Date.parse(record.until) > options.nowMs,
   );
   const livePins = new Set(options.pins && options.scope.kind === 'all' ? pins.map(({ key }) => key) : []);
-  // A pin that was ended at the target keeps its key there until its lock is over.
+  // If a pin was removed at the target, its object stays there until its object lock expires.
   for (const { key } of target.inventory.retention?.ended ?? []) livePins.delete(key);
-  // Copying back does not undo a release that has not reached the replica yet.
+  // A pin may be removed here but still exist in the off-site copy. Copying the backups back must not bring that pin back.
   for (const { pinKey } of pendingReleases(cluster, target.objects.keys())) livePins.delete(pinKey);
   const wanted = [...source.objects.keys()].filter((key) => {
     const parsed = parseObjectKey(key);
@@ -182,7 +191,7 @@ class CopyPlanner {
     const found = this.#targetFulls.get(key);
     const isThere = target.objects.has(key);
     if (target.objects.has(record) && !isThere) {
-      // The target has lost the data. Copying the manifest first compares it with the one that is left.
+      // The target has the manifest, but has lost the snapshot. The manifest is copied first, which compares it with the one in the target.
       this.#add([ofManifest]);
       return this.#add([{ kind: 'full', key, bytes, sha256 }]);
     }
@@ -230,17 +239,23 @@ class CopyPlanner {
   }
 }
 
-/** Each store may have its own record of a timeline, which same-history.ts has judged. */
+/**
+ * Returns whether source and target may have different content under this key. Each store may have its own timeline record, and
+ * same-history.ts has already compared the timelines.
+ */
 function mayDiffer(key: string): boolean {
   return isRewritable(key) || parseObjectKey(key)?.kind === 'timeline';
 }
 
-/** Only the cluster record is rewritten, when its configuration changes. `renewClusterRecord` follows it. */
+/**
+ * Returns whether an object may be overwritten. Only the cluster record is, when its configuration changes. `renewClusterRecord` copies
+ * such changes.
+ */
 export function isRewritable(key: string): boolean {
   return parseObjectKey(key)?.kind === 'cluster';
 }
 
-/** Builds the error for a key under which source and target hold different content. */
+/** Builds the error for a key under which the source and the target have different content. */
 export function otherObject(key: string, targetName: string): EtcdOpsError {
   return new EtcdOpsError('STORE_EXISTS', {
     message: {

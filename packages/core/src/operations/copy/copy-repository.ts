@@ -29,19 +29,23 @@ import { renewClusterRecord } from './renew-cluster-record.ts';
 import { isLateRecordOfSameHistory, requireSameHistory, type HistoryOptions } from './same-history.ts';
 import { Warning } from '../../base/warnings.ts';
 
-// A copy adds to one repository what another has and it lacks.
+// Copies the backups of a cluster from one store to another. Only the objects that are missing in the target are copied.
 //
-// 1. It holds the source against retention, and lists both sides once. same-history.ts refuses another cluster.
-// 2. copy-scope.ts selects fulls and deltas, and beyond-policy.ts leaves out what the target's retention would remove at once.
-// 3. copy-plan.ts orders them in stages: the newest chain first, and in a chain the full, its manifest, and then its deltas.
-// 4. copy-object.ts checks each object in transit. If a merged delta proves damaged, the smaller ones that it covers are planned after all.
+// 1. The source is protected from garbage collection with a hold, and both stores are listed once. same-history.ts refuses a target that
+//    contains another cluster.
+// 2. copy-scope.ts selects the full snapshots and deltas. beyond-policy.ts skips those that the target's retention policy would delete
+//    immediately.
+// 3. copy-plan.ts orders the objects in stages: the newest chain first, and within a chain the full snapshot, its manifest, and then its
+//    deltas.
+// 4. copy-object.ts verifies each object in transit. If a merged delta is damaged, the smaller deltas that it replaces are copied instead.
 //
-// Deltas that a merged one replaces, incomplete fulls, holds, marks and files of other programs stay behind.
+// These objects are not copied: deltas that a merged delta replaces, incomplete full snapshots, the holds and marks of garbage collection,
+// and files of other programs.
 //
-// What always holds:
-// - The target is a valid repository at every moment, though it may show a gap until the copy ends.
-// - No backup is overwritten or deleted, so a copy may be interrupted, repeated, or run beside another.
-// - An object that fails a check never becomes visible, and keeps no other object from being copied.
+// Guarantees:
+// - The target is a valid repository at all times, although it may show a gap until the copy has finished.
+// - No backup is overwritten or deleted, so a copy can be interrupted, repeated, or run concurrently with another copy.
+// - An object that fails a check never becomes visible in the target, and does not prevent other objects from being copied.
 
 const PARALLEL_DEFAULT = 4;
 
@@ -55,19 +59,19 @@ export interface CopyProgress {
 export interface CopyOptions extends HistoryOptions {
   scope?: CopyScope;
   /**
-   * Retention policy of the target: what it would not keep there is not copied. The source may keep ten backups while the target keeps one
-   * a day for a month.
+   * The retention policy of the target. Backups that this policy would not keep are not copied. For example, the source may keep ten
+   * backups, while the target keeps one a day for a month.
    */
   policy?: RetentionPolicy | undefined;
-  /** Called once both sides are listed: returns further fulls and deltas that are not to be copied. */
+  /** Returns the keys of additional full snapshots and deltas to skip. It is called after both stores have been listed. */
   exclude?: (sides: CopySides) => Promise<ReadonlySet<string>> | ReadonlySet<string>;
-  /** Copy pins along with a whole repository; default: true. */
+  /** Whether pins are copied when the whole repository is copied. The default is true. */
   pins?: boolean;
-  /** Only plan. */
+  /** Plans the copy, but writes nothing. */
   dryRun?: boolean;
   /**
-   * Number of small objects copied in parallel. Large ones are copied one at a time, with their parts in parallel. Memory: this times 4
-   * MiB, plus the parts.
+   * The number of small objects that are copied in parallel. Large objects are copied one at a time, with their parts in parallel. The copy
+   * needs up to 4 MiB of memory for each small object, plus the memory for the parts.
    */
   parallel?: number;
   /** Limit on the bytes read per second. */
@@ -79,33 +83,36 @@ export interface CopyOptions extends HistoryOptions {
 
 export interface CopyReport {
   cluster: string;
-  /** What was to be copied at the start. */
+  /** The objects that the initial plan selected for copying. */
   planned: { objects: number; bytes: number };
   copied: { objects: number; bytes: number };
-  /** What the target already had. */
+  /** The objects that the target already had. */
   present: { objects: number; bytes: number };
-  /** Damaged objects of the source, not copied. */
+  /** The objects that were not copied because they are damaged in the source. */
   damaged: { key: string; reason: string }[];
-  /** Keys under which the target has something else, mostly because it is damaged there. */
+  /** The keys under which the target has different content, usually because the target's object is damaged. */
   differing: string[];
-  /** Incomplete fulls in the source, not copied: their upload is still running or was interrupted. */
+  /** The full snapshots that were not copied because their upload to the source is still running or was interrupted. */
   incomplete: IncompleteEntry[];
-  /** Objects that the source's retention removed during the copy, although they were held. */
+  /** The objects that garbage collection deleted from the source during the copy, despite the hold. */
   gone: string[];
-  /** Number of foreign files in the source, not copied. */
+  /** The number of files in the source that other programs wrote. They are not copied. */
   foreign: number;
   /** Warnings about the newest state that was requested, and about the records of the target. */
   warnings: Warning[];
-  /** Why the source did not accept a hold: then only the grace period of its retention protects the objects being read. */
+  /**
+   * The reason why no hold could be written to the source. Only the grace period of garbage collection then protects the objects being
+   * read.
+   */
   holdProblem?: string;
 }
 
 /**
- * Copies what the source holds of a cluster and the target lacks, so an interrupted copy can simply be started again. The target is a valid
- * repository throughout. Overwrites and deletes no backup. Copies encrypted objects as they are and needs no key.
+ * Copies those backups of a cluster that the source has and the target is missing, so an interrupted copy can simply be started again. The
+ * target is a valid repository throughout, and no backup is overwritten or deleted. Encrypted objects are copied unchanged, so no key is
+ * needed.
  *
- * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; STORE_EXISTS when the target has another history;
- * STORE_..., CANCELLED.
+ * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; STORE_EXISTS if the target has a diverged history; STORE_..., CANCELLED.
  */
 export async function copyRepository(options: CopyOptions): Promise<CopyReport> {
   const { source, target, cluster, scope = { kind: 'all' }, pins = true, dryRun = false, signal } = options;
@@ -148,7 +155,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
   const promise = promiseOfCopy(sides, plan);
   if (promise !== undefined) await writePromise(target, sides.target.inventory, promise, clock.now());
   await renewClusterRecord(sides, options).catch((error: unknown) => {
-    // A target that lets nothing be replaced or read still takes backups.
+    // A target that forbids overwriting or reading objects can still receive backups, so these errors are ignored.
     if (!isEtcdOpsError(error, 'STORE_DENIED') && !isEtcdOpsError(error, 'STORE_REFUSED')) throw error;
     warnings.push(new Warning('recordNotRenewed', { problem: describeError(error) }));
   });
@@ -157,7 +164,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
 }
 
 /**
- * Warns about revisions behind a gap: they are not copied, so the copy would not show that they were captured.
+ * Warns about revisions after a gap. They are not copied, so nothing in the target would show that they were ever captured.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE
  */
 function warningsOfNewest(inventory: Inventory, scope: CopyScope): Warning[] {
@@ -165,7 +172,10 @@ function warningsOfNewest(inventory: Inventory, scope: CopyScope): Warning[] {
   return planRestore(inventory, { kind: 'latest' }, { allowOlder: scope.allowOlder }).warnings;
 }
 
-/** Small deltas are skipped in favour of a larger one that has not been read yet. If that one proves damaged, they are copied after all. */
+/**
+ * Runs the copy, and plans again after finding damage. The plan skips small deltas that a merged delta replaces, so they must be copied if
+ * the merged delta is damaged.
+ */
 async function copyAroundDamage(run: CopyRun, sides: CopySides, planning: CopyPlanOptions): Promise<void> {
   let known = 0;
   for (await run.run(); run.leftBehind.size > known; await run.runMore(planCopy(sides, planning))) {
@@ -189,7 +199,10 @@ async function findExcludedKeys(sides: CopySides, options: CopyOptions, nowMs: n
   return new Set([...chosen, ...beyondPolicy(sides, { policy, nowMs, proven })]);
 }
 
-/** Such a proof is about the bytes in the source. In the target it would put a sound object of the same name in doubt. */
+/**
+ * Finds the verification results that report a damaged object. They describe the bytes in the source, and must not be copied: in the
+ * target, they would mark an intact object of the same name as damaged.
+ */
 async function findProofsOfDamage(sides: CopySides, { source, signal }: CopyOptions): Promise<string[]> {
   const failed = [...sides.source.objects.keys()].filter((key) => {
     const parsed = sides.target.objects.has(key) ? undefined : parseObjectKey(key);
@@ -204,7 +217,7 @@ async function readSide(
   cluster: string,
   signal: AbortSignal | undefined,
 ): Promise<CopySides['source']> {
-  // Both come from one listing, because a daemon adds objects between two of them.
+  // The inventory and the object map come from a single listing, because a daemon may add objects between two listings.
   const objects = new Map<string, ObjectInfo>();
   const inventory = await readInventory(store, cluster, { signal, onListed: (found) => objects.set(found.key, found) });
   return { inventory, objects };
@@ -222,7 +235,10 @@ class CopyRun {
   readonly #tried = new Set<string>();
   /** Keys of objects that could not be copied. */
   readonly leftBehind = new Set<string>();
-  /** The first object that the source refused to read. It may be intact, so the copy fails once the rest is done. */
+  /**
+   * The first object that the source did not permit to be read. The object may be intact, so the copy fails after all other objects are
+   * done.
+   */
   refusal: ObjectProblem | undefined;
   #objects = 0;
   #bytes = 0;
@@ -255,7 +271,7 @@ class CopyRun {
     await this.run();
   }
 
-  /** Stops at the first failure, after the copies in progress have ended. */
+  /** Copies items in parallel. After the first failure, it waits for the running copies and then stops. */
   async #copyConcurrently(items: readonly CopyItem[], parallel: number): Promise<void> {
     let next = 0;
     const failures: unknown[] = [];
@@ -276,7 +292,7 @@ class CopyRun {
   async #copy(item: CopyItem): Promise<void> {
     this.#tried.add(item.key);
     if (this.#signal.aborted) throw cancelled(this.#signal.reason);
-    // Yield here, because nothing else does when both sides are local and the objects small.
+    // Let the event loop run. Nothing else yields to it when both stores are local and the objects are small.
     await nextTurn();
     if (this.#isLeftBehind(item)) return this.#done(item.bytes);
     let bytes = 0;
@@ -293,7 +309,7 @@ class CopyRun {
       },
     };
     try {
-      // A reader with the key may have found damage that a copy cannot see in an encrypted delta.
+      // The copy cannot verify an encrypted delta, but a verification with the decryption key may have recorded it as damaged.
       const known = this.#options.doubts.find(({ key, isDamaged }) => isDamaged && key === item.key);
       if (known !== undefined && item.kind === 'delta' && item.key.endsWith('.age')) {
         throw damagedObject(item.key, known.reason);
@@ -322,7 +338,7 @@ class CopyRun {
     else if (!damaged.some((one) => one.key === key)) damaged.push({ key, reason: problem.message });
   }
 
-  /** True for the other parts of a full of which one could not be copied. */
+  /** Returns true for the remaining objects of a full snapshot if one of its objects could not be copied. */
   #isLeftBehind({ kind, key }: CopyItem): boolean {
     if (kind === 'full') return this.leftBehind.has(manifestKey(key));
     if (kind !== 'manifest' && kind !== 'host-files') return false;

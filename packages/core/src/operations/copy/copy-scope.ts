@@ -7,31 +7,32 @@ import { plannedLeases } from '../../repository/planning/planned-leases.ts';
 import { planRestore } from '../../repository/planning/plan-restore.ts';
 import { unusableObjects } from '../../repository/proofs/proof-doubts.ts';
 
-/** What to copy of a repository. */
+/** The part of a repository to copy. */
 export type CopyScope =
   | { kind: 'all' }
   /**
-   * The chain that a restore of the newest state uses. With `allowOlder`, that of the newest restorable state, even if more was captured.
+   * The chain that a restore of the newest state uses. With `allowOlder`, the newest restorable state is accepted even if later revisions
+   * were captured.
    */
   | { kind: 'newest'; allowOlder?: boolean }
-  /** This full and the contiguous deltas after it. */
+  /** This full snapshot and the contiguous deltas after it. */
   | { kind: 'snapshot'; key: string }
-  /** Everything needed to restore any moment from this one on, in milliseconds since the epoch. */
+  /** Everything that is needed to restore any point in time since `timeMs` (milliseconds since the epoch). */
   | { kind: 'since'; timeMs: number };
 
 /** The part of one timeline that is copied. */
 export interface CopiedTimeline {
   timeline: number;
-  /** By revision, then by time. */
+  /** Sorted by revision, then by time. */
   fulls: FullEntry[];
-  /** By first, then by last revision. */
+  /** Sorted by first revision, then by last revision. */
   deltas: DeltaEntry[];
-  /** By revision, then by time; without those that a copied delta contains. */
+  /** Sorted by revision, then by time. Lease objects whose records are in a copied delta are omitted. */
   leases: LeaseEntry[];
 }
 
 /**
- * Selects what to copy. Leaves out deltas that a merged one replaces, because that one contains their rows.
+ * Selects what to copy. Deltas that a merged delta replaces are skipped, because the merged delta contains their rows.
  * @throws EtcdOpsError STORE_NOT_FOUND for an unknown snapshot.
  */
 export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimeline[] {
@@ -40,8 +41,8 @@ export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimel
     case 'all':
       return timelines;
     case 'newest': {
-      // Whether an older state is acceptable was decided before the copy. An object that proves damaged during the copy is left out and
-      // reported.
+      // The caller has already checked whether an older state is acceptable. An object that turns out to be damaged during the copy is
+      // skipped and reported.
       const { full } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
       return chainOf(timelines, full.key);
     }
@@ -82,8 +83,8 @@ function chainOf(timelines: readonly CopiedTimeline[], key: string): CopiedTimel
 }
 
 /**
- * Starts at the newest full older than the moment. Of the timelines that ended before the moment only the last one counts, because it has
- * the state at that time.
+ * Selects the backups since a point in time, starting at the newest full snapshot before it. Of the timelines that ended before that time,
+ * only the last one is needed, because it has the state at that time.
  */
 function since(timelines: readonly CopiedTimeline[], timeMs: number): CopiedTimeline[] {
   const withFulls = timelines.filter(({ fulls }) => fulls.length > 0);
@@ -113,7 +114,7 @@ function lastSeenMs({ lastObservedMs, modifiedAtMs }: DeltaEntry): number {
   return lastObservedMs === 0 ? modifiedAtMs : lastObservedMs;
 }
 
-/** Math.max with spread arguments fails on very long arrays. */
+/** Returns the latest time. `Math.max(...times)` is avoided, because it fails on very long arrays. */
 function latestOf(timesMs: readonly number[]): number {
   return timesMs.reduce((latest, timeMs) => Math.max(latest, timeMs), 0);
 }

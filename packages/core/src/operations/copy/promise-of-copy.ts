@@ -6,8 +6,9 @@ import { mergeTimelines } from './beyond-policy.ts';
 import type { CopyPlan, CopySides } from './copy-plan.ts';
 
 /**
- * Returns what the target promises after a copy, or undefined if it needs no new record. What the source has thinned or the copy has left
- * out is no loss there. What either side had lost stays one. Pure.
+ * Returns the restorable range to record in the target after a copy, or undefined if no new record is needed. Backups that the source's
+ * retention policy deleted, or that the copy skipped, do not count as a gap in the target. Backups that either store had lost still do.
+ * This function has no side effects.
  */
 export function promiseOfCopy({ source, target }: CopySides, { timelines }: CopyPlan): PromiseRecord | undefined {
   const after = { ...target.inventory, timelines: mergeTimelines(timelines, target.inventory.timelines) };

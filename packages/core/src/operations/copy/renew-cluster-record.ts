@@ -9,8 +9,9 @@ import type { CopySides } from './copy-plan.ts';
 const FIELDS_OF_INIT = ['hostSecrets', 'hostsNotify', 'filesRecipients'];
 
 /**
- * Replaces the target's `cluster.json` by a newer one, because a host that is set up on the copy takes its recipients from there. The bytes
- * stay the same, so the shared secrets stay authenticated. A record that cannot be read neither replaces nor is replaced.
+ * Replaces the target's `cluster.json` if the source has a newer one, because a host that is set up from the copy reads the public
+ * encryption keys from that file. The bytes are copied unchanged, so that the shared secrets in it still authenticate. Nothing is replaced
+ * if either record is unreadable.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function renewClusterRecord(
@@ -22,13 +23,13 @@ export async function renewClusterRecord(
   if (!sides.source.objects.has(key) || !sides.target.objects.has(key)) return;
   const [ours, theirs] = await Promise.all([source, target].map((store) => readRecord(store, key, signal)));
   if (ours === undefined || theirs === undefined || ours.body.equals(theirs.body)) return;
-  // Backups are also copied back, into a repository whose own daemon knows better.
+  // Backups may also be copied back into the primary store, where a running daemon has a more current record.
   const isOutdated =
     ours.changedMs < theirs.changedMs || writers.some(({ modifiedAtMs }) => modifiedAtMs >= ours.changedMs);
   if (!isOutdated && !losesSecrets(theirs.record, ours.record)) {
     await target.put(key, ours.body, signal && { signal });
   } else if (losesSecrets(ours.record, theirs.record)) {
-    // Copying back returns what only `init` writes to a record that was begun anew.
+    // The target's record was created again from scratch. Copying back restores the fields that only `init` writes.
     const ofInit = Object.entries(ours.record).filter(([field]) => FIELDS_OF_INIT.includes(field));
     await target.put(
       key,
@@ -38,7 +39,10 @@ export async function renewClusterRecord(
   }
 }
 
-/** A record that was deleted and begun anew lacks the shared secrets, of which the copy may then have the only ones. */
+/**
+ * Returns whether replacing `before` by `after` would lose the shared secrets. A record that was deleted and created again does not have
+ * them, so the other store may have the only copy.
+ */
 function losesSecrets(before: ClusterRecord, after: ClusterRecord): boolean {
   const hasSameKeys =
     after.spec === undefined || isDeepStrictEqual(before.spec?.['encryption'], after.spec['encryption']);

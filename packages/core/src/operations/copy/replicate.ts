@@ -1,7 +1,8 @@
-// A replica is a destination that follows one source, including its pins and their release (pin-releases.ts).
+// Keeps an off-site copy (`replica`) in sync with one source store. Unlike a plain copy, it also removes the pins that were removed in the
+// source (pin-releases.ts).
 //
-// Each complete copy leaves the same receipt in both stores, first in the source. A source whose receipt is older than
-// the replica's is a clone, a reverted disk or a rehearsal, and writes nothing there.
+// Each complete copy writes the same receipt, a record with a sequence number, first to the source and then to the off-site copy. If the
+// source's receipt is older than the off-site copy's, the source is a clone, a reverted disk or a recovery drill, and the copy is refused.
 import { hostname } from 'node:os';
 import { systemClock } from '../../base/clock.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
@@ -20,7 +21,7 @@ export interface ReplicaOptions extends Pick<CopyOptions, 'source' | 'target' | 
 type Receipts = Record<'sent' | 'received', CopyReceipt | undefined>;
 
 /**
- * Brings a replica up to date. A copy of only a part leaves no receipt.
+ * Brings an off-site copy up to date. A partial copy writes no receipt.
  * @throws EtcdOpsError as `copyRepository` and `requireOwnReplica`.
  */
 export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onListed'>): Promise<CopyReport> {
@@ -36,11 +37,11 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   });
   if (options.dryRun === true || options.pins === false || (options.scope?.kind ?? 'all') !== 'all') return report;
 
-  // Another copy from the same source may have ended meanwhile.
+  // Read the receipts again, because another copy from the same source may have finished in the meantime.
   const { sent, received } = await requireOwnReplica(options);
   for (const { pinKey, noteKey } of releases) {
     await ifPermitted(async () => {
-      // The pins of a dispute have fixed ids, so one may have been made again since its release.
+      // The pins for diverged histories (disputes.ts) have fixed IDs, so a removed pin may have been created again.
       if ((await holdsPin(target, pinKey)) && !(await holdsPin(source, pinKey))) await endRecord(target, pinKey);
       await source.delete([noteKey]);
     });
@@ -54,7 +55,10 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   return report;
 }
 
-/** The replica's receipt is written last and read first, so that a running copy cannot make it look newer. */
+/**
+ * Reads the receipts of both stores. The off-site copy's receipt is written last and read first, so that it never appears newer because of
+ * a running copy.
+ */
 export async function readReceipts({
   source,
   target,
@@ -66,7 +70,10 @@ export async function readReceipts({
   return { received, sent: await readReceipt(source, receiptKey(cluster, destination), signal) };
 }
 
-/** Returns whether the replica follows another source. The `host` of the last copy may move its backups, or copy them back. */
+/**
+ * Returns whether the off-site copy belongs to a different source store. The `host` that made the last copy is allowed to move its backups
+ * to a new store, or to copy them back.
+ */
 export function followsOther({ sent, received }: Receipts, host: string | undefined): boolean {
   if (received === undefined) return false;
   return sent === undefined
@@ -74,12 +81,12 @@ export function followsOther({ sent, received }: Receipts, host: string | undefi
     : sent.sequence < received.sequence;
 }
 
-/** @throws EtcdOpsError STORE_EXISTS if the replica follows another source; STORE_.... */
+/** @throws EtcdOpsError STORE_EXISTS if the off-site copy belongs to a different source store; STORE_.... */
 export async function requireOwnReplica(options: ReplicaOptions): Promise<Receipts> {
   const receipts = await readReceipts(options);
   if (!followsOther(receipts, options.host ?? hostname())) return receipts;
   const { host, startedAt, isPromoted } = receipts.received!;
-  // Even a damaged receipt shows that this store has copied there, whichever of its hosts did so last.
+  // Even a damaged receipt shows that this store was copied to the destination before, from any of its hosts.
   const sentKey = receiptKey(options.cluster, options.destination);
   if (receipts.sent === undefined && isPromoted !== true && (await options.source.stat(sentKey))) return receipts;
   const [place, key] = [options.target.description, receiptKey(options.cluster)];
@@ -101,7 +108,7 @@ async function holdsPin(store: ObjectStore, key: string): Promise<boolean> {
   return found !== undefined && found.bytes !== ENDED_RECORD.length;
 }
 
-/** A store that lets nothing be replaced or deleted still takes backups. */
+/** Runs a change and ignores a refusal, because a store that forbids overwriting and deleting can still receive backups. */
 async function ifPermitted(change: () => Promise<void>): Promise<void> {
   try {
     await change();

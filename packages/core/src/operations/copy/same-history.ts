@@ -1,6 +1,6 @@
-// Decides whether two repositories hold one history, so that a copy may join them. A cluster id proves nothing, because
-// all clusters with the same settings have the same one. Equal timeline records prove it, but a store that was emptied
-// or is new gets a record of its own. Then the backups themselves have to show it.
+// Decides whether two repositories contain the same history, so that one may be copied into the other. Equal cluster IDs are not enough,
+// because all clusters with the same settings have the same ID. Equal timeline records are enough, but a new or emptied store gets its own
+// record. In that case, the backups themselves are compared.
 import { isDeepStrictEqual } from 'node:util';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
@@ -30,12 +30,12 @@ type Mismatch =
   | { kind: 'row'; revision: number }
   | { kind: 'unknown'; cause?: EtcdOpsError };
 
-/** @throws EtcdOpsError STORE_EXISTS unless the timelines that both sides have are the same; STORE_..., CANCELLED. */
+/** @throws EtcdOpsError STORE_EXISTS if a timeline has different histories in the two stores; STORE_..., CANCELLED. */
 export async function requireSameHistory({ source, target }: CopySides, options: HistoryOptions): Promise<void> {
   for (const theirs of target.inventory.timelines) {
     const ours = source.inventory.timelines.find(({ timeline }) => timeline === theirs.timeline);
     const key = timelineRecordKey(options.cluster, theirs.timeline);
-    // Imported timelines have no record, and neither has one whose copy was interrupted.
+    // An imported timeline has no record, and neither has a timeline whose copy was interrupted.
     if (ours === undefined || !target.objects.has(key)) continue;
     if (ours.record !== undefined && isDeepStrictEqual(ours.record, theirs.record)) continue;
     const mismatch = await findMismatch(ours, theirs, options);
@@ -44,8 +44,9 @@ export async function requireSameHistory({ source, target }: CopySides, options:
 }
 
 /**
- * Returns whether a timeline record that has appeared in the target during a copy is of the same history. A daemon writes
- * one just after a move. The `sides` are those from before the copy, because the copied backups would prove anything.
+ * Returns whether a timeline record that appeared in the target during the copy belongs to the same history. A daemon writes such a record
+ * just after it was moved to the target store. `sides` must be the listings from before the copy, because the copied backups would always
+ * match.
  */
 export async function isLateRecordOfSameHistory(
   key: string,
@@ -80,15 +81,19 @@ async function findMismatch(
   }
 }
 
-/** The name of a backup has its revision and its millisecond, so only a copy has the same one. */
+/**
+ * Returns whether both stores have a backup of the same name. A name contains the revision and the time in milliseconds, so equal names
+ * mean that one backup is a copy of the other.
+ */
 function sharesBackup(ours: TimelineInventory, theirs: TimelineInventory): boolean {
   const keys = new Set([...ours.fulls, ...ours.deltas].map(({ key }) => key));
   return [...theirs.fulls, ...theirs.deltas].some(({ key }) => keys.has(key));
 }
 
 /**
- * A capture begins a new timeline at each fork, whatever its store holds. Revisions that go back show that a fleet has
- * removed the cluster, and given its name to another.
+ * Returns whether the same capture (`capturedBy`) took full snapshots in both stores. A capture starts a new timeline whenever the history
+ * diverges, regardless of what its store contains. If the revisions go backwards, a fleet has removed the cluster and reused its name for
+ * another one.
  */
 function isOneCapture(ours: TimelineInventory, theirs: TimelineInventory): boolean {
   const captures = new Set(ours.fulls.flatMap(({ manifest }) => manifest.capturedBy ?? []));
@@ -99,7 +104,10 @@ function isOneCapture(ours: TimelineInventory, theirs: TimelineInventory): boole
   return ascends && fulls.some((full) => theirs.fulls.includes(full));
 }
 
-/** Compares the rows up to the end of the shorter side. A compaction keeps those of all keys that did not change since. */
+/**
+ * Compares the rows of both timelines up to the end of the shorter one. Even after a compaction, both still have the rows of all keys that
+ * have not changed since.
+ */
 async function compareRows(
   ours: TimelineInventory,
   theirs: TimelineInventory,
@@ -154,12 +162,12 @@ function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOp
           zh: `该集群的 ID 为 ${mismatch.theirs}，而源中集群的 ID 为 ${mismatch.ours}`,
         }
       : {
-          en: `Revision ${mismatch.revision} contains a different change there than in the source`,
+          en: `Its change at revision ${mismatch.revision} differs from the one in the source`,
           zh: `其 revision ${mismatch.revision} 的变更与源中的不同`,
         };
   return new EtcdOpsError('STORE_EXISTS', {
     message: {
-      en: `${place} contains backups of a different cluster under the name ${cluster}. ${evidence.en}`,
+      en: `${place} contains backups of another cluster under the name ${cluster}. ${evidence.en}`,
       zh: `${place} 中名为 ${cluster} 的备份属于另一个集群：${evidence.zh}`,
     },
     remedy: {

@@ -34,13 +34,14 @@ export async function findRowDifference(
   const yielder = new Yielder({ signal });
   let hasMore = replayed.first();
   for (let found = stored.first(); found; found = stored.next(), hasMore = replayed.next()) {
-    // A replay only schedules its compactions, so it has every row.
+    // The replay only schedules compactions and does not run them, so it has every row. Skip those that the database has compacted.
     for (; hasMore && replayed.key.compare(stored.key) < 0; hasMore = replayed.next()) {
       if (decodeRevisionKey(replayed.key).main > compactRevision) return differenceAt(replayed.key);
     }
     if (!hasMore || !replayed.key.equals(stored.key)) return differenceAt(stored.key);
     if (!replayed.value.equals(stored.value)) {
-      // The counters of a row follow from the rows before it, which are equal unless a compaction hides them.
+      // A row's version and create revision follow from the key's earlier rows. Those are known to be equal, unless a compaction removed
+      // them.
       return differenceAt(stored.key, compactRevision < 1 && isSamePut(stored.value, replayed.value));
     }
     if (yielder.due(stored.value.length)) await yielder.turn();
@@ -49,8 +50,8 @@ export async function findRowDifference(
 }
 
 /**
- * Compares the lease ids and the auth state of a database and a replay that end at the same raft entry. TTLs are left out, because etcd
- * raises a small one by a setting that no file records.
+ * Compares the lease IDs and the auth state of a database and a replay that end at the same raft entry. TTLs are not compared, because etcd
+ * rounds a small TTL up to a minimum that depends on a setting which no file records.
  */
 export function findOtherDifference(paths: { database: string; replay: string }): 'leases' | 'users' | undefined {
   const [left, right] = [paths.database, paths.replay].map((path) => {
@@ -58,7 +59,7 @@ export function findOtherDifference(paths: { database: string; replay: string })
     const { authEnabled, authRevision, term } = readStoreInfo(file);
     return { term, leases: [...readLeases(file).keys()].join(), users: `${authEnabled} ${authRevision || 1n}` };
   });
-  // etcd 3.4, which stores no term, advances its index only with a write of keys, so these changes may have been applied twice.
+  // etcd 3.4 (which stores no term) advances its applied index only when keys are written, so these changes may have been applied twice.
   if (left!.term === undefined) return undefined;
   return (['leases', 'users'] as const).find((part) => left![part] !== right![part]);
 }

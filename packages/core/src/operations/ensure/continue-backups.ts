@@ -15,22 +15,22 @@ import { replayInto } from '../replay/replay-into.ts';
 export interface StoredHistory {
   revision: Revision;
   /**
-   * Writes the database of a revision, without alarms, and with `history` revisions before it if that is given. Returns false if that is
-   * not possible.
+   * Restores the database at a revision, without alarms. `history` is the number of earlier revisions to keep. Returns false if the restore
+   * is not possible.
    */
   restore(path: string, wanted: { revision: Revision; history?: number }): Promise<boolean>;
 }
 
 export interface ContinueOptions {
   stored: StoredHistory;
-  /** The raft index of the newest full. Deltas carry no users or roles, so the backups have those as of this index. */
+  /** The raft index of the newest full snapshot. Deltas do not record users or roles, so the backups have them only as of this index. */
   fullIndex: number;
   /** The path to which the resulting database is written. */
   path: string;
   signal: AbortSignal | undefined;
 }
 
-/** A revision of the backups, and the position of the entry in a run that seems to have written it. */
+/** A link between the backups and the raft log: a revision, and the position of the log entry that appears to have written it. */
 interface Anchor {
   revision: Revision;
   position: number;
@@ -40,7 +40,10 @@ interface Anchor {
 type RowDigests = Map<Revision, string[]>;
 
 const OVERLAP_REVISIONS_MAX = 1_000;
-/** A client may repeat a write or two after a gap, which must not pass for an overlap. */
+/**
+ * The minimum number of revisions that must match. A client may repeat one or two writes after a gap, and that must not be mistaken for an
+ * overlap.
+ */
 const OVERLAP_REVISIONS_MIN = 3;
 /** Maximum number of anchors that are tried for one run of log entries. Each attempt costs a restore. */
 const ANCHORS_MAX = 3;
@@ -49,10 +52,10 @@ const UNKNOWN_TTL_SECONDS = 60;
 
 /**
  * Rebuilds a damaged member's database by restoring the backups and applying the rest of the member's raft log on top. A delta does not
- * record its raft index, so its position in the log is found by content: a put that occurs once in the newest revisions and once in the
- * log. The log is applied from there, and must give every later revision of the backups. That put is the anchor. Each of `runs` is a
- * gapless sequence of intact log entries.
- * @returns the applied entries; undefined if no place is proved.
+ * record its raft index, so its position in the log is found by content. The anchor is a put that occurs exactly once in the newest
+ * revisions and once in the log. The log is applied from the anchor, and must reproduce every later revision of the backups. Each of `runs`
+ * is a contiguous sequence of intact log entries.
+ * @returns the applied entries, or undefined if no position in the log could be confirmed.
  */
 export async function continueBackups(
   runs: readonly (readonly LogEntry[])[],
@@ -92,7 +95,10 @@ async function continueAt(
   return agrees && found.size >= OVERLAP_REVISIONS_MIN ? { entries, doubts } : undefined;
 }
 
-/** Finds the revisions whose log entry a unique put identifies. Returns the oldest, because they leave the most revisions to compare. */
+/**
+ * Finds the revisions that can be matched to a log entry by a unique put. Returns the oldest ones, because they leave the most revisions to
+ * compare.
+ */
 async function findAnchors(
   run: readonly LogEntry[],
   expected: RowDigests,
@@ -118,8 +124,8 @@ async function findAnchors(
 }
 
 /**
- * Returns the requests to apply before the replay, because deltas do not record them. `earlier` has the changes of leases, users, alarms
- * and compactions up to the anchor. `assumed` has a made-up grant for each unknown lease that a later put uses.
+ * Returns the requests that must be applied before the replay, because deltas do not record them. `earlier` has the changes to leases,
+ * users, alarms and compactions up to the anchor. `assumed` has a synthetic grant for each unknown lease that a later put uses.
  */
 function requestsWithoutRows(
   entries: readonly LogEntry[],

@@ -5,7 +5,7 @@ import { responseTimeout } from '../../base/response-timer.ts';
 /** Exit code of a probe when another process holds the lock. */
 const CONFLICT = 75;
 const PROBE_TIMEOUT_MS = 30_000;
-/** Node cannot call flock(2), so a program tries it. macOS has no flock(1), but Perl, in which 6 is LOCK_EX | LOCK_NB. */
+/** Commands that test a lock, because Node cannot call flock(2). macOS has no flock(1), so Perl is used there; 6 is LOCK_EX | LOCK_NB. */
 const PROBES: Readonly<Record<string, (path: string) => string[]>> = {
   flock: (path) => ['--nonblock', '--conflict-exit-code', String(CONFLICT), path, 'true'],
   perl: (path) => [
@@ -29,14 +29,15 @@ const HOLDERS: typeof PROBES = {
 
 export interface LockHolder {
   path: string;
-  /** Undefined where the kernel does not report it: a process in another container, or an open file description lock. */
+  /** The process ID. The kernel does not report it for a process in another container, or for an open file description lock. */
   pid: number | undefined;
 }
 
 /**
- * Finds the process that holds a lock on one of these files. A running etcd holds flock(2) on `db` and open file description locks on its
- * log segments. Reads the kernel's list first (it shows the latter across containers, too), then tries to lock the first file.
- * @throws EtcdOpsError DATA_DIR_IN_USE if neither is possible, because the files may then be in use.
+ * Finds the process that holds a lock on one of these files. A running etcd holds flock(2) on `db`, and open file description locks on its
+ * WAL segments. This function first reads /proc/locks, which shows the WAL locks across containers too, and then tries to lock the first
+ * file.
+ * @throws EtcdOpsError DATA_DIR_IN_USE if neither check is possible, because the files may then be in use.
  */
 export async function findLockHolder(
   paths: readonly string[],
@@ -56,14 +57,14 @@ export async function findLockHolder(
 }
 
 /**
- * Holds flock(2) on a file or directory until the scope or this process ends. Unlike a file with a pid, that works across containers.
- * Returns undefined if another process has the lock.
- * @throws EtcdOpsError DISK_FAILED if no program could try.
+ * Holds flock(2) on a file or directory until the result is disposed or this process exits. Unlike a PID file, this works across
+ * containers. Returns undefined if another process has the lock.
+ * @throws EtcdOpsError DISK_FAILED if neither flock nor perl could try the lock.
  */
 export async function holdLock(path: string): Promise<AsyncDisposable | undefined> {
   const { spawn } = await import('node:child_process');
   for (const [program, argsFor] of Object.entries(HOLDERS)) {
-    // In a process group of its own, the holder outlasts Ctrl-C, after which the caller still cleans up.
+    // The child runs in its own process group, so that the lock survives Ctrl-C while the caller is still cleaning up.
     const child = spawn(program, argsFor(path), { stdio: ['pipe', 'pipe', 'ignore'], detached: true });
     const ended = new Promise((resolve) => child.once('exit', resolve).once('error', resolve));
     const held = new Promise((resolve) => child.stdout.once('data', () => resolve('held')));
@@ -89,7 +90,7 @@ export async function holdLock(path: string): Promise<AsyncDisposable | undefine
   });
 }
 
-/** `/proc/locks`: `1: FLOCK  ADVISORY  WRITE 1234 08:01:5678 0 EOF`, device numbers in hex. */
+/** Parses `/proc/locks`. A line looks like `1: FLOCK  ADVISORY  WRITE 1234 08:01:5678 0 EOF`, with device numbers in hex. */
 function kernelLocks(lockList: string): Map<string, { pid: number | undefined }> | undefined {
   const locks = new Map<string, { pid: number | undefined }>();
   let text: string;
@@ -120,9 +121,9 @@ function fileId(path: string): string | undefined {
   }
 }
 
-/** Tests whether another process has locked the file. Returns undefined if no program could try. */
+/** Tests whether another process has locked the file. Returns undefined if neither flock nor perl could run the test. */
 async function isLocked(path: string): Promise<boolean | undefined> {
-  // Loaded only here: it brings the network modules along, which few commands need.
+  // The module is loaded on demand, because it also loads the network modules, which few commands need.
   const { execFile } = await import('node:child_process');
   for (const [program, argsFor] of Object.entries(PROBES)) {
     const code = await new Promise((resolve) => {

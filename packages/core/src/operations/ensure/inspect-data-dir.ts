@@ -20,17 +20,17 @@ import { Warning } from '../../base/warnings.ts';
 export interface DataDirFacts {
   memberId: bigint;
   clusterId: bigint;
-  /** Revision of the database file as it is. */
+  /** The revision in the database file, before the log is applied. */
   revision: Revision;
-  /** Revision once etcd has applied the entries that only the log has; undefined when not computed. */
+  /** The revision after etcd has applied the remaining log entries at startup, or undefined if it was not computed. */
   startRevision: Revision | undefined;
   compactRevision: Revision;
   consistentIndex: bigint;
-  /** Log entries that the database does not have yet: each may add a revision. */
+  /** The number of log entries that the database has not applied yet. Each of them may add a revision. */
   entriesAhead: number;
   /** Changes of users and roles among those entries; 0 when the log was not applied. */
   authChangesAhead: number;
-  /** The term with which the log ends, which may be that of a snapshot from the leader. */
+  /** The raft term at the end of the log. It may come from a snapshot that the leader sent. */
   lastTerm: number;
   members: number;
   /** The member has applied its own removal from the cluster. */
@@ -42,14 +42,17 @@ export interface DataDirFacts {
 }
 
 /**
- * `missing`: no directory, or an empty one. `foreign`: not an etcd data directory. `running`: an etcd has it open. `broken`: etcd would not
- * start from it, or would start with less data than it had.
+ * The state of a data directory:
+ * - `missing`: the directory does not exist, or is empty.
+ * - `foreign`: it is not an etcd data directory.
+ * - `running`: an etcd has it open.
+ * - `broken`: etcd would not start from it, or would start with less data than it had.
  */
 export type DataDirState =
   | { kind: 'missing' }
   | { kind: 'foreign'; reason: string }
   | { kind: 'running'; path: string; pid: number | undefined }
-  /** `damage`: the code of a part that cannot be read; absent when a part is missing, or contradicts another. */
+  /** `damage` is the error code for a file that cannot be read. It is absent if a file is missing, or contradicts another file. */
   | { kind: 'broken'; reason: string; clusterId: bigint | undefined; damage?: EtcdOpsError['code'] }
   | { kind: 'healthy'; facts: DataDirFacts; warnings: Warning[] };
 
@@ -67,11 +70,11 @@ export interface InspectOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** In `member`: etcd creates a log as `wal.tmp` first, and tests write access with `.touch`. */
+/** The names that etcd creates in `member`. It creates the WAL as `wal.tmp` first, and tests write access with `.touch`. */
 const MEMBER_ENTRY = /^(?:snap|wal|\.touch)/;
 
 /**
- * Checks a data directory by the rules that etcd applies at its start. Only reads.
+ * Checks a data directory by the rules that etcd applies at startup. The directory is not changed.
  * @throws EtcdOpsError DISK_FAILED, CANCELLED.
  */
 export async function inspectDataDir(options: InspectOptions): Promise<DataDirState> {
@@ -97,7 +100,7 @@ export async function inspectDataDir(options: InspectOptions): Promise<DataDirSt
   }
 }
 
-/** @throws the error if it is no evidence of damage. */
+/** Converts an error to the state `broken`. An error that does not indicate damage is rethrown. */
 function brokenBy(error: unknown, clusterId: bigint | undefined): DataDirState {
   const reason = brokenReason(error);
   if (reason === undefined) throw error;
@@ -106,7 +109,7 @@ function brokenBy(error: unknown, clusterId: bigint | undefined): DataDirState {
 
 class Broken extends Error {}
 
-/** Why the directory is broken; undefined for errors that are no evidence of damage. */
+/** Returns why the directory is broken, or undefined if the error does not indicate damage. */
 function brokenReason(error: unknown): string | undefined {
   if (error instanceof Broken) return error.message;
   if (!isEtcdOpsError(error)) return undefined;
@@ -161,10 +164,10 @@ async function inspectMember(
 }
 
 /**
- * Where etcd starts to read the log: at the newest snapshot that the log records as committed, otherwise at the beginning.
+ * Returns where etcd starts to read the log: at the newest snapshot that the log records as committed, or otherwise at the beginning.
  *
- * Up to 3.6 that snapshot must also exist as a `.snap` file. 3.7 needs only the record and a database that has reached it, and 3.8 no
- * longer writes `.snap` files. Source: etcd server/etcdserver/bootstrap.go, recoverSnapshot, of release-3.6 and release-3.7.
+ * Up to etcd 3.6, that snapshot must also exist as a `.snap` file. 3.7 needs only the record and a database that has reached it, and 3.8
+ * writes no `.snap` files. Source: etcd server/etcdserver/bootstrap.go, recoverSnapshot, of release-3.6 and release-3.7.
  */
 function startOf(
   wal: WalSummary,
@@ -189,7 +192,7 @@ function needsSnapFile(etcdVersion: string | undefined): boolean {
   return major < 3 || (major === 3 && minor < 7);
 }
 
-/** Finds damage with which etcd would start, and silently lack writes that it has acknowledged. */
+/** Detects damage that etcd would not notice: it would start normally, but without some writes that it had acknowledged. */
 async function compareWithLog(
   file: BoltFile,
   { segments, info, lastIndex }: { segments: readonly WalSegment[]; info: StoreInfo; lastIndex: number },
@@ -205,7 +208,10 @@ async function compareWithLog(
   }
 }
 
-/** Replays the WAL, or returns undefined if this version cannot. That is not damage, because etcd may still be able to. */
+/**
+ * Replays the WAL, or returns undefined if this version of etcd-ops cannot. That does not count as damage, because etcd may be able to
+ * replay it.
+ */
 async function replayIfPossible(
   file: BoltFile,
   segments: readonly WalSegment[],
@@ -219,7 +225,7 @@ async function replayIfPossible(
   }
 }
 
-/** Returns the raft index of the end of the log. The log must reach from the start to the committed index. */
+/** Checks that the log covers all entries from `start` to the committed index, and returns the index of its last entry. */
 function checkLog(wal: WalSummary, start: { index: number }, segments: readonly WalSegment[]): number {
   const first = segments[0]!;
   if (first.firstIndex > start.index) {
@@ -252,7 +258,7 @@ function countMembers(file: BoltFile): number {
   return members;
 }
 
-/** Classifies the directory without opening a file; undefined for what looks like a data directory. */
+/** Classifies the directory by its file names alone. Returns undefined if it looks like an etcd data directory. */
 function shapeOf(dataDir: string, separateWalDir: string | undefined): DataDirState | undefined {
   const names = entriesOf(dataDir);
   const walNames = separateWalDir === undefined ? [] : entriesOf(separateWalDir);
@@ -264,9 +270,15 @@ function shapeOf(dataDir: string, separateWalDir: string | undefined): DataDirSt
     if (!known) return { kind: 'foreign', reason: `${dataDir}/member contains files that etcd does not write` };
     return inside.length === 0 && walNames.length === 0 ? { kind: 'missing' } : undefined;
   }
-  if (names.length > 0) return { kind: 'foreign', reason: `${dataDir} contains '${names[0]}', but no 'member' directory` };
+  if (names.length > 0) {
+    return { kind: 'foreign', reason: `${dataDir} contains '${names[0]}', but no 'member' directory` };
+  }
   if (walNames.length > 0) {
-    return { kind: 'broken', reason: `${separateWalDir} contains a log, but ${dataDir} is empty`, clusterId: undefined };
+    return {
+      kind: 'broken',
+      reason: `${separateWalDir} contains a log, but ${dataDir} is empty`,
+      clusterId: undefined,
+    };
   }
   return { kind: 'missing' };
 }

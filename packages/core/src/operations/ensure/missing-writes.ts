@@ -6,21 +6,24 @@ import { decodeRaftRequest } from '../replay/raft-request.ts';
 export interface MissingWrites {
   /** The salvaged state includes all entries up to this index. */
   appliedIndex: number;
-  /** The highest entry of which any file knows. */
+  /** The highest raft index that any file of the directory mentions. */
   lastIndex: number;
   /** The number of unreadable entries after `appliedIndex`, up to `lastIndex`. */
   unreadableEntries: number;
-  /** The number of puts, deletions and transactions in that range that can be read, but follow a gap. */
+  /** The number of puts, deletions and transactions in that range that are readable, but cannot be applied because they follow a gap. */
   unappliedWrites: number;
-  /** The first keys that the unapplied writes name. */
+  /** The first few keys that the unapplied writes would have changed. */
   keys: string[];
-  /** Whether the log ends regularly at `lastIndex`. Otherwise the member may have acknowledged later writes. */
+  /** Whether the log ends cleanly at `lastIndex`. If not, the member may have acknowledged later writes. */
   isEndKnown: boolean;
 }
 
 const KEYS_MAX = 100;
 
-/** Counts the raft entries after `appliedIndex`, which the salvaged state lacks, and collects the keys that they would have written. */
+/**
+ * Counts the raft entries after `appliedIndex`, which are missing from the salvaged state, and collects the keys that they would have
+ * written.
+ */
 export function findMissingWrites(log: SalvagedWal, appliedIndex: number, knownIndex: number): MissingWrites {
   const logEnd = log.runs.at(-1)?.at(-1)?.index ?? 0;
   const lastIndex = Math.max(appliedIndex, knownIndex);

@@ -5,15 +5,15 @@ import { renameDurably, syncDirectory } from '../../base/atomic-file.ts';
 import { brokenName } from '../../formats/datadir/broken-name.ts';
 
 export interface MovedAside {
-  /** New path of what was moved; nothing is ever deleted. */
+  /** The new path of the moved files. Nothing is ever deleted. */
   to: string;
   undo(): Promise<void>;
 }
 
 /**
- * Moves a member's data or WAL directory out of the way without deleting it. Renames `<path>` to `<path>.broken-<time>`. A directory that
- * cannot be renamed (a mounted volume) stays, and etcd's files in it move into `<what>.broken-<time>` inside: `member` of a data directory,
- * the segments of a separate log directory.
+ * Moves a member's data or WAL directory out of the way without deleting it, by renaming `<path>` to `<path>.broken-<time>`. A mounted
+ * volume cannot be renamed, so etcd's files are then moved into its subdirectory `<what>.broken-<time>`. Those files are `member` in a data
+ * directory, or the segments in a separate WAL directory.
  */
 export async function moveAside(path: string, options: { what: 'member' | 'wal'; stamp: string }): Promise<MovedAside> {
   const directory = resolve(path);

@@ -19,11 +19,14 @@ export interface Base {
   end: { index: number; term: number | undefined };
 }
 
-/** etcd stores a database from the leader as `<index>.snap.db`, and defragments into `db.tmp`, before it renames either to `db`. */
+/**
+ * Matches the names of database files. etcd writes a database from the leader as `<index>.snap.db`, and defragments into `db.tmp`, before
+ * it renames the file to `db`.
+ */
 const DATABASE_NAME = /^(?:db|[0-9a-f]{16}\.snap\.db|db\.tmp.*)$/;
 const INDEX_IN_NAME = /^(?:[0-9a-f]{16}-)?([0-9a-f]{16})\.snap(?:\.db|\.broken)?$/;
 
-/** Lists the databases in `member/snap`, `db` first, and the highest entry that the names of raft snapshots show. */
+/** Lists the databases in `member/snap`, with `db` first. Also returns the highest raft index in the names of the raft snapshots. */
 export function readSnapDir(snapDir: string): { databases: string[]; lastIndex: number } {
   const names = statSync(snapDir, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(snapDir) : [];
   const others = names.filter((name) => name !== 'db' && DATABASE_NAME.test(name)).toSorted();
@@ -34,8 +37,9 @@ export function readSnapDir(snapDir: string): { databases: string[]; lastIndex: 
 }
 
 /**
- * Checks a database, and finds the log entries that continue it. `log.runs` are the gapless sequences of intact entries. For a backup, the
- * log must also contain the entry that wrote its last revision, because a restored cluster may keep its id and restarts its raft index.
+ * Checks a database, and finds the log entries that continue it. `log.runs` are the contiguous sequences of intact entries. If the database
+ * is a backup, the log must also contain the entry that wrote its last revision, because a restored cluster may keep its ID while its raft
+ * index starts again.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, CANCELLED.
  */
 export async function openBase(
@@ -47,7 +51,7 @@ export async function openBase(
   const info = readStoreInfo(file);
   const [index, term] = [Number(info.consistentIndex), Number(info.term ?? 0) || undefined];
   const refuse = (rule: string): Error => new EtcdOpsError('MVCC_DAMAGED', { message: `${path}: ${rule}` });
-  // etcd creates such a database when it finds none, also in a cluster that did not begin empty.
+  // etcd creates an empty database whenever the file is missing, even in a cluster that was not empty at its start.
   if (index === 0) throw refuse('it has not applied any raft entry');
   const run = log.runs.find((one) => one[0]!.index <= index + 1 && index <= one.at(-1)!.index) ?? [];
   const own = run.find((entry) => entry.index === index);
@@ -55,7 +59,7 @@ export async function openBase(
   if (isBackup && (own === undefined || isOtherTerm)) throw refuse(`its last entry, ${index}, is not in the log`);
   await checkPagesAndRows(file, signal);
   readLeases(file);
-  // A deposed leader's entries stay in the log until the next leader replaces them, which the damage may have undone.
+  // A former leader's entries stay in the log until the next leader overwrites them, and the damage may have destroyed the newer entries.
   const later = isOtherTerm ? [] : run.filter((entry) => entry.index > index);
   const entries = (later[0]?.term ?? 0) < (term ?? 0) ? [] : later;
   const match = matchLog(file, isOtherTerm ? [] : log.runs);
@@ -64,19 +68,22 @@ export async function openBase(
   return { path, entries, end: entries.at(-1) ?? { index, term: term ?? own?.term } };
 }
 
-/** Returns the first run of entries if the log begins at the bootstrap of an empty cluster. They can be applied to an empty database. */
+/**
+ * Returns the first contiguous entries of the log if it begins at the bootstrap of an empty cluster. They can be applied to an empty
+ * database.
+ */
 export function entriesFromStart({ runs: [run], isRestored }: SalvagedWal): LogEntry[] | undefined {
   return run?.[0]!.index === 1 && !isRestored ? run : undefined;
 }
 
 /**
  * Copies a database as it was before its last commit. bbolt keeps the pages of that state until the next commit, and the older of its two
- * meta pages leads to them. Returns false if there is no such page.
+ * meta pages points to them. Returns false if there is no older meta page.
  */
 export async function copyPreviousCommit(source: string, target: string, signal?: AbortSignal): Promise<boolean> {
   await cloneOrCopy(source, target, signal);
   await using file = await open(target, 'r+');
-  // Only the newer state may be longer than a file that was cut off.
+  // The file size is not checked here, because in a truncated file only the newer state may extend past the end.
   const [first, second] = readMetaPages(file.fd, Infinity, source).pages;
   if (first === undefined || second === undefined) return false;
   await file.write(Buffer.alloc(first.pageSize), 0, first.pageSize, second.txid > first.txid ? first.pageSize : 0);

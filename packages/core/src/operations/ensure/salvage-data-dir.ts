@@ -1,19 +1,20 @@
-/*
- * A salvage works out the newest state that a damaged data directory proves. `inspect-data-dir.ts` decides whether one is needed.
+/**
+ * Recovers the newest state that can be reliably reconstructed from a damaged etcd data directory. `inspect-data-dir.ts` decides whether a
+ * directory needs this.
  *
- * A base is a database with a known place in the raft log. A run is a sequence of entries whose checksums are right. A state is a base with
- * the run that continues it. These bases are tried in order, until a state reaches the end of the log:
+ * A state is built from a base, which is a database with a known position in the raft log, and the intact log entries that follow it
+ * without a gap. These bases are tried in order, until a state reaches the end of the log:
  *
- * 1. each database of the directory, or that file before its last commit (`salvage-bases.ts`);
- * 2. an empty database, if the log begins with the cluster;
- * 3. a full whose last entry is in the log;
- * 4. the deltas, if their newest revisions are in the log (`continue-backups.ts`).
+ * 1. Each database in the directory, or the same file before its last commit (`salvage-bases.ts`).
+ * 2. An empty database, if the log begins at the creation of the cluster.
+ * 3. A full snapshot whose last raft entry is in the log.
+ * 4. The deltas, if their newest revisions are in the log (`continue-backups.ts`).
  *
- * These rules hold:
- * - The directory is only read, and no entry behind a gap is applied. `missing-writes.ts` names what is left over.
- * - A database has no checksums, and a replay may be wrong, so 1 and 2 are compared where both exist (`compare-replay.ts`). A replay
- *   replaces a row of a database only if that is provably damaged, and every disagreement is reported.
- * - The caller compares the state with the backups before it uses it.
+ * Guarantees:
+ * - The directory is only read, and no log entry after a gap is applied. `missing-writes.ts` lists the writes that were not applied.
+ * - A database has no checksums, and a replay of the log may be wrong, so 1 and 2 are compared if both exist (`compare-replay.ts`). The
+ *   replay is preferred only if a row of the database is certainly damaged. Every difference is reported.
+ * - The caller compares the state with the backups before using it.
  */
 import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -36,45 +37,54 @@ import { copyPreviousCommit, entriesFromStart, openBase, readSnapDir, type Base 
 export interface SalvageOptions {
   dataDir: string;
   walDir?: string | undefined;
-  /** An empty directory with room for two copies of the database. */
+  /** An empty directory with enough disk space for two copies of the database. */
   scratchDir: string;
-  /** Yields the fulls that may continue with the log, newest first. It is called only if the directory's own databases do not suffice. */
+  /**
+   * Yields the full snapshots to which the log might be applied, newest first. It is called only if the databases in the directory are not
+   * enough.
+   */
   fulls?: ((clusterId: bigint | undefined) => AsyncIterable<{ key: string; path: string }>) | undefined;
-  /** Returns the backups with their deltas, for a log that reaches no full. */
+  /** Returns the backups including their deltas. It is used if the log does not reach back to any full snapshot. */
   stored?: ((clusterId: bigint | undefined) => StoredHistory | undefined) | undefined;
-  /** Leaves out the databases of the directory, after they have proved wrong in another way. */
+  /** Skips the databases in the directory, because another check has shown that they are wrong. */
   isDatabaseDistrusted?: boolean | undefined;
   signal?: AbortSignal | undefined;
 }
 
 export interface SalvagedState {
-  /** A snapshot file in the scratch directory. */
+  /** The path of a snapshot file in the temporary directory. */
   path: string;
   info: StoreInfo;
-  /** What the entries were applied to: a file of the directory, that file before its last commit, nothing, a full, or the deltas. */
+  /**
+   * The base to which the log entries were applied: a database of the directory, that database before its last commit, an empty database, a
+   * full snapshot, or the deltas.
+   */
   source: { kind: 'database' | 'previous-commit' | 'log' | 'backup' | 'deltas'; name: string };
   appliedEntries: number;
   end: Base['end'];
   doubts: Doubts;
 }
 
-/** A database and the replay of its whole log differ. */
+/** A difference between a database and the replay of the member's whole raft log. */
 export interface Disagreement {
   about: 'keys' | 'leases' | 'users';
-  /** For keys, the first revision that differs. */
+  /** If keys differ, this is the first revision at which they do. */
   revision?: Revision;
   trusted: 'database' | 'log';
 }
 
 export interface Salvage {
-  /** Only the log names the cluster. */
+  /** The cluster ID, which only the log records. */
   clusterId: bigint | undefined;
-  /** Undefined if nothing can be proved. */
+  /** The recovered state, or undefined if no state could be reliably reconstructed. */
   state: SalvagedState | undefined;
   /** Why each database that was tried could not be used. */
   problems: string[];
   missing: MissingWrites;
-  /** The backups go on beyond the state, and their place in the log is unknown, so they may hold the missing writes. */
+  /**
+   * True if the backups have later revisions than the recovered state, but could not be matched to the log. They may then contain the
+   * missing writes.
+   */
   mayBeStored?: boolean;
   disagreement?: Disagreement | undefined;
 }
@@ -82,7 +92,8 @@ export interface Salvage {
 type SourcedBase = Base & Pick<SalvagedState, 'source'>;
 
 /**
- * Writes the newest state that a directory proves as a snapshot file. Raft snapshots hold no keys, so their damage does not matter.
+ * Writes the newest state that can be recovered from a data directory as a snapshot file. Raft snapshots (`.snap`) contain no keys, so
+ * damage to them does not matter.
  * @throws EtcdOpsError DISK_FAILED, CANCELLED; errors of the file system.
  */
 export async function salvageDataDir(options: SalvageOptions): Promise<Salvage> {
@@ -131,7 +142,7 @@ async function chooseOwnState(
     log.runs[0]!,
     options.signal,
   );
-  // A database with more revisions was put into place by hand.
+  // If the database has more revisions than the replay, an operator has copied it into the directory manually.
   const mayReplace = countDoubts(replay.doubts) === 0 && replay.info.revision >= database.info.revision;
   const trusted = mayReplace && difference?.isDamage !== false ? 'log' : 'database';
   const state = trusted === 'log' ? replay : database;
@@ -146,11 +157,11 @@ async function chooseOwnState(
   return about === undefined ? { state } : { state: database, disagreement: { about, trusted: 'database' } };
 }
 
-/** Tries databases until one reaches the end of what the directory knows. */
+/** Tries one database after another, until one reaches the last raft entry that the directory mentions. */
 class BaseSearch {
   best: SourcedBase | undefined;
   readonly problems: string[] = [];
-  /** The highest entry that a database of the directory claims to have applied, also a damaged one. */
+  /** The highest raft index that any database in the directory records as applied, including damaged databases. */
   claimedIndex = 0;
   #fullIndex: number | undefined;
   readonly #log: SalvagedWal;
@@ -181,7 +192,7 @@ class BaseSearch {
     }
   }
 
-  /** Returns the state from the first full that the log continues beyond `reachedIndex`. */
+  /** Returns the state built from the first full snapshot from which the log can be applied beyond `reachedIndex`. */
   async tryFulls(reachedIndex: number): Promise<SalvagedState | undefined> {
     const { fulls, signal } = this.#options;
     if (fulls === undefined || reachedIndex >= (this.#log.runs.at(-1)?.at(-1)?.index ?? 0)) return undefined;
@@ -197,7 +208,7 @@ class BaseSearch {
     return undefined;
   }
 
-  /** Returns the state from the deltas, if the log continues them beyond `reachedIndex`. */
+  /** Returns the state built from the deltas, if the log can be applied to them beyond `reachedIndex`. */
   async tryDeltas(stored: StoredHistory, reachedIndex: number): Promise<SalvagedState | undefined> {
     const { scratchDir, signal } = this.#options;
     const runs = this.#log.runs.filter((run) => run.at(-1)!.index > reachedIndex);
@@ -216,7 +227,7 @@ class BaseSearch {
     if (base.end.index > (this.best?.end.index ?? 0)) this.best = { ...base, source };
   }
 
-  /** Returns false if the work meets damage, which it adds to `problems`. */
+  /** Runs `work`. If it finds damage, this adds the damage to `problems` and returns false. */
   async #passes(work: () => Promise<void>, problems: string[]): Promise<boolean> {
     try {
       await work();
@@ -235,7 +246,10 @@ async function build(base: SourcedBase, name: string, { scratchDir, signal }: Sa
   return await applyEntries({ ...base, path }, signal);
 }
 
-/** Returns undefined unless the log begins with the cluster, reaches `reachedIndex`, and has at least the version of the cluster. */
+/**
+ * Builds a state from the log alone. Returns undefined unless the log begins at the creation of the cluster, reaches `reachedIndex`, and
+ * contains at least the cluster version.
+ */
 async function buildFromLog(
   log: SalvagedWal,
   reachedIndex: number,

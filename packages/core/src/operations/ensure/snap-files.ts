@@ -4,7 +4,7 @@ import { crc32c } from '../../base/crc32c.ts';
 import { ProtoError, ProtoMessage } from '../../formats/datadir/proto-reader.ts';
 
 const SNAP_NAME = /^([0-9a-f]{16})-([0-9a-f]{16})\.snap$/;
-/** A snapshot may contain etcd's own v2 data; a cluster in normal use has far less of it than this. */
+/** The maximum size of a raft snapshot. It contains the v2 store, which is far smaller than this in a normal cluster. */
 const SNAP_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface SnapFile {
@@ -13,7 +13,10 @@ export interface SnapFile {
   term: number;
 }
 
-/** Lists the raft snapshots of a directory, newest first. Damaged ones are only named, because etcd uses the one before. */
+/**
+ * Lists the raft snapshots of a directory, newest first. A damaged snapshot is reported but is not an error, because etcd then uses the
+ * previous one.
+ */
 export function listSnapFiles(snapDir: string): { usable: SnapFile[]; damaged: { path: string; rule: string }[] } {
   const usable: SnapFile[] = [];
   const damaged: { path: string; rule: string }[] = [];

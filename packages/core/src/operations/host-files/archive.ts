@@ -5,16 +5,16 @@ import type { Header } from 'tar-stream';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { HOST_FILES_BYTES_MAX, HOST_FILES_MAX, type HostFile } from './host-file.ts';
 
-/** Headers of one entry: two of 512 bytes, the PAX records, and padding. */
+/** The maximum overhead of one tar entry: two headers of 512 bytes, the PAX records, and padding. */
 const ENTRY_BYTES_MAX = 16 * 1024;
 /**
- * PAX records for names that are not UTF-8, in base64: PAX knows only UTF-8. The ordinary records hold a readable form of them, for other
- * programs.
+ * Custom PAX records that store names which are not valid UTF-8, in base64, because PAX supports only UTF-8. The standard records contain a
+ * readable form of the name for other programs.
  */
 const RAW_PATH = 'ETCDOPS.path';
 const RAW_LINK = 'ETCDOPS.linkpath';
 
-/** The library's types lack the PAX records. */
+/** The header of a tar entry. The library's own types do not include the PAX records. */
 type Headers = Partial<Omit<Header, 'pax'>> & { name: string; pax?: Readonly<Record<string, string>> };
 
 /** Packs the backed-up files of a host into a compressed tar archive, which `tar xz` reads. */
@@ -23,7 +23,7 @@ export async function packHostFiles(files: readonly HostFile[]): Promise<Buffer>
   const archive = pack();
   const packed = buffer(archive as AsyncIterable<Buffer>);
   for (const { path, type, mode, uid, gid, mtime, content, target } of files) {
-    // Numbers in PAX records, because the fields of the header are too short for ids of user namespaces and for parts of seconds.
+    // The numbers go into PAX records, because the header fields cannot hold the large IDs of user namespaces or fractions of a second.
     const pax = {
       uid: String(uid),
       gid: String(gid),
@@ -34,7 +34,7 @@ export async function packHostFiles(files: readonly HostFile[]): Promise<Buffer>
     const header: Headers = {
       name: path.toString(),
       type,
-      // With the type's bit, because the library takes a mode of 0 for a missing one.
+      // The file type bit is set, because the library treats a mode of 0 as missing.
       mode: mode | 0o100000,
       mtime: new Date(mtime * 1_000),
       pax,
@@ -102,8 +102,8 @@ function fileOf(header: Headers, content: Buffer): HostFile {
 }
 
 /**
- * Checks that the entries form a safe tree. The recipients are public, so anyone who can write to the store could have made the archive: no
- * name may lead out of the directory, and nothing may be inside of a link or file.
+ * Checks that the entries are safe to extract: no name may point outside the directory, and no entry may be inside a link or a file. The
+ * encryption keys are public, so anyone who can write to the store could have created the archive.
  */
 function assertTree(files: readonly HostFile[]): void {
   const types = new Map<string, HostFile['type']>();

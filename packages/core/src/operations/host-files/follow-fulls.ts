@@ -9,24 +9,30 @@ import {
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 const TIMELINE = /\/t(\d{8})\//;
-/** A search for timelines gets a whole page of the witnesses that follow them. It is needed only for one that lacks its record. */
+/**
+ * The interval between listings that search for a new timeline. Such a listing is expensive, because it also returns a whole page of
+ * recorded hashes. It is needed only for a timeline whose record is missing.
+ */
 const SEARCH_PERIOD_MS = 3_600_000;
 
 export interface NewestFull extends FullKeyFacts {
   key: string;
-  /** The hosts whose files are stored beside this full. */
+  /** The hosts whose files are stored with this full snapshot. */
   hosts: string[];
-  /** For each host that stored its files again because they changed, the time of the latest change in milliseconds. */
+  /** For each host that uploaded its files again because they changed, the time of the latest change in milliseconds. */
   versions: Map<string, number>;
 }
 
-/** Polls a repository for its newest full snapshot and the host files beside it. A poll usually takes a stat and a short listing. */
+/**
+ * Polls a repository for its newest full snapshot and the host files that are stored with it. A poll usually takes one stat and one short
+ * listing.
+ */
 export class FullFollower {
   readonly #store: ObjectStore;
   readonly #cluster: string;
   #timeline = 0;
   #searchedMs = -Infinity;
-  /** The next listing of fulls starts after this key. */
+  /** The next listing of full snapshots starts after this key. */
   #after: string | undefined;
 
   constructor(store: ObjectStore, cluster: string) {
@@ -34,7 +40,7 @@ export class FullFollower {
     this.#cluster = cluster;
   }
 
-  /** Returns the newest complete full of the newest timeline. @throws EtcdOpsError STORE_... */
+  /** Returns the newest complete full snapshot of the newest timeline. @throws EtcdOpsError STORE_... */
   async newest(): Promise<NewestFull | undefined> {
     if (await this.#mayHaveNewTimeline()) {
       for (let next = await this.#nextTimeline(); next > 0; next = await this.#nextTimeline()) {
@@ -49,7 +55,7 @@ export class FullFollower {
     for await (const { key } of this.#store.list(folder, this.#after === undefined ? {} : { after: this.#after })) {
       const parsed = parseObjectKey(key);
       if (parsed?.kind === 'manifest') newest = { ...parsed, key: parsed.fullKey, hosts: [], versions: new Map() };
-      // The keys of host files sort after the manifest of their full.
+      // The keys of host files sort after the manifest of their full snapshot.
       if (parsed?.kind !== 'host-files' || newest === undefined || fullId(parsed) !== fullId(newest)) continue;
       newest.hosts.push(parsed.host);
       if (parsed.changedAtMs !== undefined) {

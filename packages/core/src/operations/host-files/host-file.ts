@@ -2,14 +2,14 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { keyText } from '../../base/key-text.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
 
-/** Limits for the backed-up files of one host. Certificates, keys and manifests need far less, and all of it is held in memory. */
+/** Size limits for the backed-up files of one host. All files are held in memory, and certificates, keys and manifests need far less. */
 export const HOST_FILE_BYTES_MAX = 16 * 1024 * 1024;
 export const HOST_FILES_BYTES_MAX = 32 * 1024 * 1024;
 export const HOST_FILES_MAX = 10_000;
 
 /**
- * A file, folder or symbolic link of a host, such as a certificate, that is backed up beside a full snapshot. Names are bytes, because
- * Linux allows any.
+ * A file, directory or symbolic link of a host, such as a certificate, that is backed up together with a full snapshot. Names are stored as
+ * bytes, because Linux file names need not be valid UTF-8.
  */
 export interface HostFile {
   /** The absolute path, without its leading slash. */
@@ -32,7 +32,10 @@ export function shownPath(path: Uint8Array): string {
 }
 
 export interface FileProblem {
-  /** `rights`: permission denied. `kind`: a socket, pipe or device. `size`: over a limit above. `changing`: modified during every read. */
+  /**
+   * `rights`: permission denied. `kind`: a socket, pipe or device. `size`: a size limit is exceeded. `changing`: the file changed during
+   * every attempt to read it.
+   */
   problem: 'missing' | 'rights' | 'kind' | 'size' | 'changing' | 'unreadable';
   /** Completes the sentence: `/etc/x cannot be backed up: ...`. */
   why: string;

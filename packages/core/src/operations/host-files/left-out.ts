@@ -5,8 +5,8 @@ import { basename, matchesGlob } from 'node:path';
 const KUBEADM_COPY = 'kubeadm-backup-etcd-';
 
 /**
- * Returns whether a path is a copy of etcd's data: kubeadm's, or the `member` folder of any data directory. A backup of host files skips
- * it, because the snapshot has that data.
+ * Returns whether a path is a copy of etcd's data: the copy that kubeadm makes, or the `member` directory of any data directory. The backup
+ * of host files skips such paths, because the snapshot already contains the data.
  */
 export async function isEtcdData(path: Buffer): Promise<boolean> {
   const name = basename(path.toString());

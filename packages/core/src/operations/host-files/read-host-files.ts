@@ -16,14 +16,14 @@ import {
 const ATTEMPTS_MAX = 5;
 const PAUSE_MS = 200;
 /**
- * Linux stamps changes with a clock that advances up to 10 ms at a time. A file that changed so shortly before may change again under the
- * same stamp, so it counts as changing.
+ * A file that changed within this time counts as still changing. Linux file timestamps advance in steps of up to 10 ms, so a second change
+ * within that time could get the same timestamp.
  */
 const STAMP_MS = 20;
 const SLASH = Buffer.from('/');
 const MEBIBYTE = 1024 * 1024;
 
-/** Something changed while it was read. */
+/** Signals that a file or directory changed while it was being read. */
 class ChangedError extends Error {
   readonly path: string;
 
@@ -34,9 +34,9 @@ class ChangedError extends Error {
 }
 
 /**
- * Reads files, and folders with all their content, as they were at one moment: if anything changes meanwhile, all of it is read again.
- * Symbolic links stay links; of a link that is named itself, the target is read, too. Inside of folders, it leaves out copies of
- * etcd's data and what `exclude` matches.
+ * Reads a consistent set of files and directories, recursively: if anything changes during the read, everything is read again. Symbolic
+ * links are stored as links. If one of `paths` is itself a link, its target is read too. Inside directories, copies of etcd's data and
+ * matches of `exclude` are skipped.
  * @throws EtcdOpsError HOST_FILES_REFUSED naming the path.
  */
 export async function readHostFiles(paths: readonly string[], exclude: readonly string[] = []): Promise<HostFile[]> {
@@ -82,7 +82,7 @@ class Reader {
     await this.#add(target, await lstat(target, { bigint: true }));
   }
 
-  /** Folders are compared, too, so this also finds added and removed files. */
+  /** Checks that nothing has changed since it was read. Directories are compared too, so this also detects added and deleted files. */
   async assertUnchanged(): Promise<void> {
     for (const { path, stats } of this.#seen.values()) {
       const now = await lstat(path, { bigint: true }).catch(() => undefined);
@@ -91,7 +91,10 @@ class Reader {
     }
   }
 
-  /** A stamp in the future is from before the clock was set back. A change would replace it, so it can be trusted. */
+  /**
+   * Returns whether a timestamp is too recent to be trusted. A timestamp in the future dates from before the clock was set back. Any change
+   * would replace it, so it can be trusted.
+   */
   #isRecent(stampMs: bigint): boolean {
     const aheadMs = Number(stampMs) - Date.now();
     return stampMs >= this.#beganMs - STAMP_MS && aheadMs <= STAMP_MS;
@@ -151,12 +154,12 @@ class Reader {
     if (this.#bytes > HOST_FILES_BYTES_MAX) {
       throw tooMuch(path, `the total size of the files exceeds ${HOST_FILES_BYTES_MAX / MEBIBYTE} MiB`);
     }
-    // Does not follow a link, nor wait for a pipe, that took the place of the file.
+    // If the file was replaced by a link or a pipe in the meantime, these flags avoid following the link or blocking on the pipe.
     const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
     await using file = await open(path, flags).catch((error: unknown) => {
       throw unreadable(path, error);
     });
-    // One byte more, to notice a file that grew.
+    // The extra byte detects a file that has grown.
     const content = Buffer.alloc(Number(stats.size) + 1);
     let length = 0;
     for (;;) {
@@ -190,7 +193,7 @@ function tooMuch(path: Buffer, why: string): Error {
   return refusedFile(shown(path), { problem: 'size', why, remedy });
 }
 
-/** Builds the error for a path that the user named and that is missing or unreadable. */
+/** Builds the error for a path that the user specified, but that is missing or unreadable. */
 function missingOr(path: Buffer, error: unknown): Error {
   if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unreadable(path, error);
   return refusedFile(shown(path), { problem: 'missing', why: 'it does not exist' });
@@ -198,7 +201,7 @@ function missingOr(path: Buffer, error: unknown): Error {
 
 function unreadable(path: Buffer, error: unknown): Error {
   const { code } = error as NodeJS.ErrnoException;
-  // Removed or replaced since it was found.
+  // The path was deleted or replaced after it was listed.
   if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ELOOP') return new ChangedError(shown(path));
   if (code === 'EACCES') {
     const why = 'the current user has no permission to read it';

@@ -15,7 +15,7 @@ import { packHostFiles, unpackHostFiles } from './archive.ts';
 import { HOST_FILES_BYTES_MAX, type HostFile } from './host-file.ts';
 import { resolvePin } from '../../repository/find-pin.ts';
 
-/** Compression and encryption may add a little to files that do not compress. */
+/** The size limit of a stored archive. It allows for the overhead that compression and encryption add to incompressible files. */
 const STORED_BYTES_MAX = 2 * HOST_FILES_BYTES_MAX;
 
 /** Packs and encrypts the files of a host, and returns the bytes to store. */
@@ -36,7 +36,7 @@ export async function fetchHostFiles(
   return await unpackHostFiles(key, await decryptBuffer(key, stored, identities));
 }
 
-/** Copies the host files of one full to the full that replaces it. They are not decrypted, so no key is needed. */
+/** Copies the host files of one full snapshot to the full snapshot that replaces it. They are not decrypted, so no key is needed. */
 export async function carryHostFiles(store: ObjectStore, from: FullEntry, toKey: string): Promise<void> {
   const to = parseObjectKey(toKey);
   if (to?.kind !== 'full') return;
@@ -47,8 +47,8 @@ export async function carryHostFiles(store: ObjectStore, from: FullEntry, toKey:
 }
 
 /**
- * Finishes an interrupted `carryHostFiles`. If the newest full was made by compacting an older full and its deltas, this copies the host
- * files that it still lacks from that older full. Returns whether anything was copied.
+ * Finishes an interrupted `carryHostFiles`. If the newest full snapshot was derived from an older one and its deltas, this copies any
+ * missing host files from the older snapshot. Returns whether anything was copied.
  */
 export async function completeHostFiles(store: ObjectStore, { timelines }: Inventory): Promise<boolean> {
   const newest = newestFullOf({ timelines });
@@ -64,7 +64,8 @@ export async function completeHostFiles(store: ObjectStore, { timelines }: Inven
 }
 
 /**
- * As `chooseHostFiles`, but first finds out when a revision was reached, because files also change between two fulls.
+ * Works like `chooseHostFiles`, but first finds the time at which a revision was reached, because host files can also change between two
+ * full snapshots.
  * @throws EtcdOpsError NO_BACKUP, HOST_FILES_MISSING, STORE_...
  */
 export async function findHostFiles(
@@ -81,13 +82,13 @@ export async function findHostFiles(
   const timelines = inventory.timelines.filter(
     ({ timeline }) => timeline <= (target.timeline ?? plan?.timeline ?? Infinity),
   );
-  // The files outlast the deltas. Without those, only the time of the full before the revision is certain.
+  // Host files are kept longer than deltas. If the deltas are gone, the only known time is that of the full snapshot before the revision.
   return chooseHostFiles({ ...inventory, timelines }, host, target, plan?.latestObservedMs ?? newest.createdAtMs);
 }
 
 /**
- * Selects the newest files of a host that are no later than the target.
- * @throws EtcdOpsError NO_BACKUP; HOST_FILES_MISSING naming the hosts that have some.
+ * Selects the newest files of a host that were backed up no later than the target.
+ * @throws EtcdOpsError NO_BACKUP; HOST_FILES_MISSING, which lists the hosts that do have files.
  */
 export function chooseHostFiles(
   inventory: Inventory,

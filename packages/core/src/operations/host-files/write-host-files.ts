@@ -25,36 +25,36 @@ const SHOWN_MAX = 5;
 const SLASH = Buffer.from('/');
 
 export interface WriteHostFilesOptions {
-  /** The directory to write below. With `/`, the files return to their original paths. */
+  /** The directory into which the files are written. With `/`, the files are restored to their original paths. */
   directory: string;
-  /** Replace existing files of other content. Folders are never replaced. */
+  /** Replaces existing files that have different content. Directories are never replaced. */
   overwrite?: boolean;
 }
 
 export interface WrittenHostFiles {
   written: number;
-  /** Existed already with the same content. */
+  /** The number of files that already existed with the same content. */
   unchanged: number;
 }
 
 /**
- * Writes files below a directory. All are checked first, so a refused call has written nothing, and a repeated one continues. Nothing is
- * written outside of the directory, not even through links in it.
- * @throws EtcdOpsError TARGET_OCCUPIED naming files that exist with other content; TARGET_REFUSED; DISK_FAILED.
+ * Writes files into a directory. All files are checked first, so a refused call writes nothing, and a repeated call continues where the
+ * last one stopped. Nothing is written outside the directory, not even through symbolic links in it.
+ * @throws EtcdOpsError TARGET_OCCUPIED naming files that exist with different content; TARGET_REFUSED; DISK_FAILED.
  */
 export async function writeHostFiles(
   files: readonly HostFile[],
   options: WriteHostFilesOptions,
 ): Promise<WrittenHostFiles> {
   const { overwrite = false } = options;
-  // Only root can give files away.
+  // Only root can change the owner of a file.
   const keepOwners = process.geteuid?.() === 0;
   const directory = resolve(options.directory);
   try {
     await makeDirectories(directory, 0o700);
     const tree = new Tree(await realpath(directory, { encoding: 'buffer' }), keepOwners);
     const missing = await missingFiles(files, tree, overwrite);
-    // Parents first.
+    // Parent directories are created before their children.
     const folders = files
       .filter(({ type }) => type === 'directory')
       .toSorted((one, two) => Buffer.compare(one.path, two.path));
@@ -64,12 +64,12 @@ export async function writeHostFiles(
         const path = await tree.makeFolder(folder.path);
         if (path !== undefined) made.push({ folder, path });
       }
-      // Links last: no file can then be written through one of them.
+      // Links are created last, so that no file can be written through one of them.
       for (const file of missing.filter(({ type }) => type === 'file')) await tree.writeFile(file, overwrite);
       for (const file of missing.filter(({ type }) => type === 'symlink')) await tree.writeLink(file, overwrite);
     } finally {
-      // Last, because a folder may be read-only, and what is written in it changes its time. Also after a failure: a repeated call leaves
-      // existing folders as they are.
+      // The modes and times of directories are set last, because a directory may be read-only, and writing into it changes its time. This
+      // also runs after a failure, because a repeated call does not change existing directories.
       for (const { folder, path } of made.toReversed()) await tree.finish(path, folder);
     }
     return { written: missing.length, unchanged: files.length - folders.length - missing.length };
@@ -83,7 +83,7 @@ export async function writeHostFiles(
   }
 }
 
-/** Files and links that do not exist yet, or that may be replaced. */
+/** Returns the files and links that do not exist yet, or that may be replaced. */
 async function missingFiles(files: readonly HostFile[], tree: Tree, overwrite: boolean): Promise<HostFile[]> {
   const missing: HostFile[] = [];
   const occupied: Buffer[] = [];
@@ -125,7 +125,7 @@ class Tree {
     const stats = await lstat(place).catch(orMissing);
     if (stats === undefined) return 'none';
     if (stats.isDirectory()) return 'folder';
-    // A folder may be a link on this host; what is inside is checked on the way there.
+    // On this host, the directory may be a symbolic link. `#parent` checks the link when a path inside it is used.
     if (type === 'directory' && stats.isSymbolicLink()) return 'folder';
     const isSame =
       (type === 'file' &&
@@ -136,7 +136,7 @@ class Tree {
     return isSame ? 'same' : 'other';
   }
 
-  /** Returns the place of a new folder; undefined when it exists. */
+  /** Creates a directory and returns its resolved path, or returns undefined if it already exists. */
   async makeFolder(path: Buffer): Promise<Buffer | undefined> {
     const place = join((await this.#parent(path, true))!, baseName(path));
     if ((await lstat(place).catch(orMissing)) !== undefined) return undefined;
@@ -167,12 +167,12 @@ class Tree {
 
   async finish(place: Buffer, { uid, gid, mode, mtime, type }: HostFile): Promise<void> {
     if (this.#keepOwners) await chown(place, uid, gid);
-    // Without set-user-id: no configuration needs it, and the archive proves no origin.
+    // The set-user-ID bit is dropped, because no configuration file needs it and the archive's origin is not authenticated.
     await chmod(place, type === 'file' ? mode & 0o777 : mode);
     await utimes(place, mtime, mtime);
   }
 
-  /** The file gets its name only when it is complete. */
+  /** Writes a file under a temporary name, and gives it its final name when it is complete. */
   async #put({ path }: HostFile, overwrite: boolean, write: (temporary: Buffer) => Promise<void>): Promise<void> {
     const parent = (await this.#parent(path, true))!;
     const temporary = join(parent, Buffer.from(`.etcd-ops-${randomBytes(6).toString('hex')}`));
@@ -188,8 +188,8 @@ class Tree {
   }
 
   /**
-   * Follows links of this host on the way to the folder of a path, as long as they stay below the directory. Returns undefined when the
-   * folder is missing and not to be made.
+   * Resolves the parent directory of a path. Existing symbolic links are followed as long as they stay inside the target directory. Returns
+   * undefined if the parent is missing and `make` is false.
    */
   async #parent(path: Buffer, make: boolean): Promise<Buffer | undefined> {
     let place = this.root;
@@ -217,7 +217,8 @@ class Tree {
 function refused(requested: Buffer, place: Buffer): EtcdOpsError {
   const [from, to] = [requested, place].map((path) => shownPath(path.subarray(1)));
   return new EtcdOpsError('TARGET_REFUSED', {
-    message: from === to ? `${from} is not a directory` : `${from} links to ${to}, which is not a directory inside the target`,
+    message:
+      from === to ? `${from} is not a directory` : `${from} links to ${to}, which is not a directory inside the target`,
     remedy: { en: 'Restore to an empty directory.', zh: '请恢复到空目录。' },
     facts: { path: from },
   });

@@ -7,7 +7,7 @@ import { listWalSegments } from '../../formats/datadir/wal-segments.ts';
 import { inspectRaftSnapshot, inspectWal, type InspectedRaftSnapshot, type InspectedWal } from './inspect-raft.ts';
 import { inspectStore, type InspectedStore, type InspectStoreOptions } from './inspect-store.ts';
 
-/** A data directory, part by part. A part that could not be read is absent, and `damages` has the reason. */
+/** The parts of an inspected data directory. A part that could not be read is absent, and `damages` gives the reason. */
 export interface InspectedMember {
   state: DataDirState;
   store?: InspectedStore;
@@ -23,8 +23,8 @@ export interface InspectMemberOptions extends InspectStoreOptions {
 }
 
 /**
- * Checks a data directory by the rules that etcd applies at its start, and reads all of its parts. Reads nothing of a directory that an
- * etcd has open.
+ * Checks a data directory by the rules that etcd applies at startup, and reads all of its parts. If a running etcd has the directory open,
+ * nothing is read.
  */
 export async function inspectMember(options: InspectMemberOptions): Promise<InspectedMember> {
   const { signal, onProgress } = options;

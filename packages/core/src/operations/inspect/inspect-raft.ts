@@ -29,8 +29,8 @@ export function walSegmentOf(path: string): WalSegment {
 }
 
 /**
- * Reads segments as etcd does, and counts their content. Stricter than etcd in two points: the log must reach its committed index, and a
- * length that no write can have left is damage, where etcd would cut off everything after it.
+ * Reads WAL segments as etcd does, and counts their entries. It is stricter than etcd in two ways. The log must reach its committed index.
+ * A record length that no write can have produced counts as damage, whereas etcd would truncate the log there.
  * @throws EtcdOpsError WAL_DAMAGED, CANCELLED.
  */
 export async function inspectWal(segments: readonly WalSegment[], signal?: AbortSignal): Promise<InspectedWal> {
@@ -62,7 +62,9 @@ function refuseDamagedLength({ path, offset, rule }: NonNullable<WalSummary['tor
   const recordBytes = source.read(offset, WAL_LENGTH_FIELD_BYTES).readBigUInt64LE() & 0x00ff_ffff_ffff_ffffn;
   if (recordBytes <= BigInt(bytesLeft) || bytesLeft < SECTOR_BYTES) return;
   if (source.read(source.bytes - SECTOR_BYTES, SECTOR_BYTES).some((byte) => byte !== 0)) return;
-  throw new EtcdOpsError('WAL_DAMAGED', { message: `${path}: at byte ${offset}: ${rule}, although the file ends with zeros` });
+  throw new EtcdOpsError('WAL_DAMAGED', {
+    message: `${path}: at byte ${offset}: ${rule}, although the file ends with zeros`,
+  });
 }
 
 export interface InspectedRaftSnapshot extends RaftSnapshot {
@@ -74,7 +76,7 @@ export interface InspectedRaftSnapshot extends RaftSnapshot {
  * @throws EtcdOpsError RAFT_SNAPSHOT_DAMAGED.
  */
 export function inspectRaftSnapshot(path: string): InspectedRaftSnapshot {
-  // Checks the CRC first, and bounds the size.
+  // `readRaftSnapshot` verifies the CRC first, and limits the size.
   const snapshot = readRaftSnapshot(path);
   try {
     const body = new ProtoMessage(readFileSync(path), [1, 2]).bytes(2);

@@ -17,7 +17,10 @@ export interface InspectedStore {
   databaseBytes: number;
   pageSize: number;
   pages: BoltCheckReport;
-  /** `right`: the SHA-256 that `snapshot save` appends matches. `absent` (or not checked): only the structure was checked. */
+  /**
+   * `right`: the SHA-256 that `etcdctl snapshot save` appends matches. `absent`: the hash is missing or was not checked, so only the
+   * structure was verified.
+   */
   trailingHash: 'right' | 'absent';
   rows: RowCounts;
   leases: number;
@@ -41,15 +44,18 @@ export interface StoredMember {
 }
 
 export interface InspectStoreOptions {
-  /** Check the SHA-256 that `snapshot save` appended; default: true. A file with a wrong hash may still be a valid store. */
+  /**
+   * Whether to verify the SHA-256 that `etcdctl snapshot save` appended; default: true. A file with a wrong hash may still be a valid
+   * database.
+   */
   checkHash?: boolean | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((phase: 'pages' | 'rows' | 'hash', bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
 /**
- * Reads a whole database file and checks everything: the hash that etcd appended, every page, every row, HashKV. Memory is bounded, except
- * for HashKV's table of keys in a compacted store.
+ * Reads a whole database file, verifies the appended SHA-256, every page and every row, and computes HashKV. Memory use is bounded, except
+ * for the table of keys that HashKV needs for a compacted database.
  * @throws EtcdOpsError SNAPSHOT_HASH_MISMATCH, BOLT_DAMAGED, MVCC_DAMAGED, CANCELLED.
  */
 export async function inspectStore(path: string, options: InspectStoreOptions = {}): Promise<InspectedStore> {
@@ -84,7 +90,7 @@ export async function inspectStore(path: string, options: InspectStoreOptions = 
   }
 }
 
-/** Adds the path to the error: the code that reads rows does not know it. */
+/** Adds the file's path to an error, because the code that reads rows does not know the path. */
 function namingFile(path: string, error: unknown): unknown {
   if (!isEtcdOpsError(error, 'MVCC_DAMAGED') || error.facts['path'] !== undefined) return error;
   return new EtcdOpsError('MVCC_DAMAGED', { message: `${path}: ${error.message}`, facts: { path }, cause: error });

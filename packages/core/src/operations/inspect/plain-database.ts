@@ -14,7 +14,7 @@ import { isOutOfSpace } from '../../disk/describe-shortage.ts';
 
 export interface PlainDatabaseOptions extends Omit<RecognisedFile, 'kind'> {
   identities?: Identities | undefined;
-  /** Size from the manifest; limits unpacking of malformed files. */
+  /** The unpacked size according to the manifest. It limits how much a malformed file can write. */
   plainBytes?: number | undefined;
   tempDir?: string | undefined;
   signal?: AbortSignal | undefined;
@@ -26,10 +26,10 @@ export interface PlainDatabase extends AsyncDisposable {
 }
 
 const CHUNK_BYTES = 1024 * 1024;
-/** More than any etcd holds. */
+/** The default limit for an unpacked file, which is larger than any etcd database. */
 const PLAIN_BYTES_MAX = 256 * 1024 ** 3;
 
-/** Returns a database file that can be read in place: the file itself, or an unpacked copy, which is removed with the scope. */
+/** Returns a database file that can be read directly: the file itself, or an unpacked copy that is deleted when the result is disposed. */
 export async function plainDatabase(path: string, options: PlainDatabaseOptions): Promise<PlainDatabase> {
   const isPlain = options.codec === 'none' && options.encryption === undefined && options.archive === undefined;
   if (isPlain) return { path, [Symbol.asyncDispose]: () => Promise.resolve() };
@@ -39,7 +39,7 @@ export async function plainDatabase(path: string, options: PlainDatabaseOptions)
     const plain = scratch.file('db');
     scratch.require(options.plainBytes ?? 0);
     await unpack(path, plain, options);
-    // The time of a snapshot file stands for the time of its state.
+    // The copy keeps the modification time, because that is used as the time of the snapshot.
     const { atime, mtime } = await stat(path);
     await utimes(plain, atime, mtime);
     return { path: plain, [Symbol.asyncDispose]: dispose };

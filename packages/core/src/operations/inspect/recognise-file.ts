@@ -15,9 +15,9 @@ export interface RecognisedFile {
   kind: FileKind;
   /** Compression of the whole file; only databases are compressed. */
   codec: Codec;
-  /** An archive is taken for a database, because it is read for the snapshot in it. */
+  /** The archive format. An archive counts as a database, because only the snapshot inside it is read. */
   archive?: 'zip' | 'tar';
-  /** An age file; its name shows what it contains. */
+  /** Set for a file that is encrypted with age. Its kind is then derived from its name. */
   encryption?: 'age';
   bytes: number;
 }

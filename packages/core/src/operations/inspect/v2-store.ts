@@ -1,10 +1,10 @@
 import { ProtoError, readProto } from '../../formats/datadir/proto-reader.ts';
 import { asObject } from '../../formats/datadir/raft-snapshot-reader.ts';
 
-/** Keys that users of etcd's old API stored; etcd's own bookkeeping (`/0`) does not count. */
+/** The keys that clients stored through etcd's old v2 API. etcd's internal keys under `/0` are not counted. */
 export interface V2Keys {
   keys: number;
-  /** A few of them, for a message. */
+  /** A few of the keys, to be shown in a message. */
   examples: string[];
 }
 
@@ -18,8 +18,8 @@ interface V2Node {
 }
 
 /**
- * Counts the users' keys in the JSON of a v2 store, which a raft snapshot contains. Source: etcd server/etcdserver/api/v2store/node.go: a
- * directory has `Children`, a key has null there.
+ * Counts the user keys in the JSON form of the v2 store, as a raft snapshot contains it. A directory has `Children`, and a key has null in
+ * that field. Source: etcd server/etcdserver/api/v2store/node.go.
  */
 export function v2KeysOf(json: Buffer): V2Keys {
   const found: V2Keys = { keys: 0, examples: [] };

@@ -12,21 +12,21 @@ import { eventsToDeltas } from './events-to-deltas.ts';
 import { readDeltaJson, writeNewFile } from './foreign-bytes.ts';
 import type { ForeignObject } from './foreign-repository.ts';
 
-/** A foreign delta above this size becomes several native ones, because each is held in memory while it is built. */
+/** An imported delta above this size is split into several etcd-ops deltas, because each is built in memory. */
 const DELTA_BYTES_TARGET = 16 * 1024 * 1024;
 
-/** The native repository that receives foreign snapshots. */
+/** The etcd-ops repository into which the backups of another tool are imported. */
 export interface AdoptTarget {
   store: ObjectStore;
   cluster: string;
   clusterId: bigint;
   packing: Packing;
-  /** For temporary files. */
+  /** The directory for temporary files. */
   scratchDir: string;
   signal?: AbortSignal | undefined;
 }
 
-/** Source of foreign snapshots: a store, or files. */
+/** The source of the backups to import: a store, or local files. */
 export type ImportSource = Pick<ObjectStore, 'stream' | 'localPath'>;
 
 export interface AdoptedDelta {
@@ -37,9 +37,9 @@ export interface AdoptedDelta {
 }
 
 /**
- * Imports a delta of the Go etcd-ops or of gardener into a native repository: checks it against its own SHA-256, then translates it row by
- * row. The same delta gives the same objects, so a second import changes nothing.
- * @throws DamagedObjectError naming the foreign delta; EtcdOpsError STORE_..., CANCELLED.
+ * Imports a delta of the Go etcd-ops or of gardener's etcd-backup-restore. The delta is verified against its own SHA-256, and then
+ * converted row by row. The conversion is deterministic, so importing the same delta again changes nothing.
+ * @throws DamagedObjectError naming the source delta; EtcdOpsError STORE_..., CANCELLED.
  */
 export async function adoptDelta(
   source: ImportSource,
@@ -52,9 +52,9 @@ export async function adoptDelta(
   try {
     const chunks = source.stream(object.key, signal === undefined ? {} : { signal });
     await blaming(object.key, async () => {
-      // The file stays compressed, because a few megabytes may unpack to fill a disk.
+      // The file stays compressed, because a few compressed megabytes could expand enough to fill the disk.
       await writeNewFile(chunks, path, signal);
-      // Read everything once for the hash first, so that nothing of a damaged delta is stored.
+      // Read the whole delta once to verify its hash, so that no part of a damaged delta is stored.
       for await (const _ of readDeltaJson(path, object.codec, signal));
     });
     const identity = {
@@ -92,7 +92,10 @@ async function* readEvents(json: AsyncIterable<Buffer>): AsyncGenerator<KeyEvent
   yield* scanner.finish();
 }
 
-/** An epoch identifies a writer. Here it identifies the object that the rows come from. */
+/**
+ * Returns the epoch of an imported delta. The epoch normally identifies the process that captured the rows; here it identifies the source
+ * object.
+ */
 function epochOf(key: string): string {
   return createHash('sha256').update(key).digest('hex').slice(0, 32);
 }

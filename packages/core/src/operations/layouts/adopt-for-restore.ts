@@ -14,10 +14,10 @@ import { adoptDelta, type AdoptTarget } from './adopt-delta.ts';
 import { adoptFull } from './adopt-full.ts';
 import type { ForeignObject, ForeignRepository } from './foreign-repository.ts';
 
-/** What to import of a foreign repository: the objects for one restore target, or everything in one timeline. */
+/** What to import from another tool's repository: the objects for one restore target, or a whole timeline. */
 export type AdoptScope = RestoreTarget | { kind: 'timeline'; timeline?: number | undefined };
 
-/** To adopt an object is to convert it from a foreign repository (written by the Go etcd-ops or gardener) to our native format. */
+/** Options for converting (adopting) backups of the Go etcd-ops or of gardener's etcd-backup-restore to the format of etcd-ops. */
 export interface AdoptOptions extends AdoptTarget {
   source: ObjectStore;
   repository: ForeignRepository;
@@ -26,20 +26,20 @@ export interface AdoptOptions extends AdoptTarget {
 }
 
 export interface Adopted {
-  /** Inventory of the native repository in `AdoptTarget.store`: checked objects, with exact revisions and complete rows. */
+  /** The inventory of the converted backups in `AdoptTarget.store`. They are verified, and have exact revisions and complete rows. */
   inventory: Inventory;
-  /** The scope as a target for that inventory. */
+  /** The requested scope, expressed as a restore target in `inventory`. */
   target: RestoreTarget;
-  /** Returns the foreign object that a native one was made from. Reports use it, because users do not know the native key. */
+  /** Returns the original key of a converted object. Reports show that key, because users do not know the converted one. */
   foreignKeyOf(nativeKey: string): string;
-  /** Damaged foreign objects that were bypassed. */
+  /** The source objects that were skipped because they are damaged. */
   damaged: { key: string; problem: string }[];
 }
 
 /**
- * Imports from a foreign repository only the objects that the scope needs. Bypasses a damaged object when others give the same revision, as
- * `restoreAround` does. The caller decides whether `latest` may be older than what was captured.
- * @throws EtcdOpsError as `planRestore`; DamagedObjectError when no other objects give the revision; STORE_..., CANCELLED.
+ * Imports only the objects that the scope needs from another tool's repository. Like `restoreAround`, it skips a damaged object if other
+ * objects can restore the same revision. The caller decides whether `latest` may be older than the last captured revision.
+ * @throws EtcdOpsError as `planRestore`; DamagedObjectError if no other objects can restore the revision; STORE_..., CANCELLED.
  */
 export async function adoptForRestore(options: AdoptOptions): Promise<Adopted> {
   const { repository, scope, store, cluster, signal } = options;
@@ -65,7 +65,7 @@ export async function adoptForRestore(options: AdoptOptions): Promise<Adopted> {
   return { inventory, target: nativeTarget(scope, wanted, adopter), foreignKeyOf, damaged };
 }
 
-/** Resolves `latest` to a revision from the object names, so that damage never silently gives an older state. */
+/** Resolves `latest` to a revision by the object names, so that a damaged object never causes an older state to be restored silently. */
 function resolveLatest(inventory: Inventory, scope: AdoptScope): AdoptScope {
   if (scope.kind !== 'latest') return scope;
   const { revision, timeline } = planRestore(inventory, scope, { allowOlder: true });
@@ -110,7 +110,10 @@ function keysOf({ full, deltas }: RestorePlan): Set<string> {
   return new Set([full, ...deltas].map(({ key }) => key));
 }
 
-/** Names do not show how far back the history of a full reaches: where no delta has the revision, the next full above may. */
+/**
+ * Selects the objects for a revision. If no delta contains it, the next full snapshot is chosen: names do not show how much history a
+ * snapshot has, so it may still have the revision.
+ */
 function keysForRevision(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'revision' }>): Set<string> {
   try {
     return keysOf(planRestore(inventory, target));
@@ -126,8 +129,8 @@ function keysForRevision(inventory: Inventory, target: Extract<RestoreTarget, { 
 }
 
 /**
- * The moment lies within the period of a delta, and names do not show which of its revisions came before the moment. Selects what gives the
- * state before that delta, and the delta itself.
+ * Selects the objects for a point in time. The time falls within one delta, and names do not show which revisions of that delta came before
+ * it. So this selects the delta itself, and the objects for the state before it.
  */
 function keysForTime(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'time' }>): Set<string> {
   const keys = new Set<string>();
@@ -141,7 +144,7 @@ function keysForTime(inventory: Inventory, target: Extract<RestoreTarget, { kind
   for (const { timeline, fulls, deltas } of timelinesFor(inventory, target.timeline)) {
     const next = deltas.find(({ lastObservedMs }) => lastObservedMs > target.timeMs);
     if (next === undefined) continue;
-    // Excludes the fulls that would replace this delta, because its rows are needed.
+    // Excludes the full snapshots that would replace this delta, because its rows are needed.
     const exclude = new Set(fulls.filter(({ revision }) => revision >= next.first).map(({ key }) => key));
     try {
       const after = planRestore(inventory, { kind: 'revision', revision: next.last, timeline }, { exclude });
@@ -176,7 +179,9 @@ class Adopter {
     const { source, onObject, signal } = this.#options;
     let done = 0;
     for (const key of keys) {
-      if (signal?.aborted === true) throw new EtcdOpsError('CANCELLED', { message: 'Reading the backups was cancelled' });
+      if (signal?.aborted === true) {
+        throw new EtcdOpsError('CANCELLED', { message: 'Reading the backups was cancelled' });
+      }
       const object = this.#objects.get(key)!;
       if (!this.#adopted.has(key)) {
         const createdAtMs = object.createdSeconds * 1000;

@@ -36,9 +36,9 @@ export interface AdoptedFull {
 }
 
 /**
- * Imports a foreign full into a native repository: decompresses it, checks etcd's trailing SHA-256 and every page, reads the exact revision
- * and compact revision from it, and stores it with a manifest like any other full.
- * @throws DamagedObjectError naming the foreign full; EtcdOpsError STORE_..., CANCELLED.
+ * Imports another tool's full snapshot. It decompresses the file, verifies etcd's trailing SHA-256 and every page, and reads the exact
+ * revision and compact revision. The snapshot is then stored with a manifest, like any other.
+ * @throws DamagedObjectError naming the source snapshot; EtcdOpsError STORE_..., CANCELLED.
  */
 export async function adoptFull(source: ImportSource, full: ForeignFull, target: AdoptTarget): Promise<AdoptedFull> {
   const { signal, scratchDir } = target;
@@ -55,7 +55,7 @@ export async function adoptFull(source: ImportSource, full: ForeignFull, target:
   }
 }
 
-/** Value of `taskId` that marks a full as the copy of a foreign one, so that it is not imported twice. */
+/** Returns the `taskId` that marks a full snapshot as imported from this key, so that it is not imported twice. */
 export function importIdOf(key: string): string {
   return `import-${createHash('sha256').update(key).digest('hex').slice(0, 32)}`;
 }
@@ -131,8 +131,8 @@ async function storeFull(
   const { revision, compactRevision, lastRevisionDigest: digest, lastRevisionRows } = info;
   const facts = { cluster, timeline, revision, codec };
   const taken = { ...facts, createdAtMs, ...encryptionOfPacking(packing) };
-  // Foreign names have a resolution of one second. Two fulls of one revision and second get different milliseconds, so that neither
-  // replaces the other.
+  // The other tools' names have a resolution of one second. Two snapshots with the same revision and second get different milliseconds
+  // here, so that neither overwrites the other.
   while ((await store.stat(manifestKey(fullKey(taken)))) !== undefined) taken.createdAtMs++;
   const key = fullKey(taken);
   const manifest: FullManifest = {

@@ -27,7 +27,7 @@ export function encodeEvent(row: {
   return `{"etcdEvent":{${type}"kv":{${content}}},"time":"${goTime(observedMs)}"}`;
 }
 
-/** RFC 3339 as Go writes time.Time in JSON: no trailing zeros in the fraction. */
+/** Formats a time as Go writes a time.Time in JSON: RFC 3339, without trailing zeros in the fraction. */
 export function goTime(timeMs: number): string {
   return new Date(timeMs)
     .toISOString()

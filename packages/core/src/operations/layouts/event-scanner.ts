@@ -18,13 +18,14 @@ export interface KeyEvent {
   isDelete: boolean;
   /** A deletion has only key and modRevision. */
   kv: KeyValue;
-  /** When the other tool's watch received it, by that tool's clock; undefined when not recorded. */
+  /** The time at which the other tool's watch received the event, by that tool's clock, or undefined if it was not recorded. */
   observedMs: number | undefined;
 }
 
 /**
- * Reads a delta of the Go etcd-ops or of gardener, a single JSON array of events, chunk by chunk. Holds one event at a time.
- * @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule, LIMIT_EXCEEDED for an event above EVENT_BYTES_MAX.
+ * Parses a delta of the Go etcd-ops or of gardener, which is a single JSON array of events, chunk by chunk. Only one event is in memory at
+ * a time.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the reason, LIMIT_EXCEEDED for an event above EVENT_BYTES_MAX.
  */
 export class EventScanner {
   readonly #eventBytesMax: number;
@@ -32,7 +33,7 @@ export class EventScanner {
   #pendingBytes = 0;
   /** Offset of `#pending` in the whole delta. */
   #base = 0;
-  /** Number of bytes needed before the next attempt: avoids parsing an event that arrives in many chunks again for each chunk. */
+  /** The number of bytes to wait for before parsing again. Without it, a large event would be parsed again for each of its chunks. */
   #wanted = 1;
   #state: 'begin' | 'first' | 'next' | 'end' = 'begin';
 
@@ -135,7 +136,7 @@ function readKeyValue(cursor: JsonCursor): KeyValue {
   return kv;
 }
 
-/** Rejects what etcd would never have sent, so that it does not get into a database file. */
+/** Rejects an event that etcd could never have sent, so that it is not written into a database file. */
 function requireValidEvent(cursor: JsonCursor, kv: KeyValue, isDelete: boolean): void {
   const { key, modRevision, createRevision, version } = kv;
   if (key.length === 0) throw cursor.damaged('an event has no key');

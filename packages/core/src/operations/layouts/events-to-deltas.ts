@@ -9,12 +9,12 @@ import type { KeyEvent } from './event-scanner.ts';
 
 /** Size of the batches in which rows go to the encoder. */
 const BLOCK_BYTES = 256 * 1024;
-/** Resolution of the recorded times: each one costs two numbers in the delta. */
+/** The resolution of the recorded times. It is limited because each time takes two numbers in the delta. */
 const TIME_STEP_MS = 100;
 
 export interface EventsToDeltasOptions {
   identity: DeltaIdentity;
-  /** The revision range in the name of the foreign delta. */
+  /** The revision range in the name of the other tool's delta. */
   first: number;
   last: number;
   /** A delta ends at the first revision boundary after this many bytes. */

@@ -19,25 +19,28 @@ import { encodeEvent } from './event-encoder.ts';
 import type { ForeignRepository } from './foreign-repository.ts';
 import { foreignPath, type ForeignLayout } from './snapshot-name.ts';
 
-/** The other tools hold a parsed delta in memory during a restore, and write deltas up to this size themselves. */
+/**
+ * The size of an exported delta. The other tools parse a whole delta in memory during a restore, and write deltas up to this size
+ * themselves.
+ */
 const EXPORT_DELTA_BYTES = 10 * 1024 * 1024;
 export const EXPORT_CODECS = ['none', 'gzip', 'zlib'] as const;
 export type ExportCodec = (typeof EXPORT_CODECS)[number];
 
-/** One full and the deltas that follow it. */
+/** One full snapshot and the deltas that follow it. */
 export interface ExportLink {
   full: FullEntry;
-  /** False when the other tool already has the full. */
+  /** False when the other tool already has the full snapshot. */
   writesFull: boolean;
-  /** Last revision that the following deltas reach; the full's own revision if there are none. */
+  /** Last revision that the following deltas reach; the full snapshot's own revision if there are none. */
   to: number;
   /** Last revision that the other tool already has. */
   reached: number;
 }
 
 /**
- * Plans the export of a timeline to the repository of another backup tool (the Go etcd-ops or gardener). Returns one link per full, with
- * the revisions to write as deltas after it. Skips what the target already has.
+ * Plans the export of a timeline to the repository of another backup tool (the Go etcd-ops or gardener). Returns one link per full
+ * snapshot, with the revisions to write as deltas after it. Skips what the target already has.
  * @throws EtcdOpsError TARGET_OCCUPIED when the target is ahead of the source: it has a different history.
  */
 export function planExport(
@@ -105,9 +108,10 @@ export interface ExportReport {
 }
 
 /**
- * Writes links in the format of the other tool, each full before its deltas. Names and bytes depend on the exported data, not on the clock,
- * so an interrupted export can be resumed.
- * @throws DamagedObjectError naming one of our objects; EtcdOpsError PROOF_FAILED for two histories, IDENTITY_MISSING, STORE_..., CANCELLED.
+ * Writes the planned backups in the format of the other tool, each full snapshot before its deltas. Names and content depend only on the
+ * exported data, not on the clock, so an interrupted export can be resumed.
+ * @throws DamagedObjectError naming a source object; EtcdOpsError PROOF_FAILED for diverged histories, IDENTITY_MISSING, STORE_...,
+ * CANCELLED.
  */
 export async function exportChain(links: readonly ExportLink[], options: ExportOptions): Promise<ExportReport> {
   const report: ExportReport = { keys: [], fulls: 0, deltas: 0, bytes: 0 };
@@ -132,7 +136,7 @@ export async function exportChain(links: readonly ExportLink[], options: ExportO
   return report;
 }
 
-/** Keeps only the newest of several fulls of one revision. */
+/** Keeps only the newest of several full snapshots of one revision. */
 function newestOfEach(fulls: readonly FullEntry[]): FullEntry[] {
   return fulls.filter((full, index) => fulls[index + 1]?.revision !== full.revision);
 }
@@ -165,7 +169,7 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
   return key;
 }
 
-/** The callback is empty, because the reader at the end of the pipeline gets the error. */
+/** An empty pipeline callback. The reader at the end of the pipeline receives the error instead. */
 function ignoreError(): void {}
 
 async function exportDeltas(link: ExportLink, options: ExportOptions, report: ExportReport): Promise<void> {
@@ -203,7 +207,7 @@ function requireSameHistory(
   throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another cluster or timeline' });
 }
 
-/** When a revision was observed: the first known time of that revision or of a later one. */
+/** Looks up when a revision was observed, as the first known time of that revision or of a later one. */
 class Times {
   readonly #times: readonly ObservedTime[];
   readonly #otherwiseMs: number;
@@ -214,7 +218,7 @@ class Times {
     this.#otherwiseMs = otherwiseMs;
   }
 
-  /** Call with ascending revisions. */
+  /** Returns the time of a revision. The calls must be in ascending order of revisions. */
   at(revision: number): number {
     while (this.#next < this.#times.length - 1 && this.#times[this.#next]!.revision < revision) this.#next++;
     return this.#times[this.#next]?.observedMs ?? this.#otherwiseMs;
@@ -245,7 +249,8 @@ class DeltaWriter {
   }
 
   /**
-   * Last revision written before the current delta. Rows up to it are skipped; a revision may continue in the next block of the same delta.
+   * Returns the last revision that was written before this delta. Rows up to that revision are skipped. A revision may continue in the next
+   * block of the same delta.
    */
   clip(entry: DeltaEntry): number {
     if (entry !== this.#entry) this.#clip = this.last;

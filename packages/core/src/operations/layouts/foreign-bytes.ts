@@ -14,7 +14,7 @@ const SHA256_BYTES = 32;
 const CHUNK_BYTES = 512 * 1024;
 const NOTHING = Buffer.alloc(0);
 
-/** The remedy for a file that holds no snapshot. */
+/** The advice to show when a file does not contain a snapshot. */
 export const OTHER_FILE = {
   en: 'Specify a file that `etcdctl snapshot save` wrote, or an archive that contains such a file.',
   zh: '请指定 `etcdctl snapshot save` 生成的文件，或包含该文件的归档。',
@@ -23,7 +23,7 @@ export const OTHER_FILE = {
 type Bytes = AsyncIterable<Buffer>;
 
 /**
- * Decompresses only as fast as the caller reads, so that a check of the first bytes spares it the rest.
+ * Decompresses a stream only as far as the caller reads it, so that checking the first bytes does not decompress the rest.
  * @throws EtcdOpsError OBJECT_DAMAGED; errors of the source.
  */
 export async function* decompressed(source: Bytes, codec: ForeignCodec | 'zstd'): AsyncGenerator<Buffer> {
@@ -39,8 +39,8 @@ export async function writeNewFile(source: Bytes, path: string, signal: AbortSig
 }
 
 /**
- * Yields the JSON of a delta file of the Go etcd-ops or gardener. Decompressed, such a file is JSON followed by its SHA-256.
- * @throws EtcdOpsError DELTA_DAMAGED, for a hash that does not match only at the end; OBJECT_DAMAGED.
+ * Yields the JSON of a delta file of the Go etcd-ops or gardener. After decompression, such a file is JSON followed by its SHA-256.
+ * @throws EtcdOpsError DELTA_DAMAGED (a hash mismatch is thrown only after the last chunk); OBJECT_DAMAGED.
  */
 export async function* readDeltaJson(
   path: string,
@@ -51,7 +51,7 @@ export async function* readDeltaJson(
   let held: Buffer = NOTHING;
   const stored = createReadStream(path, { highWaterMark: CHUNK_BYTES, signal });
   for await (const chunk of decompressed(stored, codec)) {
-    // Always hold back the last bytes: only the end of the file shows that they are the hash.
+    // Always hold back the last bytes, because they are the hash if the file ends here.
     const bytes = held.length === 0 ? chunk : Buffer.concat([held, chunk]);
     const end = Math.max(0, bytes.length - SHA256_BYTES);
     const body = bytes.subarray(0, end);

@@ -8,26 +8,27 @@ const UNKNOWN_SHA256 = '0'.repeat(64);
 
 /** A snapshot of another tool. */
 export interface ForeignObject extends ForeignKey, ObjectInfo {
-  /** The timeline that it belongs to, derived from the names; from 1. */
+  /** The number of the snapshot's timeline, starting at 1. It is derived from the object names. */
   timeline: number;
 }
 
 /** The folder of one cluster as the Go etcd-ops or gardener writes it. */
 export interface ForeignRepository {
   layout: ForeignLayout;
-  /** In the order of their creation. */
+  /** The snapshots, oldest first. */
   objects: ForeignObject[];
   /**
-   * What the names show, in the form that plans use. The revision of a full is the one in its name. Its compact revision is unknown and set
-   * to that revision, so the inventory promises nothing that the file may not hold. Hashes, ids and versions in the manifests are empty.
+   * An inventory that is built from the object names alone, for planning restores. A full snapshot has the revision in its name. Its
+   * compact revision is unknown and is set to the same revision, so that no history is assumed which the file may not contain. The hashes,
+   * IDs and versions in the manifests are empty.
    */
   inventory: Inventory;
 }
 
 /**
- * Lists what the Go etcd-ops or gardener wrote for a cluster, from the names alone.
- * @returns undefined when neither of them, or not `layout`, wrote anything there.
- * @throws EtcdOpsError STORE_KEY_INVALID for a folder that no store can have, STORE_FAILED, CANCELLED.
+ * Lists the backups that the Go etcd-ops or gardener wrote for a cluster, by their names alone.
+ * @returns undefined if there are no such backups, or none in the requested `layout`.
+ * @throws EtcdOpsError STORE_KEY_INVALID for an invalid folder name, STORE_FAILED, CANCELLED.
  */
 export async function readForeignRepository(
   store: ObjectStore,
@@ -69,8 +70,9 @@ function layoutOf(found: readonly ForeignKey[]): ForeignLayout | undefined {
 }
 
 /**
- * Names contain no timelines. A full below the revisions recorded before it comes from a cluster that was reset to an older state: it
- * starts a new timeline. Otherwise, deltas of one history would be applied to a full of another.
+ * Assigns timelines, which the other tools do not record. A full snapshot with a lower revision than the backups before it comes from a
+ * cluster that was reset to an older state, so it starts a new timeline. Otherwise, the deltas of one history would be applied to a
+ * snapshot of another.
  */
 function withTimelines(found: readonly (ForeignKey & ObjectInfo)[]): ForeignObject[] {
   const ordered = found.toSorted(
@@ -112,7 +114,7 @@ function fullOf(cluster: string, object: ForeignObject): FullEntry {
   const { key, bytes, modifiedAtMs, timeline, last, createdSeconds, codec } = object;
   const createdAtMs = createdSeconds * 1000;
   const at = new Date(createdAtMs).toISOString();
-  // An empty etcd has revision 1, never 0: a name with 0 belongs to a full taken before etcd's first response.
+  // An empty etcd has revision 1, never 0. A name with revision 0 belongs to a snapshot that was taken before etcd's first response.
   const revision = Math.max(last, 1);
   return {
     key,

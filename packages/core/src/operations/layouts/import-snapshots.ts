@@ -10,7 +10,7 @@ import { adoptDelta, type AdoptTarget, type ImportSource } from './adopt-delta.t
 import { adoptFull, importIdOf, type ForeignFull } from './adopt-full.ts';
 import type { ForeignObject, ForeignRepository } from './foreign-repository.ts';
 
-/** A snapshot to import: from a repository of another tool, or a single file (whose `last` is 0: unknown). */
+/** A snapshot to import, from another tool's repository or from a single file. For a single file, `last` is 0, which means unknown. */
 export type ImportItem = ({ kind: 'full'; last: number } & ForeignFull) | (ForeignObject & { kind: 'delta' });
 
 export interface ImportJob {
@@ -19,8 +19,9 @@ export interface ImportJob {
 }
 
 /**
- * All snapshots of a foreign repository, the fulls of each timeline before its deltas: an interrupted import then has a full, whose
- * manifest shows that it was imported. Leaves out the deltas of a timeline without a full, because they cannot be restored.
+ * Returns all snapshots of another tool's repository, with the full snapshots of each timeline before its deltas. An interrupted import
+ * therefore leaves a manifest that identifies the backups as imported. The deltas of a timeline without a full snapshot are skipped,
+ * because they cannot be restored.
  */
 export function importItemsOf({ objects }: ForeignRepository): ImportItem[] {
   const fulls = objects.filter(({ kind }) => kind === 'full');
@@ -38,7 +39,7 @@ function isDelta(object: ForeignObject): object is ForeignObject & { kind: 'delt
 
 export interface ImportStep {
   item: ImportItem;
-  /** `there`: imported earlier. */
+  /** `there` means that the snapshot was imported earlier. */
   action: 'import' | 'there';
 }
 
@@ -75,9 +76,10 @@ export async function planImport(job: ImportJob, { store, cluster, signal }: Ado
 }
 
 /**
- * Maps each history of the source to one of our timelines. The source's own numbers are not stable, because it may have lost its oldest
- * snapshots since the last import: a history is recognised by a full that was imported before. An unknown history continues the newest
- * timeline if it begins at or above that timeline's end, as it does in a cluster that was not reset. Otherwise, it becomes a new timeline.
+ * Maps each timeline of the source to a timeline of the target. The source's numbers are not stable, because its oldest snapshots may have
+ * been deleted since the last import. So a timeline is recognised by a full snapshot that was imported before. An unknown timeline
+ * continues the target's newest timeline if it begins at or above its end, as in a cluster that was not reset. Otherwise, it becomes a new
+ * timeline.
  */
 function numberTimelines(
   items: readonly ImportItem[],
@@ -191,7 +193,7 @@ async function writeRecords(
   }
 }
 
-/** Keeps an existing object: the first import wrote it. */
+/** Uploads an object, unless an earlier import has already written it. */
 async function putOnce(
   store: ObjectStore,
   key: string,

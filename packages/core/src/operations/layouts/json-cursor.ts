@@ -132,7 +132,7 @@ export class JsonCursor {
     return new EtcdOpsError('DELTA_DAMAGED', { message: `JSON, byte ${this.#base + this.position}: ${rule}`, cause });
   }
 
-  /** After a value: returns true for a comma, false for `close`. */
+  /** Reads the separator after a value. Returns true for a comma, and false for `close`. */
   #continues(close: number): boolean {
     const byte = this.peek();
     if (byte !== COMMA && byte !== close) throw this.damaged(`',' or '${String.fromCharCode(close)}' is missing`);
@@ -140,7 +140,7 @@ export class JsonCursor {
     return byte === COMMA;
   }
 
-  /** Start and end of a string's content. */
+  /** Reads a string, and returns the start and end offsets of its content. */
   #string(): [number, number] {
     this.expect(QUOTE);
     const start = this.position;

@@ -33,7 +33,7 @@ class LzwDecoder {
     return this.#ended;
   }
 
-  /** A chunk may stand for thousands of times as many bytes, so they are yielded in pieces. */
+  /** Decompresses one chunk. It can expand to thousands of times its size, so the output is yielded in pieces. */
   *expand(chunk: Buffer): Generator<Buffer> {
     let output = Buffer.allocUnsafe(64 * 1024);
     let used = 0;

@@ -19,7 +19,10 @@ const SIGNATURES: readonly { packing: Packing; offset: number; bytes: Buffer }[]
 const SIGNATURE_BYTES = 512;
 const CHUNK_BYTES = 1024 * 1024;
 const NAMES_SHOWN = 5;
-/** bbolt grows a file ahead of its pages: by doubling a small one, and by 16 MiB later. Source: grow in its db.go. */
+/**
+ * The allowance for unused space at the end of a database. bbolt doubles a small file, and later grows it by 16 MiB at a time. Source:
+ * `grow` in bbolt's db.go.
+ */
 const SLACK_BYTES = 32 * 1024 * 1024;
 
 /** Recognises an archive or a compression by the first bytes of a file. */
@@ -33,7 +36,10 @@ function packingOf(head: Buffer): Packing | undefined {
   return signed?.packing ?? (hasTarChecksum(head) ? 'tar' : undefined);
 }
 
-/** The format v7 has no signature. Its header has the sum of its bytes in octal at 148, in which that field counts as blanks. */
+/**
+ * Recognises the old v7 tar format, which has no signature. Offset 148 of its header has the sum of the header's bytes in octal, with the
+ * checksum field itself counted as spaces.
+ */
 function hasTarChecksum(head: Buffer): boolean {
   if (head.length < SIGNATURE_BYTES) {
     return false;
@@ -45,13 +51,13 @@ function hasTarChecksum(head: Buffer): boolean {
 }
 
 /**
- * Yields the snapshot in a file: its own bytes, or those inside a compression or an archive. An archive may hold other files, as that of
- * RKE1 does, but only one database. That shows at its end, so nothing may be used before the last chunk.
- * @param content The bytes of the file after a decryption or decompression, if it needs one.
+ * Yields the bytes of the snapshot in a file, which may be compressed or an archive. An archive may contain other files, as an RKE1 backup
+ * does, but only one database. A second database may be found only at the end, so the caller must not use the output before the last chunk.
+ * @param content The bytes of the file after decryption or decompression, if that is needed.
  * @throws EtcdOpsError OBJECT_DAMAGED
  */
 export async function* unpackSnapshot(path: string, content?: Bytes): AsyncGenerator<Buffer> {
-  // The directory of a zip archive is at its end, so only a file can be read as one.
+  // The index of a zip archive is at its end, so a zip archive can be read only from a file, not from a stream.
   if (content === undefined && packingOfFile(path) === 'zip') return yield* onlyDatabase(path, zipEntries(path));
   const plain = await decompress(content ?? createReadStream(path, { highWaterMark: CHUNK_BYTES }));
   if (packingOf(plain.head) === 'tar') yield* onlyDatabase(path, tarEntries(path, plain.bytes));

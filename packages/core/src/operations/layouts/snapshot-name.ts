@@ -17,9 +17,12 @@ const FINAL_SUFFIX = '.final';
 /** The fields in the name of a foreign snapshot: `Full-00000000-00000012-1706877127.gz`. */
 export interface SnapshotName {
   kind: 'full' | 'delta';
-  /** Always 0 for a full; for a delta, the revision after the previous snapshot. */
+  /** Always 0 for a full snapshot; for a delta, the revision after the previous snapshot. */
   first: number;
-  /** For a full: read from etcd before the snapshot was requested, so the file may contain a few later revisions. */
+  /**
+   * The last revision. For a full snapshot, it was read from etcd before the snapshot was requested, so the file may contain a few later
+   * revisions.
+   */
   last: number;
   createdSeconds: number;
   codec: ForeignCodec;
@@ -59,7 +62,7 @@ export function formatSnapshotName(name: SnapshotName): string {
   return `${kind}-${first}-${last}-${name.createdSeconds}${suffix}`;
 }
 
-/** Parses a path in the folder of a cluster; undefined for other files and for chunks. */
+/** Parses a path in a cluster's folder. Returns undefined for other files, and for the chunks of an upload. */
 export function parseForeignKey(path: string): ForeignKey | undefined {
   const [, seed, v1, v2, file] = PLACE.exec(path) ?? [];
   const name = file === undefined ? undefined : parseSnapshotName(file);
@@ -71,7 +74,7 @@ export function parseForeignKey(path: string): ForeignKey | undefined {
   return { ...name, layout: 'gardener', version: (v1 ?? v2) as 'v1' | 'v2' };
 }
 
-/** The path in the folder of a cluster where the tool's current version writes and looks for it. */
+/** Returns the path in a cluster's folder at which the current version of the other tool writes and expects a snapshot. */
 export function foreignPath(layout: ForeignLayout, name: SnapshotName): string {
   const file = formatSnapshotName(name);
   if (layout === 'gardener') return `v2/${file}`;

@@ -8,12 +8,12 @@ type Bytes = AsyncIterable<Buffer>;
 const OVERHEAD_BYTES_MAX = 128 * 1024 * 1024;
 
 /**
- * Yields the files of a tar archive that are not empty. What the caller leaves unread of a file is skipped.
+ * Yields the non-empty files of a tar archive. Any part of a file that the caller does not read is skipped.
  * @throws EtcdOpsError OBJECT_DAMAGED
  */
 export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ name: string; content: Bytes }> {
   const { extract } = await import('tar-stream');
-  // The library's types lack this option, which admits the format v7.
+  // This option enables the v7 tar format. It is missing from the library's types.
   const options: object = { allowUnknownFormat: true };
   const archive = extract(options);
   const source = Readable.from(bytes, { highWaterMark: 1 });
@@ -36,7 +36,7 @@ export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ 
         continue;
       }
       overhead -= size;
-      // The generator queues reads that overlap. The caller cannot close it, because that would close the whole archive.
+      // The generator serialises concurrent reads. The caller must not be able to close it, because that would close the whole archive.
       const chunks = (async function* () {
         yield* entry as Bytes;
       })();

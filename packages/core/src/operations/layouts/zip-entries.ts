@@ -15,12 +15,12 @@ export async function* zipEntries(path: string): AsyncGenerator<{ name: string; 
   await using file = await open(path);
   const { size } = await file.stat();
   class Reader extends yauzl.RandomAccessReader {
-    /** Each stream opens the file itself, because one that is destroyed closes its descriptor, also a borrowed one. */
+    /** Each stream opens the file separately, because destroying a stream closes its file descriptor even if that is shared. */
     override _readStreamForRange(start: number, end: number): ReadStream {
       return createReadStream(path, { start, end: end - 1 });
     }
 
-    /** With yauzl's own reader, a damaged offset above 2^53 ends the process with an uncaught RangeError. */
+    /** Replaces yauzl's own reader, in which a damaged offset above 2^53 crashes the process with an uncaught RangeError. */
     override read(
       buffer: Buffer,
       offset: number,
@@ -33,7 +33,7 @@ export async function* zipEntries(path: string): AsyncGenerator<{ name: string; 
   }
   let archive: ZipFile | undefined;
   try {
-    // Decoding would refuse the absolute names that RKE1 writes. No name is used as a path here.
+    // Names are not decoded, because yauzl would reject the absolute names that RKE1 writes. No name is used as a path here.
     archive = await yauzl.fromRandomAccessReaderPromise(new Reader(), size, { autoClose: false, decodeStrings: false });
     if (archive.entryCount > FILES_MAX) throw new Error(`it has more than ${FILES_MAX} files, so unpack it with unzip`);
     for await (const entry of archive.eachEntry()) {
@@ -60,7 +60,7 @@ async function* readEntry(path: string, archive: ZipFile, entry: Entry): AsyncGe
   }
 }
 
-/** An error of the file system is no damage of the archive. */
+/** Reports an error as damage to the archive, unless it is a file system error. */
 function asArchiveDamage(path: string, error: unknown): unknown {
   if (!(error instanceof Error) || isEtcdOpsError(error) || 'syscall' in error) return error;
   return new EtcdOpsError('OBJECT_DAMAGED', {

@@ -28,11 +28,11 @@ import { makeScratch } from '../../disk/scratch-directory.ts';
 
 export interface MergeOptions {
   store: ObjectStore;
-  /** A temporary directory is created in it and removed afterwards; it needs space for the merged delta. */
+  /** The parent of the temporary directory, which is deleted afterwards. It needs disk space for the merged delta. */
   scratchDir: string | undefined;
   /** Keys to decrypt deltas. */
   identities?: Identities | undefined;
-  /** Recipients that the result is encrypted for. Required when any input is encrypted. */
+  /** The public keys with which the result is encrypted. They are required if any input is encrypted. */
   recipients?: Recipients | undefined;
   /** Codec of the result; default: that of the first input. */
   codec?: Codec | undefined;
@@ -44,7 +44,7 @@ export interface MergeOptions {
 
 export interface MergedDelta {
   key: string;
-  /** `exists`: another merger finished first. */
+  /** `exists` means that another process finished the same merge first. */
   outcome: 'created' | 'exists';
   inputs: number;
   inputBytes: number;
@@ -54,16 +54,19 @@ export interface MergedDelta {
   last: number;
 }
 
-/** Four blocks, each with header and padding: handing a write to another thread costs as much as hashing a block. */
+/**
+ * The number of buffers per write: four blocks, each with its header and padding. Writes are batched, because passing one to another thread
+ * costs as much as hashing a block.
+ */
 const PARTS_PER_WRITE = 12;
 
 /**
- * Merges several deltas into one: the same rows, leases and times, in an object of the same format. Streams the rows. Keeps the inputs:
- * reads the result back and checks it before resolving, and only retention removes what it replaces. After a crash at any moment, the
- * repository is unchanged or has one more delta.
+ * Merges several deltas into one delta with the same rows, leases and times. The rows are streamed, and the result is read back and
+ * verified. The inputs are kept, and only garbage collection deletes them. After a crash at any point, the repository is either unchanged
+ * or has one more delta.
  *
- * @throws DamagedObjectError naming an input, or the result; EtcdOpsError IDENTITY_MISSING, STORE_..., DISK_FAILED, CANCELLED,
- * PROOF_FAILED for deltas of two histories, and CONFIG_INVALID when encrypted deltas would be merged into an unencrypted one.
+ * @throws DamagedObjectError naming an input, or the result; EtcdOpsError IDENTITY_MISSING, STORE_..., DISK_FAILED, CANCELLED, PROOF_FAILED
+ * for deltas of diverged histories, and CONFIG_INVALID if encrypted deltas would be merged into an unencrypted one.
  */
 export async function mergeDeltas(job: MergeJob, options: MergeOptions): Promise<MergedDelta> {
   const { recipients, scratchDir } = options;
@@ -108,21 +111,22 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   const aborting = signal === undefined ? {} : { signal };
   if (recipients === undefined) await store.putFile(key, path, { move: true, ...aborting });
   else await store.putStream(key, await encryptMerged(path, merged, recipients), aborting);
-  // Check what the store returns, not what was sent: retention may remove the inputs because of this object.
+  // Verify the object as the store returns it, not as it was sent, because garbage collection relies on it when it deletes the inputs.
   const stored = (await entryOf(store, { ...name, key }))!;
   try {
     const known = { spoolDir, writtenSha256: facts.sha256 };
     await checkDeltaObject({ store, entry: stored, ...known, identities: options.identities, claims: [], signal });
   } catch (thrown) {
     const error = firstFailure(thrown);
-    // Delete a damaged result, because it would replace its inputs. If the store keeps it locked, the damage is still what has to be reported.
+    // Delete a damaged result, because it would replace its inputs. If an object lock prevents that, the damage is still the error to
+    // report.
     if (error instanceof DamagedObjectError) await store.delete([key]).catch(() => undefined);
     throw error;
   }
   return { ...sum, outcome: 'created', bytes: stored.bytes };
 }
 
-/** The merged delta as an age file, with its unencrypted header fields. */
+/** Encrypts the merged delta with age, and adds the header fields that stay unencrypted. */
 async function encryptMerged(
   path: string,
   { facts, contentSha256 }: FinishedDelta,
@@ -145,7 +149,7 @@ async function entryOf(
   return found === undefined ? undefined : { ...name, bytes: found.bytes, modifiedAtMs: found.modifiedAtMs };
 }
 
-/** An object that is already there may come from a killed merger, or be damaged by a bad disk. */
+/** Verifies a merged delta that already exists. It may come from a process that was killed, or may be damaged by a bad disk. */
 async function isIntact(
   entry: DeltaEntry,
   known: { spoolDir: string; writtenSha256: string },
@@ -188,7 +192,7 @@ async function writeMerged(
     spoolDir: scratch,
     identities,
     signal,
-    // The CRC of its block protects every row that is used.
+    // No SHA-256 is needed, because every row that is used is covered by the CRC of its block.
     sha256: 'none',
     onBytes: (bytes) => options.onBytes?.(bytes),
   });
@@ -223,7 +227,10 @@ async function writeMerged(
   return finished;
 }
 
-/** Lease records learned while no rows arrived, by revision; a merged delta among the inputs may contain them already. */
+/**
+ * Reads the lease records that were captured while no key changed, sorted by revision. A merged delta among the inputs may already contain
+ * them.
+ */
 async function recordsBetween({ leases, inputs }: MergeJob, options: MergeOptions): Promise<LeaseObject[]> {
   const isFolded = (entry: LeaseEntry): boolean => inputs.some((input) => foldsIn(input, entry));
   const between: LeaseObject[] = [];
@@ -233,7 +240,9 @@ async function recordsBetween({ leases, inputs }: MergeJob, options: MergeOption
   return between;
 }
 
-/** Uses the epoch of the first input: merging merged deltas then gives the same bytes as merging the small ones. */
+/**
+ * Creates the encoder with the epoch of the first input, so that merging merged deltas gives the same bytes as merging the original ones.
+ */
 function newEncoder({ facts }: DeltaReader, options: MergeOptions, parts: Buffer[]): DeltaEncoder {
   const { clusterId, timeline, epoch } = facts;
   const { codec = facts.codec, compressionLevel } = options;
@@ -248,7 +257,7 @@ function requireSameHistory(entry: DeltaEntry, { facts }: DeltaReader, clusterId
   throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another cluster or timeline' });
 }
 
-/** Lease records in the order in which they were learned, without duplicates: overlapping deltas may share records. */
+/** Collects lease records in the order in which they were captured. It removes duplicates, because overlapping deltas may share records. */
 class MergedLeases {
   readonly records: LeaseRecord[] = [];
   readonly #seen = new Set<string>();

@@ -6,11 +6,16 @@ import { foldsIn } from '../../repository/planning/planned-leases.ts';
 import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/inventory.ts';
 
 export interface MergePolicy {
-  /** Time windows, ascending: the deltas of each window become one object. Each MUST be a multiple of the one before it. */
+  /**
+   * The lengths of the time windows, in ascending order. The deltas of each window become one object. Each length MUST be a multiple of the
+   * previous one.
+   */
   windowsMs: readonly number[];
-  /** Time to wait after a window ends before it is merged: an uploader that was offline may still store deltas of it. */
+  /**
+   * The time to wait after a window has ended before it is merged. An uploader that was offline may still upload deltas for that window.
+   */
   settleMs: number;
-  /** A window with more stored bytes than this is not merged; the objects of its smaller windows stay. */
+  /** A window with more stored bytes than this is not merged, and the deltas of its smaller windows are kept. */
   bytesMax: number;
 }
 
@@ -21,11 +26,14 @@ export interface MergeJob {
   windowMs: number;
   first: number;
   last: number;
-  /** In order; they may overlap. */
+  /** The deltas to merge, in order. They may overlap. */
   inputs: DeltaEntry[];
-  /** The deltas of the window that must agree, because the result replaces them all. The field is absent if there are none. */
+  /**
+   * The overlapping deltas whose shared revisions must be equal, because the result replaces all of them. The field is absent if there are
+   * none.
+   */
   overlaps?: Overlap[];
-  /** Lease objects whose records are merged in: revisions from `first` on, below `last`. */
+  /** The lease objects whose records are merged in: those with a revision from `first` up to, but excluding, `last`. */
   leases: LeaseEntry[];
   /** Stored size of the deltas. */
   bytes: number;
@@ -45,9 +53,9 @@ export function windowName({ timeline, first, last }: Pick<MergeJob, 'timeline' 
 }
 
 /**
- * Chooses the deltas to merge. Pure, and independent of earlier merges: a window covered by one object is done. The result has the same
- * name and bytes whichever objects a merge reads, so any number of mergers may run. The largest windows come first, so that an old backlog
- * is read only once.
+ * Chooses the deltas to merge, without side effects. It needs no record of earlier merges, because a window that one object covers is done.
+ * A merge produces the same name and bytes whichever objects it reads, so any number of processes may merge concurrently. The largest
+ * windows come first, so that old unmerged deltas are read only once.
  */
 export function planMerges(
   inventory: Inventory,
@@ -73,9 +81,11 @@ type Span = Pick<MergeJob, 'first' | 'last'>;
 /** Deltas that cover the revisions from `from` on without a gap. */
 interface Run {
   from: number;
-  /** By last revision. */
+  /** Sorted by last revision. */
   deltas: DeltaEntry[];
-  /** When each was observed, never decreasing: the clocks of several hosts may differ. */
+  /**
+   * The time at which each delta was observed. The times are adjusted so that they never decrease, because the clocks of hosts may differ.
+   */
   timesMs: number[];
 }
 
@@ -119,7 +129,7 @@ class NearbyDeltas {
   }
 }
 
-/** The revisions observed in each closed window of a run. */
+/** Returns the range of revisions in each time window that has ended. */
 function closedWindows(
   { from, deltas, timesMs }: Run,
   windowMs: number,
@@ -138,7 +148,7 @@ function closedWindows(
   return windows;
 }
 
-/** Groups deltas without gaps between them. */
+/** Splits deltas into groups that have no gap. */
 function runsOf(deltas: readonly DeltaEntry[]): Run[] {
   const byLast = deltas.toSorted((left, right) => left.last - right.last || left.first - right.first);
   return new DeltaCoverage(deltas).runs.map(({ from, to }) => {

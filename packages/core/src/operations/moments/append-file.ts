@@ -3,7 +3,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { SpaceGuard } from '../../disk/space-guard.ts';
 
 const BUFFER_BYTES = 1024 * 1024;
-/** Up to this length, a loop is faster than a call that copies. */
+/** Up to this length, copying bytes in a loop is faster than calling a copy function. */
 const SHORT_BYTES = 64;
 
 /** Appends small records to a file through one buffer. */

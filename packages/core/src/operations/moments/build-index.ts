@@ -25,22 +25,24 @@ import { sortKeysYielding } from './sort-keys.ts';
 import { UserKeys } from './user-keys.ts';
 
 export interface BuildIndexOptions {
-  /** A scan that may have begun already; the caller disposes of it. */
+  /** A scan of the rows that may already be running. The caller disposes of it. */
   scan?: ScanBeside | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-/** Row numbers have 32 bits. */
+/** The maximum number of rows, because row numbers have 32 bits. */
 const ROWS_MAX = 2 ** 32 - 65_536;
-/** Rows whose keys are looked up together: few enough that their slots, records and keys stay in the processor's cache. */
+/**
+ * The number of rows whose keys are looked up in one batch. It is small enough for their slots, records and keys to stay in the CPU cache.
+ */
 const PREFETCHED_ROWS = 128;
-/** This many keys are written between two turns of the event loop. */
+/** The number of keys to write before yielding to the event loop. */
 const WRITTEN_KEYS = 100_000;
 
 /**
- * Reads all rows of a database file once and writes an index by user key to `path`, which must not exist. Memory: the bytes of each key
- * plus about 64, whatever the number of rows.
+ * Reads all rows of a database file once, and writes an index by user key to `path`, which must not exist. Each key takes its length plus
+ * about 64 bytes of memory, regardless of its number of rows.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, DISK_FAILED, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function buildIndex(
@@ -67,12 +69,12 @@ export async function buildIndex(
   await writeKeys(output, keys, rows.count, yielder);
 }
 
-/** Links the rows of each key as they are read, newest to oldest. */
+/** Builds a linked list of the rows of each key, from newest to oldest, while the rows are read. */
 class RowsByKey {
   count = 0;
   readonly #output: AppendFile;
   readonly #keys: UserKeys;
-  /** The offsets of the keys of the current rows. The last element takes the sum that `prefetch` returns. */
+  /** The offsets of the keys in the current batch of rows. The last element stores the sum that `prefetch` returns. */
   readonly #starts = new Int32Array(PREFETCHED_ROWS + 1);
 
   constructor(output: AppendFile, keys: UserKeys) {
@@ -80,7 +82,7 @@ class RowsByKey {
     this.#output = output;
   }
 
-  /** Adds some of the scanned rows at [from, end). Returns where the others begin. */
+  /** Adds one batch of the scanned rows at [from, end), and returns the offset of the first row that was not added. */
   add(scanned: Int32Array, from: number, end: number): number {
     const starts = this.#starts;
     let count = 0;

@@ -14,11 +14,14 @@ import { UserKeys } from './user-keys.ts';
 
 export interface ChangesOfDeltasOptions extends DeltaSpan {
   range?: KeyRange | undefined;
-  /** Filters the keys in the range; gets the key's bytes as latin1 text. */
+  /** Filters the keys in the range. It receives each key's bytes as latin1 text. */
   isSelected?: KeySelection['isSelected'];
 }
 
-/** Most revisions change a key of their own. The table for more keys than this grows as they appear. */
+/**
+ * The upper limit for the initial size of the key table, which assumes that each revision changes a different key. The table grows if
+ * needed.
+ */
 const KEYS_EXPECTED_MAX = 500_000;
 /** State of a key at `from`, derived from its first row after it. */
 const ABSENT = 1;
@@ -27,9 +30,10 @@ const PRESENT = 2;
 const CREATE_REVISION_TAG = 0x10;
 
 /**
- * Lists what changed between two revisions of one timeline, in key order, from the rows between them alone: reads no full. The first row of
- * a key shows whether the key existed before: it did for a deletion, and for a put of a key created earlier.
- * Returns undefined when the deltas do not connect the two revisions; the changes can be iterated once.
+ * Lists the keys that changed between two revisions of one timeline, in key order. Only the deltas in between are read, and no full
+ * snapshot. A key existed at the earlier revision if its first row is a deletion, or a put with an earlier create revision.
+ *
+ * Returns undefined if the deltas do not connect the two revisions. The result can be iterated only once.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function changesOfDeltas(options: ChangesOfDeltasOptions): Promise<Iterable<KeyChange> | undefined> {
@@ -50,8 +54,9 @@ export async function changesOfDeltas(options: ChangesOfDeltasOptions): Promise<
 }
 
 /**
- * Tracks the net change of each key. It borrows the table of the key index, and gives three fields of a record its own meaning: KEY_ROWS is
- * ABSENT or PRESENT (0 for an unseen key), KEY_MAIN is the revision of the last change, and KEY_SIZE is the stored size (0 if deleted).
+ * Tracks the net change of each key. It reuses the hash table of the key index, with a different meaning for three fields of a record.
+ * KEY_ROWS is ABSENT or PRESENT (0 for a key that was not seen), KEY_MAIN is the revision of the last change, and KEY_SIZE is the stored
+ * size (0 if deleted).
  */
 class ChangedKeys {
   readonly #keys: UserKeys;
@@ -100,7 +105,7 @@ class ChangedKeys {
   }
 }
 
-/** Reads the one number of a stored KeyValue that is needed: etcd writes it right after the key. */
+/** Reads only the create revision of a stored KeyValue. etcd writes it directly after the key. */
 function createRevisionOf(
   bytes: Buffer,
   { start, keyEnd, end }: { start: number; keyEnd: number; end: number },

@@ -6,13 +6,13 @@ import { sideBySide } from './side-by-side.ts';
 export interface ChangesOfMomentsOptions {
   range?: KeyRange | undefined;
   /**
-   * True if both states belong to one history, in which a revision writes a key once: equal revisions mean equal values. Otherwise, values
-   * are compared, and a rewrite of the same value is not a change.
+   * True if both states belong to the same history, so that equal mod revisions mean equal values. Otherwise the values are compared, and
+   * writing the same value again does not count as a change.
    */
   isOneHistory: boolean;
 }
 
-/** Yields the keys that differ between two moments (the key space at two revisions), in key order. Reads both in parallel. */
+/** Yields the keys that differ between two points in time, in key order. Both states are read in parallel. */
 export async function* changesOfMoments(
   before: Moment,
   after: Moment,

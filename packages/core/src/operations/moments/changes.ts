@@ -4,7 +4,7 @@ import type { Revision } from '../../formats/rows/revision.ts';
 export interface KeyChange {
   key: Buffer;
   change: 'created' | 'changed' | 'deleted';
-  /** Last revision that changed it; undefined when the later side does not have it. */
+  /** The last revision that changed the key, or undefined if the later state does not have the key. */
   revision: Revision | undefined;
   /** Size of the stored KeyValue afterwards; 0 for a deletion. */
   storedBytes: number;

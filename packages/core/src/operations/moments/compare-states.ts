@@ -39,7 +39,7 @@ export interface CompareStatesOptions {
   /** Opens one of the two states. The caller closes it after reading the changes. */
   open: (plan: RestorePlan | undefined) => Promise<Moment>;
   selection: KeySelection;
-  /** The caller reads the values of what changed, too, so both are opened. */
+  /** True if the caller also reads the changed values, which requires opening both states. */
   values: boolean;
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
@@ -47,14 +47,14 @@ export interface CompareStatesOptions {
 }
 
 /**
- * Compares two states of a cluster. The deltas between two revisions of one timeline have all changes; otherwise both states are opened and
- * compared key by key.
+ * Compares two states of a cluster. For two revisions of one timeline, the deltas in between contain all changes. Otherwise both states are
+ * opened and compared key by key.
  */
 export async function compareStates(options: CompareStatesOptions): Promise<Comparison> {
   const { before, after, selection, open } = options;
   const found = await compareByDeltas(options);
   if (found !== undefined && !options.values) return found;
-  // Open the later moment first: it usually contains the earlier one as well.
+  // Open the later state first, because its history usually contains the earlier one as well.
   const later = await open(after);
   const earlier = await open(before);
   if (found !== undefined) return { ...found, moments: { before: earlier, after: later } };
@@ -80,13 +80,13 @@ async function compareByDeltas(options: CompareStatesOptions): Promise<Compariso
     });
     return changes && { before: sideOf(before), after: sideOf(after), changes };
   } catch (error) {
-    // Restores of the two states may find a way around the damage.
+    // Fall back to restoring both states, which may be possible without the damaged delta.
     if (error instanceof DamagedObjectError) return undefined;
     throw error;
   }
 }
 
-/** Compares two open moments, within a selection of keys. */
+/** Compares the selected keys of two states that are already open. */
 export function compareMoments(
   before: Moment,
   after: Moment,

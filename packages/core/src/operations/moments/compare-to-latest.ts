@@ -13,9 +13,9 @@ export interface CompareToLatestOptions extends CompareStatesOptions {
 }
 
 /**
- * Lists all keys that changed between an earlier state and the latest one. A restore starts a new timeline, which may lack the last writes
- * of the previous one, so the end of each timeline in between is compared, too. Each key is listed once, with its change in the newest
- * timeline.
+ * Lists all keys that changed between an earlier state and the latest one. A restore starts a new timeline, which may be missing the last
+ * writes of the previous timeline, so the end of each timeline in between is compared too. Each key is listed once, with its change in the
+ * newest timeline.
  */
 export async function compareToLatest(options: CompareToLatestOptions): Promise<Comparison> {
   const { inventory, before, after, from } = options;

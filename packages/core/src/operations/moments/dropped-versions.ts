@@ -8,7 +8,10 @@ import { keyAfter, type KeyVersion, type Moment } from './moment.ts';
 /** Memory limit for the versions kept from one pass over the backups. Older versions take another pass when they are needed. */
 const READ_BYTES_MAX = 16 * 1024 * 1024;
 const VERSION_OVERHEAD_BYTES = 300;
-/** Callers ask in key order, so one read also prefetches the next keys. These limit their number and the size of their values. */
+/**
+ * Callers request keys in order, so each read also prefetches the following keys. These constants limit their number and the size of their
+ * values.
+ */
 const KEYS_MAX = 1024;
 const VALUE_BYTES_MAX = 2 * 1024 * 1024;
 
@@ -25,8 +28,8 @@ interface Versions {
 }
 
 /**
- * Reads the old versions of keys that were compacted away when a backup was restored into the cache. They come from the full and its deltas
- * on demand, so they take no space in the cache.
+ * Reads the old versions of keys that were compacted away when a backup was restored into the cache. They come from the full snapshot and
+ * its deltas on demand, so they take no space in the cache.
  */
 export class DroppedVersions {
   readonly #source: VersionSource;

@@ -6,9 +6,9 @@ import type { KeyRange, KeyRows, KeyVersion, MomentFacts, MomentKey, StoredMomen
 import { sideBySide } from './side-by-side.ts';
 
 export interface GrownSpan {
-  /** Newest revision of the cached moment. */
+  /** The newest revision of the cached restore. */
   baseNewest: Revision;
-  /** Newest revision of the later rows. */
+  /** The newest revision of the rows that were captured after the cached restore. */
   newest: Revision;
 }
 
@@ -19,7 +19,7 @@ export class GrownMoment implements StoredMoment {
   readonly #later: LaterRows;
   readonly #span: GrownSpan;
 
-  /** @param base at the revision of `facts`, or at its newest one if that is lower. */
+  /** @param base The cached restore, at the revision of `facts`, or at its newest revision if that is lower. */
   constructor(base: StoredMoment, later: LaterRows, { span, facts }: { span: GrownSpan; facts: MomentFacts }) {
     this.#base = base;
     this.#later = later;
@@ -93,7 +93,7 @@ export class GrownMoment implements StoredMoment {
     await this.#base[Symbol.asyncDispose]();
   }
 
-  /** The last row at or below the revision; undefined: the key is as in the base. */
+  /** Returns the key's last row at or below the revision, or undefined if the key has not changed since the cached restore. */
   #currentOf(found: LaterKey | undefined): LaterRow | undefined {
     return found?.rows.find(({ revision }) => revision <= this.facts.revision);
   }

@@ -10,9 +10,9 @@ export type HistoryStep = { after: Revision; to: Revision } & (
 );
 
 /**
- * Plans what to read for the history of keys between two revisions, oldest first: deltas wherever they have the revisions, fulls for the
- * revisions before and between them. A full has every row above its compact revision; below it, only the last row of each key that existed
- * there.
+ * Plans which objects to read for the history of keys between two revisions, oldest first. Deltas are used wherever they have the
+ * revisions, and full snapshots for the remaining revisions. A full snapshot has every row above its compact revision. Below that, it has
+ * only the last row of each key that existed at the compact revision.
  */
 export function planHistory(
   { fulls, deltas }: Pick<TimelineInventory, 'fulls' | 'deltas'>,
@@ -38,13 +38,13 @@ export function planHistory(
   return steps;
 }
 
-/** Returns the full with the most history among those above the reached revision. */
+/** Returns the full snapshot with the most history among those above the revision `reached`. */
 function nextFull(fulls: readonly FullEntry[], reached: Revision): FullEntry | undefined {
   const further = fulls.filter(({ revision }) => revision > reached);
   return further.toSorted((left, right) => lowestRevision(left) - lowestRevision(right))[0];
 }
 
-/** Returns only the objects that give the state at a revision: the nearest full, and the deltas above it. */
+/** Returns only the objects that are needed for the state at a revision: the nearest full snapshot, and the deltas after it. */
 export function chainTo(timeline: TimelineInventory, revision: Revision): TimelineInventory {
   const full = timeline.fulls.findLast((one) => one.revision <= revision) ?? timeline.fulls[0];
   if (full === undefined) return timeline;

@@ -20,7 +20,7 @@ import {
 
 /** The file is read and cached in windows of this size. They are small because the rows of one key are scattered over the file. */
 const WINDOW_BYTES = 8 * 1024;
-/** Overlap, so that a record that begins at the end of a window is completely in it. */
+/** Windows overlap by this much, so that a record that begins at the end of a window fits into it completely. */
 const OVERLAP_BYTES = 64;
 const WINDOWS_MAX = 512;
 
@@ -51,7 +51,7 @@ export class IndexFile implements Disposable {
   readonly #recordsOffset: number;
   readonly #fileBytes: number;
   readonly #windows = new Map<number, Window>();
-  /** The last answer of `lowerBound`. */
+  /** The previous result of `lowerBound`. */
   #latest = 0;
   #open = true;
 
@@ -90,7 +90,7 @@ export class IndexFile implements Disposable {
   lowerBound(key: Uint8Array): number {
     let low = 0;
     let high = this.keyCount;
-    // Most callers look up many keys in ascending order: the next one follows the last one closely.
+    // Most callers look up many keys in ascending order, so the search starts near the previous result.
     for (let near = this.#latest, step = 1; near < high; near += step, step *= 2) {
       if (!this.#isBelow(near, key)) high = near;
       else low = near + 1;
@@ -184,7 +184,7 @@ export class IndexFile implements Disposable {
     return window;
   }
 
-  /** Reuses the oldest window that was not used since the search for a free one last passed it. */
+  /** Returns a window to reuse. It evicts the oldest window that has not been used since the previous sweep (the clock algorithm). */
   #emptyWindow(): Window {
     if (this.#windows.size < WINDOWS_MAX) {
       const buffer = Buffer.allocUnsafeSlow(WINDOW_BYTES + OVERLAP_BYTES);

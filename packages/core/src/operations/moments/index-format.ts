@@ -1,8 +1,8 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 
 /**
- * Format of the index of a database file by user key. The index file is only ever stored in a cache, so another version may treat it
- * as damaged, and numbers have the byte order of the processor. "f64" is an integer in a double.
+ * The format of an index file, which maps each user key to its rows in a database file. The index exists only in a local cache. So another
+ * version of etcd-ops may treat it as damaged, and numbers use the CPU's byte order. "f64" is an integer that is stored as a double.
  *
  *     header   64 bytes: magic 8 | keys f64 | rows f64 | offset of the key records f64 | offset of the key bytes f64 | file bytes f64
  *     rows     in the order of the bucket `key`, ROW_BYTES each:
@@ -12,7 +12,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
  *              number u32: main, sub, size, page and number are those of its newest row
  *     the bytes of the keys, in the same order
  *
- * `size` is the length of the stored value, times 2, plus 1 for a tombstone. Rows are numbered from 1: 0 is none.
+ * `size` is the length of the stored value, times 2, plus 1 for a tombstone. Rows are numbered from 1, and 0 means no row.
  */
 export const INDEX_MAGIC = Buffer.from('ETCDMOM1', 'latin1');
 export const HEADER_BYTES = 64;
@@ -39,11 +39,11 @@ export interface IndexedRow {
   /** Size of the stored KeyValue. */
   valueBytes: number;
   tombstone: boolean;
-  /** Page that contains it. */
+  /** The bbolt page that contains the row. */
   page: number;
 }
 
-/** Only the cache has indexes, so a damaged one can be rebuilt at any time. */
+/** Builds the error for a damaged index. Indexes exist only in the cache, so they can be rebuilt at any time. */
 export function indexDamaged(path: string, rule: string): EtcdOpsError {
   return new EtcdOpsError('DISK_FAILED', {
     message: { en: `${path} is damaged: ${rule}`, zh: `索引 ${path} 已损坏` },

@@ -5,7 +5,7 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { buildIndex, type BuildIndexOptions } from './build-index.ts';
 import { IndexFile } from './index-file.ts';
 
-/** File names in the cache folder of a moment, which is a restored database with an index of its rows by user key. */
+/** The file names in a cache entry, which consists of a restored database and an index of its rows by user key. */
 export const DATABASE_NAME = 'db';
 const INDEX_NAME = 'keys';
 
@@ -17,13 +17,15 @@ export interface IndexedFiles extends Disposable {
 }
 
 export interface DatabaseFiles {
-  /** Default: the one in the folder of the moment. */
+  /** The path of the database file. By default, it is the file in the directory of the cache entry. */
   database?: string;
   /** Set if the database file is an overlay that holds only changed pages. All other pages are read from this file. */
   lower?: LowerFile | undefined;
 }
 
-/** Opens a database file and the index in `folder`; undefined when one of them is missing: a cache may lose files at any time. */
+/**
+ * Opens a database file and the index in `folder`. Returns undefined if either is missing, because cached files can be deleted at any time.
+ */
 export function openIndexed(
   folder: string,
   { database = join(folder, DATABASE_NAME), lower }: DatabaseFiles = {},

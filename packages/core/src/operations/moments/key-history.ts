@@ -25,7 +25,10 @@ import { keyMatcher } from './key-matcher.ts';
 import type { KeyRange } from './moment.ts';
 import type { KeySelection } from './selected-moment.ts';
 
-/** A history reads the deltas of all days and builds no database, so it fetches further ahead than a restore. */
+/**
+ * The memory for prefetching deltas. It is larger than in a restore, because a key history reads the deltas of many days and builds no
+ * database.
+ */
 const DELTA_BYTES_MAX = 32 * 1024 * 1024;
 
 /** One revision of a key. */
@@ -36,9 +39,9 @@ export interface HistoryEntry {
   key: Buffer;
   /** Size of the stored KeyValue. */
   storedBytes: number;
-  /** Time by which the revision had been reached; undefined when no time is known. */
+  /** A time at which the revision already existed, or undefined if no time is known. */
   reachedMs?: number | undefined;
-  /** False when the revision may have been reached long before that time. */
+  /** False if the revision may have been written long before `reachedMs`. */
   isTimeClose: boolean;
   /** Set for a revision of an earlier timeline, from before the cluster was restored. */
   timeline?: number | undefined;
@@ -51,7 +54,7 @@ export interface StoredHistoryEntry extends HistoryEntry {
 
 export interface KeyHistoryOptions {
   range: KeyRange;
-  /** Filters the keys in the range; gets the key's bytes as latin1 text. */
+  /** Filters the keys in the range. It receives each key's bytes as latin1 text. */
   isSelected?: KeySelection['isSelected'];
   /** Only revisions after this one, up to `to`. */
   after?: Revision | undefined;
@@ -63,8 +66,8 @@ export interface KeyHistoryOptions {
 }
 
 /**
- * Yields every revision of a timeline or a lineage that changed a key of the range, oldest first, as far back as the repository reaches.
- * Reads deltas, and fulls only where no delta has the revisions. Restores nothing. A lineage is a timeline together with the earlier
+ * Yields every change to the keys in a range, oldest first, as far back as the repository reaches. It reads deltas, and full snapshots only
+ * for revisions that no delta has. Nothing is restored. The source is a timeline, or a lineage: a timeline together with the earlier
  * timelines from which the cluster was restored.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
@@ -140,7 +143,10 @@ interface TimeOfRevision {
   isTimeClose: boolean;
 }
 
-/** Times ascend with revisions: the first one at or after the revision is the closest certain one. */
+/**
+ * Returns the first recorded time at or after a revision. Times increase with revisions, so it is the earliest time at which the revision
+ * certainly existed.
+ */
 function timeIn(times: readonly ObservedTime[], wanted: Revision): TimeOfRevision {
   const reachedMs = times[firstIndex(times.length, (index) => times[index]!.revision >= wanted)]?.observedMs;
   return {

@@ -8,7 +8,7 @@ export class LargestFirst<Item> {
   /** Size of the smallest kept item, once `limit` items are kept. Later items must be larger to be kept. */
   #least = -Infinity;
 
-  /** @param limit 0: all items. */
+  /** @param limit The number of items to keep, or 0 to keep all. */
   constructor(limit: number, sizeOf: (item: Item) => number) {
     this.#limit = limit === 0 ? Infinity : limit;
     this.#sizeOf = sizeOf;

@@ -11,7 +11,7 @@ const ROW_BYTES_MAX = 48 * 1024 * 1024;
 /** Memory overhead of the objects for each row. */
 const ROW_OVERHEAD_BYTES = 300;
 
-/** The sub revision follows the main one and a separator; only its lower half is ever used. */
+/** The offset of the sub-revision's lower half in a row key, after the main revision and a separator. The upper half is never used. */
 const SUB_OFFSET = 13;
 
 export interface LaterRow extends KeyVersion {
@@ -54,7 +54,7 @@ export class LaterRows {
       },
     });
     if (!isWhole) return undefined;
-    // They were added oldest first: putting each row in front would take seconds for a key with a hundred thousand.
+    // The rows were appended oldest first and are reversed once, because prepending each would take seconds for a key with 100,000 rows.
     for (const { rows } of later.#byName.values()) rows.reverse();
     return later;
   }
@@ -77,7 +77,7 @@ export class LaterRows {
       const tombstone = block.isTombstone(row);
       const keyBytes = tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
       const start = block.offsets[row]! + keyBytes;
-      // A copy, because the block's memory is reused.
+      // The bytes are copied, because the block's memory is reused.
       const stored = Buffer.from(block.data.subarray(start, block.offsets[row + 1]));
       const found = scanKeyValue(stored);
       const put: KeyValue | undefined = tombstone ? undefined : found;

@@ -12,35 +12,37 @@ import { freeUpSpace, readFreeSpace } from '../../disk/disk-reserve.ts';
 import { readDiskSpaceSync } from '../../disk/disk-space.ts';
 
 export interface MomentCacheOptions {
-  /** Directory for opened moments, readable only by its owner. */
+  /** The cache directory, which only its owner can read. */
   directory: string;
-  /** Maximum total size; the least recently used moments are removed first. 0 keeps none. */
+  /** The maximum total size. The least recently used entries are deleted first, and 0 disables the cache. */
   bytesMax: number;
-  /** A moment unused for this long is removed. */
+  /** An entry that has not been used for this long is deleted. */
   ageMsMax: number;
 }
 
-/** What a cached moment was made from: it serves later requests for the same data. */
+/** Describes the data from which a cache entry was built, so that later requests for the same data can reuse it. */
 export interface CachedFacts {
   /** Identifies the source: either a store and a cluster name, or a database file by its path, size and modification time. */
   origin: string;
   timeline: number;
-  /** Key and SHA-256 of the full it is based on, or ''. */
+  /** The key and SHA-256 of the full snapshot on which the entry is based, or ''. */
   full: string;
   fullSha256: string;
   compactRevision: number;
-  /** Newest revision that it contains. */
+  /** The newest revision that the entry contains. */
   revision: number;
   /** Ids (decimal) of leases whose TTL is in no backup. */
   leasesUnknown: string[];
-  /** Set if the cached database is an overlay that holds only changed pages. The others are read from this full in a local store. */
+  /**
+   * Set if the cached database is an overlay that holds only changed pages. The others are read from this full snapshot in a local store.
+   */
   lower?: CachedLower | undefined;
 }
 
 export interface CachedLower extends Pick<LowerFile, 'path' | 'bytes'> {
-  /** `originOf` the file when the moment was made. */
+  /** The result of `originOf` for the file when the entry was created. */
   origin: string;
-  /** The checksums from the full's manifest, or null if it has none. Earlier versions did not store this field. */
+  /** The checksums from the full snapshot's manifest, or null if it has none. Earlier versions did not store this field. */
   plainCrc32?: RunChecksums | null;
 }
 
@@ -50,7 +52,10 @@ export interface CacheEntry extends CachedFacts {
 
 const FACTS = 'moment.json';
 
-/** Caches opened moments (restored and indexed states of a cluster) on disk for later calls. Several processes may share one cache. */
+/**
+ * Caches restored and indexed states of a cluster on disk, so that later commands open them immediately. Several processes may share one
+ * cache.
+ */
 export class MomentCache {
   readonly directory: string;
   readonly #options: MomentCacheOptions;
@@ -62,7 +67,7 @@ export class MomentCache {
     makePrivate(this.directory);
   }
 
-  /** True when its files are never written to a disk. */
+  /** True if the cache is on a file system in memory, so that its files are never written to a disk. */
   get isInMemory(): boolean {
     return readDiskSpaceSync(this.directory).isInMemory;
   }
@@ -78,15 +83,15 @@ export class MomentCache {
     return this.#touch(found.toSorted((left, right) => left.revision - right.revision).at(-1));
   }
 
-  /** Creates a directory to build a moment in. Removes what killed runs left behind. */
+  /** Creates a temporary directory in which to build an entry, and deletes what killed processes left behind. */
   async scratch(): Promise<ScratchDirectory> {
     return await makeScratch(this.directory);
   }
 
-  /** Stores a finished folder with its facts, unless it is too large: then the folder stays where it is. */
+  /** Moves a finished directory into the cache, together with its facts. A directory that is too large stays where it is. */
   async keep(folder: string, facts: CachedFacts): Promise<void> {
     const { bytesMax } = this.#options;
-    // Some file systems count no blocks before they have written them.
+    // Some file systems report no allocated blocks until the data has been written to disk.
     if (bytesMax === 0 || allocatedBytes(folder) > bytesMax) return;
     await writeFile(join(folder, FACTS), JSON.stringify(facts), { mode: 0o600 });
     const name = createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 32);
@@ -100,11 +105,12 @@ export class MomentCache {
       throw new EtcdOpsError('DISK_FAILED', { message: `Cannot move ${folder} to ${path}`, facts: { path }, cause });
     }
     await this.tidy(path);
-    // A cache outlasts its command, and cannot give way then. So it leaves a second reserve for etcd and the daemon.
+    // The cache stays after the command has exited, and then cannot free space on demand. So it leaves twice the reserved disk space free,
+    // for etcd and the daemon.
     await freeUpSpace(this.directory, (await readFreeSpace(this.directory)).reserveBytes);
   }
 
-  /** Removes moments that are too old or exceed the size limit. A process that has a file open can still read it. */
+  /** Deletes the entries that are too old or exceed the size limit. A process that has a file open can still read it. */
   async tidy(kept?: string): Promise<void> {
     const { bytesMax, ageMsMax } = this.#options;
     let bytes = 0;
@@ -115,19 +121,19 @@ export class MomentCache {
     }
   }
 
-  /** Notes the use of an entry, which keeps it from being removed. */
+  /** Marks an entry as recently used, which keeps it from being deleted. */
   #touch(found: CacheEntry | undefined): CacheEntry | undefined {
     if (found === undefined) return undefined;
     try {
       const now = new Date();
       utimesSync(join(found.path, FACTS), now, now);
     } catch {
-      // Another process has just removed it: the caller opens or rebuilds the moment.
+      // Another process has just deleted the entry. The caller either still opens it or rebuilds it.
     }
     return found;
   }
 
-  /** Entries by last use. Unreadable ones are ignored. */
+  /** Returns the entries sorted by their last use. Unreadable entries are ignored. */
   #entries(): { entry: CacheEntry; usedMs: number }[] {
     const found = readdirSync(this.directory).flatMap((name) => {
       if (!CACHE_ENTRY.test(name)) return [];
@@ -144,7 +150,7 @@ export class MomentCache {
   }
 }
 
-/** The values in an etcd are secrets. */
+/** Creates a directory that only its owner can read, because the values in etcd may be secrets. */
 function makePrivate(path: string): void {
   try {
     makeDirectoriesSync(path, 0o700);
@@ -156,7 +162,10 @@ function makePrivate(path: string): void {
           en: `${path} belongs to another user, who could read the cached etcd data`,
           zh: `${path} 属于另一个用户，对方可以读取缓存的 etcd 数据`,
         },
-        remedy: { en: 'Specify a directory that you own with --cache-dir.', zh: '请用 --cache-dir 指定属于自己的目录。' },
+        remedy: {
+          en: 'Specify a directory that you own with --cache-dir.',
+          zh: '请用 --cache-dir 指定属于自己的目录。',
+        },
         facts: { path },
       });
     }

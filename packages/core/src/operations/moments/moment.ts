@@ -10,7 +10,7 @@ export interface KeyRange {
   descending?: boolean | undefined;
 }
 
-/** A key that exists at the moment. */
+/** A key that exists at the point in time. */
 export interface MomentKey {
   key: Buffer;
   /** The revision of its value. */
@@ -25,7 +25,7 @@ export interface KeyRows {
   /** Number and size of the rows of all revisions in the database. */
   rows: number;
   rowBytes: number;
-  /** Size of the current value at the moment; 0 when the key does not exist. */
+  /** The size of the key's value at the point in time, or 0 if the key does not exist then. */
   storedBytes: number;
 }
 
@@ -39,7 +39,7 @@ export interface KeyVersion {
 }
 
 export interface MomentFacts {
-  /** Where it was read from: a repository's cluster and timeline, or a file. */
+  /** Where the state was read from: the cluster and timeline of a repository, or a file. */
   source: string;
   cluster?: string;
   timeline?: number;
@@ -56,8 +56,8 @@ export interface MomentFacts {
 }
 
 /**
- * The keys and values of an etcd at one revision, as `etcdctl get --rev` shows them. The caller owns all returned bytes. Closing the moment
- * releases its files.
+ * A read-only view of etcd's keys and values at one point in time (one revision), as `etcdctl get --rev` shows them. The caller owns all
+ * returned bytes. Disposing of the view closes its files.
  */
 export interface Moment extends AsyncDisposable {
   readonly facts: MomentFacts;
@@ -70,20 +70,25 @@ export interface Moment extends AsyncDisposable {
   versions(key: Uint8Array): AsyncIterable<KeyVersion>;
   /** TTL that a lease was granted with; undefined when the source does not know it. */
   leaseTtlSeconds(lease: bigint): number | undefined;
-  /** The same source at another revision, from `compactRevision` to the newest one opened. Closing one closes all. */
+  /**
+   * Returns a view of the same source at another revision, from `compactRevision` up to the newest one that was opened. Closing any of
+   * these views closes all of them.
+   */
   at(revision: Revision): Moment;
 }
 
-/** A moment of a database file, which can also report what takes up its space. */
+/** A `Moment` that is backed by a database file, and can therefore also report how much space each key uses. */
 export interface StoredMoment extends Moment {
   rows(range?: KeyRange): AsyncIterable<KeyRows>;
-  /** Passes the space usage of each key to a function, without a promise for each key: three times as fast. */
+  /**
+   * Calls `visit` with the space usage of each key. It creates no promise per key, which makes it three times as fast as an async iterator.
+   */
   visitRows(range: KeyRange, visit: (rows: KeyRows) => void): Promise<void>;
-  /** `own` replaces facts in the new view, so that requests which share a moment each have their warnings. */
+  /** `own` overrides facts in the new view, so that requests that share one open state can each have their own warnings. */
   at(revision: Revision, own?: Partial<MomentFacts>): StoredMoment;
 }
 
-/** Returns the next possible key, so that a range from `key` to it holds only this one. */
+/** Returns the next possible key after `key`, so that the range between the two contains only `key`. */
 export function keyAfter(key: Uint8Array): Buffer<ArrayBuffer> {
   return Buffer.concat([key, Buffer.alloc(1)]);
 }

@@ -12,7 +12,7 @@ import { revisionMissing, StoreMoment } from './store-moment.ts';
 export interface OpenFileMomentOptions {
   /** Default: the newest revision of the file. */
   revision?: Revision | undefined;
-  /** Do not keep its index: for a file that is itself temporary. */
+  /** True if the file itself is temporary, so that its index is not cached. */
   isTemporary?: boolean | undefined;
   cache: MomentCacheOptions;
   signal?: AbortSignal | undefined;
@@ -20,8 +20,8 @@ export interface OpenFileMomentOptions {
 }
 
 /**
- * Opens a local database or snapshot file as a moment: a read-only view of its keys at one revision. The file is read in place, and only
- * its key index is written to the cache. It must not change meanwhile, so take a snapshot of a running etcd.
+ * Opens a local database or snapshot file as a read-only view of its keys at one revision. The file is read in place, and only its key
+ * index is written to the cache. The file must not change while it is open, so use a snapshot instead of the database of a running etcd.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, REVISION_NOT_RESTORABLE, ETCD_COMPACTED, DISK_FAILED, CONFIG_INVALID, CANCELLED.
  */
 export async function openFileMoment(path: string, options: OpenFileMomentOptions): Promise<StoredMoment> {
@@ -37,7 +37,7 @@ export async function openFileMoment(path: string, options: OpenFileMomentOption
   await mkdir(folder, { mode: 0o700 });
   const files = await makeIndexed(folder, { database: path }, options);
   const { revision, compactRevision } = revisions;
-  // A loose file belongs to no repository, so the timeline and the full get placeholder values. The entry is found by `origin` alone.
+  // The file belongs to no repository, so `timeline` and `full` get placeholder values. The cache entry is found by `origin` alone.
   const cached: CachedFacts = {
     origin,
     timeline: 0,
@@ -51,7 +51,7 @@ export async function openFileMoment(path: string, options: OpenFileMomentOption
   return new StoreMoment(files, revision, facts);
 }
 
-/** Identifies a file in its current state: after a write it counts as another file. */
+/** Returns an identifier for the current version of a file. It changes whenever the file is written. */
 export function originOf(path: string): string {
   const { size, ino, dev, mtimeMs, ctimeMs } = statSync(path);
   return JSON.stringify([realpathSync(path), size, ino, dev, mtimeMs, ctimeMs]);

@@ -13,21 +13,24 @@ import { fileOfFull } from '../restore/rows-of-full.ts';
 import { traceOrigin, type TraceOptions } from './trace-origin.ts';
 
 export interface LineageOptions extends TraceOptions {
-  /** The timeline to follow; default: the newest one that holds anything. */
+  /** The timeline to follow. The default is the newest timeline that has backups. */
   timeline?: number | undefined;
-  /** Restores before this time do not matter. */
+  /** Restores before this time are ignored. */
   sinceMs?: number | undefined;
 }
 
 const UNREADABLE_EXIT_CODES: readonly number[] = [ERROR_CODES.OBJECT_DAMAGED.exit, ERROR_CODES.IDENTITY_MISSING.exit];
 const TRACED_MAX = 256;
-/** Caches traced origins by the checksum of the full, because the console and the restorer ask repeatedly and each trace reads a full. */
+/**
+ * Caches the results of `traceOrigin` by the checksum of the full snapshot. The console and the restorer request them repeatedly, and each
+ * call reads a snapshot.
+ */
 const traced = new Map<string, Origin | undefined>();
 
 /**
- * Returns the history of a timeline, followed back through restores into the timelines that it came from. Manifests normally record the
- * origin of each restore. If they were written before version 0.4 or without the decryption key, the origin is traced by reading the first
- * full after that restore.
+ * Returns the history of a timeline, including the earlier timelines from which the cluster was restored. Manifests normally record the
+ * origin of each restore. If a manifest was written before version 0.4 or without the decryption key, the origin is found by reading the
+ * first full snapshot after that restore.
  * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED.
  */
 export async function openLineage(
@@ -56,7 +59,7 @@ export async function openLineage(
   return lineageOf(inventory, wanted);
 }
 
-/** Returns the first fulls after the restores whose origin is not known exactly. */
+/** Returns the first full snapshots after the restores whose origin is not known exactly. */
 function findUntracedFulls({ timelines }: Inventory, timeline: TimelineInventory): FullEntry[] {
   const [first] = timeline.fulls;
   if (first === undefined || timeline.traced !== undefined) return [];
@@ -66,7 +69,7 @@ function findUntracedFulls({ timelines }: Inventory, timeline: TimelineInventory
     origin === undefined
       ? first.manifest.origins === undefined && earlier.length > 0
       : origin.isLowerBound && earlier.some((one) => one.timeline === origin.timeline && origin.revision < endOf(one));
-  // A raise is a restore with a revision bump, after which the cluster continues in the same timeline.
+  // `raisesOf` returns the restores that bumped the revision, after which the cluster continued in the same timeline.
   const raises = raisesOf(timeline).filter(
     (raise) => raise.origin.isLowerBound && raise.origin.revision <= raise.after,
   );
@@ -89,7 +92,7 @@ async function traceFull(
     traced.set(id, origin);
     return origin;
   } catch (error) {
-    // The present timeline can be read without the earlier ones.
+    // The error is ignored, because the current timeline can still be read without the earlier ones.
     if (isEtcdOpsError(error) && UNREADABLE_EXIT_CODES.includes(error.exitCode)) return undefined;
     throw error;
   }

@@ -40,9 +40,9 @@ export interface MomentSettings {
 export interface OpenMomentOptions extends MomentSettings {
   store: ObjectStore;
   inventory: Inventory;
-  /** A revision, a time, a snapshot or the latest. */
+  /** The point in time to open: a revision, a time, a snapshot or the latest state. */
   restoreTo: RestoreTarget;
-  /** The plan of `restoreTo`, if the caller has resolved it. Its warnings become those of the moment. */
+  /** The plan for `restoreTo`, if the caller has already made it. Its warnings are passed on to the result. */
   plan?: RestorePlan;
   identities?: Identities | undefined;
 }
@@ -50,15 +50,17 @@ export interface OpenMomentOptions extends MomentSettings {
 /** A planned restore, with the function that executes it. */
 export interface PlannedMoment {
   plan: RestorePlan;
-  /** The store and the repository in it; identifies a cached moment. */
+  /** The store and the repository in it. This identifies the cache entries of the repository. */
   origin: string;
-  /** Whether a cached moment of the same origin, timeline and revision can replace the plan. */
+  /** Returns whether a cache entry with the same origin, timeline and revision can be used instead of running the restore. */
   isCurrent(entry: CachedFacts): boolean;
-  /** Reads the rows from an older cached moment up to the plan's revision; undefined when that is impossible, or not worth it. */
+  /** Reads the rows between an older cache entry and the plan's revision. Returns undefined if that is impossible or too expensive. */
   readLater?: ((entry: CachedFacts) => Promise<LaterRows | undefined>) | undefined;
-  /** The store from which old key versions are read if the restore compacted them away. It must stay readable while the moment is open. */
+  /** The store from which old key versions are read if the restore compacted them away. It must stay readable while the state is open. */
   source?: VersionSource | undefined;
-  /** Runs the restore. With `isLayered`, the database may be an overlay that reads its unchanged pages from a local full (`lower`). */
+  /**
+   * Runs the restore. With `isLayered`, the database may be an overlay that reads its unchanged pages from a local full snapshot (`lower`).
+   */
   restore(
     target: RestoreInto,
     isLayered: boolean,
@@ -70,14 +72,14 @@ export type RestoreInto = Pick<
   'dataDirs' | 'initialCluster' | 'token' | 'quotaBackendBytes' | 'isDurable' | 'signal' | 'onProgress' | 'onLower'
 >;
 
-/** Membership for the restore; no etcd ever starts from it. */
+/** The name of a placeholder member for the restore. No etcd is ever started from the result. */
 const MEMBER = 'moment';
 const PEER_URL = 'http://localhost:2380';
 
 /**
- * Opens the backed-up key space at one revision (a moment) for reading: restores it into the cache and indexes it by key, so that it opens
- * immediately the next time. It holds the history that the cluster had, and serves every revision in that. The data of an encrypted
- * repository never stays on a disk: it is cached only if the cache is in memory.
+ * Opens the backed-up keys at one point in time for reading. The state is restored into the cache and indexed by key, so that it opens
+ * immediately the next time. It includes the history that the cluster had, and every revision in that history can be read. The data of an
+ * encrypted repository never stays on a disk: it is cached only if the cache is in memory.
  * @throws EtcdOpsError as `restoreAround`, and DISK_FAILED, CONFIG_INVALID for the cache.
  */
 export async function openMoment(options: OpenMomentOptions): Promise<StoredMoment> {
@@ -86,17 +88,17 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
   checkPlaces([options.cache.directory], { store, plan });
   const { revision, timeline, full: base } = plan;
   const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];
-  // A time was resolved above; from here on it is a revision.
+  // The plan has resolved any time to a revision, which is used from here on.
   const settled: RestoreTarget = restoreTo.kind === 'snapshot' ? restoreTo : { kind: 'revision', revision, timeline };
   const readLater = async ({ revision: from }: CachedFacts): Promise<LaterRows | undefined> => {
-    // The plan has deltas in doubt only if nothing else gives the revision, and warns about them.
+    // The plan uses deltas that failed a verification only if no other backup has the revision, and it then warns about them.
     const deltas =
       chooseDeltas(plan.deltas, from, revision) ?? chooseDeltas(deltasNotInDoubt(inventory, timeline), from, revision);
     const onBytes = (done: number, total: number): void => options.onProgress?.('rows', done, total);
     try {
       return deltas && (await LaterRows.read({ store, deltas, from, to: revision, identities, signal, onBytes }));
     } catch (error) {
-      // A restore may find a way around the damage.
+      // Fall back to a complete restore, which may be possible without the damaged delta.
       if (error instanceof DamagedObjectError) return undefined;
       throw error;
     }
@@ -117,7 +119,7 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
   );
 }
 
-/** As `openMoment`, for a plan made elsewhere: for a repository in the format of another tool. */
+/** Works like `openMoment`, but with a plan that the caller has made. It is used for the repositories of other backup tools. */
 export async function openPlannedMoment(planned: PlannedMoment, options: MomentSettings): Promise<StoredMoment> {
   const { plan, origin } = planned;
   const cache = new MomentCache(options.cache);
@@ -135,7 +137,7 @@ export async function openPlannedMoment(planned: PlannedMoment, options: MomentS
   return grown ?? (await layeredIfSound((isLayered) => restoreMoment(planned, cache, options, isLayered)));
 }
 
-/** Adds what was captured since to the newest cached moment. */
+/** Opens the newest cache entry, and overlays it with the changes that were captured since. */
 async function growMoment(planned: PlannedMoment, cache: MomentCache): Promise<StoredMoment | undefined> {
   const { plan, origin, readLater } = planned;
   if (readLater === undefined) return undefined;
@@ -164,14 +166,14 @@ function openEntry(entry: CacheEntry): IndexedFiles | undefined {
     const runs = plainCrc32 === null ? undefined : new CachedRuns(plainCrc32, entry);
     return openIndexed(path, { lower: { path: lower.path, bytes, runs } });
   } catch {
-    // The full was removed, so the moment is restored from another one.
+    // The full snapshot was deleted, so the state must be restored from another one.
     return undefined;
   }
 }
 
 /**
- * Checks a full that a cached moment reads in place: a disk may damage it without changing its times. The cache then forgets the moment, so
- * that the next call restores it from other backups.
+ * Verifies the checksums of a full snapshot that a cache entry reads in place, because a disk can corrupt a file without changing its
+ * timestamps. If the snapshot is damaged, the entry is dropped, so that the next call restores the state from other backups.
  */
 class CachedRuns extends SingleRuns {
   readonly #entry: CacheEntry;
@@ -205,8 +207,7 @@ async function restoreMoment(
   { signal, onProgress }: MomentSettings,
   isLayered: boolean,
 ): Promise<StoredMoment> {
-  // An open file stays readable after its name is deleted: a moment that is not cached is removed from the disk before its first key is
-  // read.
+  // An open file stays readable after it is deleted. So a state that is not cached is deleted from the disk before its first key is read.
   await using scratch = await cache.scratch();
   const dataDir = join(scratch.path, 'restored');
   const { plan, origin } = planned;
@@ -215,7 +216,7 @@ async function restoreMoment(
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: [{ name: MEMBER, peerUrls: [PEER_URL] }],
     token: MEMBER,
-    // No etcd starts from it, so only the size of the cluster's file bounds its history.
+    // No etcd starts from this database, so no quota applies, and only the size of the cluster's file limits its history.
     quotaBackendBytes: Infinity,
     isDurable: false,
     signal,
@@ -228,7 +229,7 @@ async function restoreMoment(
   await rename(join(dataDir, 'member', 'snap', 'db'), join(folder, DATABASE_NAME));
   await rm(dataDir, { recursive: true });
   const { lower } = report;
-  // The restore no longer holds the full: note its state before it is read, so that a later change is noticed.
+  // The restore has released its hold on the full snapshot. Record the file's state before reading it, so that a later change is detected.
   const { key, manifest } = report.plan.full;
   const cachedLower = lower && { ...describeLower(lower), plainCrc32: manifest.plainCrc32 ?? null };
   const files = await makeIndexed(folder, { lower }, { scan, signal, onProgress });
@@ -254,7 +255,7 @@ async function restoreMoment(
   return momentOf(files, { ...planned, plan: warned }, facts);
 }
 
-/** @throws EtcdOpsError OBJECT_DAMAGED when it is gone, so that another full is used. */
+/** @throws EtcdOpsError OBJECT_DAMAGED if the file was deleted, so that another full snapshot is used. */
 function describeLower({ path, bytes }: LowerFile): CachedLower {
   try {
     return { path, bytes, origin: originOf(path) };
@@ -263,7 +264,7 @@ function describeLower({ path, bytes }: LowerFile): CachedLower {
   }
 }
 
-/** Values that were encrypted in the store must not stay unencrypted on a disk. */
+/** Returns whether the plan reads encrypted backups, whose values must not remain unencrypted on a disk. */
 function isEncrypted({ full, deltas }: RestorePlan): boolean {
   return full.manifest.encryption !== undefined || deltas.some(({ encryption }) => encryption !== undefined);
 }

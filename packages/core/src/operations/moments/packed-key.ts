@@ -11,12 +11,12 @@ export const PACKED_BYTES = 2;
 
 const IS_LITTLE_ENDIAN = endianness() === 'LE';
 
-/** The words that hold this many bytes. */
+/** Returns the number of 32-bit words that are needed for this many bytes. */
 export function wordsFor(bytes: number): number {
   return (bytes + 3) >>> 2;
 }
 
-/** Writes the key at [start, end) of `source` to `at` of `words`. Returns the position behind it. */
+/** Packs the key at [start, end) of `source` into `words` at position `at`. Returns the position after the packed key. */
 export function packKey(source: DataView, start: number, end: number, words: Int32Array, at: number): number {
   let hash = end - start;
   let to = at + PACKED_BYTES;

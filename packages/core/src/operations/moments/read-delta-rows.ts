@@ -20,14 +20,14 @@ export interface DeltaSpan {
 }
 
 export interface DeltaVisitor {
-  /** Gets the rows from `first` up to `end` of a block, whose memory is reused. Returns false to end the reading. */
+  /** Receives the rows [first, end) of a block, whose memory is reused afterwards. It returns false to stop reading. */
   rows: (block: RowBlock, first: number, end: number) => boolean;
   /** Called after the rows of each delta. */
   rest?: (delta: DeltaReader) => Promise<void>;
 }
 
 /**
- * Reads each row after `from` up to `to` once, in order, from the deltas alone. Returns false when the visitor ended it.
+ * Reads each row after `from` up to `to` once, in order, from the deltas alone. Returns false if the visitor stopped early.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function readDeltaRows(span: DeltaSpan, { rows, rest }: DeltaVisitor): Promise<boolean> {

@@ -5,8 +5,8 @@ import { Page } from '../../formats/bolt/page.ts';
 const OVERFLOW_OFFSET = 12;
 
 /**
- * Looks up rows in bbolt leaves whose page number is known. It reads one leaf at a time and bypasses the block cache: rows in key order are
- * spread over the file, and a cache block for each would read sixteen pages instead of one.
+ * Looks up rows in bbolt leaves whose page number is known. It reads one leaf at a time and bypasses the block cache. Rows in key order are
+ * scattered over the file, so reading a cache block for each would read sixteen pages instead of one.
  */
 export class RowPage {
   readonly #pages: BlockCache;

@@ -35,8 +35,8 @@ export class ScanBeside implements AsyncDisposable {
   }
 
   /**
-   * Starts to scan a full while the database is still being restored from it. The database must keep every row of that full, whose pages
-   * never move.
+   * Starts scanning a full snapshot while the database is still being restored from it. The restore must keep every row of the snapshot, so
+   * that its pages do not move.
    */
   beginWith(full: LowerFile): void {
     void this.#early?.worker.terminate();
@@ -45,7 +45,7 @@ export class ScanBeside implements AsyncDisposable {
 
   /**
    * Yields the rows in batches. A batch is valid until the next one is requested.
-   * @param lower what the file was opened with.
+   * @param lower The underlying full snapshot, if `file` was opened as an overlay.
    * @throws as `RowScanner`.
    */
   async *batches(file: BoltFile, lower: LowerFile | undefined): AsyncGenerator<ScannedRows, void, undefined> {
@@ -61,7 +61,8 @@ export class ScanBeside implements AsyncDisposable {
           worker.postMessage(rows.words, [rows.words.buffer]);
         }
       } catch {
-        // An error loses its class between threads. The scan below hits it again, or finishes the work if the file was only unlinked.
+        // An error loses its class between threads, so it is ignored here. The scan below throws it again, or succeeds if the file was only
+        // unlinked.
       } finally {
         void worker.terminate();
       }
@@ -79,7 +80,7 @@ export class ScanBeside implements AsyncDisposable {
 
   #start(full?: LowerFile): Thread {
     const workerData = full && jobOf(full.path, full);
-    // Loaded only here: most commands start no thread, and it takes a millisecond.
+    // The module is loaded on demand, because loading takes a millisecond and most commands start no thread.
     const threads = process.getBuiltinModule('node:worker_threads');
     const worker = new threads.Worker(THREAD, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 2 } });
     this.#workers.push(worker.on('error', () => undefined));

@@ -16,24 +16,24 @@ const MAIN_LOW = 1;
 export const SCANNED_SUB = 2;
 export const SCANNED_SIZE = 3;
 export const SCANNED_PAGE = 4;
-/** The packed user key ends the row. */
+/** The offset of the packed user key, which is the last field of a row. */
 export const SCANNED_KEY = 5;
 
-/** A batch ends at the first of these limits. */
+/** A batch ends when it reaches either of these limits. */
 const BATCH_WORDS = 64 * 1024;
 const PAGE_BYTES_MAX = 8 * 1024 * 1024;
-/** Room for a last row whose key has a usual length. */
+/** Extra space at the end of a batch, enough for one more row with a key of typical length. */
 const SPARE_WORDS = 256;
-/** The sub revision follows the main one and a separator; only its lower half is ever used. */
+/** The offset of the sub-revision's lower half in a row key, after the main revision and a separator. The upper half is never used. */
 const SUB_OFFSET = 13;
 const WORD = 2 ** 32;
 
 /** A batch of consecutive rows with the fields that the key index needs, in memory that can be transferred to another thread. */
 export interface ScannedRows {
-  /** One row after the other, up to `end`. */
+  /** The rows, stored consecutively up to `end`. */
   words: Int32Array<ArrayBuffer>;
   end: number;
-  /** Size of the pages that were read for them. */
+  /** The size of the bbolt pages that were read for this batch. */
   pageBytes: number;
   /** The row key at which the scan continues after this batch; undefined before the first row. */
   nextKey: Uint8Array | undefined;
@@ -49,7 +49,7 @@ export function scannedMain(words: Int32Array, at: number): number {
  * same rows followed by more.
  */
 export class RowScanner {
-  /** The memory of a batch that is no longer used, for the next one. */
+  /** The buffer of a finished batch, to be reused for the next one. */
   spare: Int32Array<ArrayBuffer> | undefined;
   #nextKey: Uint8Array | undefined;
   readonly #userKey = new UserKey();
@@ -89,7 +89,7 @@ export class RowScanner {
   }
 
   #add(leaf: LeafView, entry: number): void {
-    // Refuses an entry that is no row.
+    // This call throws if the entry's key is not a valid revision.
     rowMain(leaf, entry);
     const valueBytes = leaf.valueLength(entry);
     // Rows written by --bump-revision belong to no key.

@@ -6,9 +6,9 @@ import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import type { ScanJob } from './scan-beside.ts';
 import { RowScanner } from './scan-rows.ts';
 
-/** What the scan keeps in memory: little, so that it stays in the processor's cache. */
+/** The size of the page cache. It is small, so that it fits into the CPU cache. */
 const CACHE_BYTES = 256 * 1024;
-/** With this many batches under way, the thread waits until one comes back. */
+/** The maximum number of batches in flight. At this limit, the thread waits until the parent returns a buffer. */
 const AHEAD_MAX = 32;
 
 /**
@@ -27,7 +27,8 @@ async function sendRows(full: ScanJob | undefined, port: NonNullable<typeof pare
     const { path, lower } = job;
     const checked = lower && { ...lower, runs: lower.runs && new SingleRuns(lower.runs) };
     using file = BoltFile.open(path, { lower: checked, cacheBytes: CACHE_BYTES });
-    // Rows that a small bucket holds inline have no page of their own, and get one when more are appended.
+    // A small bucket stores its rows inline, without a page. They move to a page when more rows are appended, so they cannot be scanned
+    // early.
     if (job === full && file.bucket(ROW_BUCKET)?.rootPage === 0) return;
     for (const rows of scanner.batches(file)) {
       port.postMessage(rows, [rows.words.buffer]);

@@ -5,9 +5,9 @@ import type { KeyRange, KeyRows, KeyVersion, Moment, MomentFacts, MomentKey, Sto
 
 /** The keys that a reader wants. */
 export interface KeySelection {
-  /** In order, and disjoint. */
+  /** The key ranges, sorted and without overlaps. */
   ranges: readonly KeyRange[];
-  /** Filters the keys in the ranges; gets the key's bytes as latin1 text. Default: all are selected. */
+  /** Filters the keys in the ranges. It receives each key's bytes as latin1 text. By default, all keys are selected. */
   isSelected?: ((key: string) => boolean) | undefined;
 }
 
@@ -16,9 +16,7 @@ export function spanOf({ ranges }: KeySelection): KeyRange {
   return { from: ranges[0]?.from, to: ranges.at(-1)?.to };
 }
 
-/**
- * Wraps a moment (the key space at one revision) so that its iterators yield only the selected keys. `get` and `versions` are not filtered.
- */
+/** Wraps a `Moment` so that its iterators yield only the selected keys. `get` and `versions` are not filtered. */
 export function selectedMoment(moment: StoredMoment, selection: KeySelection): StoredMoment;
 export function selectedMoment(moment: Moment, selection: KeySelection): Moment;
 export function selectedMoment(moment: Moment, selection: KeySelection): Moment {
@@ -82,7 +80,7 @@ class SelectedMoment<Source extends Moment> implements Moment {
   ): AsyncIterable<Item> {
     const parts = this.parts(range);
     const { isSelected } = this.selection;
-    // One range needs no further iterator, which would cost as much as reading the keys.
+    // A single unfiltered range is read directly, because a wrapping iterator would cost as much as reading the keys.
     return parts.length === 1 && isSelected === undefined ? read(parts[0]!) : filtered(parts, read, isSelected);
   }
 

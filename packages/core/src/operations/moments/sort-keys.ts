@@ -2,16 +2,16 @@ import { requireMemory } from '../../disk/require-memory.ts';
 import type { Yielder } from '../../base/yielding.ts';
 import type { UserKeys } from './user-keys.ts';
 
-/** Keys are sorted by this many bytes at a time: half of a 64-bit number, whose other half is the number of the key. */
+/** Keys are sorted by this many bytes at a time. The bytes form one half of a 64-bit number, and the key's number forms the other half. */
 const WORD_BYTES = 4;
-/** Up to this number of keys, comparing them with one another is faster. */
+/** Up to this number of keys, insertion sort is faster. */
 const INSERTION_SORT_MAX = 12;
 /** Position of the upper half of a 64-bit number in its two 32-bit words: depends on the byte order of the processor. */
 const UPPER = new Uint32Array(new BigUint64Array([1n]).buffer)[0] === 1 ? 1 : 0;
 const LOWER = 1 - UPPER;
 const STEP_KEYS = 100_000;
 
-/** The keys at [start, end) of the order. They have the same first `shared` bytes, if shorter keys are filled up with zeros. */
+/** The keys at [start, end) of the order. Their first `shared` bytes are equal, if shorter keys are padded with zeros. */
 interface Group {
   start: number;
   end: number;
@@ -19,15 +19,19 @@ interface Group {
 }
 
 /**
- * Returns the numbers of all keys in bytewise order, which is etcd's. The keys of a store share long prefixes: each group of keys skips
- * what all of them share, is sorted by its next eight bytes, and falls into smaller groups. Sorting 64-bit numbers is native code.
+ * Returns the numbers of all keys in bytewise order, which is etcd's order. Keys in etcd share long prefixes. So each group of keys skips
+ * its common prefix, is sorted by its next eight bytes, and is then split into smaller groups. This is fast because 64-bit numbers are
+ * sorted by native code.
  */
 export function sortKeys(keys: UserKeys): Uint32Array {
   const steps = sortInSteps(keys);
   for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
 }
 
-/** As `sortKeys`, but lets the event loop run. Millions of keys take longer than callers and probes wait for a service. */
+/**
+ * Works like `sortKeys`, but yields to the event loop. Sorting millions of keys takes longer than the timeouts of requests and health
+ * probes.
+ */
 export async function sortKeysYielding(keys: UserKeys, yielder: Yielder): Promise<Uint32Array> {
   const steps = sortInSteps(keys);
   for (let step = steps.next(); ; step = steps.next()) {
@@ -50,9 +54,9 @@ function* sortInSteps(keys: UserKeys): Generator<void, Uint32Array, void> {
   for (let index = 0; index < order.length; index++) order[index] = index;
   const sorted = new BigUint64Array(keys.count);
   const halves = new Uint32Array(sorted.buffer);
-  // Read together with the first word: in sorted order, each key would miss the processor's cache.
+  // The second word is read together with the first, because reading it later in sorted order would miss the CPU cache for each key.
   const secondWords = new Uint32Array(keys.count);
-  // Not recursive, because keys may be longer than the maximum call depth.
+  // An explicit stack replaces recursion, because long keys could exceed the maximum call depth.
   const groups: Group[] = [{ start: 0, end: order.length, shared: 0 }];
   for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
     const { start, end, shared } = group;
@@ -100,7 +104,10 @@ function endOfEqual(halves: Uint32Array, first: number, end: number): number {
   return index;
 }
 
-/** Sorts the keys that are shorter than what their group shares to its beginning: at most eight. Returns where the others begin. */
+/**
+ * Moves the keys that are shorter than the group's common prefix (at most eight keys) to the start of the group, in order. Returns the
+ * position of the first remaining key.
+ */
 function moveShortKeysFirst(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): number {
   let others = start;
   for (let index = start; index < end; index++) {

@@ -21,7 +21,10 @@ export function revisionMissing(
     remedy:
       lowest === newest
         ? { en: 'Specify that revision, or omit the revision.', zh: '请指定该 revision，或将其省略。' }
-        : { en: 'Specify a revision in that range, or omit the revision to get the newest state.', zh: '请指定该范围内的 revision；省略则使用最新状态。' },
+        : {
+            en: 'Specify a revision in that range, or omit the revision to get the newest state.',
+            zh: '请指定该范围内的 revision；省略则使用最新状态。',
+          },
     facts: { path: source, revision: wanted },
   });
 }
@@ -115,7 +118,7 @@ export class StoreMoment implements StoredMoment {
     }
   }
 
-  /** Every key that has a row in the file. */
+  /** Yields every key that has a row in the file. */
   async *#indexed(range: KeyRange): AsyncGenerator<IndexedKey, void, undefined> {
     const yielder = new Yielder();
     for (const position of this.#positions(range)) {
@@ -125,7 +128,7 @@ export class StoreMoment implements StoredMoment {
     }
   }
 
-  /** Positions in the index. */
+  /** Yields the index positions of the keys in a range. */
   *#positions({ from, to, descending = false }: KeyRange): Generator<number, void, undefined> {
     const { index } = this.#store;
     const first = from === undefined ? 0 : index.lowerBound(from);

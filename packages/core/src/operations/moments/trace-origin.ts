@@ -14,26 +14,31 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { chainTo } from './history-plan.ts';
 import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEntry } from './key-history.ts';
 
-/** Maximum number of timelines to search. A cluster that was restored from an older one is taken for a different cluster. */
+/** The maximum number of timelines to search. A cluster that was restored from an even older timeline is treated as a different cluster. */
 const SOURCES_MAX = 3;
-/** Revisions that are searched for a shared row, from the newest possible one down. Mostly the first row is shared. */
+/**
+ * The numbers of revisions to search for a shared row in successive attempts, from the newest possible revision down. Usually the first row
+ * matches.
+ */
 const SEARCHED_REVISIONS = [16, 1_024, 65_536];
-/** Each sealed digest costs a scrypt. */
+/** The maximum number of digests to compare. Each digest of an encrypted backup costs one scrypt computation. */
 const DIGESTS_MAX = 8;
-/** A surviving member may have this many revisions that were never stored. */
+/** The maximum number of revisions by which a member that survived a failure is assumed to be ahead of the backups. */
 const UNSTORED_REVISIONS_MAX = 10_000;
 /** The revision of an etcd that was never written to. */
 const EMPTY_REVISION = 1;
 
 export type TraceOptions = Pick<KeyHistoryOptions, 'identities' | 'scratchDir' | 'signal'>;
 
-/** The first full of a cluster that may have been restored. */
+/** The first full snapshot of a cluster that may have been restored. */
 export interface RestoredFile {
   file: BoltFile;
   timeline: number;
 }
 
-/** Returns the revision to which a bump has raised a store, unless it was compacted again. The row of a bump has no value. */
+/**
+ * Returns the revision to which a restore bumped the database, unless it was compacted again since. A bump writes a row without a value.
+ */
 export function raisedTo(file: BoltFile): Revision | undefined {
   const { compactRevision } = readStoreRevisions(file);
   return compactRevision > 0 && rowsOf(file).get(encodeRevisionKey(compactRevision))?.length === 0
@@ -43,8 +48,9 @@ export function raisedTo(file: BoltFile): Revision | undefined {
 
 /**
  * Finds the timeline and revision from which a cluster was restored. It compares the rows of the cluster's first snapshot with the backups,
- * so it works whichever tool did the restore. A row that both have is shared. A file is raised if the restore used `--bump-revision`.
- * @returns undefined when the file begins a timeline, and shares no history with them.
+ * so it works whichever tool did the restore. In this file, a row is `shared` if both have it, and a snapshot is `raised` if the restore
+ * used `--bump-revision`.
+ * @returns undefined if the snapshot begins a timeline and shares no history with the backups.
  * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
  */
 export async function traceOrigin(
@@ -70,9 +76,9 @@ export async function traceOrigin(
 }
 
 /**
- * Recognises a surviving member that had overwritten every key after the last backup. The bump has compacted all shared rows away, but
- * each key still names the revision that created it. The backups must agree with all of those that they cover. A bump within a timeline
- * always gets an origin, which decides whether the jump is a gap.
+ * Recognises a cluster that was restored from a surviving member which had overwritten every key after the last backup. The bump has
+ * compacted all shared rows, but each key still has its create revision. Every create revision that the backups cover must match them. A
+ * bump within a timeline always gets an origin, which decides whether the skipped revisions are a gap.
  */
 async function traceOverwrittenKeys(
   store: ObjectStore,
@@ -95,7 +101,8 @@ async function traceOverwrittenKeys(
   for await (const entry of historyOfFile(file.path, { ...all, to: lastRow })) {
     if (entry.put !== undefined && entry.put.createRevision <= end) unmatched.add(creationOf(entry));
   }
-  // A member may also have created every key again. In doubt, its revisions remain a gap.
+  // The member may also have recreated every key, which leaves nothing to compare. If that is plausible, its revisions are treated as a
+  // gap.
   if (unmatched.size === 0) return isOwn && isNear && end > EMPTY_REVISION ? survivor : foreign;
   for await (const entry of keyHistory(store, chainTo(source, end), all)) {
     unmatched.delete(creationOf(entry));
@@ -128,13 +135,13 @@ function asRaise(
 }
 
 /**
- * As `traceOrigin`, for backups that cannot be decrypted here. It knows only the digests of the last revisions of objects, so it mostly
- * gives a lower bound.
+ * Works like `traceOrigin`, for backups that cannot be decrypted on this host. Only the digest of each object's last revision is known, so
+ * the result is usually a lower bound.
  *
- * A bump compacts the file, and the last revision of an object is mostly that of a key which has been renewed since. Then no digest can be
- * compared. Such a file counts as restored from these backups if its rows end within them and its bump lies above them. Readers that have
- * the key trace it again.
- * @throws EtcdOpsError STORE_FAILED, CANCELLED, and damage of a delta.
+ * A bump compacts the database, and the last revision of an object usually changed a key that has been overwritten since. No digest can be
+ * compared then. Such a snapshot counts as restored from these backups if its rows end within them and its bump is above them. Readers that
+ * have the decryption key determine the origin again.
+ * @throws EtcdOpsError STORE_FAILED, CANCELLED, and errors for a damaged delta.
  */
 export async function originByDigests(
   store: ObjectStore,
@@ -151,7 +158,7 @@ export async function originByDigests(
     if (source.timeline.timeline === restored.timeline) own = match;
     else if (!match.fits) continue;
     else if (own === undefined) return match.origin;
-    // In doubt the file continues its own timeline, so that revisions which were never captured remain a gap.
+    // Without clear evidence, the snapshot continues its own timeline, so that revisions which were never captured remain a gap.
     else if (
       match.shared === lastRow ||
       (match.shared ?? 0) > own.end ||
@@ -161,12 +168,12 @@ export async function originByDigests(
     }
   }
   if (own?.isForeign === true) return foreignBump(restored.timeline, own.origin.startsAt);
-  // The capture has already taken a raised cluster with the old id for the same one.
+  // The watcher has already treated a bumped cluster with the old cluster ID as the same cluster.
   return own?.origin;
 }
 
 interface DigestMatch {
-  /** Whether the file may come from this source, which gives it `origin`. */
+  /** Whether the snapshot may have been restored from this source. If so, `origin` is its origin. */
   fits: boolean;
   /** Whether the file is known to share no history with this source. */
   isForeign: boolean;
@@ -175,7 +182,7 @@ interface DigestMatch {
   end: Revision;
   /** The newest revision with equal digests. */
   shared: Revision | undefined;
-  /** The source has the revisions up to this one from earlier timelines. */
+  /** The source inherited the revisions up to this one from earlier timelines. */
   inheritedTo: Revision;
 }
 
@@ -196,7 +203,7 @@ async function compareDigests(
     })),
     ...deltas.map((delta) => ({
       revision: delta.last,
-      // An encrypted delta does not reveal it.
+      // The row count is unknown, because an encrypted delta does not reveal it.
       rowCount: Infinity,
       read: async () => (await readDeltaEnd(store, delta, signal)).lastRevisionDigest,
     })),
@@ -231,7 +238,10 @@ async function compareDigests(
   };
 }
 
-/** Returns the histories that a file may come from, newest first: its own timeline before a bump, and the earlier ones. */
+/**
+ * Returns the histories from which a snapshot may have been restored, newest first: its own timeline before a bump, and then the earlier
+ * timelines.
+ */
 function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Lineage[] {
   const raised = raisedTo(file) ?? 0;
   const timelines = inventory.timelines.flatMap((one) => {
@@ -244,7 +254,10 @@ function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Line
   return sources.map((one) => lineageOf({ ...inventory, timelines }, one.timeline));
 }
 
-/** Returns the last revision up to which the rows of the file are those of the source. A raised file without rows shares the empty start. */
+/**
+ * Returns the last revision up to which the snapshot has the same rows as the source. A bumped snapshot without rows shares only the
+ * initial empty state.
+ */
 async function lastSharedRow(
   store: ObjectStore,
   source: Lineage,
@@ -274,8 +287,9 @@ async function lastSharedRow(
 }
 
 /**
- * A compaction has removed the file's tombstones, so its last shared row may be below the restored revision. The revisions of the source
- * that follow belong to the file until one of them changes a key that the file still has, provided that what they put was deleted again.
+ * Determines the restored revision from the last shared row. A compaction has removed the snapshot's tombstones, so the restored revision
+ * may be higher than that row. A later revision of the source counts as restored if every key that was put since the shared row has been
+ * deleted again. The search stops at the first change to a key that the snapshot still has.
  */
 async function originAfter(
   store: ObjectStore,
@@ -301,7 +315,7 @@ async function originAfter(
   const at = (restored: Revision): Origin => ({ timeline, revision: restored, startsAt: raised ?? restored });
   if (isContradicted) return at(revision);
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
-  // The file has rows that were never captured, and they may have replaced what is missing.
+  // The snapshot has rows that were never captured, and they may have overwritten the rows that are missing.
   if (limit === end && lastRow > end && compactRevision > end) {
     return { ...at(raised === undefined ? end : lastRow), isLowerBound: true };
   }
@@ -355,7 +369,7 @@ function isSameRow(stored: Buffer, { key, put }: StoredHistoryEntry): boolean {
   );
 }
 
-/** The keys that exist after some rows. Memory: 30 bytes for each key. */
+/** The set of keys that exist after a sequence of rows is applied. Each key takes 30 bytes of memory. */
 class LiveKeys {
   count = 0;
   readonly #table = new KeyTable();

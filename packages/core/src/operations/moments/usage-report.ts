@@ -4,7 +4,7 @@ import { addUsage, PrefixGroups, usageItems, usageOf, type PrefixUsage, type Usa
 
 export interface UsageReportOptions {
   range?: KeyRange | undefined;
-  /** Number of slashes that make a prefix. */
+  /** The number of path segments in a prefix. */
   depth: number;
   /** Maximum number of prefixes and of busiest keys; 0: all. */
   limit: number;
@@ -22,7 +22,7 @@ export interface UsageReport {
   busiest: UsageItem[];
 }
 
-/** Sums up what takes the space of a database, and what grew since an earlier moment of the same history. */
+/** Reports which keys use the space in a database, and how much they have grown since an earlier point in time of the same history. */
 export async function reportUsage(
   moment: StoredMoment,
   before: Moment | undefined,

@@ -4,7 +4,7 @@ import { sideBySide } from './side-by-side.ts';
 
 /** Space used by the keys with one prefix. */
 export interface PrefixUsage {
-  /** Up to and including a slash; empty for keys without one. */
+  /** The prefix, up to and including a slash. It is empty for keys without a slash. */
   prefix: Buffer;
   /** Number of existing keys, and the stored size of their values. */
   keys: number;
@@ -12,7 +12,7 @@ export interface PrefixUsage {
   /** Number of rows in the database, including older revisions and deletions. */
   revisions: number;
   bytes: number;
-  /** Number and size of the keys that existed at the earlier moment. */
+  /** The number and size of the keys that existed at the earlier point in time. */
   keysBefore: number;
   liveBytesBefore: number;
 }
@@ -23,8 +23,8 @@ export type UsageItem = Omit<PrefixUsage, 'prefix'> & { key: Buffer };
 const SLASH = 0x2f;
 
 /**
- * Sums up keys by their prefix up to slash number `depth`. Keys must arrive in order, so that few prefixes are open at a time: each is
- * returned as soon as its last key was added.
+ * Sums the usage of keys by their prefix of `depth` path segments. Keys must be added in order, so that only a few sums are in memory at a
+ * time: each prefix is returned as soon as its last key has been added.
  */
 export class PrefixGroups {
   readonly #depth: number;
@@ -64,7 +64,7 @@ export class PrefixGroups {
 
 const NONE: readonly PrefixUsage[] = [];
 
-/** A leading slash does not count: `/registry/pods/` has the depth 2. */
+/** Returns the length of a key's prefix at this depth. A leading slash does not count, so `/registry/pods/` has the depth 2. */
 function prefixLength(key: Buffer, depth: number): number {
   let end = 0;
   for (let at = 1, found = 0; at < key.length && found < depth; at++) {
@@ -94,7 +94,7 @@ export function addUsage(sum: Omit<PrefixUsage, 'prefix'>, item: UsageItem): voi
   sum.liveBytesBefore += item.liveBytesBefore;
 }
 
-/** Space that a key uses, when no earlier moment is compared. */
+/** Returns the space that a key uses, without a comparison to an earlier point in time. */
 export function usageOf({ key, storedBytes, rows, rowBytes }: KeyRows): UsageItem {
   return {
     key,
@@ -107,7 +107,7 @@ export function usageOf({ key, storedBytes, rows, rowBytes }: KeyRows): UsageIte
   };
 }
 
-/** Space that each key uses at a moment, and used at an earlier one of the same history. */
+/** Yields the space that each key uses at one point in time, and used at an earlier point of the same history. */
 export async function* usageItems(
   moment: StoredMoment,
   before: Moment,

@@ -9,39 +9,40 @@ import { PACKED_BYTES, PACKED_HASH, PACKED_LENGTH, packKey, wordsFor } from './p
 const HASH = 0;
 const SLOTS_MIN = 2_048;
 const WORDS_MIN = 2 ** 12;
-/** Room is reserved for at most 256 MiB; it grows beyond when it is full. */
+/** At most 256 MiB are allocated in advance. The table grows beyond that when it is full. */
 const RESERVED_WORDS_MAX = 2 ** 26;
-/** Places are 32-bit integers with a sign. */
+/** The maximum size of the table, because record offsets are signed 32-bit integers. */
 const WORDS_MAX = 2 ** 31;
-/** Reserved memory counts only once it is written, so it is asked for in steps of 4 MiB. */
+/** Allocated memory counts as used only once it is written, so the memory limit is checked in steps of 4 MiB. */
 const STEP_SHIFT = 20;
 
 /**
- * A hash set of user keys in flat memory, for building the key index. A key has a number (its order of first appearance) and a place (the
- * offset of its record in `words`). The record has the layout of index-format.ts and is followed by the key's bytes, so a lookup costs only
- * two cache misses. Each key takes its length plus about 64 bytes.
+ * A hash set of user keys in flat memory, for building the key index. Each key has a `number` (its order of first appearance) and a `place`
+ * (the offset of its record in `words`). A record has the layout of index-format.ts and is followed by the key's bytes, so a lookup costs
+ * only two cache misses. Each key takes its length plus about 64 bytes.
  */
 export class UserKeys {
   count = 0;
-  /** Three views of the same memory, which a new key may replace. */
+  /** Three views of the same memory. Adding a key may reallocate them. */
   words: Int32Array<ArrayBuffer>;
   doubles: Float64Array;
   bytes: Buffer;
-  /** No record is at 0, and all are at even places, for their doubles. */
+  /** The number of words in use. No record is at offset 0, and all records are at even offsets, so that their doubles are aligned. */
   #used = 2;
   #places: Int32Array;
   /**
-   * Hash table with open addressing. A slot is 0 when free, or has half of a place in its lower bits, as many as places need, and bits of
-   * the hash above them: most other keys are recognized without reading them, which would miss the processor's cache.
+   * A hash table with open addressing, in which 0 marks a free slot. The lower bits of a slot hold the record's offset divided by two, and
+   * the remaining bits hold part of the key's hash. Most non-matching keys are therefore rejected without reading them, which would miss
+   * the CPU cache.
    */
   #slots: Int32Array<ArrayBuffer>;
-  /** For `findBytes`: the last bytes as a view, and the packed key. */
+  /** Reused by `findBytes`: a view of the most recent input buffer, and the packed key. */
   #source: { bytes: Uint8Array; view: DataView } | undefined;
   #packed = new Int32Array(0);
 
   /**
-   * @param expected the number of keys, if it can be estimated: a table that grows looks at each key again.
-   * @param bytesMax a limit of their size with their records, if one is known. Memory that is never written takes no space.
+   * @param expected The estimated number of keys, if known. Growing the table later rehashes every key.
+   * @param bytesMax An upper bound for the size of the keys and their records, if known. Memory that is never written takes no space.
    */
   constructor(expected = 0, bytesMax = 0) {
     this.#slots = new Int32Array(powerOfTwo(Math.max(SLOTS_MIN, expected * 1.5 + 1)));
@@ -64,7 +65,7 @@ export class UserKeys {
   }
 
   /**
-   * Returns the place of the packed key at `at`; a new key gets the next number and a zeroed record.
+   * Returns the record offset of the packed key at `at`. A new key gets the next number and a zeroed record.
    * @throws EtcdOpsError LIMIT_EXCEEDED
    */
   find(packed: Int32Array, at: number): number {
@@ -81,8 +82,8 @@ export class UserKeys {
   }
 
   /**
-   * Brings what `find` will read for about a hundred packed keys into the processor's cache. These reads do not depend on each other, so
-   * the processor waits for many at once. Returns a sum of them, because the compiler leaves out reads whose result is not used.
+   * Loads what `find` will read for about a hundred packed keys into the CPU cache. These reads are independent of each other, so the CPU
+   * runs many of them in parallel. The sum of the values is returned, because the compiler would remove reads whose result is unused.
    */
   prefetch(packed: Int32Array, starts: Int32Array, count: number): number {
     const slots = this.#slots;
@@ -92,7 +93,7 @@ export class UserKeys {
     let sum = 0;
     for (let index = 0; index < count; index++) sum ^= slots[packed[starts[index]! + PACKED_HASH]! & mask]!;
     for (let index = 0; index < count; index++) {
-      // A test whether the slot is that of the key would stop the processor at each wrong guess.
+      // The slot is not checked against the key, because each mispredicted branch would stall the CPU.
       const place = (slots[packed[starts[index]! + PACKED_HASH]! & mask]! & placeMask) << 1;
       const last = place + KEY_WORDS - 1 + wordsFor(packed[starts[index]! + PACKED_LENGTH]!);
       sum ^= words[place]! ^ words[last & (words.length - 1)]!;
@@ -124,7 +125,7 @@ export class UserKeys {
     return this.bytes.subarray(offset, offset + this.lengthOf(number));
   }
 
-  /** Compares two keys that have the same first `shared` bytes, or end before. */
+  /** Compares two keys whose first `shared` bytes are known to be equal, or that are shorter than that. */
   compare(left: number, right: number, shared: number): number {
     const leftLength = this.lengthOf(left);
     const rightLength = this.lengthOf(right);
@@ -142,7 +143,10 @@ export class UserKeys {
     );
   }
 
-  /** How many first bytes the keys at [start, end) of the order have in common; at least `known`, or the length of the shortest key. */
+  /**
+   * Returns the length of the common prefix of the keys at [start, end) of the order. It is at least `known`, or the length of the shortest
+   * key.
+   */
   sharedLength(order: Uint32Array, start: number, end: number, known: number): number {
     const { bytes } = this;
     const first = order[start]!;
@@ -159,7 +163,7 @@ export class UserKeys {
     return shared;
   }
 
-  /** Four bytes of a key from `depth` on, as a number with the same sort order; zeros after its end. */
+  /** Returns four bytes of a key from offset `depth`, as a number with the same sort order. Bytes after the end of the key are zero. */
   wordAt(number: number, depth: number): number {
     const { bytes } = this;
     const at = this.offsetOf(number) + depth;
@@ -206,7 +210,9 @@ export class UserKeys {
     slots[slot] = (hash & -(this.words.length >>> 1)) | (place >>> 1);
   }
 
-  /** Makes room for one more key, whose record ends at `end`. Larger places leave fewer bits for the hash, so all slots change. */
+  /**
+   * Grows the table for one more key, whose record ends at `end`. Larger offsets leave fewer bits for the hash, so all slots are rebuilt.
+   */
   #grow(end: number): void {
     if (end > WORDS_MAX) {
       throw new EtcdOpsError('LIMIT_EXCEEDED', {

@@ -37,7 +37,7 @@ export class Alarms {
     return this.#has(type) && (this.#onlyEnforced ?? type) === type;
   }
 
-  /** Applies an alarm request. `keepsChecks` is true for etcd 3.6 and later, where alarms do not displace other checks. */
+  /** Applies an alarm request. `keepsChecks` is true for etcd 3.6 and later, where an alarm does not disable the other checks. */
   apply({ action, memberId, alarm }: Extract<RaftRequest, { kind: 'alarm' }>, keepsChecks: boolean): void {
     if (alarm === NONE || (action !== ACTIVATE && action !== DEACTIVATE)) return;
     const wasActive = this.#has(alarm);

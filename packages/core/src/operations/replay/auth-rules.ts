@@ -5,7 +5,7 @@ import type { Caller } from './raft-request.ts';
 
 type Right = 'read' | 'write';
 
-/** The values of authpb.Permission.Type that give each right. */
+/** The values of authpb.Permission.Type that grant read or write permission. */
 const PERMISSION_TYPES: Readonly<Record<Right, readonly number[]>> = { read: [0, 2], write: [1, 2] };
 
 /**
@@ -16,9 +16,9 @@ export class AuthRules {
   /** Set while etcd may have skipped permission checks, as old releases do during an alarm. Every request is then allowed. */
   isWaived = false;
   readonly #store: AuthStore;
-  /** Collects the reasons why etcd may have decided the current request differently. The replay reports them as doubts. */
+  /** Collects the reasons why etcd may have decided the current request differently. The replay reports such requests as uncertain. */
   readonly #reasons: Reasons;
-  /** The key ranges of each right and user, as of `#cachedRevision`. */
+  /** Caches the key ranges that each user may read or write, as of `#cachedRevision`. */
   readonly #spans = new Map<string, KeySpan[]>();
   #cachedRevision = 0;
 
@@ -36,7 +36,7 @@ export class AuthRules {
   }
 
   allows(caller: Caller, right: Right, key: string, rangeEnd = ''): boolean {
-    // For a range that ends before it begins, etcd's interval tree finds at most the permissions for its key.
+    // If a range ends before it begins, etcd's interval tree finds at most the permissions for its first key.
     const isEmpty = rangeEnd !== '\0' && rangeEnd <= key;
     if (!this.#permits(caller, right, spanOf(key, isEmpty ? '' : rangeEnd))) return this.#waive();
     // Whether etcd accepts such a range depends on the shape of its interval tree, which the replay does not model.

@@ -16,7 +16,7 @@ export interface Permission {
 }
 
 interface User {
-  /** etcd 3.4 logs a password as it was typed, and hashes it when it applies the request. */
+  /** The password. etcd 3.4 writes it to the raft log in plain text, and hashes it when it applies the request. */
   password: { hash: Uint8Array } | { typed: string };
   roles: string[];
   hasNoPassword: boolean;
@@ -24,8 +24,8 @@ interface User {
 
 const ROOT = 'root';
 /**
- * etcd sorts the permissions of a role by their key alone, with Go's sort.Sort. That keeps the order of equal keys only in a list of up to
- * 6, or from Go 1.19 on up to 12, and a log does not tell the version of Go.
+ * The longest list of permissions whose order is predictable. etcd sorts a role's permissions by their key alone, with Go's sort.Sort. That
+ * sort is stable only for up to 6 elements (12 since Go 1.19), and the log does not show the Go version.
  */
 const STABLE_SORT_MAX = 6;
 const NO_HASH = { hash: new Uint8Array(0) };
@@ -45,14 +45,17 @@ const FIELDS = {
   revokePermission: 1204,
 };
 
-/** The users and roles of a store, which requests change as they do in etcd. Sources: etcd server/auth/store.go and api/authpb/auth.proto. */
+/**
+ * A model of etcd's users and roles, which requests change exactly as in etcd. Sources: etcd server/auth/store.go and
+ * api/authpb/auth.proto.
+ */
 export class AuthStore {
   isEnabled = false;
-  /** etcd raises it with every change except `auth enable`. */
+  /** The auth revision. etcd increments it with every change except `auth enable`. */
   revision = 1;
   readonly #users = new Map<string, User>();
   readonly #roles = new Map<string, Permission[]>();
-  /** The roles whose permissions etcd may keep in another order. */
+  /** The roles whose permissions etcd may have sorted in a different order than this model. */
   readonly #unordered = new Set<string>();
 
   /** @throws EtcdOpsError MVCC_DAMAGED */
@@ -107,7 +110,7 @@ export class AuthStore {
     return isChanged;
   }
 
-  /** Returns the entries of etcd's three buckets, in no order. */
+  /** Returns the entries of etcd's three auth buckets, unsorted. */
   async encode(): Promise<Record<'auth' | 'authUsers' | 'authRoles', BucketEntry[]>> {
     const revision = Buffer.alloc(8);
     revision.writeBigUInt64BE(BigInt(this.revision));
@@ -183,7 +186,9 @@ export class AuthStore {
     }
   }
 
-  /** etcd replaces a permission only if it is the first one with its key, and otherwise adds a second one. */
+  /**
+   * Grants a permission. etcd replaces an existing permission only if it is the first one with that key, and otherwise adds a second one.
+   */
   #grant(role: string, permissions: Permission[], granted: Permission, reasons: Reasons): boolean {
     const { key, rangeEnd } = granted;
     if (key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key)) return false;

@@ -2,21 +2,24 @@
 export interface Doubts {
   /** Transactions that only earlier patch releases accept. They are applied, because they may have been acknowledged. */
   patchRelease?: number;
-  /** Transactions with a read that fails. They are left out, because no client got an acknowledgement. */
+  /** Transactions with a read that fails. They are skipped, because no client received an acknowledgement. */
   failedRead?: number;
   /** Requests whose outcome depends on whether etcd was restarted during an alarm, or on its patch release. */
   duringAlarm?: number;
   /** Writes that a user other than root sent with a range that ends before it begins. They are applied if its first key is permitted. */
   reversedRange?: number;
-  /** Grants of a permission that a large role has already, beside others on the same key. etcd may have replaced it, or kept both. */
+  /**
+   * Repeated grants of a permission to a role that has many permissions, including others on the same key. etcd may have replaced the
+   * permission, or kept both.
+   */
   repeatedGrant?: number;
-  /** Leases that are used, and whose grant is in neither the log nor the backups. They are taken to exist. */
+  /** Leases that are used, but whose grant is in neither the log nor the backups. They are assumed to exist. */
   unknownLease?: number;
   /** Requests whose login is newer than the known users and roles. */
   unknownUsers?: number;
 }
 
-/** The reasons for doubt that one request has given so far. */
+/** The reasons found so far why the outcome of one request is uncertain. */
 export type Reasons = Set<keyof Doubts>;
 
 export function addDoubts(sum: Doubts, more: Doubts): void {

@@ -1,6 +1,6 @@
 import { firstIndex } from '../../base/first-index.ts';
 
-/** Keys [from, to) as latin1 strings, which sort like their bytes; `to` undefined: no upper end. */
+/** The keys in [from, to), as latin1 strings, which sort like their bytes. If `to` is undefined, the range has no upper end. */
 export interface KeySpan {
   from: string;
   to: string | undefined;
@@ -34,7 +34,7 @@ export function covers(merged: readonly KeySpan[], span: KeySpan): boolean {
   return found.to === undefined || (span.to !== undefined && span.to <= found.to);
 }
 
-/** Index of the last span that begins at or below `key`; -1: none. */
+/** Returns the index of the last span that begins at or below `key`, or -1 if there is none. */
 export function lastAtOrBelow(merged: readonly KeySpan[], key: string): number {
   return firstIndex(merged.length, (index) => merged[index]!.from > key) - 1;
 }

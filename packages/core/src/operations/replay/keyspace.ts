@@ -18,7 +18,7 @@ export interface LiveKey {
   modRevision: number;
   version: number;
   lease: bigint;
-  /** Undefined for a value that is still in the file: few requests need values. */
+  /** The value, or undefined if it has not been loaded from the file. Few requests need values. */
   value: Uint8Array | undefined;
   /** Position in its revision: together with `modRevision` it identifies the row in the file. */
   sub: number;

@@ -3,12 +3,12 @@ import { scanWal } from '../../formats/datadir/scan-wal.ts';
 import { segmentsFrom, type WalSegment } from '../../formats/datadir/wal-segments.ts';
 
 /**
- * Maximum size of the entries held in memory. etcd writes its database ten times a second, so a larger tail means an old database copy
- * beside a newer log.
+ * The maximum size of the unapplied entries that are held in memory. etcd commits its database ten times a second, so more than this means
+ * that an old copy of the database was combined with a newer log.
  */
 const TAIL_BYTES_MAX = 512 * 1024 * 1024;
 
-/** An ordinary entry; membership changes and empty entries are left out. */
+/** A normal raft entry, as opposed to a membership change or an empty entry. */
 export interface TailEntry {
   index: number;
   data: Buffer;
@@ -26,9 +26,9 @@ export interface LogTail {
 }
 
 /**
- * Reads the entries above `afterIndex`, which a database applied up to that index still lacks. If a later leader overwrote an index, its
- * last version counts.
- * @throws EtcdOpsError WAL_DAMAGED, also when the log does not continue from `afterIndex`; LIMIT_EXCEEDED, CANCELLED.
+ * Reads the raft entries after `afterIndex`, the last entry that the database has applied. If a later leader overwrote an index, the last
+ * version is used.
+ * @throws EtcdOpsError WAL_DAMAGED, also if the log does not continue from `afterIndex`; LIMIT_EXCEEDED, CANCELLED.
  */
 export async function readLogTail(
   segments: readonly WalSegment[],

@@ -12,7 +12,7 @@ import { decodeRaftRequest, latin1, type RaftRequest, type RequestOp } from './r
  * The result of comparing a database with a raft log:
  * - `fits`: an entry wrote the database's newest revision, or there is nothing to compare.
  * - `unconfirmed`: the log has writes, but none matches the newest revision. That is normal only if all of them failed.
- * - `contradicts`: the database lacks the write of the entry at `index`, or holds other bytes for it.
+ * - `contradicts`: the write of the entry at `index` is missing from the database, or has different bytes there.
  */
 export type LogMatch = { kind: 'fits' | 'unconfirmed' } | { kind: 'contradicts'; index: number };
 
@@ -22,18 +22,18 @@ export interface Row {
   value: Uint8Array | undefined;
 }
 
-/** These limits keep the check before the start of etcd within a fraction of a second. */
+/** These limits keep the check within a fraction of a second, because it runs before etcd starts. */
 const ENTRIES_MAX = 10_000;
 const BYTES_MAX = 16 * 1024 * 1024;
 const ALIGNMENTS_MAX = 64;
 
 /**
- * Compares the newest rows of a database with the entries that it claims to have applied. The log has checksums and the database has none,
- * so this finds pages that never reached the disk, and a database of another log.
+ * Compares the newest rows of a database with the log entries that it records as applied. The log has checksums and the database has none,
+ * so this detects pages that never reached the disk, and a database that belongs to a different log.
  *
- * It walks both backwards. A request may have failed, so it follows every possible alignment; a request that cannot have failed ends each
- * alignment in which it did not write the next revision.
- * @param appliedIndex for a database that does not know its place in the log.
+ * Rows and entries are walked backwards together. Any request may have failed in etcd, so every possible pairing of entries with revisions
+ * is tracked. A pairing is discarded when a request that cannot have failed does not match the next revision.
+ * @param appliedIndex The last applied entry, for a database that does not record it.
  */
 export function matchLog(file: BoltFile, runs: readonly (readonly LogEntry[])[], appliedIndex?: number): LogMatch {
   const info = readStoreInfo(file);
@@ -44,7 +44,7 @@ export function matchLog(file: BoltFile, runs: readonly (readonly LogEntry[])[],
   // An alignment is one possible pairing of entries with revisions. It is stored as the newest revision that has no entry yet.
   let alignments = [info.revision];
   const applied = appliedIndex ?? Number(info.consistentIndex);
-  // etcd 3.4, which stores no term, advances its index only with a write, so its database may show the effect of later requests.
+  // etcd 3.4 (which stores no term) advances its applied index only with a write, so its database may show the effect of later requests.
   let areRulesKnown = info.alarms.length === 0 && (info.term !== undefined || !changesRulesAfter(runs, applied));
   let hasWrites = false;
   for (const { index, data } of newestApplied(runs, applied)) {
@@ -88,7 +88,10 @@ function changesRulesAfter(runs: readonly (readonly LogEntry[])[], index: number
   return later.slice(0, ENTRIES_MAX).some((entry) => changesRules(decodeRaftRequest(reader.read(entry))));
 }
 
-/** Only the permission of root is certain, because some releases of etcd refuse other users after a restart (etcd-io/etcd#14355). */
+/**
+ * Returns whether etcd must have accepted a request. Only root's permissions are certain, because some etcd releases refuse other users
+ * after a restart (etcd-io/etcd#14355).
+ */
 function cannotFail(request: RaftRequest, rules: AuthRules): boolean {
   if (request.kind !== 'put' || request.lease !== 0n || request.ignoreValue || request.ignoreLease) return false;
   return rules.isRoot(request.caller) && rules.allows(request.caller, 'write', request.key);

@@ -105,7 +105,10 @@ export function decodeRaftRequest(data: Uint8Array): RaftRequest {
   return request;
 }
 
-/** Up to 3.5, etcd sets the version of the cluster as a key of the v2 store. Source: updateClusterVersionV2 in server/etcdserver/server.go. */
+/**
+ * Reads the cluster version from a v2 request. Up to 3.5, etcd sets it as a key of the v2 store. Source: updateClusterVersionV2 in
+ * server/etcdserver/server.go.
+ */
 function versionOfV2(data: Uint8Array): { clusterVersion?: string } {
   const fields = bytesOf(data);
   return latin1(fields[3]) === '/0/version' ? { clusterVersion: latin1(fields[4]) } : {};
@@ -158,7 +161,7 @@ function decodeTxn(bytes: Uint8Array): TxnOp {
   return txn;
 }
 
-/** Decodes an operation of a transaction; an empty union gives none. */
+/** Decodes one operation of a transaction. Returns an empty list if no field of its oneof is set. */
 function decodeOp(bytes: Uint8Array): RequestOp[] {
   const blobs = bytesOf(bytes);
   if (blobs[1] !== undefined) return [decodeRange(blobs[1])];
@@ -174,7 +177,7 @@ function decodeCompare(bytes: Uint8Array): Compare {
     target: Number(numbers[2] ?? 0n),
     key: latin1(blobs[3]),
     rangeEnd: latin1(blobs[64]),
-    // A union: version, create revision, mod revision or lease.
+    // The fields form a oneof: version, create revision, mod revision or lease.
     number: signed(numbers[4] ?? numbers[5] ?? numbers[6] ?? numbers[8]),
     value: blobs[7] ?? NOTHING,
   };

@@ -12,9 +12,9 @@ import { decodeRaftRequest, type RaftRequest } from './raft-request.ts';
 import { applyRequests, type AppliedRequests } from './replay-log.ts';
 import type { RowSink } from './request-applier.ts';
 
-/** The requests of one batch are in memory together, and each batch reads all rows of the database once. */
+/** The size of a batch of requests. A whole batch is held in memory, and each batch reads all rows of the database once. */
 const BATCH_BYTES = 128 * 1024 * 1024;
-/** The memory that a decoded request takes beside its data. */
+/** The memory that a decoded request takes in addition to its data. */
 const REQUEST_BYTES = 512;
 
 export interface ReplayOptions {
@@ -33,8 +33,8 @@ export function createEmptyStore(path: string): void {
 }
 
 /**
- * Applies entries of a log to a private copy of a database: keys, leases, compactions, alarms, users and roles. Members are left as they
- * are, because every restore replaces them. The hash at the end of a snapshot is cut off.
+ * Applies raft log entries to a private copy of a database, including changes to keys, leases, compactions, alarms, users and roles.
+ * Members are not changed, because every restore replaces them. The hash at the end of a snapshot file is removed.
  * @throws EtcdOpsError MVCC_DAMAGED, DISK_FAILED, CANCELLED.
  */
 export async function replayInto(
@@ -65,7 +65,7 @@ export async function replayInto(
   return doubts;
 }
 
-/** Yields at least one batch. */
+/** Splits the entries into batches. It always yields at least one batch. */
 function* inBatches(entries: readonly LogEntry[]): Generator<LogEntry[]> {
   let batch: LogEntry[] = [];
   let bytes = 0;
@@ -80,7 +80,7 @@ function* inBatches(entries: readonly LogEntry[]): Generator<LogEntry[]> {
   yield batch;
 }
 
-/** Source of the names and encodings: etcd server/storage/schema. */
+/** Writes the buckets other than `key`. Source of the names and encodings: etcd server/storage/schema. */
 async function writeSmallBuckets(
   writer: BoltWriter,
   { applier, auth, clusterVersion }: AppliedRequests,

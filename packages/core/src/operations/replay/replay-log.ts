@@ -1,17 +1,18 @@
-/*
- * A replay works out what etcd made of the entries of its raft log. The log holds requests and no results, also those that etcd refused.
+/**
+ * Replays etcd's raft log to compute the changes that etcd made. The log contains only requests and no results, and it includes the
+ * requests that etcd refused.
  *
- * 1. `raft-request.ts` decodes the entries, and `wanted-keys.ts` notes the keys that they name.
+ * 1. `raft-request.ts` decodes the entries, and `wanted-keys.ts` collects the keys that they refer to.
  * 2. `keyspace.ts` reads only those keys from the database, in one pass.
- * 3. `request-applier.ts` decides each request as etcd does, by alarms, permissions, leases and comparisons, and yields its rows.
+ * 3. `request-applier.ts` evaluates each request as etcd does, checking alarms, permissions, leases and comparisons, and produces its rows.
  * 4. The rows become a delta (`replayLog`), or are appended to a copy of the database (`replay-into.ts`).
  *
- * One wrong decision shifts every later revision, and comparisons of revisions then fail. So these rules hold:
- * - The rows equal those of etcd byte for byte. `testing/random-requests.ts` tries that against real servers.
- * - Where the outcome depends on something that no file records, the replay follows what the client was most likely told, and counts a
- *   doubt (`doubts.ts`). Every caller that uses the rows shows the doubts.
+ * One wrong decision would shift every later revision, and later comparisons of revisions would then fail. So the replay follows two rules:
+ * - The rows equal etcd's rows byte for byte. Tests check this against real servers with `testing/random-requests.ts`.
+ * - If an outcome depends on something that no file records, the replay follows the response that the client most likely received, and
+ *   counts the request as uncertain (`doubts.ts`). Every caller that uses the rows reports these counts.
  *
- * `match-log.ts` goes the other way: it checks the newest rows of a database against the entries that should have written them.
+ * `match-log.ts` does the reverse: it checks the newest rows of a database against the entries that should have written them.
  */
 import { randomBytes } from 'node:crypto';
 import { Yielder } from '../../base/yielding.ts';
@@ -34,7 +35,7 @@ import { WantedKeys } from './wanted-keys.ts';
 export interface ReplayedLog {
   /** Revision of the store once etcd has applied its log. */
   revision: Revision;
-  /** Number of entries that the database lacks. */
+  /** The number of log entries that the database has not applied yet. */
   entries: number;
   /** Changes of users, roles and permissions among them. They create no rows and are not in the delta. */
   authChanges: number;
@@ -49,11 +50,11 @@ const BLOCK_BYTES = 256 * 1024;
 const REQUEST_COST_BYTES = 4096;
 
 /**
- * Applies the log entries that a database lacks, as etcd does when it starts: etcd acknowledges a write once it is in the log, and writes
- * the database up to 100 ms later.
+ * Applies the log entries that are missing from a database, as etcd does at startup. Such entries are normal, because etcd acknowledges a
+ * write once it is in the log, and writes the database up to 100 ms later.
  *
- * In a cluster of several members the last entries may not be committed yet. They are applied as well, because a client may have received
- * an acknowledgement for one of them.
+ * In a cluster of several members, the last entries may not be marked as committed yet. They are applied as well, because a client may have
+ * received an acknowledgement for one of them.
  *
  * @throws EtcdOpsError WAL_DAMAGED, MVCC_DAMAGED, LIMIT_EXCEEDED, CANCELLED.
  */
@@ -93,7 +94,7 @@ export async function applyRequests(
   const mayHaveUsers = auth.isEnabled || requests.some(({ kind }) => kind === 'auth');
   const wanted = new WantedKeys();
   for (const request of requests) wanted.add(request, mayHaveUsers);
-  // A new cluster may serve before it has set its version.
+  // A new cluster may serve requests before it has set its cluster version.
   let clusterVersion = info.clusterVersion ?? requests.map(versionSetBy).find((version) => version !== undefined);
   const applier = new RequestApplier({
     info,
@@ -120,7 +121,7 @@ function versionSetBy(request: RaftRequest): string | undefined {
   return request.kind === 'none' ? request.clusterVersion : undefined;
 }
 
-/** The patch release of a cluster version is always 0. */
+/** Returns the major and minor version. The patch number of a cluster version is always 0, so it carries no information. */
 function releaseLine(clusterVersion: string): string {
   return clusterVersion.replace(/\.0$/, '');
 }

@@ -15,7 +15,10 @@ import { txnChecksOf, type TxnChecks } from './txn-checks.ts';
 export type RowSink = (row: KeyValue, sub: number, isTombstone: boolean) => void;
 
 const NOTHING = new Uint8Array(0);
-/** Source: Grant in etcd server/lease/lessor.go. The minimum is one and a half election timeouts, here of the default second. */
+/**
+ * The limits of a lease's TTL. The minimum is one and a half election timeouts, assuming the default of one second. Source: Grant in etcd
+ * server/lease/lessor.go.
+ */
 const TTL_SECONDS = { min: 2, max: 9_000_000_000 };
 
 export interface ApplierOptions {
@@ -45,7 +48,7 @@ export class RequestApplier {
   compactRevision: Revision;
   /** Number of rows in the revision being written. */
   #changes = 0;
-  /** The reasons why the outcome of the current request is uncertain. They count as doubts only if it changes something. */
+  /** The reasons why the outcome of the current request is uncertain. They are counted only if the request changes something. */
   readonly #reasons: Reasons = new Set();
   readonly #leases: Set<bigint>;
   readonly #keyspace: Keyspace;
@@ -67,7 +70,7 @@ export class RequestApplier {
     this.#onRow = onRow;
   }
 
-  /** Applies the next requests as another version does, because a log may span an upgrade. */
+  /** Switches to the behaviour of another etcd version for the following requests, because a log may span an upgrade. */
   useVersion(etcdVersion: string): void {
     this.#checks = txnChecksOf(etcdVersion);
   }
@@ -85,7 +88,7 @@ export class RequestApplier {
     for (const reason of this.#reasons) addDoubts(this.doubts, { [reason]: 1 });
   }
 
-  /** Rises with every request that changes keys, leases or users. */
+  /** A counter that increases with every request that changes keys, leases or users. */
   get #effects(): number {
     return this.revision + this.leaseRecords.length + this.authChanges;
   }

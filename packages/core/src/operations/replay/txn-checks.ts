@@ -1,4 +1,4 @@
-/** Checks of a transaction that etcd gained in patch releases. An earlier etcd acknowledges what a later one refuses. */
+/** The checks of a transaction that were added to etcd in patch releases. An earlier etcd may accept a request that a later one refuses. */
 export interface TxnChecks {
   /** Permissions for the operations of a nested transaction (CVE-2026-33343). */
   nestedRights: boolean;
@@ -6,11 +6,14 @@ export interface TxnChecks {
   putRights: boolean;
   /** The alarm NOSPACE also refuses puts of a nested transaction. */
   nestedPuts: boolean;
-  /** Every member checks the reads. Before, only one on which the client still waited did (removeNeedlessRangeReqs in server.go). */
+  /**
+   * Every member checks the reads. In earlier releases, only the member on which the client was still waiting did (removeNeedlessRangeReqs
+   * in server.go).
+   */
   reads: boolean;
-  /** A new alarm leaves the other checks in place; see `Alarms`. */
+  /** A new alarm does not disable the other checks. See `Alarms`. */
   despiteAlarms: boolean;
-  /** A new alarm leaves at least the permissions in place. */
+  /** A new alarm does not disable the permission checks. */
   rightsInAlarm: boolean;
 }
 

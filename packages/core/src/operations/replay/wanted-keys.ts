@@ -2,7 +2,7 @@ import { KeyHash, KeyTable } from '../../formats/mvcc/key-table.ts';
 import { lastAtOrBelow, mergeSpans, spanOf, type KeySpan } from './key-span.ts';
 import type { RaftRequest, RequestOp } from './raft-request.ts';
 
-/** Collects the keys that the requests of a raft log name, so that a replay loads only those from the database, in one pass. */
+/** Collects the keys that the requests of a raft log refer to, so that a replay loads only those keys from the database, in one pass. */
 export class WantedKeys {
   /** Keys that a request may create: they need an entry even if the store has none of them. */
   readonly written = new Set<string>();
@@ -13,7 +13,10 @@ export class WantedKeys {
   readonly #spans: KeySpan[] = [];
   #merged: KeySpan[] | undefined;
 
-  /** `withLeases` is for stores with authentication, where the keys of a lease decide who may use it. */
+  /**
+   * Adds the keys of a request. `withLeases` is needed if authentication is enabled, because the keys of a lease then decide who may use
+   * it.
+   */
   add(request: RaftRequest | RequestOp, withLeases: boolean): void {
     switch (request.kind) {
       case 'put':

@@ -12,11 +12,11 @@ export interface AppendDeltasOptions {
   deltas: AsyncIterable<FetchedDelta>;
   /** Appends to the end of the database's bucket `key`. */
   edge: RightEdge;
-  /** Gets the lease records. */
+  /** Receives the lease records of the deltas. */
   leases?: ChainLeases;
-  /** Awaited after each block: limits the amount of unwritten data. */
+  /** Awaited after each block, to limit the amount of data that is not yet written. */
   settle?: () => Promise<void>;
-  /** Last revision of the file: rows up to it are skipped. */
+  /** The last revision in the file. Rows up to this revision are skipped. */
   after: Revision;
   /** The last revision to append. */
   upTo: Revision;
@@ -26,17 +26,17 @@ export interface AppendDeltasOptions {
 }
 
 export interface AppendedDeltas {
-  /** Last revision of the file now. */
+  /** The last revision in the file after appending. */
   lastRevision: Revision;
   rows: number;
   rowBytes: number;
-  /** Leases that the appended rows refer to, each with the last revision that does. */
+  /** The leases that the appended rows refer to, each with the last revision that refers to it. */
   referencedLeases: Map<bigint, Revision>;
 }
 
 /**
- * Appends the rows of deltas after the last row of a file. Revisions must be contiguous: skips what the file already has, and refuses a
- * gap.
+ * Appends the rows of deltas after the last row of a database file. Rows that the file already has are skipped, and a gap in the revisions
+ * is an error.
  * @throws DamagedObjectError naming the delta.
  */
 export async function appendDeltas(options: AppendDeltasOptions): Promise<AppendedDeltas> {

@@ -17,8 +17,8 @@ import {
 } from './written-rows.ts';
 
 /**
- * Restores a short chain by using the full as the database file. Rows above the plan's revision are removed, or those of the deltas are
- * appended to the bucket `key`, possibly while the full is still being copied.
+ * Restores a short chain by using the full snapshot as the database file. Either the snapshot's rows above the planned revision are
+ * removed, or the rows of the deltas are appended to the bucket `key`. Appending may start while the snapshot is still being copied.
  */
 export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
   const { options, settings, phases, path, opened } = job;
@@ -32,8 +32,9 @@ export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
     await beginFull({ store, full, identities, signal, ...checks, ...place, onBytes: onCopied, onWhole }),
   );
   const syncing = await syncBehind(job);
-  // Both name the stored full as the source of pages that the new file lacks: `pages` at least until the copy ends, and `lower` for good if
-  // the restore is an overlay (`isLayered`). `plan.cutFull` means that the full has rows above the wanted revision.
+  // `pages` and `lower` both refer to the stored full snapshot, from which pages are read that the new file does not have. `pages` is
+  // needed at least until the copy ends. `lower` is needed permanently if the restore is an overlay (`isLayered`). `plan.cutFull` means
+  // that the snapshot has rows above the requested revision.
   const { lower, pages } = fetched;
   if (lower !== undefined && !plan.cutFull) options.onLower?.(lower);
   const facts = await blaming(full.key, async () => {

@@ -16,9 +16,9 @@ export interface BackedUpDigestOptions {
 }
 
 /**
- * Computes the RevisionDigest of the rows that a timeline has of one revision. Undefined when it does not have all of them: before its
- * first full, in a gap, or compacted. Reads one delta, or one full.
- * @throws EtcdOpsError STORE_FAILED, IDENTITY_MISSING, CANCELLED, and damage of the object that has the revision.
+ * Computes the `RevisionDigest` of one revision's rows in the backups of a timeline, by reading one delta or one full snapshot. Returns
+ * undefined if the backups do not have all of those rows, because the revision is before the first full snapshot, in a gap, or compacted.
+ * @throws EtcdOpsError STORE_FAILED, IDENTITY_MISSING, CANCELLED, and errors for damage to the object that has the revision.
  */
 export async function backedUpDigest(
   store: ObjectStore,

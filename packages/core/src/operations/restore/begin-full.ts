@@ -8,31 +8,31 @@ import { createFullCheck } from './full-check.ts';
 import { SpaceGuard } from '../../disk/space-guard.ts';
 
 export interface BeginFullOptions extends FetchFullOptions {
-  /** Called when the whole full is copied and checked. */
+  /** Called when the whole full snapshot is copied and checked. */
   onWhole: () => void;
 }
 
-/** A full snapshot whose copy may still be running. Disposing of it ends the copy; no thread uses the file afterwards. */
+/** A full snapshot that may still be being copied. Disposing of it stops the copy, and no thread uses the file afterwards. */
 export interface BegunFull extends FetchedFull, AsyncDisposable {
-  /** The stored full, from which pages are read that may not have been copied yet. */
+  /** The stored full snapshot. Pages that may not have been copied yet are read from it. */
   pages: LowerFile | undefined;
   /**
-   * Waits for the copy. The meta pages of the file must not be written before.
+   * Waits until the copy has finished. The meta pages of the file must not be written before that.
    * @throws as `fetchFull`.
    */
   finish(): Promise<void>;
 }
 
 /**
- * Creates the database file of a full snapshot as `fetchFull` does, but returns as soon as pages can be appended. A writer never changes
- * existing pages, so threads can copy those of a large local full meanwhile.
+ * Creates the database file from a full snapshot like `fetchFull`, but returns as soon as pages can be appended. Appending never changes
+ * existing pages, so worker threads can copy the pages of a large local snapshot in the meantime.
  */
 export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
   const { full, signal, onWhole } = options;
   const check = createFullCheck(full, options);
   const copiesInBackground =
     options.isLayered !== true && options.unpacked === undefined && isCopiedByRuns(check, full.manifest.storedBytes);
-  // A layered fetch writes only the meta pages, and returns the stored full as `lower`. `copyPages` then fills in the other pages.
+  // A layered fetch writes only the meta pages, and returns the stored full snapshot as `lower`. `copyPages` then fills in the other pages.
   const fetched = await fetchFull(copiesInBackground ? { ...options, isLayered: true } : options);
   const { lower: pages, databaseBytes } = fetched;
   if (!copiesInBackground || pages === undefined) {
@@ -41,7 +41,7 @@ export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
   }
   SpaceGuard.around(options.path)?.expect(pages.bytes);
   const stop = new AbortController();
-  // The copy leaves a CPU core to the caller until the caller waits in `finish`.
+  // The copy leaves one CPU core free for the caller, until the caller waits in `finish`.
   const { promise: busyUntil, resolve: markIdle } = Promise.withResolvers<void>();
   const stopping = signal === undefined ? stop.signal : AbortSignal.any([signal, stop.signal]);
   const copying = { ...options, busyUntil, signal: stopping };
@@ -72,7 +72,7 @@ async function copyPages(
     throw asUnopened(full.key, error);
   });
   await using target = await open(path, 'r+');
-  // Behind its pages a snapshot has etcd's SHA-256, which is checked but would overwrite the first appended page.
+  // A snapshot ends with etcd's SHA-256. Those bytes are verified but not written, because they would overwrite the first appended page.
   await copyByRuns(source, target, runs, { ...options, bytes: full.manifest.storedBytes, writtenBytes: pages.bytes });
   runs.finish();
 }

@@ -23,15 +23,15 @@ const SCHEDULED_COMPACT = 'scheduledCompactRev';
 
 export interface FullFacts {
   info: StoreInfo;
-  /** Leases in the full. */
+  /** Leases in the full snapshot. */
   leases: Map<bigint, StoredLease>;
-  /** Takes what the rest of the chain says about leases. */
+  /** Collects the lease records of the rest of the chain. */
   chainLeases: ChainLeases;
-  /** For a truncated full: leases of the keys that exist at the plan's revision. */
+  /** If the full snapshot is truncated, these are the leases of the keys that exist at the planned revision. */
   referencedLeases: Map<bigint, Revision>;
 }
 
-/** Reads the facts of a fetched full, and compares them with its manifest and the plan. */
+/** Reads the facts of a fetched full snapshot, and compares them with its manifest and the plan. */
 export async function readFullFacts(file: BoltFile, options: RestoreOptions): Promise<FullFacts> {
   const { full, revision, cutFull } = options.plan;
   const info = readStoreInfo(file);
@@ -118,7 +118,7 @@ function unknownTtlWarning(count: number, { leaseUnknownTtlSeconds: seconds }: R
   return new Warning('leaseTtlsUnknown', { count, seconds });
 }
 
-/** The alarms belong to members that no longer exist, but etcd still honours them. */
+/** Builds the warning about restored alarms. They belong to members that do not exist in the new cluster, but etcd still enforces them. */
 function alarmWarning({ alarms }: StoreInfo): Warning {
   return new Warning('alarmsRestored', { alarms: [...new Set(alarms.map(({ alarm }) => alarm))] });
 }
@@ -127,13 +127,14 @@ function leaseRows(leases: LeasePlan, facts: FullFacts, settings: RestoreSetting
   if (settings.leases === 'drop') return [];
   return [...leases.ttlSeconds].map(([id, ttlSeconds]) => {
     const stored = facts.leases.get(id);
-    // The delta is newer than the full: the checkpoint belongs to an earlier lease with the same id, or is outdated.
+    // If a delta has a different TTL than the full snapshot, the snapshot's checkpoint is outdated or belongs to an earlier lease with the
+    // same ID.
     const keeps = settings.leases === 'keep' && stored?.ttlSeconds === ttlSeconds;
     return encodeLeaseRow(id, ttlSeconds, keeps ? stored.remainingTtlSeconds : 0);
   });
 }
 
-/** The entries of a bucket. In `meta`, a bump schedules a compaction, which etcd executes when it starts. */
+/** Returns the entries of a bucket. For a revision bump, `meta` also gets a scheduled compaction, which etcd runs at startup. */
 function storedEntries(writer: BoltWriter, name: string, bumped: Revision | undefined): BucketEntry[] {
   const entries = entriesOf(writer.bucket(name));
   if (name !== 'meta' || bumped === undefined) return entries;
@@ -141,7 +142,7 @@ function storedEntries(writer: BoltWriter, name: string, bumped: Revision | unde
   return [...others, { key: Buffer.from(SCHEDULED_COMPACT), value: encodeRevisionKey(bumped) }];
 }
 
-/** Reads the finished file back: it must have the plan's revision, and the raft index that the log will have. */
+/** Reads the finished file back, and checks that it has the planned revision and the raft index that the new WAL will have. */
 export function checkDatabase(
   { path, lower }: { path: string; lower?: LowerFile | undefined },
   compactRevision: Revision,
@@ -177,8 +178,8 @@ function entriesOf(bucket: Bucket | undefined): BucketEntry[] {
 }
 
 /**
- * Keeps the records that have a TTL or are later than the revision. The others only show that a lease was gone earlier, which adds nothing
- * for a lease in use.
+ * Returns a filter for the lease records that have a TTL or are later than the revision. The other records only show that a lease had ended
+ * earlier, which is irrelevant for a lease that is in use.
  */
 function isUsefulHint(revision: Revision): (record: LeaseRecord) => boolean {
   return (record) => record.grantedTtlSeconds > 0 || record.askedAtRevision > revision;

@@ -26,7 +26,7 @@ export class ChainLeases {
     this.leaseIndex = this.#newIndex();
   }
 
-  /** Takes the records of the delta that continues the revision `after`. */
+  /** Adds the lease records of the delta that follows the revision `after`. */
   async takeDelta(after: Revision, records: readonly LeaseRecord[]): Promise<void> {
     await this.#takeObjects(after);
     this.leaseIndex.add(records);
@@ -37,14 +37,14 @@ export class ChainLeases {
     await this.#takeObjects(Infinity);
   }
 
-  /** Begins again with the first delta. */
+  /** Resets the collected records, so that the deltas can be read again from the first one. */
   restart(): void {
     this.leaseIndex = this.#newIndex();
     this.warnings = [];
     this.#objectsTaken = 0;
   }
 
-  /** Takes at least the objects up to a revision. An early one does no harm, because each record names its own revision. */
+  /** Adds at least the lease objects up to a revision. Adding one too early is harmless, because each record has its own revision. */
   async #takeObjects(upTo: Revision): Promise<void> {
     const { store, plan } = this.#source;
     const { leases = [] } = plan;

@@ -14,7 +14,7 @@ export interface CopyByRunsOptions extends Pick<CopyBesideOptions, 'bytes' | 'wr
   onBytes?: ((bytes: number) => void) | undefined;
 }
 
-/** Whether threads can copy and check a file of this size, and are worth starting. They cannot keep a pace. */
+/** Returns whether worker threads can copy and verify a file of this size, and are worth starting. They do not support I/O throttling. */
 export function isCopiedByRuns(check: FullCheck, bytes: number): check is FullCheck & { runs: RunChecker } {
   return check.runs?.pieceBytes !== undefined && bytes >= BESIDE_BYTES_MIN && currentPace() === undefined;
 }

@@ -18,7 +18,7 @@ import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-obje
 import { readFully } from '../../file-io/read-fully.ts';
 
 const MEMORY_BYTES_MAX = 16 * 1024 * 1024;
-/** The default number of large deltas, or of ranges of one, that are fetched ahead. */
+/** The default number of large deltas, or of byte ranges of a large delta, to prefetch. */
 const LARGE_AHEAD = 6;
 const HASH_STEP_BYTES = 1024 * 1024;
 const HASH_READ_BYTES = 256 * 1024;
@@ -26,12 +26,12 @@ const HASH_READ_BYTES = 256 * 1024;
 const SCRATCH_BYTES = 2 * 1024 * 1024;
 /** Size of the reads of rows from a store. */
 const RANGE_BYTES = 3 * 1024 * 1024;
-/** The copy of a delta up to this size is removed before the kernel writes it to the disk, so it needs no pace. */
+/** Copying a delta up to this size needs no I/O throttling, because the copy is deleted before the kernel writes it to disk. */
 const SHORT_LIVED_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * `small`: deltas of at most 256 KiB, where the hash costs less than opening the object. The hash also detects damage in the 32 bytes that
- * hold the SHA-256 itself, which no CRC covers.
+ * Which deltas are verified by SHA-256. `small` means deltas of at most 256 KiB, for which the hash costs less than opening the object. The
+ * hash also detects damage in the 32 bytes of the SHA-256 itself, which no CRC covers.
  */
 export type Sha256Checks = 'all' | 'small' | 'none';
 
@@ -46,9 +46,14 @@ export interface FetchDeltasOptions {
   fetchersMax?: number | undefined;
   /** For callers that fetch deltas one by one in separate calls: reuses the buffers of the previous call. */
   memory?: DeltaMemory | undefined;
-  /** The caller keeps no view of a delta when it asks for the next one, so its memory is returned at once. */
+  /**
+   * True if the caller keeps no reference to a delta's bytes when it requests the next delta, so that the memory can be freed immediately.
+   */
   isTransient?: boolean | undefined;
-  /** Read a large delta from the store by ranges, instead of copying it to the spool. Its SHA-256 needs the copy. */
+  /**
+   * Reads a large delta from the store with range requests, instead of copying it to the spool. Its SHA-256 can be verified only with the
+   * copy.
+   */
   isRanged?: boolean | undefined;
   /** Keys to decrypt deltas. */
   identities?: Identities | undefined;
@@ -56,13 +61,13 @@ export interface FetchDeltasOptions {
   sha256?: Sha256Checks | undefined;
   signal?: AbortSignal | undefined;
   onBytes?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
-  /** With it, a delta that is damaged or gone is skipped. */
+  /** If this is set, a damaged or missing delta is reported here and skipped. */
   onDamaged?: (entry: DeltaEntry) => void;
 }
 
 export interface FetchedDelta {
   entry: DeltaEntry;
-  /** Reads its plain bytes. Valid until the next delta is requested. */
+  /** Reads the decrypted bytes of the delta. It is valid until the next delta is requested. */
   reader: DeltaReader;
 }
 
@@ -204,7 +209,10 @@ async function checkedReader(entry: DeltaEntry, source: DeltaSource, sha256: str
     throw damaged(entry, `its SHA-256 is ${sha256}, but the checksum at its end is ${facts.sha256}`);
   }
   if (facts.firstRevision !== entry.first || facts.lastRevision !== entry.last) {
-    throw damaged(entry, `it contains the revisions ${facts.firstRevision} to ${facts.lastRevision}, which does not match its name`);
+    throw damaged(
+      entry,
+      `it contains the revisions ${facts.firstRevision} to ${facts.lastRevision}, which does not match its name`,
+    );
   }
   return reader;
 }
@@ -234,7 +242,7 @@ async function sha256OfFile(file: FileHandle, size: number, signal: AbortSignal)
 export class DeltaMemory {
   /** Limit for all deltas in memory at one time: those fetched ahead and the one in use. */
   readonly bytesMax: number;
-  /** For all reads of deltas in files, by turns: one is used while the other one is filled. */
+  /** Two buffers that all reads from delta files use alternately: one is consumed while the other is filled. */
   readonly #scratch: Buffer[] = [Buffer.alloc(0), Buffer.alloc(0)];
   #turn = 0;
 
@@ -242,7 +250,7 @@ export class DeltaMemory {
     this.bytesMax = bytesMax;
   }
 
-  /** Returns room that is valid until the call after the next one. */
+  /** Returns a buffer that stays valid during the next call, and is reused by the call after that. */
   scratch(length: number): Buffer {
     const buffers = this.#scratch;
     const turn = (this.#turn = 1 - this.#turn);
@@ -252,8 +260,9 @@ export class DeltaMemory {
 }
 
 /**
- * A delta in a file. The reader keeps the buffers it gets while it opens, so these are allocated separately. Later reads share the scratch
- * buffers, because rows are copied out of them before they are filled again. A restore of many deltas therefore creates no garbage.
+ * Returns a source that reads a delta from a file. The reader keeps the buffers that it receives while opening the delta, so those are
+ * allocated separately. Later reads share two reusable buffers, because the rows are copied out before a buffer is filled again. Restoring
+ * many deltas therefore allocates almost nothing.
  */
 function fileDeltaSource(file: FileHandle, bytes: number, memory: DeltaMemory): DeltaSource & { opened: () => void } {
   let opened = false;

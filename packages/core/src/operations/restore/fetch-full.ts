@@ -22,35 +22,36 @@ import { copyByRuns, isCopiedByRuns } from './copy-by-runs.ts';
 import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions } from './full-check.ts';
 import { SpaceGuard } from '../../disk/space-guard.ts';
 
-/** The decompressor works ahead of the writes by this much. */
+/** The decompressor may be ahead of the disk writes by this many bytes. */
 const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 const BATCH_BYTES = 1024 * 1024;
 
-/** The database file of a full, which has passed every check of a fetch. */
+/** The database file of a full snapshot that has already been fetched and verified. */
 export interface UnpackedFull {
   key: string;
   path: string;
-  /** It is a copy in scratch space, which a restore may take for its own. Otherwise it is the stored object. */
+  /** True if the file is a temporary copy, which a restore may move and reuse. Otherwise it is the stored object itself. */
   isCopy: boolean;
   /** The time that the fetch took. */
   fetchMs: number;
 }
 
 export interface FetchFullOptions extends FullCheckOptions {
-  /** It stands in for the stored full of the same key. */
+  /** A file that was already fetched. It is used instead of the stored full snapshot with the same key. */
   unpacked?: UnpackedFull | undefined;
   store: ObjectStore;
   full: FullEntry;
   /** The database file to create; it must not exist. */
   path: string;
-  /** Needed for an encrypted full. */
+  /** Needed for an encrypted full snapshot. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
   /** Start to sync the file while it is written; default: true. */
   isDurable?: boolean | undefined;
   /**
-   * Leave the pages of a plain local full where they are: the new file has only its meta pages. If possible, they are checked when they are
-   * read. Where the file system can clone the full, it does.
+   * Creates the new file as an overlay of an uncompressed, unencrypted local full snapshot. The new file gets only the meta pages, and the
+   * other pages stay in the snapshot, where they are verified on read if possible. If the file system can clone the snapshot, it is cloned
+   * instead.
    */
   isLayered?: boolean | undefined;
   /** Called with the number of stored bytes read so far. */
@@ -61,23 +62,27 @@ export type FetchMethod = 'cloned' | 'copied' | 'layered' | 'streamed';
 
 export interface FetchedFull {
   /**
-   * `cloned`: the file system shares the blocks; `copied`: from a local file; `layered`: left in place; `streamed`: through the store,
-   * decrypted and decompressed.
+   * How the file was created:
+   * - `cloned`: the file system shares the blocks with the snapshot.
+   * - `copied`: it was copied from a local file.
+   * - `layered`: it is an overlay, and the pages stay in the snapshot.
+   * - `streamed`: it was read through the store, decrypted and decompressed.
    */
   method: FetchMethod;
   databaseBytes: number;
-  /** Has the pages that the new file lacks. */
+  /** For an overlay, the file that contains the pages which the new file does not have. */
   lower?: LowerFile | undefined;
 }
 
 /**
- * Creates the database file of a full: decrypts, decompresses and checks the stored bytes, and removes etcd's trailing hash. Does not sync.
- * @throws DamagedObjectError naming the full; EtcdOpsError IDENTITY_MISSING.
+ * Creates the database file of a full snapshot: decrypts, decompresses and checks the stored bytes, and removes etcd's trailing hash. Does
+ * not sync.
+ * @throws DamagedObjectError naming the full snapshot; EtcdOpsError IDENTITY_MISSING.
  */
 export async function fetchFull(options: FetchFullOptions): Promise<FetchedFull> {
   const { store, full, path, skipHashCheck, unpacked, isLayered = false } = options;
   return await blaming(full.key, async () => {
-    // An earlier attempt, which met a damaged delta, may have taken the file.
+    // An earlier attempt that failed on a damaged delta may already have consumed the file.
     if (unpacked?.key === full.key && (isLayered || unpacked.isCopy) && existsSync(unpacked.path)) {
       return await useUnpacked(unpacked.path, options);
     }
@@ -109,7 +114,7 @@ export function isStoredPlain({ manifest }: FullEntry): boolean {
   return manifest.codec === 'none' && manifest.encryption === undefined;
 }
 
-/** The checksums by which a layered full is checked later. */
+/** Returns the checksums with which the pages under an overlay are verified when they are read. */
 function runsOf({ full, isLayered, verify, sha256 }: FetchFullOptions): SingleRuns | undefined {
   const { plainCrc32 } = full.manifest;
   const isCheckedOnRead = isLayered === true && verify && sha256 !== true && plainCrc32 !== undefined;
@@ -119,7 +124,7 @@ function runsOf({ full, isLayered, verify, sha256 }: FetchFullOptions): SingleRu
 interface TakenFull {
   method: FetchMethod;
   bytes: number;
-  /** Only of a layered full that is checked when it is read. */
+  /** The block checksums. They are set only for an overlay whose pages are verified when they are read. */
   runs?: SingleRuns;
 }
 
@@ -201,7 +206,7 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
   const opened = isEncrypted ? decryptStage(full.key, options.identities)(source()) : source();
   const sink = plainSink(target, check);
   const decompressor = decompressStream(manifest.codec, { plainBytesMax: manifest.plainBytes });
-  // Without a codec, the batches themselves reach the sink, which frees them.
+  // Without compression, the batches are passed directly to the sink, which frees them.
   const consumedBytes = (): number => ('bytesWritten' in decompressor ? Number(decompressor.bytesWritten) : 0);
   await pipeline(inBatches(opened, { ownsChunks: isEncrypted, consumedBytes }), decompressor, sink, aborting);
   await target.finish(target.bytes);
@@ -214,8 +219,8 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
 }
 
 /**
- * Copies chunks into batches. Sockets and the decryption give 64 KiB at a time, and handing each to the threads that decompress and write
- * would cost more than their work. A batch is filled again if `consumedBytes` shows that its reader is done with it.
+ * Combines small chunks into larger batches. Sockets and decryption deliver 64 KiB at a time, and passing each chunk to the decompression
+ * and write threads would cost more than the work itself. A batch is reused once `consumedBytes` shows that it has been consumed.
  */
 async function* inBatches(
   chunks: AsyncIterable<Buffer>,
@@ -239,8 +244,8 @@ async function* inBatches(
 }
 
 /**
- * Writes and checks the plain bytes. A decompressor fills one buffer after the other: each is freed once it is written, because the garbage
- * collector would need more time for them than the decompression.
+ * Writes and verifies the unpacked bytes. Each buffer from the decompressor is freed as soon as it is written, because V8's garbage
+ * collector would spend more time on these buffers than the decompression takes.
  */
 function plainSink(target: WriteBehind, check: FullCheck): Writable {
   let previous: Buffer | undefined;

@@ -39,11 +39,11 @@ export async function finishKilledRestore(
   }
   const stages = left.flatMap(({ data, wal }) => [data, wal]).filter((stage) => stage !== undefined);
   try {
-    // Take over all of them before the first one appears. Otherwise, a restore that is still alive after all would remove what it had
-    // published.
+    // Take over all directories before publishing the first one. Otherwise, if the original restore is still running after all, it would
+    // delete what it had published.
     for (const stage of stages) await stage.takeOver(id);
     for (const stage of waiting) await stage!.publish();
-    // A failed cleanup does not undo the restore.
+    // The restore has succeeded even if this cleanup fails.
     await Promise.allSettled(stages.map((stage) => stage.close()));
   } finally {
     for (const stage of stages) stage.leave();

@@ -14,23 +14,23 @@ export interface FullCheckOptions {
   skipHashCheck: boolean;
 }
 
-/** Checks a full while it is copied. */
+/** Checks a full snapshot while it is copied. */
 export interface FullCheck {
   /** False when the check does not need the bytes. */
   readonly needsBytes: boolean;
-  /** Set if the CRCs of the bytes are enough: they can be given to it in place of `addPlain`. */
+  /** Set if CRCs are sufficient for the check. The caller may then pass CRCs to this object instead of calling `addPlain`. */
   readonly runs?: RunChecker;
-  /** Takes the next bytes as stored. Not called for a full that is stored without compression and encryption. */
+  /** Adds the next bytes as they are stored. It is not called for a full snapshot that is stored without compression and encryption. */
   addStored(chunk: Buffer): void;
-  /** Takes the next bytes of the snapshot file. */
+  /** Adds the next bytes of the unpacked snapshot file. */
   addPlain(chunk: Buffer): void;
   /** @throws DamagedObjectError when any byte differs from what was written. */
   finish(): void;
 }
 
 /**
- * Chooses the cheapest check that detects every changed bit: the CRCs of the manifest; for an encrypted full age's own tags, if it was read
- * back when it was written; otherwise SHA-256.
+ * Chooses the cheapest check that detects every changed bit. That is the CRCs in the manifest, or the authentication tags of age for an
+ * encrypted snapshot that was read back after its upload. Otherwise it is SHA-256.
  */
 export function createFullCheck(full: FullEntry, options: FullCheckOptions): FullCheck {
   const { plainCrc32, readBack } = full.manifest;
@@ -53,7 +53,7 @@ function allOf(checks: readonly FullCheck[]): FullCheck {
   };
 }
 
-/** The decryption stage has checked every chunk. */
+/** A check that does nothing, because the decryption has already authenticated every chunk. */
 const TAGS_CHECK: FullCheck = {
   needsBytes: false,
   addStored: () => undefined,

@@ -3,7 +3,10 @@ import { join } from 'node:path';
 import { isAtWork, readMarker } from './stage-marker.ts';
 import { removeRemains } from './stage-remains.ts';
 
-/** A root may be a whole disk. The search goes level by level, so the deepest directories are those that it leaves out. */
+/**
+ * The maximum number of directories to search, because a root may be a whole disk. The search is breadth-first, so the deepest directories
+ * are skipped.
+ */
 const DIRECTORIES_MAX = 20_000;
 
 export interface KilledRestore {
@@ -14,8 +17,8 @@ export interface KilledRestore {
 }
 
 /**
- * Finds the working directories of requested restores in which no other process works. It follows no link, and takes 15 s if one of them
- * is of another host or container. Restores of the command line have no request, and are left to their user.
+ * Finds the working directories that killed restores of the restorer service left behind. It follows no symbolic links, and takes 15 s if a
+ * directory belongs to another host or container. Restores from the command line have no request ID, and are left for the user to clean up.
  */
 export async function findKilledRestores(roots: readonly string[], signal: AbortSignal): Promise<KilledRestore[]> {
   const directories = [...roots];
@@ -41,8 +44,9 @@ export async function findKilledRestores(roots: readonly string[], signal: Abort
 }
 
 /**
- * Removes a working directory, unless another request has taken it over. Directories that were already published are complete, and stay.
- * @throws EtcdOpsError TARGET_OCCUPIED if its process works again.
+ * Deletes the working directory of a killed restore, unless another request has taken it over. Data directories that were already published
+ * are complete, and are kept.
+ * @throws EtcdOpsError TARGET_OCCUPIED if the restore's process has resumed.
  */
 export async function removeKilledRestore({ work, request }: KilledRestore): Promise<void> {
   if ((await readMarker(work)).request !== request) return;

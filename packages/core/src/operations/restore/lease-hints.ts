@@ -8,7 +8,7 @@ import { openStoredDelta, type OpenDeltaOptions } from '../../repository/delta-s
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { Warning } from '../../base/warnings.ts';
 
-/** Maximum number of objects of each kind that are searched for TTLs: an assumed TTL is better than a slow restore. */
+/** The maximum number of objects of each kind that are searched for TTLs. Assuming a TTL is better than delaying the restore. */
 const HINT_OBJECTS_MAX = 200;
 
 /** Objects outside the plan, nearest to its revision first. */
@@ -18,8 +18,8 @@ export interface LeaseHintSources {
 }
 
 /**
- * Looks for TTLs of leases in lease objects and in the lease records of deltas outside the plan; reads only that range of a delta. Skips
- * unreadable objects with a warning: the leases then get the assumed TTL.
+ * Searches for the TTLs of leases in lease objects and deltas outside the plan. Only the lease records of a delta are read. Unreadable
+ * objects are skipped with a warning, and their leases then get the assumed TTL.
  */
 export async function readLeaseHints(
   store: ObjectStore,

@@ -5,18 +5,18 @@ import type { Revision } from '../../formats/rows/revision.ts';
 const SWEEP_LEASES_MIN = 8_192;
 
 export interface LeasePlanInput {
-  /** Granted TTLs, in seconds, of the leases in the full. */
+  /** Granted TTLs, in seconds, of the leases in the full snapshot. */
   base: ReadonlyMap<bigint, number>;
   leaseIndex: LeaseIndex;
-  /** Leases that the restored rows refer to, each with the last revision that does. */
+  /** The leases that the restored rows refer to, each with the last revision that refers to it. */
   referenced: ReadonlyMap<bigint, Revision>;
   unknownTtlSeconds: number;
 }
 
 export interface LeasePlan {
-  /** TTL in seconds by lease, sorted by id as bytes: the rows to write. */
+  /** The leases to write, with their TTLs in seconds, sorted by the bytes of their IDs. */
   ttlSeconds: Map<bigint, number>;
-  /** Numbers of leases whose TTL comes from the full (`kept`) and from captured lease records (`fromDeltas`). */
+  /** Numbers of leases whose TTL comes from the full snapshot (`kept`) and from captured lease records (`fromDeltas`). */
   kept: number;
   fromDeltas: number;
   /** Leases whose TTL is unknown. */
@@ -24,8 +24,8 @@ export interface LeasePlan {
 }
 
 /**
- * Selects the leases of a restored store. A key whose lease is missing would never expire, so the plan has every lease that a row refers
- * to, with an assumed TTL if necessary. A surplus lease is harmless: it expires.
+ * Selects the leases of a restored database. A key whose lease is missing would never expire, so the plan includes every lease that a row
+ * refers to, with an assumed TTL if necessary. An unnecessary lease is harmless, because it expires.
  */
 export function planLeases(input: LeasePlanInput): LeasePlan {
   const { facts } = input.leaseIndex;
@@ -36,7 +36,7 @@ export function planLeases(input: LeasePlanInput): LeasePlan {
     const fact = facts.get(id);
     if (fact?.gone !== undefined && !usedAfter(id, fact.gone, fact, input)) continue;
     const base = input.base.get(id);
-    // Newest record first: an id can be granted again with another TTL.
+    // Prefer the newest record, because a lease ID can be granted again with a different TTL.
     const fromDelta =
       fact?.known?.grantedTtlSeconds ?? (base === undefined ? fact?.hint?.grantedTtlSeconds : undefined);
     if (fromDelta !== undefined) plan.fromDeltas++;
@@ -50,7 +50,7 @@ export function planLeases(input: LeasePlanInput): LeasePlan {
 interface LeaseFacts {
   /** The newest record with a TTL that is not later than the revision. */
   known?: LeaseRecord;
-  /** Fallback: the oldest later record with a TTL, or the newest one from before the full. */
+  /** Fallback: the oldest later record with a TTL, or the newest one from before the full snapshot. */
   hint?: LeaseRecord;
   /** The newest revision, up to the restored one, at which etcd reported the lease as expired or revoked. */
   gone?: Revision;
@@ -59,9 +59,9 @@ interface LeaseFacts {
 export interface LeaseIndexScope {
   /** The revision to restore. */
   revision: Revision;
-  /** Revision of the full: its leases replace older lease records. */
+  /** The revision of the full snapshot. Its leases take precedence over older lease records. */
   fullRevision: Revision;
-  /** The leases in the full. */
+  /** The leases in the full snapshot. */
   ofFull: ReadonlyMap<bigint, unknown>;
 }
 
@@ -80,10 +80,10 @@ export class LeaseIndex {
     this.#scope = scope;
   }
 
-  /** Takes the next records, including those queried after the revision. */
+  /** Adds the next records, including those that were queried after the revision to restore. */
   add(records: readonly LeaseRecord[]): void {
     const { revision, fullRevision } = this.#scope;
-    // The leases of a truncated full are from after the revision: the records are closer to it.
+    // A truncated full snapshot has the leases of a later revision, so the lease records are more accurate.
     const outdatedBelow = fullRevision <= revision ? fullRevision : 0;
     for (const record of records) {
       const fact = this.facts.get(record.id) ?? {};
@@ -98,8 +98,9 @@ export class LeaseIndex {
   }
 
   /**
-   * Notes that the database will be compacted at least at `revision`. None of its rows then names a lease that had ended before, so memory
-   * need not grow with the chain. A lease stays for one more sweep, because etcd reports it as ended a little before it deletes its keys.
+   * Records that the database will be compacted at `revision` or later. No remaining row then refers to a lease that ended earlier, so such
+   * leases can be dropped, and memory use does not grow with the chain. A lease is kept for one more sweep, because etcd reports it as
+   * ended shortly before it deletes its keys.
    */
   compactedAt(revision: Revision): void {
     const { atSize, upTo } = this.#sweep;
@@ -114,7 +115,7 @@ export class LeaseIndex {
   }
 }
 
-/** Prefers later records, the oldest of them first; among those before the full, the newest. */
+/** Ranks fallback records. The oldest record after the revision is best, followed by the newest record before the full snapshot. */
 function isBetterHint(
   { askedAtRevision: asked }: LeaseRecord,
   best: LeaseRecord | undefined,
@@ -126,7 +127,7 @@ function isBetterHint(
   return isLater ? asked < best.askedAtRevision : asked > best.askedAtRevision;
 }
 
-/** True when the lease was seen again after it was gone: granted anew with the same id. */
+/** Returns true if the lease was seen again after it had ended, which means that its ID was granted again. */
 function usedAfter(id: bigint, gone: Revision, fact: LeaseFacts, input: LeasePlanInput): boolean {
   return (input.referenced.get(id) ?? 0) > gone || (fact.known?.askedAtRevision ?? 0) > gone;
 }

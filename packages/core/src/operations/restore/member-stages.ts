@@ -24,8 +24,8 @@ export interface MemberStage {
 }
 
 /**
- * The directories of all members of a restore: nothing is visible before `publish`, and `discard` removes everything. Leftovers of an
- * earlier, killed restore in the same places are removed first.
+ * The staging directories of all members in a restore. Nothing is visible before `publish`, and `discard` deletes everything. Leftovers of
+ * an earlier, killed restore in the same locations are deleted first.
  */
 export class MemberStages {
   readonly members: readonly MemberStage[];
@@ -74,17 +74,17 @@ export class MemberStages {
   }
 
   /**
-   * Publishes every directory. The log goes before the data: a data directory without its log would start as a new member. Files must be
-   * synced already; the directories between them are synced here.
+   * Renames every staging directory to its final path. The WAL directory goes first, because etcd would start from a data directory without
+   * a WAL as a new member. The files must already be synced; this function syncs the directories.
    */
   async publish(): Promise<void> {
-    // Check all of them before the first one appears.
+    // Check all directories before the first one is published.
     for (const stage of this.#stages()) await stage.refuseIfLost();
     for (const { data, wal, snapDir, walDir } of this.members) {
       const directories = [snapDir, join(data.content, 'member'), data.content, walDir];
       for (const directory of directories) await syncDirectory(directory);
       if (wal === undefined) continue;
-      // If this process is killed between the two renames, the next run identifies the log by this and removes it.
+      // If this process is killed between the two renames, the next run recognises the WAL by its inode and time, and deletes it.
       const { ino, mtimeMs } = await lstat(join(walDir, FIRST_WAL_NAME));
       await data.note({ walInode: ino, walModifiedMs: mtimeMs });
       await wal.publish();
@@ -92,7 +92,7 @@ export class MemberStages {
     for (const { data } of this.members) await data.publish();
   }
 
-  /** Removes the working directories of published members; returns what could not be removed. */
+  /** Deletes the working directories of published members, and returns a warning for each that could not be deleted. */
   async close(): Promise<Warning[]> {
     const warnings: Warning[] = [];
     for (const stage of this.#stages()) {
@@ -106,13 +106,13 @@ export class MemberStages {
   }
 
   /**
-   * Removes everything, including published directories, except those of a restore that another one has taken over because it seemed dead.
-   * The other one finishes it, and an etcd may already run from them.
+   * Deletes everything, including published directories. The exception is a restore that another process has taken over because this one
+   * appeared dead: the other process finishes it, and etcd may already be running from its directories.
    */
   async discard(): Promise<void> {
     const stages = this.#stages().toReversed();
     const lost = await Promise.all(stages.map((stage) => stage.isLost()));
-    // A failed removal must not stop the others, nor hide the original error: the next restore cleans up.
+    // A failed deletion must not stop the other deletions or hide the original error. The next restore cleans up.
     for (const stage of stages) await (lost.includes(true) ? stage.close() : stage.discard()).catch(() => undefined);
   }
 
@@ -121,7 +121,7 @@ export class MemberStages {
   }
 }
 
-/** Removes a log that was published without its data directory: no etcd can have used it. */
+/** Deletes a WAL that was published without its data directory. No etcd can have used it. */
 async function removeUnusedWal(marker: Partial<StageMarker>, walDir: string | undefined): Promise<void> {
   const note = marker.note;
   if (walDir === undefined || note === undefined) return;

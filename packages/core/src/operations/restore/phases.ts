@@ -12,13 +12,13 @@ interface Progress {
 }
 
 /**
- * Reports the current phase of a restore to the caller, and measures each phase. Phases may overlap, but the caller sees one after the
- * other, each from the end of the one before it: their times add up to that of the restore.
+ * Reports the current phase of a restore to the caller, and measures each phase. Phases may overlap, but they are reported one after
+ * another. Each is measured from the end of the previous phase, so their durations add up to the duration of the restore.
  */
 export class Phases {
   readonly elapsedMs: Record<RestorePhase, number> = { full: 0, rows: 0, leases: 0, finish: 0, members: 0, publish: 0 };
   readonly #options: Pick<RestoreOptions, 'signal' | 'onProgress'>;
-  /** The first one is the current phase. */
+  /** The phases that are running. The first one is reported as the current phase. */
   readonly #begun: Progress[] = [];
   #currentSinceMs = 0;
 

@@ -45,15 +45,15 @@ export interface DamageFound {
 
 export type RestoreAroundReport = RestoreReport & {
   plan: RestorePlan;
-  /** Objects that proved damaged during the restore and were bypassed. */
+  /** The objects that were found to be damaged during the restore, and were skipped. */
   damaged: DamageFound[];
   /** The bump chosen for `safeBump`, and why. */
   safeBump?: SafeBump;
 };
 
-/** Each attempt costs up to one fetch of a full. */
+/** The maximum number of attempts. Each one may download a full snapshot again. */
 const ATTEMPTS_MAX = 20;
-/** Errors of the planner when nothing gives the target. */
+/** The error codes with which the planner reports that no backups can restore the target. */
 const PLAN_CODES: readonly ErrorCode[] = [
   'NO_BACKUP',
   'OBJECT_DAMAGED',
@@ -104,7 +104,7 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
     await using held = await holdPlan(store, inventory, { plan, purpose: 'restore', exclude, isFixed, signal });
     const used = held.plan;
     plan = used;
-    // Only the first plan was checked for diverged deltas, and a plan with another full covers other revisions.
+    // Only the first plan was checked for diverged deltas, and a plan with another full snapshot covers other revisions.
     if (used.full.key !== options.plan.full.key) await requireOneHistory(store, inventory, used, options);
     const withChoices = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
@@ -127,7 +127,7 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
       }
       exclude.add(error.objectKey);
       damaged.push({ key: error.objectKey, problem: error.rule });
-      // The next listing shows a missing object by itself.
+      // A missing object need not be recorded, because the next listing shows that it is gone.
       if (error.code !== 'STORE_NOT_FOUND') {
         await recordDamage(store, inventory, [{ key: error.objectKey, reason: error.rule }], signal);
       }
@@ -146,7 +146,10 @@ function bumpFor(
   return planSafeBump(inventory, { revision, nowMs, lagMsMin });
 }
 
-/** A safe bump grows with time: members restored one by one would each get a different revision, and never be equal again. */
+/**
+ * Refuses a safe bump for only some of the members. The safe bump grows with time, so members that are restored separately would get
+ * different revisions, and would stay inconsistent.
+ */
 export function refusePartialBump(
   { by }: SafeBump,
   { dataDirs, initialCluster }: Pick<RestoreOptions, 'dataDirs' | 'initialCluster'>,
@@ -166,7 +169,7 @@ export function refusePartialBump(
 }
 
 /**
- * Plans the same revision of the same timeline without the damaged objects. A single full that was requested exactly has no replacement.
+ * Plans the same revision of the same timeline without the damaged objects. A snapshot that was requested by name has no replacement.
  */
 function planWithout(
   { inventory, isFixed }: RestorePlannedOptions,
@@ -186,7 +189,7 @@ function planWithout(
   }
 }
 
-/** The same damage, with the newest state that can still be restored. */
+/** Returns the same error, with a remedy that names the newest state that can still be restored. */
 function withAlternative(
   damage: DamagedObjectError,
   inventory: Inventory,
@@ -200,7 +203,9 @@ function withAlternative(
   }
 }
 
-/** The objects of the timeline that the plan does not read, nearest to its revision first: they may have TTLs of its leases. */
+/**
+ * Returns the objects of the timeline that the plan does not read, nearest to its revision first. They may contain the TTLs of its leases.
+ */
 function leaseHintsFor(
   plan: RestorePlan,
   inventory: Inventory,

@@ -9,11 +9,11 @@ const MB = 1_000_000;
 interface FailedRestore {
   dataDirs: readonly string[];
   signal?: AbortSignal | undefined;
-  /** Called only for a full disk. */
+  /** Estimates the required disk space. It is called only if the disk is out of space. */
   forecast: () => Promise<Pick<DatabaseOutcome, 'bytes' | 'unpackedBytes'>>;
 }
 
-/** Converts an error during a restore: system errors are attributed to its directories. */
+/** Converts an error that occurred during a restore. File system errors are attributed to the restore's directories. */
 export async function restoreError(thrown: unknown, { dataDirs, signal, forecast }: FailedRestore): Promise<unknown> {
   const error = firstFailure(thrown);
   if (signal?.aborted === true) {
@@ -29,7 +29,7 @@ export async function restoreError(thrown: unknown, { dataDirs, signal, forecast
   const details = { message, facts: { path }, cause };
   if (!isDiskFull(cause)) return new EtcdOpsError('DISK_FAILED', details);
   const { bytes, unpackedBytes } = await forecast();
-  // The restored log is sparse, and etcd allocates it and the next file as soon as it starts.
+  // The restored WAL is a sparse file. At startup, etcd allocates its space and that of the next WAL segment.
   const [database, log] = [bytes, WAL_START_BYTES].map(megabytes);
   const unpacked = unpackedBytes === undefined ? undefined : megabytes(unpackedBytes);
   return new EtcdOpsError('DISK_FAILED', {

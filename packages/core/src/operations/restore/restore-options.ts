@@ -22,14 +22,14 @@ export const RESTORE_PHASES = ['full', 'rows', 'leases', 'finish', 'members', 'p
 export type RestorePhase = (typeof RESTORE_PHASES)[number];
 
 export interface RestoreMember {
-  /** Its name in the initial cluster. */
+  /** The member's name in the initial cluster. */
   member: string;
   dataDir: string;
   /** Directory of the write-ahead log, when it is not `<dataDir>/member/wal`. */
   walDir?: string | undefined;
 }
 
-/** What is known of a restored store before its last keys are written. */
+/** What is known about a restored database before `lastKeys` are written. */
 export interface RestoredStore {
   /** The id of the new cluster. */
   clusterId: bigint;
@@ -40,68 +40,79 @@ export interface RestoredStore {
 export interface RestoreOptions {
   store: ObjectStore;
   plan: RestorePlan;
-  /** The repository of the plan. It has what was recorded of the cluster, and the times for `keepHistory`. */
+  /** The inventory from which the plan was made. It provides the recorded facts about the cluster, and the times for `keepHistory`. */
   inventory?: Inventory | undefined;
-  /** Default: as the cluster had it. */
+  /** How much history to keep. The default is the history that the cluster had. */
   keepHistory?: KeepHistory | undefined;
-  /** Leaves out all keys that have none of these prefixes, and all history. */
+  /** Restores only the keys that have one of these prefixes, without any history. */
   onlyPrefix?: readonly Uint8Array[] | undefined;
-  /** The quota that etcd will be started with; Infinity: none. Default: the recorded one, or etcd's default. */
+  /** The quota with which etcd will be started, or Infinity for no quota. The default is the recorded quota, or else etcd's default. */
   quotaBackendBytes?: number | undefined;
   /** Keys to decrypt objects; without them, a plan that needs one fails with IDENTITY_MISSING. */
   identities?: Identities | undefined;
   /** The members whose directories are created here; the others are restored on their own hosts. */
   dataDirs: readonly RestoreMember[];
-  /** All members of the new cluster: the same for every host. */
+  /** All members of the new cluster. The list must be the same on every host. */
   initialCluster: readonly MemberSpec[];
   token: string;
-  /** The ids of a cluster that is replaced in place, whose token is not known. By default they follow from the members and the token. */
+  /**
+   * The cluster and member IDs, for an in-place restore of a cluster whose token is unknown. By default, they are derived from the members
+   * and the token.
+   */
   membership?: Membership | undefined;
-  /** The first election has the term after this one. The default is that of etcd's own restore. */
+  /** The raft term of the restored log, which the first election increments. The default is the same as in etcd's own restore. */
   raftTerm?: number | undefined;
-  /** The etcd version that will start from the directories; default: the one that made the full. */
+  /** The etcd version that will start from the directories; default: the one that made the full snapshot. */
   target?: EtcdTarget | undefined;
   /** TTL of a lease that a key needs and whose TTL is unknown; default: 60. */
   leaseUnknownTtlSeconds?: number;
-  /** Deltas that may have TTLs of leases that are otherwise unknown: reads only their lease records, and only if needed. */
+  /** Deltas that may contain the TTLs of otherwise unknown leases. Only their lease records are read, and only if needed. */
   leaseDeltas?: readonly DeltaEntry[];
   /** Lease objects outside the plan, for the same purpose. */
   leaseObjects?: readonly LeaseEntry[];
   /**
-   * `renew` (default): every lease gets its full TTL again. `keep`: leases from the full continue with the remaining TTL of a checkpoint,
-   * if there was one. `drop`: writes no leases, and keys that had one never expire.
+   * How leases are restored:
+   * - `renew` (default): every lease starts again with its whole TTL.
+   * - `keep`: leases from the full snapshot continue with the remaining TTL of their checkpoint, if they have one.
+   * - `drop`: no leases are written, and keys that had a lease never expire.
    */
   leases?: LeaseMode | undefined;
   /**
-   * etcdutl's `--bump-revision N --mark-compacted`: raises the store's revision by N and marks everything below as compacted, so that no
-   * watcher continues with its state from another history.
+   * Works like etcdutl's `--bump-revision N --mark-compacted`. It bumps the revision by N and marks all earlier revisions as compacted, so
+   * that no watcher resumes with cached state from the old cluster.
    */
   bumpRevision?: number | undefined;
-  /** Writes these keys in one more revision. All members of the cluster MUST get the same; excludes `bumpRevision`. */
+  /**
+   * Writes these keys in one additional revision. All members of the cluster MUST get the same keys. It cannot be combined with
+   * `bumpRevision`.
+   */
   lastKeys?: ((restored: RestoredStore) => readonly { key: Uint8Array; value: Uint8Array }[]) | undefined;
-  /** Drop alarms: NOSPACE would keep the new cluster read-only. */
+  /** Clears the alarms. A restored NOSPACE alarm would keep the new cluster read-only. */
   clearAlarms?: boolean;
-  /** These users get these bcrypt hashes in place of their passwords in the full. */
+  /** Maps user names to bcrypt hashes, which replace their passwords from the full snapshot. */
   passwordHashes?: Readonly<Record<string, string>> | undefined;
-  /** Number of deltas fetched ahead; `fetchDeltas` has the default. */
+  /** The number of deltas to prefetch. The default is set in `fetchDeltas`. */
   fetchersMax?: number;
-  /** Check the full against its manifest; default: true. Deltas are always checked. */
+  /** Check the full snapshot against its manifest; default: true. Deltas are always checked. */
   verify?: boolean;
   /** Check all objects by SHA-256 instead of the CRCs that they were written with. */
   sha256?: boolean | undefined;
-  /** Accept a full whose own trailing SHA-256 is missing or wrong. */
+  /** Accept a full snapshot whose own trailing SHA-256 is missing or wrong. */
   skipHashCheck?: boolean;
-  /** Compute HashKV of the result for the report: one or two passes over the rows. */
+  /** Computes the HashKV of the result for the report. This takes one or two passes over the rows. */
   hashKv?: boolean;
-  /** Whether the result survives a power failure; default: true. A cache needs no durability, and saves the wait for the disk. */
+  /** Whether the result is synced to disk, so that it survives a power failure; default: true. A cache turns this off to save time. */
   isDurable?: boolean | undefined;
-  /** For scratch work: the database may lack pages that a local full has; see `lower` of the report. Such a directory is of no use to etcd. */
+  /**
+   * Creates the database as an overlay, whose unchanged pages stay in a local full snapshot (`lower` in the report). This is only for
+   * temporary use, because etcd cannot start from it.
+   */
   isLayered?: boolean | undefined;
-  /** A full that need not be fetched again. A copy must be on the file system of the first data directory. */
+  /** A full snapshot that was already fetched. If it is a copy, it must be on the same file system as the first data directory. */
   unpacked?: UnpackedFull | undefined;
-  /** Called with the local full of a layered restore before rows are appended, if the database keeps all of its rows. */
+  /** Called with the local full snapshot under an overlay before rows are appended, if the database keeps all rows of that snapshot. */
   onLower?: ((lower: LowerFile) => void) | undefined;
-  /** Its id identifies this restore for `isBeingRestored` and `finishKilledRestore`. */
+  /** The receipt to write. Its ID identifies this restore for `isBeingRestored` and `finishKilledRestore`. */
   receipt?: WantedReceipt<BuiltReport> | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: (phase: RestorePhase, bytesDone: number, bytesTotal: number) => void;
@@ -116,16 +127,16 @@ export interface RestoreReport {
   revision: Revision;
   /** Time by which the revision had been reached, in milliseconds since the epoch; absent when not recorded. */
   latestObservedMs?: number;
-  /** -1: never compacted. */
+  /** The compact revision, or -1 if the database was never compacted. */
   compactRevision: Revision;
   target: EtcdTarget;
   clusterId: bigint;
   members: { name: string; id: bigint; dataDir: string; walDir: string }[];
   full: { key: string; method: FetchMethod; cut: boolean };
-  /** In a layered restore, the local full that holds the pages which the database lacks. */
+  /** For an overlay, the local full snapshot that contains the pages which the database file does not have. */
   lower?: LowerFile | undefined;
   deltas: number;
-  /** Rows of the deltas that the database holds. */
+  /** The number of rows from deltas in the restored database. */
   rowsAppended: number;
   rowBytesAppended: number;
   bytesFetched: number;
@@ -140,7 +151,7 @@ export interface RestoreReport {
   warnings: Warning[];
 }
 
-/** The facts that are known before the directories appear. */
+/** The part of the report that is known before the directories are published. */
 export type BuiltReport = Omit<RestoreReport, 'phaseMs'>;
 
 /** Options with defaults and derived values. */
@@ -151,7 +162,7 @@ export interface RestoreSettings {
   target: EtcdTarget;
   leaseUnknownTtlSeconds: number;
   leases: LeaseMode;
-  /** Revision of the row that a bump writes last, and compact revision. */
+  /** The revision after a bump. The last row has this revision, and it is also the compact revision. */
   bumpedRevision: Revision | undefined;
   fetchersMax: number | undefined;
   verify: boolean;

@@ -32,9 +32,9 @@ import { rewriteRows } from './rewrite-rows.ts';
 import { bytesOfDeltas, type WrittenRows } from './written-rows.ts';
 
 /**
- * Restores a plan into data directories that etcd can start from. Needs no etcd: appends rows to the database file. Each directory appears
- * complete and durable, or not at all; refuses a target that contains data. Memory is about 100 MB; where history is dropped, also 60 bytes and the
- * length of each live key.
+ * Restores a plan into data directories that etcd can start from. No etcd is needed, because the rows are appended directly to the database
+ * file. Each directory appears only when it is complete and synced to disk, and a target that contains data is refused. A restore needs
+ * about 100 MB of memory. If it drops history, each live key takes its length plus 60 bytes in addition.
  *
  * @throws EtcdOpsError USAGE, TARGET_OCCUPIED, DISK_FAILED, CANCELLED, what the store throws, and DamagedObjectError naming an object that
  * must not be used: plan again without it (`restorePlanned` does).
@@ -77,7 +77,7 @@ async function buildMembers(
   const { fetched, appended, leases, warnings, database } = built;
   const databaseBytes = database.bytes;
   const { lower } = fetched;
-  // Every member gets the same database; only its raft log identifies it.
+  // Every member gets the same database. Only the WAL identifies the member.
   await phases.run('members', databaseBytes * (stages.members.length - 1), (onBytes) =>
     writeMembers(stages, settings, { signal, onBytes, databaseBytes }),
   );
@@ -144,10 +144,10 @@ async function buildDatabase(
   );
   writeLastKeys(writer, options, settings, leases);
 
-  // 3. The new root becomes valid. Read the file back and sync it.
+  // 3. Commit the database, read the file back to verify it, and sync it.
   const bytes = await phases.run('finish', 0, async () => {
     await writer.commitAsync({ sync: false });
-    // Before the sync, so that a full in the spool is never written back.
+    // Delete the spool before the sync, so that an unpacked full snapshot in it is never flushed to disk.
     await rm(spoolDir, { recursive: true });
     const compactRevision = compaction?.revision ?? facts.info.compactRevision;
     const fileBytes = checkDatabase({ path, lower: fetched.lower }, compactRevision, options, settings);
@@ -195,8 +195,8 @@ async function hashOf(path: string, signal: AbortSignal | undefined): Promise<No
 }
 
 /**
- * Removes the full's NOSPACE alarm if the restored database is well below its quota, and returns the remaining alarms. etcd raises the
- * alarm again if needed. It is kept if the quota is only assumed and the restore compacted nothing, because it may then still apply.
+ * Removes the full snapshot's NOSPACE alarm if the restored database is well below its quota, and returns the remaining alarms. etcd raises
+ * the alarm again if needed. It is kept if the quota is only assumed and the restore compacted nothing, because it may then still apply.
  */
 function keepLastingAlarms({ writer, facts, compaction }: WrittenRows, quota: Quota): StoredAlarm[] {
   const { alarms } = facts.info;

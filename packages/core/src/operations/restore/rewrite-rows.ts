@@ -17,8 +17,9 @@ import {
 } from './written-rows.ts';
 
 /**
- * Restores a long chain into a compacted database. One pass chooses a compaction and finds the rows that survive it, and a second one
- * writes only these and the later rows into a new file. That is what etcd has after the same compaction and a defragmentation.
+ * Restores a long chain into a compacted database. The first pass chooses a compact revision and finds the rows that survive it. The second
+ * pass writes only those rows and all later ones into a new file. The result is what etcd has after the same compaction and a
+ * defragmentation.
  */
 export async function rewriteRows(job: RowsJob): Promise<WrittenRows> {
   const { options, settings, history, phases, path, spoolDir, opened } = job;

@@ -1,7 +1,7 @@
 /**
- * Returns the lease of a stored KeyValue, 0n for none (mvccpb.KeyValue: 1 key, 2 create, 3 mod, 4 version, 5 value, 6 lease). Optimised for
- * a scan of millions of rows: skips fields instead of decoding them, and only a row with a lease allocates a bigint. Bytes that are no
- * KeyValue give 0n: the row is copied unchanged, and etcd handles it.
+ * Returns the lease ID of a stored KeyValue, or 0n if it has none (mvccpb.KeyValue: 1 key, 2 create, 3 mod, 4 version, 5 value, 6 lease).
+ * It is optimised for scanning millions of rows: fields are skipped instead of decoded, and only a row with a lease allocates a bigint. An
+ * invalid KeyValue also gives 0n, so that the row is copied unchanged and left to etcd.
  */
 export function leaseOfRow(bytes: Buffer, start: number, end: number): bigint {
   let offset = start;

@@ -15,10 +15,10 @@ interface FullOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** Fulls that are unpacked ahead take this much scratch space at most. A larger one is unpacked alone. */
+/** The temporary disk space for full snapshots that are unpacked in advance. A larger snapshot is unpacked on its own. */
 const UNPACKED_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Yields the rows of each full, oldest first. They can be read until the next full is requested. */
+/** Yields the rows of each full snapshot, oldest first. They can be read until the next full snapshot is requested. */
 export async function* rowsOfFulls(
   store: ObjectStore,
   fulls: readonly FullEntry[],
@@ -40,7 +40,10 @@ export async function* rowsOfFulls(
   }
 }
 
-/** Returns the database of a full: the store's own file if it is local and plain, otherwise a copy, which disposing removes. */
+/**
+ * Returns the database file of a full snapshot. That is the stored file itself if it is local, uncompressed and unencrypted. Otherwise it
+ * is a copy, which is deleted when the result is disposed.
+ */
 export async function fileOfFull(
   store: ObjectStore,
   full: FullEntry,

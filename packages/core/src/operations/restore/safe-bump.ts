@@ -12,7 +12,7 @@ export interface SafeBumpOptions {
   lagMsMin?: number | undefined;
 }
 
-/** A bump far enough that no watcher can be ahead of it, with its reasons. */
+/** A revision bump that is large enough that no watcher can be ahead of the new revision, with the figures behind it. */
 export interface SafeBump {
   /** Value for `bumpRevision`. */
   by: number;
@@ -20,25 +20,29 @@ export interface SafeBump {
   revision: Revision;
   /** The highest revision in any object of any timeline. */
   highestCaptured: Revision;
-  /** When it was observed; undefined when no time is known. */
+  /** The time at which `highestCaptured` was observed, or undefined if it is unknown. */
   highestCapturedMs: number | undefined;
   /** Assumed rate, in revisions per second. */
   ratePerSecond: number;
-  /** True when the captured rate is not above the one assumed for every cluster. */
+  /** True if the highest write rate in the backups does not exceed the rate that is assumed for every cluster. */
   rateIsAssumed: boolean;
-  /** How long the cluster may have kept running without capture. */
+  /** How long the cluster may have kept running after the last captured change. */
   lagMs: number;
-  /** The calculation in one sentence. */
+  /** The calculation in words, for users. */
   explanation: string;
 }
 
 const LAG_MS_MIN = 60_000;
 /**
- * More than an etcd on common hardware can write. The captured rate is no upper bound for the rate after the last capture, and revisions
- * cost nothing. A watcher that does not learn that its state is invalid can break the cluster (etcd#16028).
+ * The assumed write rate, which is more than etcd reaches on common hardware. The cluster may have written faster after the last backup
+ * than before, and skipping revisions costs nothing. A watcher that does not notice that its state is invalid can break the cluster
+ * (etcd#16028).
  */
 const RATE_ASSUMED = 50_000;
-/** No etcd reaches this rate: object names that imply more come from clocks that differ, or from a backlog captured at once. */
+/**
+ * The upper limit for the write rate, which no etcd reaches. Object names that imply more are caused by clock skew, or by catching up on
+ * many changes at once.
+ */
 const RATE_TOP = 1_000_000;
 const SECOND_MS = 1000;
 const SAFETY_FACTOR = 2;
@@ -48,7 +52,7 @@ const TOP = Number.MAX_SAFE_INTEGER - ROUND_TO;
 
 interface Point {
   revision: Revision;
-  /** 0: unknown. */
+  /** The time of the revision, or 0 if it is unknown. */
   timeMs: number;
 }
 
@@ -70,7 +74,7 @@ export function planSafeBump(inventory: Inventory, options: SafeBumpOptions): Sa
   const densest = inventory.timelines.reduce((most, found, at) => Math.max(most, densestSecond(found, points[at]!)), 0);
   const rateIsAssumed = densest <= RATE_ASSUMED;
   const ratePerSecond = rateIsAssumed ? RATE_ASSUMED : Math.min(densest, RATE_TOP);
-  // Used without observation times: the cluster was observed before the newest full was made.
+  // This is the fallback if no observation time is known: the cluster was last observed before the newest full snapshot was created.
   const madeMs = latestOf(inventory.timelines.flatMap(({ fulls }) => fulls.map(reachedMsOf)));
   const unseenMs = DAY_MS + (madeMs === 0 ? 0 : Math.max(0, options.nowMs - madeMs));
   const lagMs = Math.max(options.lagMsMin ?? LAG_MS_MIN, latestMs === 0 ? unseenMs : options.nowMs - latestMs);
@@ -111,15 +115,15 @@ function pointsOf(timeline: TimelineInventory): Point[] {
 }
 
 /**
- * Returns when the cluster was observed at this full, or 0 if that is unknown. Another tool's full may carry the time of a later
- * compaction.
+ * Returns when the cluster was observed at this full snapshot, or 0 if that is unknown. Another tool's full snapshot may carry the time of
+ * a later compaction.
  */
 function observedAtMs(full: FullEntry): number {
   const isObserved = isOfCluster(full) || full.manifest.seenAt !== undefined;
   return isObserved ? (seenMsOf(full) ?? 0) : 0;
 }
 
-/** The start time of an imported timeline comes from its files. */
+/** Returns the start of a timeline, if its time is reliable. The start time of an imported timeline comes from its files. */
 function beginOf({ record, fulls }: TimelineInventory): Point[] {
   const isCaptured = fulls.every(({ manifest }) => manifest.cause !== 'import');
   return record === undefined || !isCaptured
@@ -132,8 +136,8 @@ function latestOf(timesMs: readonly number[]): number {
 }
 
 /**
- * An unusable object still proves that its revision was observed. For a full the time is unknown, because only its manifest shows whether
- * it was made from others.
+ * Returns the revisions of damaged and incomplete objects, because they still show that the cluster reached those revisions. The time of
+ * such a full snapshot is unknown, because only its manifest shows whether it was derived from other backups.
  */
 function unusablePoints({ incomplete, damaged }: Inventory): Point[] {
   return [...incomplete, ...damaged].flatMap(({ key }): Point[] => {
@@ -146,18 +150,19 @@ function unusablePoints({ incomplete, damaged }: Inventory): Point[] {
 /**
  * Returns an upper bound on the revisions written in any one second. An object's name has only the time of its last revision, so its other
  * revisions may have come at any time since the previous object. Merging deltas removes such times, which can only raise the bound.
- * @param points of the timeline, by revision.
+ * @param points The known revisions and times of the timeline, sorted by revision.
  */
 function densestSecond({ fulls, deltas }: TimelineInventory, points: readonly Point[]): number {
   const lowest = Math.min(fulls[0]?.revision ?? Infinity, (deltas[0]?.first ?? Infinity) - 1);
   const known: Point[] = [{ revision: lowest, timeMs: 0 }];
   for (const { revision, timeMs } of points) {
-    // Writers have different clocks: a later revision was not observed earlier.
+    // The clocks of daemons may differ, so the times are adjusted to never decrease.
     if (timeMs > 0) known.push({ revision, timeMs: Math.max(timeMs, known.at(-1)!.timeMs) });
   }
   let most = 0;
   for (let from = 1, to = 1; from < known.length; from++) {
-    // A second that starts when the last revision of `from` was observed: it covers every name up to the first one that is a second later.
+    // Consider the second that starts at the last revision of `from`. It covers all objects up to the first one that is at least a second
+    // later.
     to = Math.max(to, from);
     while (to + 1 < known.length && known[to]!.timeMs < known[from]!.timeMs + SECOND_MS) to++;
     most = Math.max(most, known[to]!.revision - known[from - 1]!.revision);

@@ -16,7 +16,7 @@ const HEARTBEAT_MS = 2_000;
 /** A restore without a heartbeat for this long counts as dead: several intervals, plus time for a slow disk that blocks the process. */
 const SILENCE_MS = 15_000;
 const POLLS = 30;
-/** Last heartbeats of restores that were found dead: one without a newer heartbeat need not be checked again. */
+/** The last heartbeat of each restore that was found to be dead. Unless it has a newer heartbeat, it need not be checked again. */
 const deadHeartbeats = new Map<string, number>();
 
 /** Content of the marker in a working directory: the owner, and the facts added by `note`. */
@@ -34,15 +34,15 @@ export interface StageMarker {
   note?: Record<string, string | number>;
 }
 
-/** Reads as much of the marker as is readable. */
+/** Reads the marker file, and returns the fields that are readable. */
 export async function readMarker(work: string): Promise<Partial<StageMarker>> {
   const value = await tryReadJson(join(work, MARKER));
   return typeof value === 'object' && value !== null ? value : {};
 }
 
 /**
- * A restore's claim to a working directory. If this process was suspended, or cut off from the volume, long enough to be considered dead,
- * another restore may have taken the directory over. This one must then change nothing there.
+ * A restore's ownership of a working directory. If this process is suspended or cut off from the volume for long enough to be considered
+ * dead, another restore may take the directory over. This process must then change nothing in it.
  */
 export class Claim implements Disposable {
   readonly id = randomUUID();
@@ -102,8 +102,9 @@ export class Claim implements Disposable {
 }
 
 /**
- * Whether the process that left this marker is a different one and alive. A process on another host or in another container cannot be
- * checked directly: this watches its heartbeat for `silenceMs`, comparing only file times with each other, because clocks may differ.
+ * Returns whether the marker belongs to another process that is still running. A process on another host or in another container cannot be
+ * checked directly, so its heartbeat is watched for `silenceMs`. File times are compared only with each other, because the clocks may
+ * differ.
  */
 export async function isAtWork(
   work: string,
@@ -132,7 +133,10 @@ function heartbeatFileName(id: string): string {
   return `${MARKER}.${id}`;
 }
 
-/** Opens the file, because a network file system refreshes its attributes from the server only then. */
+/**
+ * Returns the modification time of a file. It opens the file, because only then does a network file system refresh the attributes from the
+ * server.
+ */
 async function touchedAt(path: string): Promise<number | undefined> {
   try {
     await using file = await open(path);

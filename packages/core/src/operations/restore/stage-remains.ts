@@ -5,7 +5,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { systemErrorCode } from '../../storage/common/local-errors.ts';
 import { Claim, isAtWork, MARKER, readMarker, type StageMarker } from './stage-marker.ts';
 
-/** Names that a restore may leave beside its marker: content, and files being removed. */
+/** Matches the names that a restore may leave next to its marker: the staged content, and files that were being deleted. */
 const OWN_NAME = /^(?:content|gone)-[0-9a-f-]{36}$/;
 
 /**
@@ -30,8 +30,8 @@ export async function remainsAt(
 }
 
 /**
- * Empties a working directory for its new owner. Moves each entry away before deleting it: if the previous process resumes, it finds its
- * content complete or missing, and cannot publish a part.
+ * Empties a working directory for its new owner. Each entry is renamed before it is deleted. If the previous process resumes, it therefore
+ * finds its content either complete or missing, and cannot publish a partial result.
  */
 export async function clearRemains(work: string, kept: readonly string[]): Promise<void> {
   for (const name of await readdir(work)) {
@@ -65,7 +65,7 @@ export async function inheritRemains(
   await clearRemains(work, claim.names);
 }
 
-/** Removes a working directory that no process is using; keeps foreign files. */
+/** Deletes a working directory that no process is using. Files that no restore created are kept. */
 export async function removeRemains(
   work: string,
   { onStale, signal }: { onStale: (marker: Partial<StageMarker>) => Promise<void>; signal: AbortSignal | undefined },

@@ -21,20 +21,20 @@ interface PrepareOptions {
 }
 
 /**
- * A directory that appears complete or not at all. It is built in `content`; `publish` renames it to the target in one step.
+ * A directory that appears atomically. It is built in `content`, and `publish` renames it to the target in one step.
  *
- * - A missing target is built in `<target>.part` and renamed. An existing empty target (such as a mounted volume) is kept: its
- *   content is built in `<target>/.etcd-ops.part`, and the only entry of `content` is renamed into the target.
- * - Removes a working directory left by a killed restore; refuses one that is foreign or in use.
- * - Each restore builds under a unique name. If one that seemed dead resumes, it therefore finds nothing to write to, and cannot
- *   remove what another restore builds there.
+ * - A missing target is built in `<target>.part` and renamed. An existing empty target, such as a mounted volume, is kept: its content is
+ *   built in `<target>/.etcd-ops.part`, and the only entry of `content` is renamed into the target.
+ * - A working directory that a killed restore left behind is deleted. One that is in use, or that no restore created, is refused.
+ * - Each restore builds under a unique name. If a restore that appeared dead resumes, it therefore finds nothing to write to, and cannot
+ *   delete what another restore is building.
  */
 export class StagedDirectory {
   readonly target: string;
   readonly #work: string;
   /** True if the target already exists, so that the working directory is inside it rather than beside it. */
   readonly #inside: boolean;
-  /** Parent directories created for the target, the lowest first. */
+  /** The parent directories that were created for the target, deepest first. */
   readonly #madeParents: string[];
   #content: string;
   #claim: Claim | undefined;
@@ -64,7 +64,7 @@ export class StagedDirectory {
     let stage: StagedDirectory | undefined;
     try {
       const inside = await isEmptyDirectory(target);
-      // A restore may have been killed beside the target before the target was created or mounted.
+      // A killed restore may have left its working directory next to the target, from before the target was created or mounted.
       if (inside) await removeRemains(workOf(target, false), { onStale, signal });
       const claim = new Claim(workOf(target, inside), request);
       stage = new StagedDirectory(target, inside, contentOf(claim), inside ? [] : await makeParents(target));
@@ -89,8 +89,8 @@ export class StagedDirectory {
   }
 
   /**
-   * The leftovers of a killed restore at this target, unchanged; undefined when there are none.
-   * @throws EtcdOpsError TARGET_OCCUPIED when that restore is still running.
+   * Returns the leftovers of a killed restore at this target without changing them, or undefined if there are none.
+   * @throws EtcdOpsError TARGET_OCCUPIED if that restore is still running.
    */
   static async leftAt(path: string, signal?: AbortSignal): Promise<StagedDirectory | undefined> {
     const target = resolve(path);
@@ -106,7 +106,7 @@ export class StagedDirectory {
     return undefined;
   }
 
-  /** Resumes a killed restore. If that one is still alive after all, it finds that it has lost its claim. */
+  /** Takes over the directory of a killed restore. If that restore is still running after all, it detects that it has lost its claim. */
   async takeOver(request: string): Promise<void> {
     const { note } = await readMarker(this.#work);
     const claim = new Claim(this.#work, request);
@@ -114,7 +114,7 @@ export class StagedDirectory {
     this.#claim = claim;
     const left = this.content;
     this.#content = contentOf(claim);
-    // Published content is no longer here.
+    // The content is missing if the killed restore had already published it.
     if ((await entryType(left)) !== undefined) await rename(left, this.content);
     await clearRemains(this.#work, [...claim.names, this.#content]);
   }
@@ -130,7 +130,7 @@ export class StagedDirectory {
     await this.#claim?.note(note);
   }
 
-  /** Whether another restore has taken over because this one seemed dead. */
+  /** Returns whether another restore has taken over the directory, because this process appeared dead. */
   async isLost(): Promise<boolean> {
     return (await this.#claim?.isLost()) === true;
   }
@@ -157,7 +157,7 @@ export class StagedDirectory {
     await syncDirectory(dirname(to));
   }
 
-  /** Removes the working directory: after `publish` this leaves the target, before it nothing. */
+  /** Deletes the working directory. After `publish`, the target remains. Before `publish`, nothing remains. */
   async close(): Promise<void> {
     try {
       await rm(this.content, { recursive: true, force: true });
@@ -223,8 +223,8 @@ function workOf(target: string, inside: boolean): string {
 }
 
 /**
- * For plans: refuses the directories of a member that a restore would refuse, and changes nothing.
- * @throws EtcdOpsError when one is no directory, or not empty.
+ * Checks a member's directories for a plan, by the same rules as a restore, without changing anything.
+ * @throws EtcdOpsError if a path is not a directory, or is not empty.
  */
 export async function refuseOccupiedMember({
   dataDir,
@@ -234,12 +234,12 @@ export async function refuseOccupiedMember({
   walDir?: string | undefined;
 }): Promise<void> {
   await isEmptyDirectory(dataDir);
-  // A killed restore may have published its log, which the next one removes.
+  // A killed restore may have published its WAL directory, which the next restore deletes.
   const wasBegun = [true, false].some((inside) => existsSync(workOf(dataDir, inside)));
   if (walDir !== undefined && !wasBegun) await isEmptyDirectory(walDir);
 }
 
-/** False when the target does not exist; refuses one that is not empty. */
+/** Returns false if the target does not exist, and true if it is an empty directory. Otherwise it throws. */
 async function isEmptyDirectory(target: string): Promise<boolean> {
   const type = await entryType(target);
   if (type === undefined) return false;
@@ -253,8 +253,8 @@ async function isEmptyDirectory(target: string): Promise<boolean> {
 }
 
 /**
- * Uses the permissions of `mkdir -p`, because etcd, which may run as another user, must be able to pass through. The target itself is
- * private.
+ * Creates the target's parent directories with the permissions of `mkdir -p`, because etcd may run as another user and must be able to
+ * traverse them. The target itself is private.
  */
 async function makeParents(target: string): Promise<string[]> {
   const parent = dirname(target);

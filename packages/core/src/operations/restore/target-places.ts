@@ -28,7 +28,10 @@ interface Place {
   real: string;
 }
 
-/** A directory inside another one would appear together with it, or block it. */
+/**
+ * Refuses two directories that are the same or nested. A nested directory would be published together with the outer one, or would block
+ * it.
+ */
 function refuseOverlap(one: Place, other: Place): void {
   if (one.given === other.given) {
     throw usage({
@@ -52,8 +55,8 @@ function refuseOverlap(one: Place, other: Place): void {
 }
 
 /**
- * Refuses the cluster's folder, and the timelines of any other cluster. The bucket itself may be any directory, and may contain other
- * files.
+ * Refuses a directory inside the cluster's repository, or inside a timeline of any other cluster. Other locations in the store are allowed,
+ * because a local store can be any directory and may contain other files.
  */
 function refuseInRepository({ given, real }: Place, root: string, cluster: string): void {
   const [folder, timeline] = relative(root, real).split(sep);
@@ -84,7 +87,7 @@ function realPlace(path: string): string {
       return join(realpathSync(at), ...missing.toReversed());
     } catch (error) {
       if (dirname(at) === at) throw error;
-      // A path that cannot be read is refused, or created, when the directory is prepared.
+      // If the path cannot be read, it is refused or created later, when the directory is prepared.
       missing.push(basename(at));
     }
   }

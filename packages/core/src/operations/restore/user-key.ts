@@ -1,8 +1,8 @@
 const KEY_TAG = 0x0a;
 
 /**
- * Locates the user key in a stored mvccpb.KeyValue without decoding or copying it; etcd writes field 1 first. Bytes that are no KeyValue
- * give an empty key.
+ * Locates the user key in a stored mvccpb.KeyValue without decoding or copying it. etcd writes the key (field 1) first. An invalid KeyValue
+ * gives an empty key.
  */
 export class UserKey {
   start = 0;

@@ -2,7 +2,10 @@ import type { LeaseMode, RestoreReport } from './restore-options.ts';
 
 export type WrittenLeases = RestoreReport['leases'] & { dropped?: number };
 
-/** Returns the counts of the leases that a restore wrote. Its report counts those of the restored state, but mode `drop` writes none. */
+/**
+ * Returns the numbers of leases that a restore wrote. The report counts the leases of the restored state, but the mode `drop` writes none
+ * of them.
+ */
 export function writtenLeases(leases: RestoreReport['leases'], mode: LeaseMode | undefined): WrittenLeases {
   if (mode !== 'drop') return leases;
   return { kept: 0, fromDeltas: 0, unknown: [], dropped: leases.kept + leases.fromDeltas + leases.unknown.length };

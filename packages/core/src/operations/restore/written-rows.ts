@@ -20,11 +20,11 @@ export interface RowsJob {
   /** The database file to create. */
   path: string;
   spoolDir: string;
-  /** Takes what has to stay open until the database is finished. */
+  /** Collects the resources that must stay open until the database is finished. */
   opened: AsyncDisposableStack;
 }
 
-/** A database with the rows of the plan's revision, and the other buckets of its full. Not yet committed. */
+/** A database with the rows of the plan's revision, and the other buckets of its full snapshot. Not yet committed. */
 export interface WrittenRows {
   writer: BoltWriter;
   syncing: SyncBehind | undefined;
@@ -35,7 +35,7 @@ export interface WrittenRows {
   compaction?: Compaction;
 }
 
-/** Syncs the file while more is written to it; undefined if it needs no syncs. */
+/** Starts syncing the file in the background while it is written. Returns undefined if the file needs no syncs. */
 export async function syncBehind({ options, path, opened }: RowsJob): Promise<SyncBehind | undefined> {
   if (!isSyncedBehind(path, options)) return undefined;
   const file = opened.use(await open(path, 'r+'));

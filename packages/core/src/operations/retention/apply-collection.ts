@@ -16,9 +16,15 @@ import { liveHolds, stageRemoval } from './stage-removal.ts';
 
 /** Holds and pins are read again after this many removals. */
 const REMOVALS_BETWEEN_CHECKS = 200;
-/** Deleting ended pins, holds and marks stops after this many refusals. Object locks expire oldest first, so the rest is locked too. */
+/**
+ * Garbage collection stops deleting expired pins, holds and marks after this many refusals. Object locks expire oldest first, so the
+ * remaining records are locked too.
+ */
 const STAYING_RECORDS_MAX = 5;
-/** Stores share no code for a lack of room. MinIO and Ceph name a quota, and file systems their error. */
+/**
+ * Matches the errors of a store that is out of space. There is no common error code: MinIO and Ceph mention a quota, and file systems give
+ * their own code.
+ */
 const NO_ROOM = /quota|storage ?full|insufficient ?(storage|capacity)|ENOSPC|EDQUOT/i;
 
 export interface CollectionReport {
@@ -27,32 +33,33 @@ export interface CollectionReport {
   refused: RefusedRemoval[];
   /** Removals not attempted, because the store had refused several in a row. */
   untried: number;
-  /** A pin was created during the run: the next run does the rest, and plans with that pin. */
+  /** True if a pin was created during the run. The run then stops, and the next run makes a new plan that respects the pin. */
   pinnedMeanwhile: boolean;
-  /** Leftovers of dead writers: temporary files, parts of uploads. */
+  /** The number of deleted leftovers of killed processes: temporary files and incomplete uploads. */
   swept: number;
   /** Expired and released pins, and expired holds, that were removed. */
   recordsRemoved: number;
-  /** Pins, holds and marks that the store refused to change for another reason than their lock. The next run tries them again. */
+  /** The pins, holds and marks that the store refused to change for a reason other than an object lock. The next run retries them. */
   recordsRefused: { key: string; problem: string }[];
 }
 
 export interface ApplyCollectionOptions extends CollectionOptions {
   /** Called when all objects of a decision are gone. */
   onRemoved?: (decision: RetentionDecision) => void;
-  /** Removes leftovers of dead writers, and returns their number; default: the store's own function. */
+  /** Deletes the leftovers of killed processes, and returns their number. The default is the store's own function. */
   sweep?: () => Promise<number>;
 }
 
 /**
- * Runs garbage collection. A mark announces a deletion, a hold protects what a reader is using, and a pin keeps one revision restorable.
+ * Runs garbage collection. Three kinds of records take part: a mark announces a deletion, a hold protects what a reader is using, and a pin
+ * keeps one revision restorable.
  *
- * Executes a collection, in two phases over two runs: marks the objects that are not marked yet, and removes those that were marked long
- * enough ago, are still to be removed, and are not being read. The marks are stored before the holds are read, and a reader stores its hold
- * before it reads the marks, so at least one of the two sees the other (docs/internals/DESIGN.md, "Removal in two phases").
+ * An object is deleted in two phases. One run marks it, and a later run deletes it if the grace period has passed, the policy still does
+ * not keep it, and no reader holds it. Garbage collection writes its marks before it reads the holds, and a reader writes its hold before
+ * it reads the marks, so at least one of them sees the other (docs/internals/DESIGN.md#removal-in-two-phases).
  *
- * May be interrupted at any moment, and may run concurrently with another one: each run makes a new plan.
- * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, CANCELLED; what was done until then stays done.
+ * A run can be interrupted at any time, and can run concurrently with another one, because each run makes a new plan.
+ * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, CANCELLED. The changes made before the error are not undone.
  */
 export async function applyCollection(
   collection: Collection,
@@ -91,7 +98,7 @@ export async function applyCollection(
 }
 
 async function recordPromise({ inventory, losses, promise }: Collection, options: CollectionOptions): Promise<void> {
-  // An empty folder may be the mount point of a disk that is gone.
+  // Record nothing for an empty repository, because its directory may be the mount point of a missing disk.
   if (losses.left.length === 0) return;
   const nowMs = options.now();
   await writePromise(
@@ -102,7 +109,7 @@ async function recordPromise({ inventory, losses, promise }: Collection, options
   );
 }
 
-/** Returns the refusal of a store that has no room, and throws any other. */
+/** Runs a write, and returns its error if the store is out of space. Any other error is thrown. */
 async function unlessFull(write: () => Promise<void>): Promise<EtcdOpsError | undefined> {
   const outcome = await orError(write);
   if (!isEtcdOpsError(outcome)) return undefined;
@@ -110,7 +117,10 @@ async function unlessFull(write: () => Promise<void>): Promise<EtcdOpsError | un
   throw outcome;
 }
 
-/** Tries the promise again after the removals, and fails if the refusal has left something undone that was asked for. */
+/**
+ * Finishes a run in a store that was out of space. It retries recording the restorable range after the deletions, and fails if requested
+ * work was left undone.
+ */
 async function finishInFullStore(
   refusal: EtcdOpsError,
   collection: Collection,
@@ -118,7 +128,7 @@ async function finishInFullStore(
   { marked, removed }: CollectionReport,
 ): Promise<void> {
   const { inventory } = collection;
-  // A store may notice the new room only minutes later. The earlier promise would then show the removals as losses.
+  // A store may take minutes to notice the freed space. The previously recorded range would then make the deleted backups look like a gap.
   if ((await unlessFull(() => recordPromise(collection, options))) !== undefined) {
     if (options.acceptsLosses === true) throw refusal;
     const isObsolete = removed.length > 0 && lostSpans(inventory).length === 0;
@@ -219,7 +229,8 @@ async function tidyMarks(
       continue;
     }
     const refused = left.filter((key) => refusedKeys.has(key));
-    // Keys that are gone need no update, because the listing shows it. A mark must only not name objects that are kept.
+    // A mark may still list deleted objects, because the listing shows that they are gone. It must be rewritten only if it lists an object
+    // that is kept.
     const isStale = keys.some((key) => staying.has(key));
     if (refused.length === 0 && !isStale) continue;
     const before = new Map((mark.record.refused ?? []).map((one) => [prefix + one.key, one]));
@@ -239,7 +250,10 @@ async function tidyMarks(
   }
 }
 
-/** Finds expired and released pins, and expired holds. Uses records read just now, because the removals may have taken longer than a hold lasts. */
+/**
+ * Finds expired and removed pins, and expired holds. It uses freshly read records, because the deletions may have taken longer than the TTL
+ * of a hold.
+ */
 function expiredRecords(
   records: RetentionRecords,
   { nowMs, released }: { nowMs: number; released: readonly string[] },
@@ -265,7 +279,7 @@ async function deleteEndedRecords(
   }
 }
 
-/** Makes one change of a record, and returns whether the store accepted it. A refusal does not stop the collection. */
+/** Changes one record, and returns whether the store accepted the change. A refusal does not stop garbage collection. */
 async function tryRecord(
   key: string,
   change: () => Promise<void>,
@@ -282,7 +296,7 @@ async function tryRecord(
   }
 }
 
-/** A store that does not allow the sweep must not prevent the collection. */
+/** Deletes temporary files and incomplete uploads from the store. If the store does not permit that, garbage collection continues. */
 async function sweepStore({ store, cluster, orphanGraceMs, now, signal }: ApplyCollectionOptions): Promise<number> {
   if (store.sweepAbandoned === undefined) return 0;
   try {

@@ -5,8 +5,8 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
 /**
- * Numbers the hours, days, weeks, months and years of one time zone: times in the same period have the same number, later periods a higher
- * one.
+ * Assigns sequence numbers to the hours, days, weeks, months and years of one time zone. Times in the same period get the same number, and
+ * later periods get higher numbers.
  */
 export class Calendar {
   readonly #offsets: (timeMs: number) => number;
@@ -19,7 +19,7 @@ export class Calendar {
   /** Returns the sequence number of the calendar period that contains this time. */
   numberOf(timeMs: number, period: CalendarPeriod): number {
     const offsetMs = this.#offsets(timeMs);
-    // The hour that a clock shows twice when it is set back counts as two hours, so only the fractional hour of the offset matters.
+    // The hour that repeats at the end of daylight saving time counts as two hours, so only the fractional part of the offset matters.
     if (period === 'hour') return Math.floor((timeMs + (offsetMs % HOUR_MS)) / HOUR_MS);
     const localMs = timeMs + offsetMs;
     const day = Math.floor(localMs / DAY_MS);
@@ -41,14 +41,16 @@ function isTimeZone(timeZone: string): boolean {
 }
 
 /**
- * Returns a function for the number of milliseconds by which the zone is ahead of UTC. Looks up two offsets per day of history, because the
- * lookup is slow.
+ * Returns a function that gives the time zone's offset from UTC in milliseconds. The lookup is slow, so it is done only twice for each day.
  */
 function offsetsOf(timeZone: string): (timeMs: number) => number {
   if (!isTimeZone(timeZone)) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: `${timeZone} is not a time zone`, zh: `${timeZone} 不是时区` },
-      remedy: { en: 'Use an IANA name such as Asia/Shanghai or UTC.', zh: '请使用 IANA 名称，如 Asia/Shanghai 或 UTC。' },
+      remedy: {
+        en: 'Use an IANA name such as Asia/Shanghai or UTC.',
+        zh: '请使用 IANA 名称，如 Asia/Shanghai 或 UTC。',
+      },
     });
   }
   const format = new Intl.DateTimeFormat('en-US', {

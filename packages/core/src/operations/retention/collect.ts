@@ -1,16 +1,19 @@
-// Retention decides which backups stay, and removes the others. This file reads the repository for it.
+// Garbage collection applies the retention policy: it decides which backups are kept, and deletes the others. This file reads the
+// repository and starts the planning.
 //
-// 1. wanted-fulls.ts and window.ts say what the policy asks for. kept-chains.ts adds pins, and selects the fulls.
-// 2. decide-deltas.ts and decide-leases.ts keep what those fulls need. plan-retention.ts joins these pure steps.
-// 3. apply-collection.ts removes in two phases: it marks an object, and deletes it after a grace time (stage-removal.ts).
-//    Before that it records what stays (next-promise.ts), so that no reader takes a removal for a loss.
+// 1. wanted-fulls.ts and window.ts compute what the policy requires. kept-chains.ts adds the pins, and selects the full snapshots to keep.
+// 2. decide-deltas.ts and decide-leases.ts keep what those snapshots need. plan-retention.ts combines these steps, which have no side
+//    effects.
+// 3. apply-collection.ts deletes in two phases: it marks an object, and deletes it after a grace period (stage-removal.ts). Before that, it
+//    records which revisions remain restorable (next-promise.ts), so that no reader mistakes a deleted backup for a lost one.
 //
-// A chain is a full with the deltas that continue it. A pin keeps one state, and a hold keeps what a running restore reads.
+// A chain is a full snapshot and the deltas that follow it. A pin keeps one point in time, and a hold keeps what a running restore reads.
 //
-// What always holds (retention-properties.test.ts, removal-rules.test.ts):
-// - The newest state, each pin and each revision in the window stay restorable.
-// - A reader writes its hold and then reads the marks, and the collector does the reverse. So at least one sees the other.
-// - A run may be interrupted anywhere, or run beside another, because each makes a new plan.
+// Guarantees (tested in retention-properties.test.ts and removal-rules.test.ts):
+// - The newest state, each pin and each revision in the point-in-time window stay restorable.
+// - A reader writes its hold before it reads the marks, and garbage collection writes its marks before it reads the holds. So at least one
+//   of them sees the other.
+// - A run can be interrupted at any time, or run concurrently with another one, because each run makes a new plan.
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import type { PromiseRecord } from '../../repository/promise-record.ts';
@@ -37,7 +40,7 @@ export interface CollectionOptions {
   orphanGraceMs: number;
   /** Time between marking an object and removing it. */
   graceMs: number;
-  /** The revisions that are lost now are no longer promised. */
+  /** Accepts the current gaps, by removing the lost revisions from the recorded restorable range. */
   acceptsLosses?: boolean | undefined;
   /** Milliseconds since the epoch. */
   now: () => number;
@@ -51,15 +54,15 @@ export interface Collection {
   stage: RemovalStage;
   /** What becomes unrestorable once the whole plan is executed. */
   losses: RetentionLosses;
-  /** Keys of pins that are released now, so that the next plan is made without them. */
+  /** The keys of the pins that this run removes, so that the next plan is made without them. */
   releasedPins: string[];
-  /** What the repository promises afterwards, if the policy does not decide that. */
+  /** The restorable range to record afterwards. By default, it is derived from the policy. */
   promise?: PromiseRecord;
 }
 
 /**
- * Reads a repository and plans its retention, including pins, proofs and the store's own locks.
- * @throws EtcdOpsError MANIFEST_DAMAGED when a pin cannot be read, because what it keeps is then unknown. STORE_..., CANCELLED.
+ * Reads a repository and plans its garbage collection, taking pins, verification results and object locks into account.
+ * @throws EtcdOpsError MANIFEST_DAMAGED if a pin cannot be read, because it is then unknown what the pin keeps. STORE_..., CANCELLED.
  */
 export async function planCollection(options: CollectionOptions): Promise<Collection> {
   const { store, cluster, policy, orphanGraceMs, graceMs, signal } = options;
@@ -80,7 +83,7 @@ export async function planCollection(options: CollectionOptions): Promise<Collec
   return { inventory, plan, stage, losses: lossesOf(inventory, plan.remove), releasedPins };
 }
 
-/** Returns the objects that a full may need once its manifest can be read again. */
+/** Returns the objects that a full snapshot may need once its manifest can be read again. */
 function neededByUnavailable(inventory: Inventory): Map<string, string> {
   const needed = unknownSpans(inventory).flatMap(({ timeline, from, to }) => {
     const { deltas = [], leases = [] } = inventory.timelines.find((one) => one.timeline === timeline) ?? {};

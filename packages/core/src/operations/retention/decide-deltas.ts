@@ -6,8 +6,9 @@ import type { ObjectDecision, RetentionCode } from './retention-decision.ts';
 import { RevisionSpans } from './revision-spans.ts';
 
 /**
- * Decides for each delta of a timeline, in inventory order, whether retention keeps or removes it. `kept` has the fulls that stay, and the
- * revision ranges that they, the pins and the point-in-time window need. A delta that no full connects to stays for `orphanGraceMs`.
+ * Decides for each delta of a timeline, in inventory order, whether it is kept or deleted. `kept` has the full snapshots that are kept, and
+ * the revision ranges that those snapshots, the pins and the point-in-time window need. A delta that is not part of any chain is kept for
+ * `orphanGraceMs`.
  */
 export function decideDeltas(
   timeline: TimelineInventory,
@@ -32,7 +33,8 @@ export function decideDeltas(
     const need = needed.find(({ set }) => set.meets(delta));
     if (need !== undefined) return keep(need.code === 'rule' ? 'needed' : need.code, whyNeeded(need));
     if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full snapshot needs it');
-    // A delta beyond the newest full stays while its timeline is active, because the gap before it may be filled, or a full may follow.
+    // A delta after the newest full snapshot is kept while its timeline is active, because the gap before it may be filled, or a snapshot
+    // may follow.
     if (delta.last > newest && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
     if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full snapshot needs it');
     if (!isOld(delta)) return keep('young', 'not part of any chain, but uploaded recently');

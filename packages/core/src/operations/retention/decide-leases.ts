@@ -9,9 +9,9 @@ export interface LeaseContext {
 }
 
 /**
- * Decides which lease objects of a timeline retention keeps. A lease object holds the lease TTLs captured while the cluster stayed at one
- * revision. It is kept if it is younger than `orphanGraceMs`, if a kept full or delta ends at its revision, or if it is beyond all of them.
- * One that was merged into a larger delta is removed together with the inputs of that merge.
+ * Decides which lease objects of a timeline are kept. A lease object contains the lease TTLs that were captured while the cluster stayed at
+ * one revision. It is kept if it is younger than `orphanGraceMs`, if a kept backup ends at its revision, or if it is newer than all
+ * backups. A lease object that was merged into a delta is deleted together with the other inputs of that merge.
  */
 export function decideLeases(timeline: TimelineInventory, context: LeaseContext): ObjectDecision[] {
   const { leases = [], fulls, deltas } = timeline;
@@ -31,7 +31,9 @@ export function decideLeases(timeline: TimelineInventory, context: LeaseContext)
       return { remove: false, code: 'young', reason: 'uploaded recently' };
     }
     if (ends.has(entry.revision)) return { remove: false, code: 'needed', reason: 'the backup before it is kept' };
-    if (folded.has(entry)) return { remove: true, code: 'superseded', reason: 'a merged delta contains the same records' };
+    if (folded.has(entry)) {
+      return { remove: true, code: 'superseded', reason: 'a merged delta contains the same records' };
+    }
     if (entry.revision > newest) return { remove: false, code: 'unrecorded', reason: 'nothing newer replaces it yet' };
     return { remove: true, code: 'unneeded', reason: 'no kept full snapshot needs it' };
   };

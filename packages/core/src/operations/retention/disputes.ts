@@ -1,6 +1,7 @@
 /**
- * A dispute arises when a `rival` with another etcd has taken the repository from a `host` that still runs. Each side gets a pin, and a
- * person settles it by removing the pin of the copy. The ids follow from the rival's timeline, so a writer finds them without a listing.
+ * Handles two hosts with diverged histories (`Dispute`). This happens when a daemon that backs up a different etcd (`rival`) has taken over
+ * the repository from a `host` that is still running. Each history gets a pin, and an operator chooses one by removing the pin of the
+ * other. The pin IDs are derived from the number of the rival's timeline, so a daemon can find them without a listing.
  */
 import { createHash } from 'node:crypto';
 import { restorableRanges } from '../../repository/planning/coverage.ts';
@@ -19,13 +20,13 @@ type Parties = NonNullable<PinRecord['dispute']>;
 type Side = 'host' | 'rival';
 
 export interface Dispute extends Parties {
-  /** The last state that the host stored in the repository. */
+  /** The last state that the original host uploaded to the repository. */
   before: { timeline: number; revision: number };
-  /** The host was chosen, but the newest backups are still the rival's. */
+  /** True if an operator has chosen the original host, but the newest backups still come from the other daemon. */
   isSettled: boolean;
 }
 
-/** Returns the short id of a side's pin. */
+/** Returns the short ID of the pin for one of the two histories. */
 export function disputePin(side: Side, timeline: number): string {
   return createHash('sha256').update(`${side} ${timeline}`).digest('hex').slice(0, 8);
 }
@@ -34,7 +35,7 @@ function pinId(side: Side, timeline: number): string {
   return retentionRecordId(timeline, disputePin(side, timeline));
 }
 
-/** Returns the dispute for which the newest backups may not be those of the real cluster. */
+/** Returns the diverged histories because of which the newest backups may not come from the real cluster, if there are any. */
 export function findDispute({ retention, timelines }: Inventory): Dispute | undefined {
   const pins = (retention?.pins ?? []).map(({ record }) => record);
   const own = pins.findLast(({ id, dispute }) => dispute !== undefined && id === pinId('host', dispute.timeline));
@@ -46,7 +47,8 @@ export function findDispute({ retention, timelines }: Inventory): Dispute | unde
 }
 
 /**
- * Returns the host that disputes a timeline, and whether it was chosen. Without a dispute, that takes one request.
+ * Returns the original host whose history diverged from this timeline, and whether an operator has chosen that host. If there is none, this
+ * takes a single request.
  * @throws EtcdOpsError STORE_...
  */
 export async function readClaimant(
@@ -65,8 +67,8 @@ export async function readClaimant(
 }
 
 /**
- * Pins both sides. `seen` is what the host saw last, because later revisions of its timeline may be the rival's. Returns false if nothing
- * of the host is left.
+ * Pins both histories. `seen` is the last state that the original host saw, because later revisions of its timeline may come from the other
+ * daemon. Returns false if no backup of the original host is left.
  * @throws EtcdOpsError as `createPin` does.
  */
 export async function openDispute(
@@ -82,7 +84,7 @@ export async function openDispute(
   if (range === undefined) return false;
   const { host, rival, timeline } = dispute;
   const common = { cluster, inventory, dispute, nowMs: Date.now() };
-  // The host's pin comes last, because alone it means that the host was chosen.
+  // The original host's pin is created last, because if it exists alone, it means that this host was chosen.
   await createPin(store, {
     ...common,
     id: pinId('rival', timeline),
@@ -106,7 +108,8 @@ export async function withdrawDispute(store: ObjectStore, cluster: string, timel
 }
 
 /**
- * Ends the rival's timeline by beginning an empty one. An etcd that has compacted the rival's last revision would otherwise continue it.
+ * Ends the other daemon's timeline by starting a new, empty one. Otherwise, an etcd that has compacted that timeline's last revision would
+ * continue it.
  * @throws EtcdOpsError STORE_...
  */
 export async function closeTimeline(

@@ -3,24 +3,27 @@ import { Calendar } from './calendar.ts';
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const WEEK_MS = 7 * DAY_MS;
-/** Ages are counted from the end of today. Above this many days they are counted in weeks, up to five, the last of which ends yesterday. */
+/**
+ * The age in days, counted from the end of today, up to which one snapshot per day is kept. Older snapshots are grouped into at most five
+ * weeks, the last of which ends yesterday.
+ */
 const DAILY_DAYS = 8;
 const WEEKLY_DAYS = 36;
 
 /**
- * Selects the fulls that etcd-backup-restore's policy `Exponential` keeps (its `RunGarbageCollector`), in UTC:
+ * Selects the full snapshots that the policy `Exponential` of etcd-backup-restore keeps (its `RunGarbageCollector`), in UTC:
  *
- * - today: every full of the current hour, and the last of each other hour;
+ * - today: every snapshot of the current hour, and the last of each other hour;
  * - the seven days before: the last of each day;
  * - the five weeks that end yesterday: the last of each week;
- * - and the newest full.
+ * - and the newest snapshot.
  *
- * Its weeks end yesterday, so their bounds move by a day every day: the last full of its week today is not the last one tomorrow. Where
- * that collector runs continuously, no full ever gets older than a week and a day. This function therefore also keeps the last full of each
- * calendar week, which fulfils the promise of a month. A full between 35 and 36 days old may stay for a day longer than with the original.
+ * Those weeks end yesterday, so their boundaries move every day, and the last snapshot of a week today is not the last one tomorrow. If the
+ * original runs continuously, no snapshot therefore gets older than a week and a day. To keep a month of backups as intended, this function
+ * also keeps the last snapshot of each calendar week. A snapshot between 35 and 36 days old may be kept a day longer than by the original.
  *
- * @param timesMs when the fulls were taken, ascending.
- * @returns the indexes of the fulls to keep.
+ * @param timesMs The times at which the snapshots were taken, in ascending order.
+ * @returns the indexes of the snapshots to keep.
  */
 export function exponentialKeeps(timesMs: readonly number[], nowMs: number): Set<number> {
   const kept = new Set<number>();
@@ -35,7 +38,7 @@ export function exponentialKeeps(timesMs: readonly number[], nowMs: number): Set
     const age = endOfDayMs - timeMs;
     const isLastOf = (period: (ms: number) => number): boolean => period(timeMs) !== period(newerMs);
     const isLastOfCalendarWeek = isLastOf((ms) => calendar.numberOf(ms, 'week'));
-    // Ages are counted back from the end of a period: a full exactly one day old at midnight belongs to yesterday.
+    // Ages are counted back from the end of a period: a full snapshot exactly one day old at midnight belongs to yesterday.
     if (age <= DAY_MS) {
       if (hourOf(timeMs) === hourOf(nowMs) || isLastOf(hourOf)) kept.add(index);
     } else if (age <= DAILY_DAYS * DAY_MS) {

@@ -11,11 +11,11 @@ export interface HeldPlan extends Omit<Hold, 'key'> {
 
 export interface HoldPlanOptions {
   plan: RestorePlan;
-  /** Shown to users: `restore`. */
+  /** The purpose of the hold, such as `restore`. It is shown to users. */
   purpose: string;
   /** Keys that the plan must avoid. */
   exclude: ReadonlySet<string>;
-  /** Exactly this full was requested: no other plan is possible. */
+  /** True if exactly this full snapshot was requested, so that no other plan is possible. */
   isFixed: boolean;
   signal?: AbortSignal | undefined;
 }
@@ -46,7 +46,7 @@ export async function holdPlan(
     if (![full, ...plan.deltas].some(({ key }) => marked.has(key))) return held(plan);
     const retention = { ...(inventory.retention ?? fresh), marks: fresh.marks };
     const again = planRestore({ ...inventory, retention }, { kind: 'revision', revision, timeline }, { exclude });
-    // Other objects give the same revision, so the warnings about the requested restore point still apply.
+    // The new plan restores the same revision from other objects, so the warnings about the requested point in time still apply.
     return held({ ...again, warnings: distinctWarnings(plan.warnings, again.warnings) });
   } catch (error) {
     await release();

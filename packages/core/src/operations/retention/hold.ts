@@ -13,9 +13,9 @@ const RENEWALS = 3;
 
 export interface HoldOptions {
   cluster: string;
-  /** Shown to users: `restore`, `copy`. */
+  /** The purpose of the hold, such as `restore` or `copy`. It is shown to users. */
   purpose: string;
-  /** The full and the deltas up to `to` that are read; absent: the whole repository. */
+  /** The full snapshot and the deltas up to `to` that are being read. If it is absent, the hold covers the whole repository. */
   chain?: { timeline: number; full: string; to: number };
   ttlMs?: number;
   now?: () => number;
@@ -23,16 +23,16 @@ export interface HoldOptions {
 
 export interface Hold extends AsyncDisposable {
   readonly key: string;
-  /** Why the store did not accept the hold: then only the grace period protects what is read. */
+  /** The reason why the hold could not be written. Only the grace period of garbage collection then protects the objects being read. */
   readonly problem: string | undefined;
 }
 
 /**
- * Protects objects from the garbage collector while they are read, through a record in the store. The hold is renewed until it is disposed;
- * if the process dies, it expires. A read-only store accepts no hold, and that is not an error.
+ * Protects objects from garbage collection while they are being read, by writing a record (a hold) to the store. The hold is renewed until
+ * it is disposed, and expires if the process dies. A read-only store cannot accept a hold, which is not an error.
  *
- * Write the hold first, then read the marks (a new inventory does). The garbage collector reads the holds after it has written its marks,
- * so at least one of the two sees the other.
+ * Write the hold first, and then read the marks, for example by reading a new inventory. Garbage collection reads the holds after it has
+ * written its marks, so at least one of the two sees the other.
  */
 export async function holdObjects(store: ObjectStore, options: HoldOptions): Promise<Hold> {
   const { cluster, purpose, chain, ttlMs = TTL_MS, now = Date.now } = options;
@@ -67,7 +67,7 @@ export async function holdObjects(store: ObjectStore, options: HoldOptions): Pro
     [Symbol.asyncDispose]: async () => {
       clearInterval(timer);
       await renewal;
-      // Without permission to delete, the hold expires.
+      // If the credentials do not permit the deletion, the hold simply expires.
       await endRecord(store, key).catch(() => undefined);
     },
   };

@@ -1,2 +1,2 @@
-// The names of policies, without the rest of the core, which help and completion must not load.
+// Exports the names of the retention policies separately, so that help and shell completion need not load the rest of the core package.
 export { DELTA_RETENTIONS, POLICY_NAMES, policyNameOf } from './policy.ts';

@@ -13,7 +13,7 @@ export interface LastStateOptions {
   cluster: string;
   /** The new timeline: the last restorable state of the timelines before it is kept. */
   timeline: number;
-  /** When it began: the pin's id is derived from it, so that a repeated task creates the same pin. */
+  /** The start time of the new timeline. The pin's ID is derived from it, so that a repeated task creates the same pin. */
   beganMs: number;
   signal?: AbortSignal | undefined;
 }
@@ -30,10 +30,11 @@ const NOTHING: readonly ErrorCode[] = [
 ];
 
 /**
- * Pins the last restorable state of the timelines before a new one. Otherwise, when a dead cluster was recreated empty, the backups of the
- * empty one would push out the last useful ones. It is an ordinary pin: every version respects it, and `unpin` releases it.
+ * Pins the last restorable state before a new timeline. Otherwise, if a failed cluster is recreated empty, the retention policy would keep
+ * the empty cluster's backups and delete the last useful ones. It is an ordinary pin: every version of etcd-ops respects it, and `unpin`
+ * removes it.
  *
- * @returns undefined when there is nothing to pin, or the pin already exists.
+ * @returns undefined if there is nothing to pin, or the pin already exists.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function keepLastState(store: ObjectStore, options: LastStateOptions): Promise<PinRecord | undefined> {
@@ -56,10 +57,10 @@ export async function keepLastState(store: ObjectStore, options: LastStateOption
 }
 
 /**
- * Pins the last restorable state before a restore that raised the revision, and so stayed in its timeline. The pin expires instead of
- * having `endedBy`, with which readers would report that the timeline has lost its data.
+ * Pins the last restorable state before a restore that bumped the revision and therefore stayed in the same timeline. The pin gets an
+ * expiry time instead of `endedBy`, because `endedBy` would make readers report that the timeline has lost its data.
  *
- * @returns undefined when there is nothing to pin, or the pin already exists.
+ * @returns undefined if there is nothing to pin, or the pin already exists.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function keepStateBeforeRaise(

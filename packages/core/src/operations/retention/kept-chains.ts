@@ -8,23 +8,24 @@ import type { RetentionPolicy } from './policy.ts';
 import { wantedFulls, type RetentionClock } from './wanted-fulls.ts';
 import { windowNeeds, type WindowNeed } from './window.ts';
 
-/** When backups stop, the calendar-based policy continues for this long after the newest one, and then stops. */
+/** If no new backups arrive, the calendar rules stop advancing this long after the newest backup. */
 const CALENDAR_STOPS_MS = 86_400_000;
 
-/** What is kept of one timeline: its fulls with reasons, and the revisions whose deltas they need. */
+/** What is kept of one timeline: its full snapshots with reasons, and the revisions whose deltas they need. */
 export interface KeptChains {
   chains: readonly Chain[];
   fulls: ReadonlyMap<string, { code: RetentionCode; reason: string }>;
-  /** Revisions above fulls whose deltas are kept, with the reason. */
+  /** The revision ranges after full snapshots whose deltas are kept, each with the reason. */
   spans: { first: number; last: number; code: RetentionCode; reason: string }[];
   window: WindowNeed | undefined;
-  /** A later timeline has a full, so this one is complete. */
+  /** True if a later timeline has a full snapshot, so that this timeline has ended. */
   isClosed: boolean;
 }
 
 /**
- * Selects, for each timeline, the fulls that retention keeps and the revisions whose deltas they need. A chain is a full with the deltas
- * that continue it. An interim full is an extra one that only shortens a long chain, so the policy does not count it.
+ * Selects, for each timeline, the full snapshots that retention keeps and the revisions whose deltas they need. A chain is a full snapshot
+ * with the deltas that continue it. An interim full snapshot is an extra one that only shortens a long chain, so the policy does not count
+ * it.
  */
 export function keptChains(
   inventory: Inventory,
@@ -36,7 +37,8 @@ export function keptChains(
   const lastWithFull = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newestChain = chainsOf.get(lastWithFull?.timeline ?? 0)?.at(-1);
   const clock = clockOf(inventory, options.nowMs);
-  // Interim fulls must not push out others, or a busy cluster would lose history that a calm one keeps.
+  // Interim snapshots are not counted. Otherwise they would displace older snapshots, and a busy cluster would keep less history than a
+  // quiet one.
   const counted = all.filter(({ manifest }) => manifest.interim !== true);
   const wanted = wantedFulls(
     counted.map((full) => ({ key: full.key, reachedMs: reachedMsOf(full) })),
@@ -70,19 +72,22 @@ export function keptChains(
   );
 }
 
-/** The keys of the fulls that must stay, by reason. `wanted` maps those that the policy selects to the text of its rule. */
+/** The keys of the full snapshots that must stay, by reason. `wanted` maps those that the policy selects to the text of its rule. */
 interface RequiredFulls {
   newest: string | undefined;
-  /** The newest full that no proof has put in doubt. */
+  /** The newest full snapshot that no failed verification has contradicted. */
   newestTrusted: string | undefined;
-  /** The newest full that is not interim. */
+  /** The newest full snapshot that is not interim. */
   newestCounted: string | undefined;
   proven: ProvenState | undefined;
   wanted: ReadonlyMap<string, string>;
   hosts: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Maps each full to the hosts whose newest files are stored with it. A host may be down for longer than the policy keeps fulls. */
+/**
+ * Maps each full snapshot to the hosts whose newest files are stored with it. A host may be down for longer than the policy keeps full
+ * snapshots.
+ */
 function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
   const newest = new Map(fulls.flatMap(({ key, hostFiles = [] }) => hostFiles.map(({ host }) => [host, key] as const)));
   const hosts = new Map<string, string[]>();
@@ -139,8 +144,8 @@ function keptOf(
 }
 
 /**
- * The chain that keeps a pinned revision: that of the pin's own full, otherwise that of the nearest full below, otherwise one whose full
- * must be truncated.
+ * Returns the chain that keeps a pinned revision restorable. It prefers the pin's own full snapshot, then the nearest one below the
+ * revision, and finally a later one that a restore must truncate.
  */
 function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revision: number): Chain | undefined {
   const canRestore = ({ from, to }: Chain): boolean => from <= revision && revision <= to;
@@ -149,8 +154,8 @@ function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revisio
 }
 
 /**
- * When no new backups arrive, none may be removed because of its age, so ages are counted up to the newest backup. The newest chain defines
- * its time: that chain is always kept, so a later plan uses the same time.
+ * Returns the reference times for a plan. Ages are measured from the newest backup, so that no backup expires while no new ones arrive.
+ * That time comes from the newest chain, which is always kept, so a later plan uses the same time.
  */
 export function clockOf({ timelines }: Inventory, nowMs: number): RetentionClock {
   const { fulls = [], deltas = [] } = timelines.findLast((timeline) => timeline.fulls.length > 0) ?? {};

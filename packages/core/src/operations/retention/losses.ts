@@ -12,7 +12,7 @@ export interface RetentionLosses {
   left: RestorableRange[];
 }
 
-/** Computes what becomes unrestorable when retention removes these objects. Pure. */
+/** Computes which revisions cannot be restored any more once these objects are deleted. This function has no side effects. */
 export function lossesOf(inventory: Inventory, removed: readonly RetentionDecision[]): RetentionLosses {
   const before = restorableRanges(inventory);
   if (removed.length === 0) return { lost: [], left: before };

@@ -11,22 +11,21 @@ import { wantedFulls } from './wanted-fulls.ts';
 import { windowNeeds } from './window.ts';
 
 /**
- * Returns the promise after a collection: the revisions that should be restorable. One that is promised and cannot be
- * restored is a gap. Promised are the revisions that the collection has `left`, and the `lost` ones that the policy
- * would still keep. The rules are applied as if the lost fulls were there, so a loss ends when its backups would have
- * expired. It reads and changes nothing.
+ * Returns the restorable range to record after garbage collection (`PromiseRecord`). A revision in this range that cannot be restored is a
+ * gap. The range consists of the revisions that are `left`, and the `lost` ones that the policy would still keep. The rules are applied as
+ * if the lost full snapshots still existed, so a gap is reported until its backups would have expired. This function has no side effects.
  *
- * For example, a repository had fulls at the revisions 10, 20, 30 and 40 and all deltas between them, so it promised
- * 10-40. Then the full at 10 and the deltas up to 20 were deleted by mistake. Now `left` is 20-40, and `lost` is 10-19.
- * The fulls hold no earlier revisions, and both policies keep deltas with their full and have no time window.
+ * For example, a repository had full snapshots at revisions 10, 20, 30 and 40 and all deltas between them, so its recorded range was 10-40.
+ * Then the snapshot at 10 and the deltas up to 20 were deleted by mistake. So `left` is 20-40, and `lost` is 10-19. The snapshots contain
+ * no earlier revisions, and both policies below keep deltas with their snapshot and have no time window.
  *
- * | policy          | `keptFulls`    | `policySpans` | promise | gap   |
+ * | policy          | `keptFulls`    | `policySpans` | range   | gap   |
  * |-----------------|----------------|---------------|---------|-------|
  * | keep the last 4 | 10, 20, 30, 40 | from 10 on    | 10-40   | 10-19 |
  * | keep the last 3 | 20, 30, 40     | from 20 on    | 20-40   | none  |
  *
- * With four, the loss is reported until a fifth full would have replaced the one at 10, or a person accepts the loss.
- * With three, retention would have deleted those backups anyway.
+ * With four, the gap is reported until a fifth snapshot would have replaced the one at 10, or until an operator accepts the loss.
+ * With three, garbage collection would have deleted those backups anyway.
  */
 export function nextPromise(
   inventory: Inventory,
@@ -51,23 +50,24 @@ export function nextPromise(
     from: full.revision,
     to: deltaRetention === 'with-base' || isRecent(full) ? Infinity : full.revision,
   }));
-  // The window also needs revisions from before its start, back to the full from which its first moment is restored.
+  // The window also needs earlier revisions, back to the full snapshot from which its first point in time is restored.
   if (windowMs > 0 && lost.length > 0) {
     const chainsOf = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
     const needs = windowNeeds(inventory, chainsOf, { startMs, windowMs, keptFulls: new Set() });
     for (const [timeline, { from }] of needs) policySpans.push({ timeline, from, to: Infinity });
-    // A timeline that has lost all its fulls has no needs. It reaches into the window if the next one began there.
+    // `windowNeeds` has no entry for a timeline that has lost all its full snapshots. It overlaps the window if the next timeline began
+    // inside the window.
     for (const { timeline, record } of inventory.timelines) {
       const isInside = Date.parse(record?.startedAt ?? '') > startMs && !chainsOf.get(timeline - 1)?.length;
       if (isInside) policySpans.push({ timeline: timeline - 1, from: 1, to: Infinity });
     }
   }
-  // A full that cannot be read now is neither left nor lost, so what was promised of it stays promised.
+  // A temporarily unreadable full snapshot is neither left nor lost, so its revisions stay in the recorded range.
   const unknown = intersect(unknownSpans(inventory), inventory.promise?.record?.spans ?? []);
   return promiseOf(inventory, [...left, ...unknown, ...intersect(lost, policySpans)], keptFulls);
 }
 
-/** Returns the fulls that the rules count and the recorded ones that are lost, in the order of an inventory. */
+/** Returns the full snapshots that the rules count, plus the recorded ones that are lost, in inventory order. */
 function countedFulls({ timelines, promise }: Inventory, lost: readonly Span[]): PromiseRecord['fulls'] {
   const present = timelines
     .flatMap(({ fulls }) => fulls)

@@ -26,12 +26,12 @@ export interface PinOptions {
   inventory?: Inventory | undefined;
   cluster: string;
   target: RestoreTarget;
-  /** The plan of `target` in `inventory`, if the caller has resolved it. Its warnings become those of the pin. */
+  /** The plan for `target` in `inventory`, if the caller has already made it. Its warnings are passed on to the result. */
   plan?: RestorePlan;
   name?: string | undefined;
-  /** Explains the pin to later readers. */
+  /** Why the pin was created. It is shown to users. */
   reason: string;
-  /** When the pin expires; absent: never. */
+  /** The time at which the pin expires. Without it, the pin never expires. */
   untilMs?: number | undefined;
   nowMs: number;
   /** 8 hex digits at the end of the id; default: random. */
@@ -56,8 +56,9 @@ export interface CreatedPin {
 }
 
 /**
- * Records that a restore point is kept, whatever the policy says. A time is resolved to a revision now, so that its meaning never changes.
- * @throws EtcdOpsError as planning its restore does; REVISION_NOT_RESTORABLE when its objects were removed while the pin was being created.
+ * Pins a point in time, so that it stays restorable regardless of the retention policy. A time is resolved to a revision immediately, so
+ * that the pin's meaning never changes.
+ * @throws EtcdOpsError as for planning a restore; REVISION_NOT_RESTORABLE if the backups were deleted while the pin was being created.
  */
 export async function createPin(store: ObjectStore, options: PinOptions): Promise<CreatedPin> {
   const { cluster, target, reason, untilMs, nowMs, endedBy, deletion, identities, signal } = options;
@@ -92,7 +93,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
   await store.put(key, encodePin(record));
   try {
     await requireFreeName(store, options, id);
-    // A mark outlasts its objects, so an object that is not marked first and exists afterwards is safe.
+    // A mark is deleted only after its objects. So an object is safe if it is not marked now and still exists afterwards.
     const { marks } = await readRetentionRecords(store, cluster, { kinds: ['mark'], signal });
     const markedNow = new Set(marks.flatMap(markedKeys));
     const countMarked = (one: RestorePlan): number => keysOf(one).filter((name) => markedNow.has(name)).length;
@@ -108,8 +109,8 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
 }
 
 /**
- * Makes sure that no other current pin has the name. Of two pins that are stored at once, at least one sees the other. The later one then
- * withdraws, and the earlier one waits for that.
+ * Ensures that no other active pin has the same name. If two pins are created concurrently, at least one process sees the other's pin. The
+ * later pin is then removed, and the process with the earlier pin waits for that.
  * @throws EtcdOpsError USAGE
  */
 export async function requireFreeName(
@@ -152,7 +153,9 @@ function keysOf({ full, deltas }: RestorePlan): string[] {
   return [full, ...deltas].map(({ key }) => key);
 }
 
-/** Returns true if all objects of a plan were seen just now. A long chain is not looked at, because a listing costs less. */
+/**
+ * Returns true if a fresh check finds all objects of a plan in the store. A long chain is not checked here, because a listing is cheaper.
+ */
 async function isStored(store: ObjectStore, plan: RestorePlan, signal: AbortSignal | undefined): Promise<boolean> {
   const keys = [manifestKey(plan.full.key), ...keysOf(plan)];
   if (keys.length > SINGLE_CHECKS_MAX) return false;
@@ -165,9 +168,9 @@ interface RemovedPin {
 }
 
 /**
- * Removes a pin by its name, its id, or the last part of that.
- * @returns the record; undefined when it could not be read.
- * @throws EtcdOpsError STORE_NOT_FOUND naming the existing pins.
+ * Removes a pin by its name, its ID, or the last part of its ID.
+ * @returns the pin's record, or undefined if the record was unreadable.
+ * @throws EtcdOpsError STORE_NOT_FOUND, which lists the existing pins.
  */
 export async function removePin(
   store: ObjectStore,
@@ -176,7 +179,7 @@ export async function removePin(
   return (await removePins(store, { cluster, ids: [id], signal }))[0]!;
 }
 
-/** As `removePin`, for several. It removes none unless each one exists. */
+/** Removes several pins, like `removePin`. If any of them does not exist, none is removed. */
 export async function removePins(
   store: ObjectStore,
   { cluster, ids, signal }: { cluster: string; ids: readonly string[]; signal?: AbortSignal | undefined },

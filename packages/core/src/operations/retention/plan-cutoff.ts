@@ -1,7 +1,9 @@
-// A cutoff removes all data from before one state, whatever the policy says, and keeps that state and all later ones.
+// Plans the deletion of all data from before a point in time (the cutoff), regardless of the retention policy. The state at the cutoff and
+// all later states stay restorable.
 //
-// Older data also lies in objects that later states need: the full that leads to the cutoff, the history inside later fulls, and deltas
-// that straddle it. Those are first written again without it (`rebuild` and `trim`), and then removed like the others.
+// Some objects that later states need also contain older data: the full snapshot before the cutoff, the history inside later full
+// snapshots, and deltas that span the cutoff. These objects are first rewritten without the older data (`rebuild` and `trim`), and the
+// originals are then deleted like the others.
 import { canRestore, lowestRevision } from '../../repository/planning/coverage.ts';
 import { authDiffers } from '../../repository/auth-state.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
@@ -24,21 +26,27 @@ import { stageRemoval } from './stage-removal.ts';
 import { markedKeys } from '../../repository/read-retention-records.ts';
 import { requireAvailable } from '../../repository/planning/unavailable-fulls.ts';
 
-/** The oldest state that stays. */
+/** The oldest state that is kept. */
 export interface Cutoff {
   timeline: number;
   revision: number;
-  /** If it was named by a time, an older full of this very state is replaced too, because it may be encrypted to a stolen key. */
+  /**
+   * The time, if the cutoff was specified as one. An older full snapshot of exactly this state is then replaced too, because it may be
+   * encrypted for a stolen key.
+   */
   timeMs?: number | undefined;
-  /** A restore to this time gives the state. Its full must show that, because the delta that did so is removed. */
+  /**
+   * A restore to this time gives the state at the cutoff. The new full snapshot must record that, because the delta that recorded it is
+   * deleted.
+   */
   reachedByMs?: number | undefined;
 }
 
-/** It MUST NOT be applied while `rebuild` or `trim` has entries, because it counts on their results. */
+/** The plan for a cutoff. It MUST NOT be applied while `rebuild` or `trim` has entries, because it relies on the rewritten objects. */
 export interface CutoffCollection extends Collection {
-  /** The fulls to store, each made from `source` and the deltas up to `revision`. */
+  /** The full snapshots to store, each made from `source` and the deltas up to `revision`. */
   rebuild: { source: FullEntry; revision: number; compactAt: number }[];
-  /** The deltas to store again from the revision after the cutoff. */
+  /** The deltas that must be rewritten to begin at the revision after the cutoff. */
   trim: DeltaEntry[];
   /** The pins that keep older data. */
   pins: PinRecord[];
@@ -52,7 +60,7 @@ const REASONS = {
 };
 
 /**
- * Reads a repository, and plans the removal of all that precedes a cutoff.
+ * Reads a repository, and plans the deletion of all data before a cutoff.
  * @throws EtcdOpsError as `planCollection`.
  */
 export async function planCutoff(
@@ -62,11 +70,11 @@ export async function planCutoff(
   const listed: ObjectInfo[] = [];
   const inventory = await readInventory(store, cluster, { signal, onListed: (found) => void listed.push(found) });
   const [records, nowMs] = [recordsOf(inventory), now()];
-  // A full that cannot be read now may be the only way to the cutoff or to a pin.
+  // A temporarily unreadable full snapshot may be the only one from which the cutoff or a pin can be restored.
   for (const { timeline, revision } of [cutoff, ...livePins(records, nowMs).map(({ record }) => record)]) {
     requireAvailable(inventory, { kind: 'revision', timeline, revision });
   }
-  // An interrupted run may have removed only the manifest of a later full, whose other objects are then still marked.
+  // An interrupted run may have removed only the manifest of a later full snapshot, whose other objects are then still marked.
   const marked = new Set(records.marks.flatMap(markedKeys));
   const old = new Set(
     [
@@ -101,7 +109,7 @@ export function precedes({ timeline, revision }: Cutoff, cutoff: Cutoff): boolea
   return (timeline - cutoff.timeline || revision - cutoff.revision) < 0;
 }
 
-/** Returns whether the name of an object shows that it has data from before the cutoff. A change belongs to the state that it ends. */
+/** Returns whether the name of an object shows that it has data from before the cutoff. A change counts as part of the state before it. */
 export function isNamedBefore(key: string, cutoff: Cutoff): boolean {
   const parsed = parseObjectKey(key);
   if (parsed?.kind === 'delta' || parsed?.kind === 'summary') {
@@ -122,7 +130,10 @@ function floorOf(found: TimelineInventory, { timeline, revision }: Cutoff): numb
   return Math.min(revision, start, found.fulls[0]?.revision ?? 1);
 }
 
-/** A snapshot of etcd includes its free pages, so even a compacted one of the cutoff itself has the values that were just deleted. */
+/**
+ * Returns the full snapshots that contain data from before the cutoff. A snapshot from etcd includes its free pages, so even a compacted
+ * snapshot of the cutoff itself still contains recently deleted values.
+ */
 function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
   const floor = floorOf(found, cutoff);
   const { timeMs = 0, reachedByMs = Infinity } = cutoff;
@@ -131,7 +142,10 @@ function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
   return found.fulls.filter((full) => lowestRevision(full) < floor || (!precedes(cutoff, full) && !isRebuilt(full)));
 }
 
-/** A pin of a later state keeps its full only if the replacement would have other users. */
+/**
+ * Returns the objects that a pin protects from the cutoff. A pin of a later state keeps its full snapshot only if the replacement would
+ * have different etcd users.
+ */
 function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): string[] {
   const found = inventory.timelines.find(({ timeline }) => timeline === pin.timeline);
   if (found === undefined || !canRestore(found, pin.revision)) return [];
@@ -149,7 +163,10 @@ function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): strin
   ].map(({ key }) => key);
 }
 
-/** Decides by the listing, so that damaged and incomplete backups go too. The order is that of `removeObjects`. */
+/**
+ * Decides for every listed object, so that damaged and incomplete backups are deleted too. The result is in the order that `removeObjects`
+ * needs.
+ */
 function decide(
   { timelines, summaries = [] }: Inventory,
   listed: readonly ObjectInfo[],
@@ -193,7 +210,7 @@ function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<str
   const base = canRestore(own, revision)
     ? planRestore(inventory, { kind: 'revision', revision, timeline }).full
     : undefined;
-  // A later full can give the revision, but does not know its time.
+  // A later full snapshot can restore the revision, but does not record its time.
   const needsOwn = base && (cutoff.reachedByMs === undefined ? base.revision < revision : base.revision !== revision);
   if (needsOwn) rebuild.unshift({ source: base, revision, compactAt: revision });
   const endOf = ({ last, lastObservedMs }: DeltaEntry): string => `${last} ${lastObservedMs}`;
@@ -212,7 +229,7 @@ function withRewritten(inventory: Inventory, { rebuild, trim }: Rewrites, cutoff
     ...source,
     key: '',
     revision,
-    // The time of a new base is not that of its source, and 0 stands for an unknown one.
+    // A rebuilt snapshot does not have the time of its source, and 0 means that the time is unknown.
     manifest: {
       ...source.manifest,
       compactRevision: compactAt,

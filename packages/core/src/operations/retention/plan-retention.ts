@@ -11,16 +11,16 @@ import type { RetentionCode, RetentionDecision, ObjectDecision, RetentionPlan } 
 import type { RetentionOptions } from './retention-options.ts';
 
 /**
- * Decides which objects may be removed. Pure. These are kept, whatever the rules say: the newest chain, the last proven chain, what is
- * pinned, what the point-in-time window needs, the newest files of each host, what the store protects, and what is damaged.
+ * Decides which objects may be deleted, without side effects. The following are kept regardless of the rules: the newest chain, the last
+ * verified chain, pinned states, what the point-in-time window needs, the newest files of each host, locked objects, and damaged objects.
  *
- * Planning again at the same time, after everything was removed, removes nothing more.
+ * The plan is stable: after it is executed, a new plan for the same time deletes nothing more.
  */
 export function planRetention(inventory: Inventory, policy: RetentionPolicy, options: RetentionOptions): RetentionPlan {
   if (policy.rules.some(({ kind }) => kind === 'always')) return keepAll(inventory);
   const decided = decideObjects(inventory, policy, options);
-  // With wrong clocks, a removed object may have supplied the time that was the reason to keep another one. Plan again without the removed
-  // objects until nothing changes.
+  // If clocks were wrong, an object may be kept only because of the time of another object that is deleted. So plan again without the
+  // deleted objects until nothing changes.
   for (let left = inventory, found = removableKeys(decided, options); found.length > 0;) {
     left = without(left, new Set(found));
     const again = decideObjects(left, policy, options);
@@ -61,14 +61,14 @@ function removableKeys(decided: ReadonlyMap<string, ObjectDecision>, { locked }:
   return [...decided].filter(([, one]) => isRemovable(one)).map(([key]) => key);
 }
 
-/** Decides for every full and delta whether it is kept. The result is indexed by object key. */
+/** Decides for every full snapshot and delta whether it is kept. The result is indexed by object key. */
 function decideObjects(
   whole: Inventory,
   policy: RetentionPolicy,
   options: RetentionOptions,
 ): Map<string, ObjectDecision> {
   const decided = new Map<string, ObjectDecision>();
-  // Treat deltas that larger ones replace as removed: a plan made after their removal then gives the same result.
+  // Deltas that a merged delta replaces are treated as already deleted, so that a plan after their deletion gives the same result.
   const replaced = superseded(whole, options);
   for (const { key, bytes } of allDeltas(whole.timelines)) {
     if (!replaced.has(key)) continue;
@@ -91,7 +91,10 @@ function decideObjects(
   return decided;
 }
 
-/** Deltas replaced by a merged one that has been stored for the grace period, is not from the future, and is not in doubt. */
+/**
+ * Returns the deltas that a merged delta replaces. The merged delta must be older than the grace period, must not be dated in the future,
+ * and must not have failed a verification.
+ */
 function superseded(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOptions): Set<string> {
   const unusable = unusableObjects(inventory);
   const mayReplace = ({ key, modifiedAtMs, lastObservedMs }: DeltaEntry): boolean =>
@@ -105,16 +108,17 @@ const ORPHANS = {
   full: 'host files without their full snapshot',
 };
 
-/** Decides about incomplete fulls, files whose full is gone, and damaged objects. */
+/** Decides whether to delete incomplete full snapshots, host files whose snapshot is gone, and damaged objects. */
 function decideRest(inventory: Inventory, options: RetentionOptions, plan: RetentionPlan): void {
   const stray = (inventory.strayHostFiles ?? []).map((entry) => ({ ...entry, missing: 'full' as const }));
   for (const entry of [...inventory.incomplete, ...stray]) {
-    // Negative for an object written after `nowMs` by the store's clock.
+    // The age is negative for an object that was written after `nowMs` by the store's clock.
     const isOld = options.nowMs - entry.modifiedAtMs >= options.orphanGraceMs;
     const what = ORPHANS[entry.missing];
     const facts = { keys: [entry.key], kind: 'orphan', bytes: entry.bytes } as const;
     if (isOld) plan.remove.push({ ...facts, keys: [entry.key], code: 'orphan', reason: what });
-    else plan.keep.push({ ...facts, keys: [entry.key], code: 'young', reason: `${what}, possibly still being uploaded` });
+    else
+      plan.keep.push({ ...facts, keys: [entry.key], code: 'young', reason: `${what}, possibly still being uploaded` });
   }
   for (const { key, reason } of inventory.damaged) {
     const why = `${reason}: left for an operator to decide`;
@@ -122,7 +126,7 @@ function decideRest(inventory: Inventory, options: RetentionOptions, plan: Reten
   }
 }
 
-/** Keeps what the store protects: a removal would be refused, or would only hide the object. */
+/** Keeps the objects that are under an object lock. The store would refuse to delete them, or would only hide them. */
 export function keepLockedObjects(plan: RetentionPlan, locked: ReadonlyMap<string, string> | undefined): RetentionPlan {
   if (locked === undefined || locked.size === 0) return plan;
   const lockOf = ({ keys }: RetentionDecision): string | undefined =>
@@ -164,6 +168,6 @@ function allDeltas(timelines: readonly TimelineInventory[]): DeltaEntry[] {
 export function decideFull(full: FullEntry, code: RetentionCode, reason: string): RetentionDecision {
   const files = full.hostFiles ?? [];
   const bytes = files.reduce((sum, one) => sum + one.bytes, full.bytes);
-  // The files of hosts go before the data, so that none is ever without its full.
+  // The host files are deleted before the snapshot, so that they never exist without it.
   return { keys: [manifestKey(full.key), ...files.map(({ key }) => key), full.key], kind: 'full', bytes, code, reason };
 }

@@ -1,14 +1,19 @@
-/** A rule for keeping fulls. Each rule keeps its own, and a full stays when any rule keeps it. Periods follow the calendar. */
+/** A rule that selects full snapshots to keep. A snapshot is kept if any rule selects it. Periods follow the calendar. */
 export type RetentionRule =
-  /** Keeps all fulls; nothing at all is ever removed. */
+  /** Keeps all full snapshots, and never deletes anything. */
   | { kind: 'always' }
-  /** Keeps this many of the newest, by timeline and revision: independent of any clock. */
+  /** Keeps the newest `count` snapshots, ordered by timeline and revision, so that no clock affects the result. */
   | { kind: 'last'; count: number }
-  /** Keeps the newest full of each of the newest `count` hours, days, ... that have any. Weeks begin on Monday. */
+  /**
+   * Keeps the newest snapshot in each of the last `count` hours, days, weeks, months or years that have a snapshot. Weeks begin on Monday.
+   */
   | { kind: 'each'; period: CalendarPeriod; count: number }
-  /** Keeps those that are at most this much older than the newest backup. */
+  /** Keeps the snapshots that are at most `durationMs` older than the newest backup. */
   | { kind: 'within'; durationMs: number }
-  /** Thins out like etcd-backup-restore: hours of today, days of a week, weeks of a month (`exponential.ts`); in UTC. */
+  /**
+   * Keeps hourly snapshots for today, daily ones for a week and weekly ones for a month, in UTC, like etcd-backup-restore
+   * (`exponential.ts`).
+   */
   | { kind: 'exponential' };
 
 export const CALENDAR_PERIODS = ['hour', 'day', 'week', 'month', 'year'] as const;
@@ -21,11 +26,16 @@ export type DeltaRetention = (typeof DELTA_RETENTIONS)[number];
 export interface RetentionPolicy {
   rules: readonly RetentionRule[];
   /**
-   * `with-base`: a delta is kept as long as a kept full can use it, so every moment since the oldest kept full stays restorable.
-   * `newest-chain`: only the newest full keeps its deltas, so older moments are restorable only where a full covers them.
+   * Which deltas are kept:
+   * - `with-base`: a delta is kept as long as a kept full snapshot can use it, so every point in time since the oldest snapshot stays
+   *   restorable.
+   * - `newest-chain`: only the newest full snapshot keeps its deltas, so an older point in time is restorable only if a snapshot contains
+   *   it.
    */
   deltaRetention: DeltaRetention;
-  /** Every revision and every moment younger than this stays restorable, whatever the rules say. 0: no window. */
+  /**
+   * The point-in-time window: every revision and time within this period stays restorable, regardless of the rules. 0 disables the window.
+   */
   windowMs: number;
   /** IANA name of the time zone for hours, days, weeks, months and years. */
   timeZone: string;
@@ -38,7 +48,7 @@ export type PolicyName = (typeof POLICY_NAMES)[number];
 export interface PolicySettings {
   /** Default: `KeepRules` when one of the rules is given, otherwise `LimitBased`. */
   policy?: PolicyName;
-  /** For LimitBased. */
+  /** The number of full snapshots that the policy `LimitBased` keeps. */
   maxBackups: number;
   keepLast?: number;
   keepHourly?: number;
@@ -58,7 +68,7 @@ export function policyNameOf(settings: Omit<PolicySettings, 'maxBackups'>): Poli
   return settings.policy ?? (keepRulesOf(settings).length > 0 ? 'KeepRules' : 'LimitBased');
 }
 
-/** Converts settings to a policy. The named policy and the rules are combined: a full stays when any of them keeps it. */
+/** Converts settings to a policy. The named policy and the rules are combined: a full snapshot stays when any of them keeps it. */
 export function retentionPolicyOf(settings: PolicySettings): RetentionPolicy {
   const windowMs = settings.pointInTimeWindowMs ?? 0;
   return {
@@ -98,7 +108,7 @@ export function keepRulesOf(settings: Omit<PolicySettings, 'maxBackups'>): Reten
   return rules;
 }
 
-/** Names a rule in a reason: `the newest 240 fulls`, `the newest full of each of 7 days`. */
+/** Describes a rule as the reason for keeping a snapshot, such as `among the newest 240 full snapshots`. */
 export function describeRule(rule: RetentionRule): string {
   switch (rule.kind) {
     case 'always':

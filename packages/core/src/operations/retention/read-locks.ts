@@ -6,8 +6,9 @@ import type { RetentionDecision } from './retention-decision.ts';
 const PARALLEL = 16;
 
 /**
- * Finds the objects to be removed that the store itself protects, with a description by key. Empty when the store protects nothing, or when
- * its credentials lack the permission to check (oss:GetBucketWorm, s3:GetObjectRetention): then the deletion shows it.
+ * Finds which of the objects to be deleted are locked, and returns a description of the lock for each key. The result is empty if the store
+ * locks nothing, or if the credentials have no permission to check (oss:GetBucketWorm, s3:GetObjectRetention). A lock then shows when the
+ * deletion fails.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readLocks(

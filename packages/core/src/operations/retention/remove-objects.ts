@@ -27,19 +27,20 @@ export interface RemovedObjects {
 }
 
 /**
- * Deletes what a plan removes, one object after the other; after a crash, the next run makes a new plan. The order keeps the repository
- * valid at every moment in between: smaller than before, but never one that promises what it cannot restore.
+ * Deletes the objects that a plan removes, one at a time. After a crash, the next run makes a new plan. The order keeps the repository
+ * valid at every step, so that it never shows a revision as restorable that cannot be restored.
  *
- * 1. Fulls, oldest first, and of each the manifest before the data. A full exists through its manifest: without it, no plan uses the full,
- *    and data left by a crash is an orphan for the next run. In the reverse order, a manifest would refer to missing data. Oldest first,
- *    because the restorable range then shrinks from its old end.
+ * 1. Full snapshots, oldest first, so that the restorable range shrinks from its old end. The manifest is deleted before the data, because
+ *    no restore uses a snapshot without a manifest, and the next run deletes data that a crash left behind. In the reverse order, a
+ *    manifest would refer to missing data.
  * 2. The inputs of merges, oldest first, because a merged delta is recognised by its last input.
- * 3. Other deltas, newest first. Most are no longer reachable. If a kept full still reaches some (`newest-chain`), its chain gets shorter
- *    from the end and stays contiguous; oldest first would open a gap and strand the deltas behind it.
- * 4. Orphans. An orphan may have received its other half since the plan was made, so this is checked again before its removal.
+ * 3. Other deltas, newest first. Most of them belong to no chain by then. If a kept snapshot still has some (`newest-chain`), its chain
+ *    shrinks from the end and stays contiguous. Deleting the oldest first would create a gap, and make the later deltas unusable.
+ * 4. Orphans: a snapshot without its manifest, or the reverse. The missing part may have been uploaded since the plan was made, so this is
+ *    checked again before the deletion.
  *
- * An object that the store refuses to delete is reported, and the others are tried.
- * @throws EtcdOpsError CANCELLED; what was deleted until then stays deleted.
+ * If the store refuses to delete an object, that is reported, and the remaining objects are still tried.
+ * @throws EtcdOpsError CANCELLED. The objects that were deleted until then stay deleted.
  */
 export async function removeObjects(
   store: ObjectStore,
@@ -89,7 +90,7 @@ async function hasOtherHalf(store: ObjectStore, key: string): Promise<boolean> {
   return (await store.stat(parsed.kind === 'full' ? manifestKey(key) : parsed.fullKey)) !== undefined;
 }
 
-/** A copy may have brought back the full since the plan was made. */
+/** Checks whether the full snapshot of these host files exists. A copy may have brought it back since the plan was made. */
 async function hasFull(store: ObjectStore, facts: HostFilesKeyFacts): Promise<boolean> {
   const { folder, full } = hostFilesFolder(facts);
   for await (const { key } of store.list(folder, { after: folder + full })) {

@@ -2,9 +2,9 @@
  * The reason why retention keeps or removes an object. The set is fixed, so that it can label a metric.
  *
  * Kept:
- * - `newest`, `proven`: it belongs to the newest chain (a full and its deltas), or to the last one that was verified.
+ * - `newest`, `proven`: it belongs to the newest chain (a full snapshot and its deltas), or to the last one that was verified.
  * - `pinned`, `rule`, `window`: a pin, a rule of the policy, or the point-in-time window needs it.
- * - `host-files`: the newest files of a host are stored with this full.
+ * - `host-files`: the newest files of a host are stored with this full snapshot.
  * - `needed`: a kept backup needs this delta or lease object.
  * - `young`: it is still within the grace period for orphans.
  * - `unrecorded`: no newer backup covers its revisions yet.
@@ -13,11 +13,11 @@
  *
  * Removed:
  * - `before`: it has data from before a cutoff.
- * - `beyond-policy`: no rule keeps this full.
- * - `unneeded`: no kept full needs it.
+ * - `beyond-policy`: no rule keeps this full snapshot.
+ * - `unneeded`: no kept full snapshot needs it.
  * - `superseded`: a merged delta has the same content.
- * - `stranded`: a gap separates this delta from the fulls before it.
- * - `orphan`: it is part of an incomplete or deleted full.
+ * - `stranded`: a gap separates this delta from the full snapshots before it.
+ * - `orphan`: it is part of an incomplete or deleted full snapshot.
  */
 export type RetentionCode =
   | 'newest'
@@ -40,16 +40,16 @@ export type RetentionCode =
   | 'orphan';
 
 export interface RetentionDecision {
-  /** In the order of deletion: the manifest of a full before its data. */
+  /** The keys in the order of deletion. The manifest of a full snapshot comes before its data. */
   keys: string[];
   kind: 'full' | 'delta' | 'leases' | 'summary' | 'orphan' | 'damaged';
   bytes: number;
   code: RetentionCode;
-  /** Shown to users. */
+  /** The reason in words, which is shown to users. */
   reason: string;
 }
 
-/** The decision about a full or a delta. */
+/** The decision about a full snapshot or a delta. */
 export interface ObjectDecision {
   decision: RetentionDecision;
   remove: boolean;
@@ -57,6 +57,6 @@ export interface ObjectDecision {
 
 export interface RetentionPlan {
   keep: RetentionDecision[];
-  /** In the order of deletion; `removeObjects` explains it. */
+  /** The decisions in the order of deletion, which `removeObjects` explains. */
   remove: RetentionDecision[];
 }

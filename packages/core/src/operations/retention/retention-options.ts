@@ -1,8 +1,8 @@
-/** A restore point that a user wants to keep. */
+/** A point in time that a user wants to keep restorable. */
 export interface PinnedPoint {
   timeline: number;
   revision: number;
-  /** The full that it was based on when it was pinned. */
+  /** The full snapshot from which the revision was restorable when it was pinned. */
   full: string;
 }
 
@@ -14,12 +14,17 @@ export interface ProvenState {
 export interface RetentionOptions {
   /** Milliseconds since the epoch. */
   nowMs: number;
-  /** Incomplete fulls, unusable deltas, and larger deltas that replace others are left alone until they are this old. */
+  /**
+   * The grace period for incomplete full snapshots, unusable deltas and new merged deltas. Nothing is deleted because of them until they
+   * are this old.
+   */
   orphanGraceMs: number;
-  /** The states that the cluster confirmed, newest proof first. The first whose full still exists is kept like a pin. */
+  /**
+   * The states that passed a test restore, most recently tested first. The first one whose full snapshot still exists is kept like a pin.
+   */
   proven?: readonly ProvenState[];
   /** Current pins, without expired ones. */
   pins?: readonly PinnedPoint[];
-  /** Objects that the store itself protects, with a description: their removal is not attempted. */
+  /** The objects that are under an object lock, each with a description of the lock. Their deletion is not attempted. */
   locked?: ReadonlyMap<string, string>;
 }

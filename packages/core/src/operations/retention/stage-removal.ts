@@ -13,24 +13,25 @@ const CLOCK_SKEW_MS = 60_000;
 export interface StageOptions {
   nowMs: number;
   /**
-   * Time between marking and removing: a reader that planned with an object before it was marked must finish, or hold it, within this time.
+   * The time between marking and deleting an object. A reader that chose the object before it was marked must finish, or write a hold,
+   * within this time.
    */
   graceMs: number;
-  /** The store has no room for marks, so everything is due that no hold protects. */
+  /** True if the store is too full to write marks. Every object that no hold protects can then be deleted without one. */
   needsNoMark?: boolean;
 }
 
-/** What one run may do about a plan's removals. Each decision is in exactly one of these lists. */
+/** The planned deletions, sorted by what this run may do with them. Each decision is in exactly one of these lists. */
 export interface RemovalStage {
-  /** Not marked yet. */
+  /** The objects that are not marked yet. */
   mark: RetentionDecision[];
-  /** Marked, but not long enough ago. */
+  /** The objects that are marked, but whose grace period has not passed. */
   waiting: { decision: RetentionDecision; dueMs: number }[];
-  /** Being read. */
+  /** The objects that a reader is using. */
   held: { decision: RetentionDecision; hold: HoldRecord }[];
-  /** The store refused to delete it; tried again later. */
+  /** The objects that the store refused to delete. They are retried later. */
   refused: { decision: RetentionDecision; retryMs: number }[];
-  /** Marked long enough ago, and not being read. In the plan's order. */
+  /** The objects whose grace period has passed and that no reader is using, in the plan's order. */
   remove: RetentionDecision[];
 }
 
@@ -74,7 +75,10 @@ export function liveHolds({ holds, damaged }: RetentionRecords, nowMs: number): 
   return [...holds.filter(isLive).map(({ record }) => record), ...unreadable];
 }
 
-/** When marked objects may be removed, by key. The grace period must be over by both clocks: that of the marker and that of the store. */
+/**
+ * Returns the time at which each marked object may be deleted. The grace period must have passed by the clocks of both the store and the
+ * host that wrote the mark.
+ */
 function dueTimes({ marks }: RetentionRecords, { graceMs }: StageOptions): Map<string, number> {
   const due = new Map<string, number>();
   for (const mark of marks) {
@@ -96,7 +100,7 @@ function retryTimes({ marks }: RetentionRecords): Map<string, number> {
   return retry;
 }
 
-/** Returns the latest time, or undefined if any is missing, because all remaining objects of a full must be marked. */
+/** Returns the latest time, or undefined if any is missing, because all remaining objects of a full snapshot must be marked. */
 function latest(times: readonly (number | undefined)[]): number | undefined {
   let last = 0;
   for (const time of times) {
@@ -112,8 +116,8 @@ function isHeld({ keys }: RetentionDecision, { chain }: HoldRecord): boolean {
 }
 
 /**
- * True for deltas that overlap the revisions above the full, and for lease objects of these revisions; the reader chooses which of them it
- * reads.
+ * Returns whether a hold on a chain covers an object. It covers all deltas and lease objects for the revisions after the full snapshot,
+ * because the reader may choose any of them.
  */
 function isOfChain(parsed: ParsedKey | undefined, chain: NonNullable<HoldRecord['chain']>): boolean {
   const full = parseObjectKey(chain.full);

@@ -7,11 +7,12 @@ const FORK_PINS_KEPT = 10;
 export const FORK_PIN_AGE_MS_MIN = 30 * 86_400_000;
 
 /**
- * Returns the keys of the automatic pins that can be released. Whenever a cluster is restored or replaced (a fork), etcd-ops pins the last
- * state of the old timeline, with the new timeline's number in `endedBy`. A daily restore test would pile up such pins.
+ * Returns the keys of the automatic pins that can be removed. Whenever a cluster is restored or replaced, etcd-ops pins the last state of
+ * the old timeline, with the new timeline's number in `endedBy`. A cluster that is restored every day as a drill would accumulate such
+ * pins.
  *
- * Recent pins stay, and so does any state with more than twice the keys of the newest backup, because it may be the last useful one. Ages
- * count from the newest backup, so a dead cluster loses nothing. Pins made by users are never returned.
+ * Recent pins are kept, and so is any state with more than twice as many keys as the newest backup, because it may be the last useful one.
+ * Ages are measured from the newest backup, so no pin expires while the cluster is down. Pins that users created are never returned.
  */
 export function supersededPins({ timelines, retention }: Inventory): string[] {
   const fulls = timelines.flatMap((timeline) => timeline.fulls);

@@ -4,7 +4,7 @@ import { describeRule, type RetentionPolicy, type RetentionRule } from './policy
 
 interface DatedFull {
   key: string;
-  /** When the cluster was in its state. */
+  /** The time at which the cluster had the state of this snapshot. */
   reachedMs: number;
 }
 
@@ -19,9 +19,9 @@ export interface RetentionClock {
 }
 
 /**
- * Selects the fulls that the rules of a policy keep, with the reason from the first rule that does. Where a rule depends on time, a full
- * from the future is kept but not counted: one wrong clock must not push out correct fulls.
- * @param fulls of all timelines, by timeline, revision and time, as in an inventory.
+ * Selects the full snapshots that the rules of a policy keep, each with the reason from the first matching rule. For rules that depend on
+ * time, a snapshot that is dated in the future is kept but not counted, so that one wrong clock cannot displace correct snapshots.
+ * @param fulls The snapshots of all timelines, sorted by timeline, revision and time, as in an inventory.
  */
 export function wantedFulls(
   fulls: readonly DatedFull[],

@@ -7,17 +7,18 @@ import { RevisionSpans } from './revision-spans.ts';
 export interface WindowNeed {
   /** Every restorable revision from here on must stay restorable. */
   from: number;
-  /** Fulls that are kept for it. */
+  /** The keys of the full snapshots that are kept for the window. */
   fulls: Set<string>;
   /** The restorable revisions from `from` on: deltas that contain any of them are kept, for their rows or for their times. */
   restorable: { first: number; last: number }[];
-  /** Revision ranges before the window whose deltas are kept, because they connect an older full to it. */
+  /** Revision ranges before the window whose deltas are kept, because they connect an older full snapshot to it. */
   leads: { first: number; last: number }[];
 }
 
 /**
- * Within the window the rules may thin out fulls, but the first full of each eighth of it is kept. This limits the length of chains, so
- * that deltas can be removed once they leave the window: with a single full at its beginning, they never could.
+ * The window is divided into this many spans, and the first full snapshot of each is kept even if the rules would delete it. This limits
+ * the length of chains, so that deltas can be deleted once they leave the window. With a single snapshot at the start of the window, they
+ * would all be needed forever.
  */
 const SPANS = 8;
 
@@ -29,11 +30,11 @@ interface Point {
 }
 
 /**
- * Selects what must be kept so that every revision and every moment younger than the start of the window can be restored. A moment means
- * the newest revision that is certainly not later, so the last state known before the window belongs to it.
- * @param chainsOf of each timeline of the inventory, in order.
- * @param startMs the start: ages are counted from each object's own time.
- * @returns by timeline; a timeline that ended before the window and was replaced before it has no entry.
+ * Selects what must be kept so that every revision and every point in time since the start of the window can be restored. A time resolves
+ * to the newest revision that is certainly not later, so the last known state before the window is needed too.
+ * @param chainsOf The chains of each timeline of the inventory, in order.
+ * @param startMs The start of the window. It is compared with each object's own time.
+ * @returns the needs by timeline. A timeline that ended and was replaced before the window has no entry.
  */
 export function windowNeeds(
   inventory: Inventory,
@@ -99,7 +100,7 @@ function beginOf(entry: Point | undefined, before: Point | undefined): number {
   return Math.min(before.revision, (entry?.delta?.first ?? Infinity) - 1);
 }
 
-/** Uses fixed spans since the epoch, so that the same full is the first one tomorrow. */
+/** Selects the first full snapshot of each span. The spans are aligned to the epoch, so that later runs select the same snapshots. */
 function firstOfSpans(
   fulls: readonly FullEntry[],
   { from, startMs, spanMs }: { from: number; startMs: number; spanMs: number },
@@ -115,7 +116,7 @@ function firstOfSpans(
   return [...first.values()].map(({ key }) => key);
 }
 
-/** Adds fulls until every restorable revision from `need.from` on has one to start from. */
+/** Adds full snapshots until every restorable revision from `need.from` on has a snapshot from which it can be restored. */
 function addBases(chains: readonly Chain[], need: WindowNeed, keptFulls: ReadonlySet<string>): void {
   const isKept = ({ full }: Chain): boolean => keptFulls.has(full.key) || need.fulls.has(full.key);
   const covered = unionOf(chains.filter((chain) => isKept(chain) && chain.full.revision >= need.from));
@@ -136,7 +137,7 @@ function addBases(chains: readonly Chain[], need: WindowNeed, keptFulls: Readonl
   }
 }
 
-/** Returns a function for the end of the contiguous coverage at a revision; call it with ascending revisions only. */
+/** Returns a function that gives the end of the contiguous restorable range around a revision. Call it only with ascending revisions. */
 function unionOf(chains: readonly Chain[]): (revision: number) => number | undefined {
   const runs: { from: number; to: number }[] = [];
   for (const { from, to } of chains.toSorted((left, right) => left.from - right.from)) {
@@ -153,9 +154,9 @@ function unionOf(chains: readonly Chain[]): (revision: number) => number | undef
 }
 
 /**
- * Returns the lowest restorable revision at or above `revision`, with the best chain for it. That is the chain of the nearest full at or
- * below it, because the leases are known then, or else a later full that is truncated (`cut`). `cursor` keeps the positions in both lists
- * between calls, so revisions must ascend.
+ * Returns the lowest restorable revision at or above `revision`, with the best chain for it. That is the chain of the nearest full snapshot
+ * at or below it, because the leases are known then, or else a later full snapshot that is truncated (`cut`). `cursor` keeps the positions
+ * in both lists between calls, so revisions must ascend.
  */
 function nextRestorable(
   byFrom: readonly Chain[],

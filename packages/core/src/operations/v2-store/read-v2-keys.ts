@@ -15,7 +15,9 @@ export interface ReadV2Options {
   signal?: AbortSignal | undefined;
 }
 
-/** Writes to the v2 store that a membership change causes, by raftpb.ConfChangeType: a removal also records the removed member. */
+/**
+ * The number of writes to the v2 store that removing a member causes. Unlike other membership changes, it also records the removed member.
+ */
 const WRITES_OF_REMOVAL = 2;
 const REMOVE_NODE = 1;
 
@@ -25,7 +27,7 @@ const REMOVE_NODE = 1;
  * @throws EtcdOpsError USAGE when it is no data directory; RAFT_SNAPSHOT_DAMAGED, WAL_DAMAGED, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Promise<V2Key[]> {
-  // A recovery keeps the old folder `member` under another name, so that folder itself may be named.
+  // A recovery keeps the old `member` directory under another name, so the user may specify that directory itself.
   const isMember = existsSync(join(dataDir, 'snap')) && !existsSync(join(dataDir, 'member'));
   const member = resolve(dataDir, isMember ? '.' : 'member');
   const log = walDir === undefined ? join(member, 'wal') : resolve(walDir);
@@ -36,7 +38,7 @@ export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Pr
         zh: `${resolve(dataDir)} 不是 etcd 的数据目录：缺少 member/snap 或预写日志`,
       },
       remedy: {
-        en: "Specify the directory that etcd uses as --data-dir. If the write-ahead log is in a separate directory, add --wal-dir.",
+        en: 'Specify the directory that etcd uses as --data-dir. If the write-ahead log is in a separate directory, add --wal-dir.',
         zh: '请指定 etcd 的 --data-dir；若日志在单独的目录中，请用 --wal-dir 指定。',
       },
     });
@@ -59,8 +61,9 @@ export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Pr
 }
 
 /**
- * Reads what only the raft log of a folder `member` has: its last term and the keys of the v2 API. Unlike `readV2Keys`, it keeps no entries
- * in memory, and returns what it has found before any damage. So the keys are good for a warning, and not for an export.
+ * Reads the facts that only the raft log in a `member` directory has: its last term, and the keys of the v2 API. Unlike `readV2Keys`, it
+ * keeps no entries in memory, and returns whatever it found before any damage. The keys are therefore good enough for a warning, but not
+ * for an export.
  */
 export async function skimLog(
   member: string,
@@ -83,7 +86,7 @@ export async function skimLog(
     );
     term = hardState?.term;
   } catch (error) {
-    // Missing or damaged files are the usual reason for replacing a member.
+    // Read errors are ignored, because missing or damaged files are the usual reason for replacing a member.
     if (signal?.aborted === true) throw error;
   }
   return { term, v2Keys: tree.keys() };

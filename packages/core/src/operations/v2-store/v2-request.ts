@@ -7,16 +7,16 @@ export interface V2Request {
   value: string;
   isDirectory: boolean;
   previousValue: string;
-  /** 0: any. */
+  /** The index that the key must have, or 0 for any. */
   previousIndex: number;
-  /** Undefined: the key may exist or not. */
+  /** Whether the key must exist or must not exist, or undefined if either is accepted. */
   mustExist: boolean | undefined;
-  /** Undefined: never. */
+  /** The time at which the key expires, or undefined if it never does. */
   expiresMs: number | undefined;
   isRecursive: boolean;
   /** Keeps the value, and renews the time at which it expires. */
   isRefresh: boolean;
-  /** SYNC removes what expired until then. */
+  /** The time of a SYNC request, which deletes the keys that have expired by then. */
   timeMs: number;
 }
 

@@ -4,16 +4,16 @@ import type { V2Request } from './v2-request.ts';
 
 /** A key of the v2 API. */
 export interface V2Key {
-  /** As the v2 API names it: `/app/config`. */
+  /** The path of the key in the v2 API, such as `/app/config`. */
   key: string;
   value: string;
-  /** Absent: never. */
+  /** The time at which the key expires. It is absent if the key never expires. */
   expiresMs?: number;
 }
 
 interface Node {
   value: string;
-  /** Undefined for a key. */
+  /** The entries of a directory, or undefined if the node is a key. */
   children: Map<string, Node> | undefined;
   expiresMs: number | undefined;
   modifiedIndex: number;
@@ -21,14 +21,14 @@ interface Node {
 
 /** Path of the users' keys in the v2 store; `/0` is etcd's own. Source: etcd server/etcdserver, StoreKeysPrefix. */
 const USER_ROOT = '/1';
-/** etcd takes earlier times for a mistake of the client: such keys never expire (v2store, minExpireTime). */
+/** The earliest valid expiry time. etcd treats an earlier time as a client error, and such a key never expires (v2store, minExpireTime). */
 const EXPIRES_MS_MIN = Date.UTC(2000, 0, 1);
 const POSTED_NAME_DIGITS = 20;
 
 /** The v2 store of etcd 3.4 and 3.5, with the rules of server/etcdserver/api/v2store/store.go. A refused write changes nothing. */
 export class V2Tree {
   readonly #root: Node = directory(0);
-  /** Every successful write raises it. Posted keys are named by it, and clients compare with it. */
+  /** The v2 index, which every successful write increments. It names the keys that POST creates, and clients use it in comparisons. */
   #index = 0;
 
   constructor() {
@@ -45,7 +45,7 @@ export class V2Tree {
     return tree;
   }
 
-  /** Counts writes of etcd to its own part of the store. */
+  /** Advances the index for etcd's writes to its internal part of the store. */
   skip(writes: number): void {
     this.#index += writes;
   }
@@ -144,7 +144,7 @@ export class V2Tree {
     return node;
   }
 
-  /** Creates missing directories; undefined when a key is in the way. */
+  /** Returns the directory at a path, and creates missing directories. Returns undefined if a part of the path is a key. */
   #walk(path: string): Node | undefined {
     let node = this.#root;
     for (const name of partsOf(path)) {

@@ -7,14 +7,14 @@ import type { ExpectedHash } from './hash-comparison.ts';
 import type { ChainTarget } from './verify-scope.ts';
 
 export interface WitnessOptions {
-  /** Maximum number of witnesses to compare with each chain: each one costs a pass over the rows. */
+  /** The maximum number of recorded hashes to compare with each chain. Each one costs a pass over the rows. */
   witnessesMax: number;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Finds witnesses to verify a chain against. A witness is a stored HashKV result of a running member. They are listed once and read on
- * demand.
+ * Finds the hashes recorded from etcd (`witnesses`) with which a chain can be verified. Each is a stored HashKV response of a running
+ * member. They are listed once, and read on demand.
  */
 export class ChainWitnesses {
   readonly #store: ObjectStore;
@@ -30,7 +30,7 @@ export class ChainWitnesses {
     return new ChainWitnesses(store, await listWitnesses(store, cluster, { signal }));
   }
 
-  /** Returns the newest witnesses that the chain reaches, at most one per revision, whichever member it came from. */
+  /** Returns the newest recorded hashes that the chain covers, at most one per revision, from any member. */
   async of({ full, to }: ChainTarget, { witnessesMax, signal }: WitnessOptions): Promise<ExpectedHash[]> {
     const candidates = this.#entries.filter(({ timeline, revision }) => {
       return timeline === full.timeline && revision <= to && revision >= full.manifest.compactRevision;

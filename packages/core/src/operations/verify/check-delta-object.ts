@@ -14,16 +14,16 @@ export interface CheckDeltaOptions {
   identities?: Identities | undefined;
   /** Directory for a delta that is too large for memory; must exist. */
   spoolDir: string;
-  /** Digests that other objects recorded for revisions in it. */
+  /** The digests that other objects recorded for revisions in this delta. */
   claims: readonly DigestClaim[];
-  /** Revisions in it that other deltas contain, too. */
+  /** The revisions of this delta that other deltas also contain. */
   shared?: Iterable<RevisionSpan> | undefined;
   /**
-   * The SHA-256 that the delta was written with, if the caller knows it: an object that names the same one is checked by its CRCs instead,
-   * which cover all other bytes.
+   * The SHA-256 with which the delta was written, if the caller knows it. If the object contains the same SHA-256, only its CRCs are
+   * verified, because they cover all other bytes.
    */
   writtenSha256?: string | undefined;
-  /** Shared by consecutive checks. */
+  /** Buffers that consecutive checks share. */
   memory?: DeltaMemory | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -40,16 +40,16 @@ export interface DigestClaim {
 export interface CheckedDelta {
   lastRevisionDigest: string;
   clusterId: bigint;
-  /** Claims that its rows contradict. */
+  /** The recorded digests that do not match the delta's rows. */
   contradicted: DigestClaim[];
-  /** Digests of its rows for the shared revisions. */
+  /** The digests of the delta's rows for the shared revisions. */
   shared: { span: RevisionSpan; digest: string }[];
 }
 
 /**
- * Reads a delta completely: checksums, every block, the order of its rows, its totals, leases and times. Compares the revisions that it
- * shares with other deltas.
- * @throws DamagedObjectError naming it.
+ * Reads and verifies a whole delta: its checksums, every block, the order of its rows, and its totals, leases and times. It also computes
+ * the digests of the revisions that the delta shares with other deltas.
+ * @throws DamagedObjectError naming the delta.
  */
 export async function checkDeltaObject(options: CheckDeltaOptions): Promise<CheckedDelta> {
   const { store, entry, spoolDir, identities, claims, shared = [], writtenSha256, memory, signal } = options;

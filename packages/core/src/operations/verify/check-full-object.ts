@@ -20,16 +20,16 @@ export interface CheckFullOptions {
   full: FullEntry;
   /** Keys to decrypt objects; without them, encrypted objects are not read. */
   identities?: Identities | undefined;
-  /** For a copy of a full that is not a plain local file. */
+  /** The temporary directory for a copy of the snapshot, if it is remote, compressed or encrypted. */
   scratchDir: string;
   signal?: AbortSignal | undefined;
   onBytes?: (bytes: number) => void;
 }
 
 /**
- * Reads a full completely: its hashes, the structure of its pages, every row, and the facts in its manifest.
- * Returns its database file, so that a proof need not fetch it again.
- * @throws DamagedObjectError naming it.
+ * Reads and verifies a whole full snapshot: its hashes, the structure of its pages, every row, and the values in its manifest. Returns the
+ * database file, so that a test restore need not fetch it again.
+ * @throws DamagedObjectError naming the snapshot.
  */
 export async function checkFullObject(options: CheckFullOptions): Promise<UnpackedFull & AsyncDisposable> {
   const { store, full, scratchDir, signal } = options;
@@ -38,7 +38,7 @@ export async function checkFullObject(options: CheckFullOptions): Promise<Unpack
   const path = local ?? cleanup.use(await makeScratch(scratchDir)).file('db');
   const elapsedMs = startWorkTimer();
   if (local === undefined) {
-    // A restore checks the CRCs, so a wrong one would stop it.
+    // The CRCs are verified as well as the SHA-256, because a wrong CRC would make a restore fail.
     await fetchFull({ ...options, path, verify: true, sha256: 'also', skipHashCheck: false });
   } else await hashLocalFull(local, options);
   const fetchMs = elapsedMs();

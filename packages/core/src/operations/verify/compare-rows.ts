@@ -9,7 +9,7 @@ import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 /** The first row in which a database file and the preceding deltas differ. */
 export interface RowDifference {
   revision: Revision;
-  /** Shown to users, with the file as the subject: `row 3 has another value`. */
+  /** Describes the difference for users, from the perspective of the database file. */
   rule: string;
 }
 
@@ -30,7 +30,7 @@ export interface RowRange {
 export class RowComparison {
   rows = 0;
   rowBytes = 0;
-  /** Set once: later differences carry no information. */
+  /** The first difference. Later ones are not recorded, because they add no information. */
   difference: RowDifference | undefined;
   readonly #range: RowRange;
   readonly #leaves: Iterator<LeafView>;
@@ -145,12 +145,12 @@ export class RowComparison {
   }
 }
 
-/** Equal bytes mean equal rows only if the row boundaries are equal. */
+/** Returns whether the rows of a leaf and a block have the same boundaries. Only then do equal bytes mean equal rows. */
 function hasSameBorders(leaf: LeafView, entry: number, block: RowBlock, row: number, count: number): boolean {
   const shift = leaf.keyOffset(entry) - block.offsets[row]!;
   for (let index = 0; index < count; index++) {
     if (leaf.keyOffset(entry + index) - block.offsets[row + index]! !== shift) return false;
-    // Equal bytes have a `t` at the same position: only its meaning can differ.
+    // Equal bytes have a `t` at the same position, but it may be a tombstone marker on one side and part of the value on the other.
     if (leaf.keyLength(entry + index) > REVISION_KEY_BYTES !== block.isTombstone(row + index)) return false;
   }
   return true;

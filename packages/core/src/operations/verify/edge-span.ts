@@ -17,12 +17,12 @@ export interface EdgeTimeline {
 }
 
 /**
- * Returns the revision ranges in which a full snapshot is to be compared with the deltas before it. That comparison is called an edge
- * proof. The ranges are all that deltas cover above `settledTo` and up to the full's revision, so there are several only if deltas have
- * gaps.
+ * Returns the revision ranges for the consistency check (`edge`), which compares a full snapshot with the deltas before it. The ranges are
+ * all revisions that deltas cover above `settledTo` and up to the snapshot's revision, so there are several only if the deltas have gaps.
  *
- * `settledTo` is the last revision that earlier edge proofs have decided. If it is 0, the ranges begin after the previous full that was
- * taken from the cluster. Fulls that were built from these same deltas do not count, because they confirm nothing.
+ * `settledTo` is the last revision for which earlier consistency checks have a result. If it is 0, the ranges begin after the previous
+ * snapshot that was taken from the cluster. Snapshots that were derived from these same deltas do not count, because they cannot confirm
+ * them.
  */
 export function edgeSpans(timeline: EdgeTimeline, full: { revision: number }, settledTo: number): RevisionSpan[] {
   const before = timeline.fulls.reduce(

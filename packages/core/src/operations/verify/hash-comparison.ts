@@ -6,11 +6,11 @@ import { readStoreRevisions, ROW_BUCKET } from '../../formats/mvcc/store-info.ts
 import { markSupersededRows } from '../../formats/mvcc/superseded-rows.ts';
 import type { ProofComparison } from '../../repository/proofs/proof-record.ts';
 
-/** A HashKV result that a database restored from a chain (a full and its deltas) must reproduce. */
+/** A HashKV result that a database restored from a chain (a full snapshot and its deltas) must reproduce. */
 export interface ExpectedHash {
   /** The source of the hash: a later `full`, the running `cluster`, or a `witness`, which is a member's stored HashKV response. */
   with: ProofComparison['with'];
-  /** Key of the full or witness. */
+  /** The key of the full snapshot or of the recorded hash. */
   key?: string;
   revision: number;
   compactRevision: number;
@@ -18,9 +18,9 @@ export interface ExpectedHash {
 }
 
 /**
- * Checks whether a hash can be compared with a chain: the chain must reach its revision, and must not be compacted further than the hashed
- * store.
- * @returns why not; undefined when it can.
+ * Checks whether a hash can be compared with a chain. The chain must reach the hash's revision, and must not be compacted further than the
+ * database that was hashed.
+ * @returns the reason why they cannot be compared, or undefined if they can.
  */
 export function unusableReason(
   expected: Pick<ExpectedHash, 'revision' | 'compactRevision'>,
@@ -34,8 +34,8 @@ export function unusableReason(
 }
 
 /**
- * Compares a hash with the rows of a rebuilt database. A hash that does not apply is `unusable`, which is no evidence against the rows.
- * Source of the rule for a store without keys: formats/mvcc/superseded-rows.ts.
+ * Compares a hash with the rows of a restored database. A hash that does not apply gives the outcome `unusable`, which does not mean that
+ * the rows are wrong. Source of the rule for a database without keys: formats/mvcc/superseded-rows.ts.
  */
 export async function compareHash(
   file: BoltFile,
@@ -63,7 +63,10 @@ export async function compareHash(
   return { ...base, found, outcome: 'different', reason: rule };
 }
 
-/** HashKV of a full at its own last revision, to compare with the preceding chain; `compactRevision`: at least the full's own. */
+/**
+ * Computes the HashKV of a full snapshot at its last revision, for comparison with the chain before it. `compactRevision` must be at least
+ * the snapshot's own.
+ */
 export async function hashOfFull(
   path: string,
   key: string,

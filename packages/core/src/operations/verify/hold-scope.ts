@@ -6,8 +6,8 @@ import { scopeOf, type VerifyScope } from './verify-scope.ts';
 
 /**
  * Lists a repository for `verify`, and writes holds that keep garbage collection from deleting its objects until the result is disposed.
- * The whole repository is held at first. For the scope `newest`, that hold is then replaced by holds on the verified fulls and their
- * deltas, because frequent scheduled verifications would otherwise block retention forever.
+ * The first hold covers the whole repository. For the scope `newest`, it is then replaced by holds on only the verified chains, because
+ * frequent scheduled verifications would otherwise block garbage collection forever.
  * @throws EtcdOpsError NO_BACKUP, STORE_..., CANCELLED.
  */
 export async function holdScope(

@@ -7,20 +7,27 @@ import type { Finding } from './verify-report.ts';
 /** Returns the problems that `verify` can find from the listing and the manifests alone. `timeline` limits them to one timeline. */
 export function listingFindings(inventory: Inventory, timeline?: number): Finding[] {
   const isMeant = (found: { timeline: number }): boolean => timeline === undefined || found.timeline === timeline;
-  // Retention leaves the record of an earlier timeline behind, and removes its deltas after its fulls.
+  // Garbage collection keeps the record of an earlier timeline, and deletes its deltas only after its full snapshots.
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? 0;
   const recorded = new Set(inventory.promise?.record?.timelines.map((one) => one.timeline));
   const hasExpired = (found: TimelineInventory): boolean =>
     found.timeline < newest && (found.deltas.length === 0 || recorded.has(found.timeline));
   return [
     ...inventory.damaged.map(({ key, reason, isUnavailable }): Finding => {
-      const remedy = 'Restores skip this object. The report shows what can still be restored. Keep the object until you know the cause.';
+      const remedy =
+        'Restores skip this object. The report shows what can still be restored. Keep the object until you know the cause.';
       return { id: 'unusable', kind: isUnavailable ? 'note' : 'damaged', what: key, why: reason, remedy };
     }),
     ...inventory.incomplete.map(({ key, missing }): Finding => {
       if (missing === 'data') {
         const remedy = 'Find out what deleted the snapshot. etcd-ops never deletes a snapshot before its manifest.';
-        return { id: 'full-gone', kind: 'damaged', what: key, why: 'the full snapshot of this manifest is missing', remedy };
+        return {
+          id: 'full-gone',
+          kind: 'damaged',
+          what: key,
+          why: 'the full snapshot of this manifest is missing',
+          remedy,
+        };
       }
       const why = 'it has no manifest, so its upload is still running or was interrupted';
       return {
@@ -45,7 +52,8 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
     ...inventory.timelines
       .filter((found) => isMeant(found) && found.fulls.length === 0 && !hasExpired(found))
       .map((found): Finding => {
-        const remedy = 'If a daemon backs up this cluster, it takes a full snapshot automatically. Otherwise, take one yourself.';
+        const remedy =
+          'If a daemon backs up this cluster, it takes a full snapshot automatically. Otherwise, take one yourself.';
         return {
           id: 'no-full',
           kind: 'partial',

@@ -9,22 +9,26 @@ import type { ProofEntry, WitnessEntry } from '../../repository/keys/evidence-ke
 import { outermostSummaries, summariesOfRestorable, type SummaryEntry } from '../../repository/keys/summary-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
-/** Maximum number of witnesses per timeline. With one every five minutes, this covers the last month. */
+/** The maximum number of recorded hashes per timeline. With one hash every five minutes, this covers the last month. */
 const WITNESSES_MAX = 10_000;
-/** Proofs kept per full and kind for later investigation. Those with and without a decision are counted separately. */
+/**
+ * The number of verification results that are kept per full snapshot and kind, for later investigation. Conclusive and inconclusive results
+ * are counted separately.
+ */
 const PROOFS_MAX = 5;
-/** Each removed timeline costs a request, and a stray object may name any number. */
+/** The maximum number of timelines to check. Each deleted timeline costs a request, and a stray object may have any timeline number. */
 const TIMELINES_MAX = 1_000;
 
 /**
  * Returns the keys of the auxiliary records in a repository that can be deleted:
- * - Witnesses (stored HashKV responses) from before the oldest restorable revision, and all but the newest 10,000 of each timeline.
+ * - Hashes recorded from etcd that are older than the oldest restorable revision, and all but the newest 10,000 of each timeline.
  * - Facts (samples of a member's size and compact revision) that describe no restorable revision.
- * - Summaries of key deletions that can no longer be undone, and those that a merged summary contains.
- * - Proofs (verification results) of removed fulls, and all but the newest few of each full. Inconclusive (`open`) ones count separately.
+ * - Summaries of key deletions that cannot be undone any more, and those that a merged summary contains.
+ * - Verification results of deleted full snapshots, and all but the newest few of each snapshot. Inconclusive (`open`) results are counted
+ *   separately.
  *
- * An `edge` proof compares a full with the deltas before it. If one failed, all edge proofs of its timeline are kept, because they may show
- * which side is wrong.
+ * If a consistency check (`edge`) has failed, the results of all consistency checks in its timeline are kept, because they may show whether
+ * the snapshot or the deltas are wrong.
  */
 export function obsoleteEvidence(
   inventory: Inventory,
@@ -50,7 +54,7 @@ export function obsoleteEvidence(
     });
   const oldWitnesses = [...Map.groupBy(witnesses, ({ timeline }) => timeline)].flatMap(([timeline, entries]) => {
     const fulls = timelines.get(timeline)?.fulls ?? [];
-    // The newest timeline may still be waiting for its first full.
+    // The newest timeline may still be waiting for its first full snapshot.
     if (fulls.length === 0 && timeline >= newest) return [];
     const lowest = Math.min(...fulls.map(lowestRevision));
     const useful = entries.filter(({ revision }) => revision >= lowest).slice(-WITNESSES_MAX);
@@ -64,7 +68,7 @@ export function obsoleteEvidence(
 function obsoleteSummaries({ summaries = [], timelines }: Inventory): SummaryEntry[] {
   const newest = timelines.at(-1);
   const kept = new Set(timelines.flatMap((one) => summariesOfRestorable(summaries, one.timeline, rangesOf(one))));
-  // The newest revisions may still be waiting for a full.
+  // The newest revisions may still be waiting for a full snapshot.
   const end = (newest && rangesOf(newest).at(-1)?.to) ?? 0;
   for (const entry of outermostSummaries(summaries, newest?.timeline ?? 0)) if (entry.last > end) kept.add(entry);
   return summaries.filter((entry) => !kept.has(entry) && entry.timeline <= (newest?.timeline ?? 0));
@@ -74,7 +78,7 @@ function obsoleteFacts(inventory: Inventory, facts: readonly FactsEntry[]): Fact
   const kept = new Set(inventory.timelines.flatMap((timeline) => factsOfRestorable(facts, timeline)));
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const end = newest === undefined ? 0 : rangesOf(newest).at(-1)!.to;
-  // Facts may be stored before the deltas or the first full that they describe.
+  // Facts may be stored before the deltas or the first full snapshot that they describe.
   const isAhead = ({ timeline, last }: FactsEntry): boolean =>
     timeline > (newest?.timeline ?? 0) || (timeline === newest?.timeline && last >= end);
   return facts.filter((entry) => !kept.has(entry) && !isAhead(entry));
@@ -90,7 +94,7 @@ export async function removeObsoleteEvidence(
   options: { nowMs?: number; signal?: AbortSignal | undefined } = {},
 ): Promise<number> {
   const { cluster, timelines, unavailable } = inventory;
-  // The records of a full that cannot be read now would look obsolete.
+  // The records of a full snapshot that cannot be read now would look obsolete.
   if (unavailable !== undefined) return 0;
   // A timeline of which only facts are left is not in the inventory.
   const numbers = Array.from({ length: Math.min(timelines.at(-1)?.timeline ?? 0, TIMELINES_MAX) }, (_, at) => at + 1);

@@ -27,21 +27,23 @@ export interface ProveChainOptions {
   timeline: TimelineInventory;
   /** Keys to decrypt objects; without them, encrypted objects are not read. */
   identities?: Identities | undefined;
-  /** Start of the chain. */
+  /** The full snapshot at the start of the chain. */
   full: FullEntry;
-  /** The last revision to rebuild: that of the full, or one that its deltas reach. */
+  /** The last revision to restore: the revision of the full snapshot, or one that its deltas reach. */
   to: number;
-  /** Later fulls of the cluster: each provides its own HashKV. Those that do not apply are reported as unusable. */
+  /**
+   * Later full snapshots from the cluster, each of which provides a HashKV to compare. Those that do not apply are reported as unusable.
+   */
   fulls?: readonly FullEntry[];
   /** The hashes of those among `fulls` that were read before; see `comparedCompaction`. */
   hashesOfFulls?: readonly ExpectedHash[] | undefined;
-  /** The file of `full`, if it is at hand. It stays unchanged: the chain is rebuilt in a layer above it. */
+  /** The database file of `full`, if it was already fetched. It is not changed, because the chain is restored as an overlay on it. */
   unpacked?: UnpackedFull | undefined;
   /** Hashes from the running cluster. */
   witnesses?: readonly ExpectedHash[];
-  /** A temporary directory is created in it and removed afterwards. */
+  /** The parent of the temporary directory, which is deleted afterwards. */
   scratchDir: string;
-  /** Limit for the data written there; the free space is another limit. */
+  /** The maximum size of the temporary files. The free disk space also limits them. */
   scratchBytesMax?: number | undefined;
   worker?: string | undefined;
   now?: () => number;
@@ -54,11 +56,13 @@ const MEMBER = 'proof';
 const CLUSTER = [{ name: MEMBER, peerUrls: ['http://localhost:2380'] }];
 
 /**
- * Verifies a chain (a full and its deltas): restores it in scratch space, checks the structure of the result, and compares its HashKV with
- * those of later fulls and of witnesses (stored HashKV responses of members). A difference or a failed restore gives the verdict `failed`,
- * not an error. The verdict is `open` (inconclusive) if there is no hash to compare, or no key to decrypt an object. It needs disk space
- * for the database, or for the largest compared full if that is larger.
- * @throws EtcdOpsError LIMIT_EXCEEDED and DISK_FAILED about the scratch space, STORE_FAILED, CANCELLED.
+ * Runs a test restore of a chain. It restores the chain into a temporary directory, checks the structure of the result, and compares its
+ * HashKV with later full snapshots and with hashes recorded from etcd.
+ *
+ * A mismatch or a failed restore gives the verdict `failed`, not an error. The verdict is `open` (inconclusive) if there is no hash to
+ * compare, or no key to decrypt an object. The test needs disk space for the database, or for the largest compared snapshot if that is
+ * larger.
+ * @throws EtcdOpsError LIMIT_EXCEEDED and DISK_FAILED for the temporary directory, STORE_FAILED, CANCELLED.
  */
 export async function proveChain(options: ProveChainOptions): Promise<ProofRecord> {
   const { full, to, scratchDir, now = Date.now } = options;
@@ -103,7 +107,7 @@ type ChainOutcome = Pick<
   restoreMs?: number;
 };
 
-/** Starts from this full, even if another one is nearer. */
+/** Plans the restore from the given full snapshot, even if another one is nearer to the revision. */
 function planOfChain({ timeline, full, to }: ProveChainOptions): RestorePlan {
   const { cluster } = full.manifest;
   const alone = { ...timeline, fulls: [full] };
@@ -117,7 +121,7 @@ async function rebuildAndCompare(
   options: ProveChainOptions,
 ): Promise<ChainOutcome> {
   const { store, full, to, identities, unpacked, signal, onProgress } = options;
-  // Before the chain is rebuilt, so that their files are deleted again by then.
+  // The later snapshots are hashed first, so that their temporary files are deleted before the chain is restored.
   const { usable, unusable } = await expectedHashes(scratch, options);
   const dataDir = join(scratch, 'restored');
   const elapsedMs = startWorkTimer();
@@ -130,7 +134,7 @@ async function rebuildAndCompare(
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: CLUSTER,
     token: 'etcd-ops-proof',
-    // Older history is in none of the hashes, and a day of it may be many times the database.
+    // Older history is dropped, because no hash covers it, and a day of history may be many times the size of the database.
     keepHistory: { kind: 'needed', from: Math.min(to, ...usable.map(({ compactRevision }) => compactRevision)) },
     target: targetOfVersion(full.manifest.etcdVersion) ?? '3.5',
     signal,
@@ -147,7 +151,7 @@ async function rebuildAndCompare(
   return { ...judge(comparisons, to), comparisons, report, restoreMs };
 }
 
-/** The hashes to compare with the chain; those that cannot apply are not even read. */
+/** Returns the hashes to compare with the chain. Snapshots that cannot be compared are not read. */
 async function expectedHashes(
   scratch: string,
   options: ProveChainOptions,
@@ -182,7 +186,9 @@ async function expectedHashes(
   return { usable, unusable };
 }
 
-/** A later full is hashed as if it had been compacted at the start of the chain, if that is higher than its own compaction. */
+/**
+ * Returns the compact revision at which a later full snapshot is hashed: its own, or that of the chain's first snapshot if that is higher.
+ */
 export function comparedCompaction(start: FullEntry, later: FullEntry): number {
   return Math.max(start.manifest.compactRevision, later.manifest.compactRevision);
 }
@@ -253,7 +259,7 @@ async function outcomeOfFailure(
   throw error;
 }
 
-/** Returns the scratch space that a proof needs beside a full that is unpacked already. */
+/** Returns the temporary disk space that a test restore needs, in addition to a full snapshot that is already unpacked. */
 function furtherBytes(plan: RestorePlan, options: ProveChainOptions): number {
   const largest = (options.fulls ?? []).reduce((most, { manifest }) => Math.max(most, manifest.plainBytes), 0);
   const needed = Math.max(plan.expectedDbBytes, largest);

@@ -26,9 +26,9 @@ export interface ProveEdgeOptions {
   /** Keys to decrypt objects; without them, encrypted objects are not read. */
   identities?: Identities | undefined;
   full: FullEntry;
-  /** The checked database of the full; it has no other reader meanwhile. */
+  /** The verified database file of the full snapshot. Nothing else may read it during the comparison. */
   file: BoltFile;
-  /** The last revision that the proofs of earlier fulls have decided, or 0. The comparison begins after it. */
+  /** The last revision for which the consistency checks of earlier snapshots have a result, or 0. The comparison begins after it. */
   settledTo: number;
   /** Directory for deltas that are too large for memory; must exist. */
   spoolDir: string;
@@ -39,16 +39,18 @@ export interface ProveEdgeOptions {
   onBytes?: (bytes: number) => void;
 }
 
-/** Rows are compared byte for byte: a CRC of them would only cost time. */
+/** Turns off CRCs, which would only cost time, because the rows are compared byte for byte. */
 const WITHOUT_CRC = { crc: false } as const;
 const DELTA_KEYS_MAX = 1_000;
 
 /**
- * Compares a full snapshot with the deltas before it (the edge proof). They must have the same rows, byte for byte; at or below the full's
- * compact revision, the rows left in it must be among those of the deltas. Reads those deltas once. A difference is the record's verdict,
- * not an error. A delta that cannot be read here is no error either: the record is then `open`.
+ * Runs the consistency check, which compares a full snapshot with the deltas before it. Both must have the same rows, byte for byte. At or
+ * below the snapshot's compact revision, the remaining rows must be a subset of those in the deltas. Each delta is read once.
  *
- * @throws EtcdOpsError STORE_FAILED, CANCELLED, and damage of the full itself.
+ * A mismatch is reported as the record's verdict, not as an error. If a delta cannot be read on this host, the verdict is `open`
+ * (inconclusive).
+ *
+ * @throws EtcdOpsError STORE_FAILED, CANCELLED, and errors for damage to the snapshot itself.
  */
 export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord> {
   const { timeline, full, settledTo, now = Date.now } = options;
@@ -79,8 +81,8 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
 }
 
 /**
- * Returns the revision at which the cluster began after its last restore, or 0. A restore that raises the revision stays in its timeline,
- * whose earlier deltas may be those of an etcd that had come back empty. The restored rows need not agree with them.
+ * Returns the revision at which the cluster started after its last restore, or 0. A restore that bumps the revision stays in the same
+ * timeline, whose earlier deltas may come from an etcd that had restarted empty. The restored rows need not match those deltas.
  */
 function lastRestoreRevision({ full, file }: ProveEdgeOptions): number {
   return Math.max(raisedTo(file) ?? 0, ...(full.manifest.origins ?? []).map(({ startsAt }) => startsAt));
@@ -123,7 +125,7 @@ async function compareSpans(
   }
 }
 
-/** The outcome when the span differs. */
+/** Compares one range of revisions, and returns an outcome only if they differ. */
 async function compareSpan(
   span: RevisionSpan,
   tally: EdgeTally,
@@ -141,7 +143,7 @@ async function compareSpan(
     deltas,
     spoolDir,
     identities,
-    // Every row is compared with the full, which is stronger than any hash; only differing rows are hashed.
+    // Every row is compared with the full snapshot, which is stronger than any hash; only differing rows are hashed.
     sha256: 'none',
     signal,
     onBytes: (bytes) => options.onBytes?.(bytesBefore + bytes),
@@ -169,7 +171,10 @@ async function compareSpan(
   return await describeDifference(rows.difference, deltas, options);
 }
 
-/** Attributes an error in the blocks to the delta, because the file of the full is read at the same time. */
+/**
+ * Attributes errors from reading the blocks to the delta. The full snapshot is read at the same time, so the source would otherwise be
+ * unclear.
+ */
 async function* blamingRows(key: string, blocks: AsyncIterable<RowBlock>): AsyncGenerator<RowBlock> {
   try {
     yield* blocks;
@@ -235,7 +240,9 @@ function noteLeases(newest: Map<bigint, LeaseRecord>, records: readonly LeaseRec
   }
 }
 
-/** Counts the leases whose TTL differs from their record. That does not fail a proof, because an id may be reused with another TTL. */
+/**
+ * Counts the leases whose TTL differs from their record. This does not fail the check, because a lease ID may be reused with another TTL.
+ */
 function differingLeases(file: BoltFile, newest: ReadonlyMap<bigint, LeaseRecord>, revision: number): number {
   let differing = 0;
   for (const [id, { ttlSeconds }] of readLeases(file)) {

@@ -7,29 +7,32 @@ import type { RestoreOptions } from '../restore/restore-options.ts';
 import type { Finding } from './verify-report.ts';
 import type { ChainTarget, VerifyScope } from './verify-scope.ts';
 
-/** The input of a rehearsal: a trial restore with default options, from which a real etcd is started. */
+/** The input of a boot test, which restores with default options and starts a real etcd on the result. */
 export interface RehearsedRestore extends Pick<
   RestoreOptions,
   'store' | 'plan' | 'unpacked' | 'identities' | 'quotaBackendBytes' | 'signal'
 > {
   inventory: Inventory;
-  /** Private; a rehearsal removes what it writes there. */
+  /** A private temporary directory. The boot test deletes what it writes there. */
   scratchDir: string;
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-/** Restores, starts an etcd on the result and writes to it. The caller supplies it, because this package cannot run or contact etcd. */
+/**
+ * Runs a boot test: restores, starts an etcd on the result and writes to it. The caller supplies it, because this package cannot run or
+ * contact etcd.
+ */
 export interface Rehearsal {
-  /** Returns why this host cannot afford an etcd for the plan now. */
+  /** Returns why this host does not have the resources to start an etcd for the plan at present, if that is the case. */
   obstacle(plan: RestorePlan): string | undefined;
-  /** The user has asked for it, so a verification without it is incomplete. */
+  /** True if the user requested the boot test, so that a verification without it is incomplete. */
   isRequired: boolean;
   run(restore: RehearsedRestore): Promise<{ database: DatabaseOutcome } & Pick<ProofOutcome, 'recovery' | 'failure'>>;
 }
 
 /**
- * Plans the restore of the last state that `verify` covers. Its outcome says whether the restored database is usable (`proveOutcome`).
- * `target` is the verified chain in whose proof record that outcome is stored.
+ * Plans the restore of the last state that `verify` covers, which `proveOutcome` then checks for usability. `target` is the verified chain
+ * in whose record that result is stored.
  */
 export function planOutcome(
   inventory: Inventory,
@@ -40,15 +43,15 @@ export function planOutcome(
   const own = targets.filter(({ full }) => full.timeline === timeline);
   const revision = scope.kind === 'revision' ? scope.revision : Math.max(...own.map(({ to }) => to));
   const restoreTo: RestoreTarget = { kind: 'revision', revision, timeline };
-  // If the scope names a snapshot, the plan starts from it even if a later full is nearer.
+  // If the scope names a snapshot, the plan starts from it even if a later full snapshot is nearer.
   const timelines = scope.kind === 'snapshot' ? [{ ...own[0]!.timeline, fulls: [own[0]!.full] }] : inventory.timelines;
   const plan = planRestore({ ...inventory, timelines }, restoreTo);
   return { plan, target: own.find(({ full }) => full.key === plan.full.key) ?? own.at(-1)! };
 }
 
 /**
- * Checks that a restore with default options gives a usable database: correct rows are of no use in a cluster that refuses writes. Without
- * a rehearsal, only its size is computed, and nothing is written.
+ * Checks that a restore with default options gives a usable database, because correct data is useless in a cluster that refuses writes.
+ * Without a boot test, only the size of the database is computed, and nothing is written.
  */
 export async function proveOutcome(restore: RehearsedRestore, rehearse: Rehearsal | undefined): Promise<ProofOutcome> {
   const { onProgress: _, scratchDir, ...forecast } = restore;
@@ -71,7 +74,7 @@ export async function proveOutcome(restore: RehearsedRestore, rehearse: Rehearsa
   };
 }
 
-/** Adds the outcome to the proof of a chain that was rebuilt without a difference. */
+/** Adds the result of the usability check to the record of a test restore that found no mismatch. */
 export function withOutcome(record: ProofRecord, outcome: ProofOutcome): ProofRecord {
   if (outcome.failure === undefined) return { ...record, outcome };
   const { provenTo: _, ...unproven } = record;
@@ -106,8 +109,10 @@ function databaseFindings({ revision, databaseBytes, quotaBytes, isQuotaAssumed,
 }
 
 const REMEDIES: Readonly<Record<NonNullable<ProofOutcome['failure']>['step'], string>> = {
-  quota: "Increase the cluster's --quota-backend-bytes, or delete keys. A restored cluster needs the larger quota, too.",
+  quota:
+    "Increase the cluster's --quota-backend-bytes, or delete keys. A restored cluster needs the larger quota, too.",
   boot: 'Restore into a directory, and start etcd on it to see the complete etcd log.',
-  write: "The cluster's alarms are restored together with its data. Check them with `etcd-ops members`, or use `restore --clear-alarms`.",
+  write:
+    "The cluster's alarms are restored together with its data. Check them with `etcd-ops members`, or use `restore --clear-alarms`.",
   check: 'The restored cluster works, but does not contain what your check expects.',
 };

@@ -8,16 +8,16 @@ import type { EdgeTimeline } from './edge-span.ts';
 import { proveEdge, type ProveEdgeOptions } from './prove-edge.ts';
 
 export interface ProveStoredEdgeOptions extends Omit<ProveEdgeOptions, 'timeline' | 'settledTo' | 'onBytes'> {
-  /** The full that was just stored, including its manifest. */
+  /** The full snapshot that was just stored, including its manifest. */
   full: FullEntry;
 }
 
-/** Maximum number of earlier edge proofs to read if one of them failed. Otherwise only the newest is read. */
+/** The maximum number of earlier consistency checks to read if one of them failed. Otherwise only the newest is read. */
 const EDGES_READ_MAX = 200;
 
 /**
- * Compares a newly stored full with the deltas before it (the edge proof), and stores the result. Writes nothing when there was nothing to
- * compare: for a first full, or a cluster whose changes are not captured.
+ * Runs the consistency check of a newly uploaded full snapshot against the deltas before it, and stores the result. Nothing is stored if
+ * there was nothing to compare, as for the first snapshot, or for a cluster whose changes are not captured.
  * @throws EtcdOpsError as `proveEdge`.
  */
 export async function proveStoredEdge(options: ProveStoredEdgeOptions): Promise<ProofRecord> {
@@ -33,7 +33,10 @@ export async function proveStoredEdge(options: ProveStoredEdgeOptions): Promise<
   return record;
 }
 
-/** Uses names alone: no manifest is needed to know which revisions are covered. `fullKeys`: the fulls below this one, ascending. */
+/**
+ * Lists the timeline by object names alone, which show the covered revisions without any manifest. `fullKeys` has the earlier full
+ * snapshots in ascending order.
+ */
 async function listTimeline({ store, full, signal }: ProveStoredEdgeOptions): Promise<{
   fullKeys: string[];
   deltas: DeltaEntry[];
@@ -50,7 +53,10 @@ async function listTimeline({ store, full, signal }: ProveStoredEdgeOptions): Pr
   return { fullKeys: fullKeys.toSorted(), deltas };
 }
 
-/** Finds the newest full that was taken from the cluster and not derived. Only manifests show that, and usually the first one matches. */
+/**
+ * Finds the newest full snapshot that was taken from the cluster and not derived. Only manifests show that, and usually the first one
+ * matches.
+ */
 async function newestOfCluster(
   fullKeys: readonly string[],
   { store, signal }: ProveStoredEdgeOptions,
@@ -62,7 +68,7 @@ async function newestOfCluster(
   return [];
 }
 
-/** Returns the last revision that earlier edge proofs have decided, or 0. Proofs with the verdict `open` were inconclusive. */
+/** Returns the last revision for which earlier consistency checks have a result, or 0. Checks with the verdict `open` were inconclusive. */
 async function settledBefore({ store, full, signal }: ProveStoredEdgeOptions): Promise<number> {
   const { timeline, revision, manifest } = full;
   const entries = (await listProofs(store, manifest.cluster, { signal })).filter((entry) => {

@@ -5,8 +5,8 @@ import { DamagedObjectError } from '../../base/damaged-object.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /**
- * Returns whether a not-found error during `verify` is explained by retention running at the same time, rather than by data loss. It lists
- * the repository again. The removal is harmless if every revision that was restorable still is, from the oldest remaining full on.
+ * Returns whether a missing object during `verify` was deleted by concurrent garbage collection, rather than lost. It lists the repository
+ * again. The deletion is harmless if, from the oldest remaining full snapshot on, every revision that was restorable still is.
  */
 export async function wasRemovedMeanwhile(
   error: unknown,
@@ -19,7 +19,8 @@ export async function wasRemovedMeanwhile(
   if (isListed) return false;
   const now = fresh.timelines.find(({ timeline }) => timeline === listed.timeline);
   const oldest = now?.fulls.reduce((least, { revision }) => Math.min(least, revision), Infinity) ?? Infinity;
-  // A timeline without fulls has ended if another one continued it; a timeline that is still being written has lost everything.
+  // A timeline without full snapshots has simply expired if a later timeline follows it. If it is still the active timeline, its backups
+  // are lost.
   if (now === undefined || oldest === Infinity) {
     return fresh.timelines.some(({ timeline, fulls }) => timeline > listed.timeline && fulls.length > 0);
   }

@@ -11,18 +11,18 @@ export interface Disagreement<Entry> {
   span: RevisionSpan;
 }
 
-/** A timeline, divided at every revision at which a delta begins or has ended. */
+/** A timeline that is split into spans at the start and the end of every delta. */
 interface Cuts {
-  /** Ascending. */
+  /** The revisions at which the timeline is split, in ascending order. */
   revisions: number[];
   /** Number of deltas that contain the revisions from each cut to the next. */
   holders: number[];
 }
 
 /**
- * Finds the pairs of deltas that `findDivergence` has to compare, while each delta is read only once. Unlike a restore, a verification
- * also holds a merged delta against its inputs, which are too many to compare in pairs. The caller reads the deltas in any order, and
- * passes a digest of each span from `spansOf` to `compare`. Only one digest per span is kept.
+ * Finds the pairs of deltas that `findDivergence` must compare, while reading each delta only once. Unlike a restore, a verification also
+ * compares a merged delta with its inputs, which are too many to compare in pairs. The caller reads the deltas in any order, and passes a
+ * digest of each span from `spansOf` to `compare`. Only one digest per span is kept.
  */
 export class SharedRevisions<Entry extends DeltaRange> {
   readonly #cuts: Map<number, Cuts>;

@@ -2,15 +2,20 @@ import type { RestorableRange } from '../../repository/planning/coverage.ts';
 import type { ProofRecord } from '../../repository/proofs/proof-record.ts';
 
 /**
- * `quick`: the listing and the manifests. `read`: every byte, checksums, structure, neighbours. `prove`: rebuilds chains in scratch space
- * and hashes them as etcd does.
+ * How thoroughly the backups are verified:
+ * - `quick`: checks the listing and the manifests.
+ * - `read`: also reads every byte, and checks checksums, structure and overlapping objects.
+ * - `prove`: also runs test restores in a temporary directory, and hashes the results as etcd does.
  */
 export const VERIFY_DEPTHS = ['quick', 'read', 'prove'] as const;
 export type VerifyDepth = (typeof VERIFY_DEPTHS)[number];
 
 /**
- * `damaged`: bytes differ from what was written. `failed`: two things that must be equal are not. `partial`: intact, but not everything can
- * be restored or read here. `note`: for information.
+ * The severity of a finding:
+ * - `damaged`: the stored bytes differ from what was written.
+ * - `failed`: two things that must be equal differ.
+ * - `partial`: the backups are intact, but not everything can be restored, or read on this host.
+ * - `note`: for information only.
  */
 export const FINDING_KINDS = ['damaged', 'failed', 'partial', 'note'] as const;
 export type FindingKind = (typeof FINDING_KINDS)[number];
@@ -18,11 +23,11 @@ export type FindingKind = (typeof FINDING_KINDS)[number];
 /**
  * Identifies a finding, so that its text can be translated. The less obvious ones are:
  * - `gone`, `removed`: an object disappeared during the check, and was still needed (`gone`) or not (`removed`).
- * - `in-doubt`: an earlier comparison of a full with its deltas failed.
+ * - `in-doubt`: an earlier comparison of a full snapshot with its deltas failed.
  * - `foreign`: files that etcd-ops did not write.
  * - `unreadable`: no available key decrypts the object.
  * - `left`: what can still be restored despite the damage.
- * - `quota`, `boot`, `write`, `check`: the step at which a trial restore failed.
+ * - `quota`, `boot`, `write`, `check`: the step at which a test restore failed.
  */
 export type FindingId =
   | 'unusable'
@@ -67,7 +72,7 @@ export interface VerifyReport {
   bytesRead: number;
   /** What can be restored without the damaged objects. */
   restorable: RestorableRange[];
-  /** For `prove`: one for each chain. */
+  /** For the depth `prove`, the result of the test restore of each chain. */
   proofs: ProofRecord[];
   findings: Finding[];
   durationMs: number;

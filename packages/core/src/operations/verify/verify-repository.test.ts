@@ -400,7 +400,11 @@ test('compares a stored witness with the chain that reaches it, and ignores one 
   const { hash } = await hashOf(path);
   const witness = { cluster: 'test', clusterId: '1', revision: 61, compactRevision: -1, hash };
   await writeWitness(repository.store, sampleWitness({ ...witness, clusterId: '2', hash: 5 }));
-  expect((await verify({ depth: 'prove' })).proofs[1]).toMatchObject({ verdict: 'open', comparisons: [] });
+  const uncompared = await verify({ depth: 'prove' });
+  expect(uncompared.proofs[1]).toMatchObject({ verdict: 'open', comparisons: [] });
+  expect(uncompared.findings.find(({ id }) => id === 'unproven')?.why).toBe(
+    'it was restored up to revision 61, but not yet compared with etcd',
+  );
   await writeWitness(
     repository.store,
     sampleWitness({ ...witness, memberId: 'a', askedAt: '2026-12-01T00:00:00.000Z' }),

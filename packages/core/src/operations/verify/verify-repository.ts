@@ -27,26 +27,29 @@ import { verdictOf, type Finding, type VerifyDepth, type VerifyReport } from './
 import { leasesOf, scopeOf, type ChainTarget, type Scoped, type VerifyScope } from './verify-scope.ts';
 import { makeScratch } from '../../disk/scratch-directory.ts';
 
-// A verification reads the backups, and a proof compares them with the cluster. Each depth includes the ones before it:
+// Verifies the backups in a repository. There are three depths, and each includes the ones before it:
 //
-// 1. listing-findings.ts judges names, sizes and chains.
-// 2. check-full-object.ts and check-delta-object.ts read every byte, and shared-revisions.ts picks the deltas for `findDivergence`.
-// 3. prove-chain.ts restores a chain, and compares its HashKV with later fulls and with witnesses. That finds whatever would break a
-//    restore, and a sound chain with other data than the cluster's. prove-outcome.ts then judges the newest state by the quota, which finds
-//    a database that is exact but refuses writes.
+// 1. `quick`: listing-findings.ts checks names, sizes and chains.
+// 2. `read`: check-full-object.ts and check-delta-object.ts read every byte, and shared-revisions.ts selects the overlapping deltas that
+//    `findDivergence` compares.
+// 3. `prove`: prove-chain.ts runs a test restore of each chain, and compares its HashKV with later full snapshots and with hashes recorded
+//    from etcd. This finds anything that would break a restore, and also an intact chain whose data differs from the cluster's.
+//    prove-outcome.ts then compares the newest state with the quota, to find a database that is correct but would refuse writes.
 //
-// A proof reads a full right before it rebuilds its chain, so that one unpacked file serves all steps.
+// A full snapshot is read directly before the test restore of its chain, so that all steps use the same unpacked file.
 //
-// The uploader runs prove-edge.ts at each full. It compares the full with the deltas before it, row by row, and so finds wrong deltas, a
-// full of a corrupt member, and an unnoticed fork. proof-doubts.ts in repository/ decides which side is then in doubt.
+// In addition, the uploader runs a consistency check (prove-edge.ts) for each new full snapshot. It compares the snapshot with the deltas
+// before it, row by row, and so finds wrong deltas, a snapshot of a corrupt member, and an undetected diverged history. After a mismatch,
+// repository/proofs/proof-doubts.ts decides which backups are not trusted.
 //
-// A witness is a hash that a member reported for one revision; the maintainer collects them after compactions. It is unusable for a chain
-// to which it does not apply. A proof is `open` if nothing could be compared.
+// In the code, the record of a test restore or consistency check is a `proof`, and its verdict is `open` if nothing could be compared. A
+// `witness` is a hash that a member reported for one revision, which the maintainer records after compactions. It is `unusable` for a chain
+// to which it does not apply.
 //
-// What always holds:
-// - A problem of an object is a finding, not an error, so it never hides the next one.
-// - An object that cannot be read here, or that retention removed meanwhile, does not count as damaged.
-// - Only fulls that came from the cluster confirm a chain.
+// Guarantees:
+// - A problem with one object is reported as a finding, not thrown as an error, so it never hides later problems.
+// - An object that cannot be decrypted on this host, or that garbage collection deleted in the meantime, does not count as damaged.
+// - Only full snapshots that were taken from the cluster can confirm a chain.
 
 const PROOF_REMEDY = 'Do not rely on this backup chain alone. See docs/operations/proofs.md#a-proof-failed.';
 
@@ -57,22 +60,22 @@ export interface VerifyOptions {
   /** Keys to decrypt objects; without them, encrypted objects are not read. */
   identities?: Identities | undefined;
   scope?: VerifyScope;
-  /** For copies of objects that are not plain local files, and for rebuilt chains. */
+  /** The temporary directory for test restores, and for copies of remote, compressed or encrypted objects. */
   scratchDir: string;
   scratchBytesMax?: number | undefined;
-  /** Current hashes from the running cluster: compared with every chain that they apply to. */
+  /** Current hashes from the running cluster. They are compared with every chain to which they apply. */
   clusterHashes?: readonly ExpectedHash[];
-  /** Number of stored witnesses to compare with each chain; default: 3. */
+  /** The number of recorded hashes to compare with each chain; default: 3. */
   witnessesMax?: number | undefined;
-  /** With `prove`: starts an etcd on a restore of the last state in the scope. Without it, only the size of that restore is judged. */
+  /** For the depth `prove`, runs a boot test on the last state in the scope. Without it, only the size of that restore is checked. */
   rehearse?: Rehearsal | undefined;
-  /** The quota to judge by, instead of the recorded one. */
+  /** The quota with which the restored database is compared, instead of the recorded quota. */
   quotaBackendBytes?: number | undefined;
   worker?: string | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
   onFinding?: ((finding: Finding) => void) | undefined;
-  /** Stores each proof when it is complete. Without it, only damage of the newest chain is recorded. */
+  /** Stores the result of each test restore when it is complete. Without it, only damage to the newest chain is recorded. */
   onProof?: ((record: ProofRecord) => Promise<void>) | undefined;
 }
 
@@ -103,7 +106,7 @@ class Verification {
   readonly #damagedKeys = new Set<string>();
   readonly #proofs: ProofRecord[] = [];
   readonly #unreadFulls: Set<string>;
-  /** The hashes of later fulls, for each chain that is compared with them. */
+  /** The hashes of later full snapshots, for each chain that is compared with them. */
   readonly #hashesOfFulls = new Map<ChainTarget, ExpectedHash[]>();
   readonly #bytesTotal: number;
   #bytesRead = 0;
@@ -120,7 +123,7 @@ class Verification {
   async run(): Promise<VerifyReport> {
     const { store, inventory, depth, scratchDir, onProof, signal } = this.#options;
     const beganMs = performance.now();
-    // What is read now counts instead of the damage that an earlier proof found, because the object may have been brought back.
+    // Earlier reports of damage are ignored if the objects are read again, because a damaged object may have been replaced by a good copy.
     const doubts = (inventory.doubts ?? []).filter(({ isDamaged }) => depth === 'quick' || isDamaged !== true);
     for (const finding of listingFindings({ ...inventory, doubts }, this.#scoped.timeline)) this.#addFinding(finding);
     if (depth !== 'quick') {
@@ -159,7 +162,7 @@ class Verification {
     }
   }
 
-  /** Checks a full of the scope, unless that was done. Returns its file if it was read now and is intact. */
+  /** Verifies a full snapshot in the scope, unless it was already verified. Returns its file if this call read it and found it intact. */
   async #readFull(full: FullEntry): Promise<(UnpackedFull & AsyncDisposable) | undefined> {
     if (!this.#unreadFulls.delete(full.key)) return undefined;
     const { store, depth, scratchDir, identities, signal } = this.#options;
@@ -243,7 +246,7 @@ class Verification {
     } else this.#addFinding({ id: 'leases-damaged', kind: 'damaged', what, why: error.rule, remedy: LEASES_REMEDY });
   }
 
-  /** Returns the spans for which it differs from a delta that was read before it, ascending. */
+  /** Verifies a delta, and returns the spans in which it differs from a delta that was read earlier, in ascending order. */
   async #readDelta(
     entry: DeltaEntry,
     context: { spoolDir: string; memory: DeltaMemory; claims: readonly DigestClaim[] },
@@ -291,7 +294,8 @@ class Verification {
       await this.#readFulls(target.fulls);
       await using unpacked = await this.#readFull(target.full);
       const copy = unpacked?.isCopy === true ? unpacked : undefined;
-      // A plain local full is copied once, here or in the rehearsal, which checks its CRCs and times a real restore.
+      // An uncompressed, unencrypted local snapshot is copied only once: here, or in the boot test, which verifies its CRCs and times a
+      // real restore.
       const isRehearsed =
         target === last.target && rehearse !== undefined && rehearse.obstacle(last.plan) === undefined;
       const chain = await proveChain({
@@ -346,7 +350,13 @@ class Verification {
         this.#addFinding(unreadableFinding(key, error));
       } else if (await this.#wasRemoved(error, timeline)) {
         const why = 'it was deleted during the verification, and no backup needs it any more';
-        this.#addFinding({ id: 'removed', kind: 'note', what: key, why, remedy: 'No action is needed: garbage collection deleted it.' });
+        this.#addFinding({
+          id: 'removed',
+          kind: 'note',
+          what: key,
+          why,
+          remedy: 'No action is needed: garbage collection deleted it.',
+        });
       } else if (error instanceof DamagedObjectError) {
         this.#damagedKeys.add(key);
         const remedy = error.code === 'STORE_NOT_FOUND' ? GONE_REMEDY : DAMAGE_REMEDY;
@@ -386,8 +396,8 @@ const GONE_REMEDY =
   'The object was lost or deleted. Restores use other backups where possible. Find the cause, and take a full snapshot now.';
 
 /**
- * Returns the digests that each delta must match: those of the fulls whose last revision it contains. (The check of a delta itself covers
- * the digest in its footer.) By key of the delta.
+ * Returns the digests that each delta must match, by the key of the delta. They come from the full snapshots whose last revision the delta
+ * contains. The digest in the delta's own footer is verified when the delta is read.
  */
 function claimsFor(inventory: Inventory, deltas: readonly DeltaEntry[]): Map<string, DigestClaim[]> {
   const timelines = new Map<number, TimelineInventory>(inventory.timelines.map((found) => [found.timeline, found]));
@@ -405,12 +415,21 @@ function claimsFor(inventory: Inventory, deltas: readonly DeltaEntry[]): Map<str
   return claims;
 }
 
-/** Reports what can still be restored when an object in the middle is damaged. `before`: with it; `left`: without it. */
+/**
+ * Reports what can still be restored despite damaged objects. `before` has the restorable ranges with those objects, and `left` without
+ * them.
+ */
 function leftFinding(before: readonly RestorableRange[], left: readonly RestorableRange[]): Finding {
   const ranges = (found: typeof left): string[] => found.map(({ timeline, from, to }) => `${timeline}/${from}-${to}`);
   if (ranges(before).join() === ranges(left).join()) {
     const why = 'everything can still be restored from other backups';
-    return { id: 'left', kind: 'note', what: 'the damage', why, remedy: 'Restores skip the damaged objects automatically.' };
+    return {
+      id: 'left',
+      kind: 'note',
+      what: 'the damage',
+      why,
+      remedy: 'Restores skip the damaged objects automatically.',
+    };
   }
   const still = left.map(({ timeline, from, to }) => `${from} to ${to} (timeline ${timeline})`).join(', ');
   const why = `without the damaged objects, these revisions can be restored: ${still === '' ? 'none' : still}`;
@@ -423,15 +442,19 @@ function leftFinding(before: readonly RestorableRange[], left: readonly Restorab
   };
 }
 
-/** Findings from the proof of a chain: why it failed or is open, and which comparisons were not possible. */
+/** Returns the findings of a test restore: why it failed or was inconclusive, and which comparisons were not possible. */
 function proofFindings(record: ProofRecord): Finding[] {
   const { verdict, full, to, problem, comparisons = [], isUnreadable: lacksKey = false } = record;
   const findings: Finding[] = [];
   const what = `the chain ${full} to ${to}`;
-  const why = problem === undefined ? verdict : withoutObjectKey(full, problem);
+  const hasNothingToCompare = verdict === 'open' && record.comparisons !== undefined;
+  const stored = problem === undefined ? verdict : withoutObjectKey(full, problem);
+  const why = hasNothingToCompare ? `it was restored up to revision ${to}, but not yet compared with etcd` : stored;
   if (verdict === 'failed') findings.push({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
   else if (verdict === 'open') {
-    const remedy = lacksKey ? UNREADABLE_REMEDY : 'The chain can be compared once the next full snapshot or the next hash from etcd is stored.';
+    const remedy = lacksKey
+      ? UNREADABLE_REMEDY
+      : 'The chain can be compared once the next full snapshot or the next hash from etcd is stored.';
     findings.push({ id: lacksKey ? 'unreadable' : 'unproven', kind: lacksKey ? 'partial' : 'note', what, why, remedy });
   }
   for (const { outcome, key, with: other, revision, reason } of comparisons) {

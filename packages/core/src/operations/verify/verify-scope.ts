@@ -10,19 +10,19 @@ import type { LeaseEntry } from '../../repository/inventory.ts';
 import type { RevisionSpan } from './edge-span.ts';
 import { resolvePin } from '../../repository/find-pin.ts';
 
-/** What to verify: everything; a full with the deltas after it; or the objects for one revision. */
+/** What to verify: everything; a full snapshot with the deltas after it; or the objects for one revision. */
 export type VerifyScope =
   | { kind: 'all'; timeline?: number | undefined }
   | { kind: 'newest' }
   | { kind: 'snapshot'; key: string }
   | { kind: 'revision'; revision: number; timeline?: number | undefined };
 
-/** One chain to prove: rebuilt from `full` up to `to`. */
+/** One chain for a test restore, from `full` up to the revision `to`. */
 export interface ChainTarget {
   timeline: TimelineInventory;
   full: FullEntry;
   to: number;
-  /** Fulls of the cluster within the chain, to compare with it. */
+  /** The later full snapshots within the chain that were taken from the cluster. The restored chain is compared with them. */
   fulls: FullEntry[];
 }
 
@@ -35,8 +35,8 @@ export interface Scoped {
 }
 
 /**
- * Resolves the scope of a verification to the fulls and deltas to read, and the chains to prove. To prove a chain is to restore it and
- * compare its hash with a later one from the cluster. A derived full, which was computed from other backups, cannot supply that hash.
+ * Resolves the scope of a verification to the full snapshots and deltas to read, and the chains to test. A test restore compares the hash
+ * of a chain with a later hash from the cluster. A derived snapshot, which was computed from other backups, cannot supply that hash.
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, STORE_NOT_FOUND for an unknown snapshot.
  */
 export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
@@ -58,7 +58,7 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
         ...(timeline === undefined ? {} : { timeline }),
       });
       const found = timelineOf(inventory, plan.timeline);
-      // A full that would be truncated is proved completely: its rows up to the revision are part of it.
+      // If a restore would truncate the full snapshot, the whole snapshot is tested, which includes its rows up to the revision.
       const target = targetOf(found, plan.full, Math.max(revision, plan.full.revision));
       const deltas = withOverlaps(found, plan.deltas, { from: plan.full.revision, to: revision });
       return { fulls: [plan.full], deltas, targets: [target], timeline: plan.timeline };
@@ -67,9 +67,9 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
 }
 
 /**
- * One chain from every full to the next one, and from the last to the end of its deltas. A full from the cluster is followed up to the next
- * one from the cluster: fulls made in between from these very deltas prove nothing about them. A derived full is followed up to the next
- * full of any kind.
+ * Selects one chain from every full snapshot to the next, and one from the last snapshot to the end of its deltas. A chain that starts at a
+ * snapshot from the cluster extends to the next snapshot from the cluster, because snapshots that were derived from these same deltas
+ * cannot verify them. A chain that starts at a derived snapshot extends to the next snapshot of any kind.
  */
 function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
   const unavailable = inventory.unavailable?.find(({ timeline }) => timeline === (wanted ?? timeline));
@@ -90,9 +90,9 @@ function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
 }
 
 /**
- * The chain that a restore of the newest state uses, and the one before it. That one is compared with the newest full from the cluster, so
- * that this full and the deltas before it confirm each other. If the newest full is a derived one, the newest full from the cluster is
- * proved, too.
+ * Selects the chain that a restore of the newest state uses, and the chain before it. The earlier chain is compared with the newest
+ * snapshot from the cluster, so that this snapshot and the deltas before it confirm each other. If the newest snapshot is a derived one,
+ * the newest snapshot from the cluster is tested too.
  */
 function newestOf(inventory: Inventory): Scoped {
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
@@ -131,14 +131,14 @@ function withOverlaps({ deltas }: TimelineInventory, chosen: DeltaEntry[], span:
   return chosen.length === 0 ? [] : [...new Set([...chosen, ...findOverlaps(deltas, span).flat()])];
 }
 
-/** Maximum number of later fulls to compare with one chain. Each has to be read and hashed. */
+/** Maximum number of later full snapshots to compare with one chain. Each has to be read and hashed. */
 const FULLS_MAX = 2;
 
 function targetOf(timeline: TimelineInventory, full: FullEntry, to: number): ChainTarget {
   const inside = timeline.fulls.filter(
     (other) => isOfCluster(other) && other.revision > full.revision && other.revision <= to,
   );
-  // The nearest one proves least. The last one proves most, because it is compared with everything before it.
+  // Keep the first and the last snapshot. The last one verifies the most, because it is compared with the whole chain before it.
   const fulls = inside.length <= FULLS_MAX ? inside : [inside[0]!, inside.at(-1)!];
   return { timeline, full, to, fulls };
 }

@@ -8,10 +8,10 @@ import { decodeWriter } from '../../repository/writers/writer-record.ts';
 import type { StoreVersions } from '../../storage/common/object-store.ts';
 import type { ObjectVersion } from '../../storage/common/object-versions.ts';
 
-/** Covers the first recipient's stanza of an age header, whose ephemeral key differs with each encryption. */
+/** The number of bytes that cover the first recipient stanza of an age header. Its ephemeral key differs with each encryption. */
 const HEAD_BYTES = 128;
 const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n');
-/** Two services that merge or upload the same deltas do so within this time of each other. */
+/** The maximum time between two uploads of the same delta, as happens when two services merge or upload it concurrently. */
 const DUPLICATE_UPLOAD_MS_MAX = 15 * 60_000;
 const PIECE_BYTES = 8 * 1024 * 1024;
 /** Maximum number of a record's newest versions that are searched for a valid one. */
@@ -21,8 +21,9 @@ type Signal = AbortSignal | undefined;
 
 /**
  * Returns whether a later version in a versioned bucket is a harmless second upload of the same object, as after a retry or a copy. Equal
- * content tags (such as ETags) prove that. KMS encryption or other part sizes give equal bytes different tags, so the bytes are compared
- * then. Two age encryptions always differ, so encrypted deltas count as equal if they have one size and were stored close in time.
+ * content tags (such as ETags) are sufficient. With KMS encryption or different part sizes, equal bytes get different tags, so the bytes
+ * are compared then. Two age encryptions always differ, so encrypted deltas count as equal if they have the same size and were uploaded at
+ * about the same time.
  */
 export async function isSameObject(
   versions: StoreVersions,

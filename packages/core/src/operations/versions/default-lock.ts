@@ -34,7 +34,7 @@ async function lockSinceUpload(
     if (!isEtcdOpsError(error, 'STORE_DENIED')) throw error;
   });
   if (lock?.retainUntilMs === undefined) return undefined;
-  // The record may have been renewed since it was listed, and its times have whole seconds.
+  // The record may have been renewed since it was listed, and its times have a resolution of one second.
   const days = (lock.retainUntilMs - modifiedAtMs) / DAY_MS;
   return { defaultDays: Math.round(days) || days, ...(lock.mode === undefined ? {} : { defaultMode: lock.mode }) };
 }

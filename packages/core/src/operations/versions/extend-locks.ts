@@ -21,13 +21,13 @@ const WRITES_PARALLEL = 8;
 
 export interface LockChange extends LockExtension {
   key: string;
-  /** The end of its present lock; absent: it has none. */
+  /** The time at which the object's current lock expires. It is absent if the object has no lock. */
   beforeMs?: number;
 }
 
 export interface LockPlan {
   changes: LockChange[];
-  /** Needed objects that are locked long enough. */
+  /** The number of needed objects that are already locked for long enough. */
   sufficient: number;
   /** Set when the bucket's default period is unknown, so that the plan leaves out the newest state and the pins. */
   incomplete?: EtcdOpsError;
@@ -35,24 +35,28 @@ export interface LockPlan {
 
 export interface LockPlanOptions {
   nowMs: number;
-  /** Protects exactly this point until this time. Without it, every point gets the protection that it is meant to have. */
+  /**
+   * Locks exactly this point in time until `untilMs`. Without it, every restorable point gets the default protection that `planLocks`
+   * describes.
+   */
   point?: { plan: RestorePlan; untilMs: number | undefined } | undefined;
   /** The lock mode for objects that have no lock yet. Default: that of the bucket, else that of the other objects. */
   mode?: LockExtension['mode'] | undefined;
   signal?: AbortSignal | undefined;
 }
 
-/** The time until which an object must be locked, and the time to set if it is not. */
+/** For each object, the time until which it must be locked, and the time to set if its lock expires earlier. */
 type RequiredLocks = Map<string, { neededMs: number; setMs: number }>;
 
 /**
- * Plans which locks to extend. A lock counts from the upload, so a full is released before the deltas that need it. Without a point:
+ * Plans which object locks to extend. A lock runs from the time of the upload, so the lock of a full snapshot expires before the locks of
+ * the deltas that need it. Without `point`, two rules apply:
  *
- * - each revision keeps all that it needs locked as long as its own newest object is;
- * - the newest state and each pin stay locked for the bucket's default time from now, because an idle cluster uploads nothing.
+ * - All objects that a revision needs stay locked as long as the newest of them.
+ * - The newest state and each pin stay locked for the bucket's default period from now, because an idle cluster uploads nothing.
  *
- * Those locks are set to the next midnight (UTC), so that each object is touched once a day, not with every delta.
- * @throws EtcdOpsError STORE_REFUSED when the bucket cannot lock single objects; USAGE; STORE_..., CANCELLED.
+ * The locks are rounded up to the next midnight (UTC), so that each object is updated once a day, not with every delta.
+ * @throws EtcdOpsError STORE_REFUSED if the bucket cannot lock single objects; USAGE; STORE_..., CANCELLED.
  */
 export async function planLocks(store: ObjectStore, inventory: Inventory, options: LockPlanOptions): Promise<LockPlan> {
   const { nowMs, point, signal } = options;
@@ -76,7 +80,7 @@ export async function planLocks(store: ObjectStore, inventory: Inventory, option
     const setMs = Math.ceil(untilMs / 1000) * 1000;
     for (const key of keysOfPlan(inventory, point.plan)) requiredLocks.set(key, { neededMs: untilMs, setMs });
   }
-  // A repository that was imported or copied in part may lack the record.
+  // A repository that was imported or partly copied may have no cluster record.
   const record = clusterRecordKey(inventory.cluster);
   if (requiredLocks.has(record) && (await store.stat(record)) === undefined) requiredLocks.delete(record);
   const unread = [...requiredLocks.keys()].filter((key) => !locks.has(key));
@@ -124,7 +128,7 @@ function requireKeptPointLocks(
       const plan = planRestore(inventory, { kind: 'revision', revision: record.revision, timeline: record.timeline });
       requireLock(requiredLocks, [key, ...keysOfPlan(inventory, plan)], neededMs);
     } catch (error) {
-      // A pin whose revision is lost must not cost the other points their protection. `verify` reports it.
+      // If the revision of a pin is lost, the other points must still be protected. `verify` reports the lost revision.
       if (!isEtcdOpsError(error)) throw error;
     }
   }
@@ -155,7 +159,7 @@ function changesOf(
     const beforeMs = endOf(lock, nowMs);
     if (beforeMs >= neededMs) return [];
     if (lock?.ofBucket === true) throw lockedByBucket(store);
-    // Changing the mode of a running lock needs the permission to bypass it, or is impossible.
+    // An active lock keeps its mode, because changing it either needs the bypass permission or is impossible.
     const mode = (beforeMs > 0 ? lock?.mode : undefined) ?? usual;
     if (mode === undefined) throw noMode(store);
     return [{ key, retainUntilMs: setMs, mode, ...(beforeMs === 0 ? {} : { beforeMs }) }];
@@ -167,20 +171,20 @@ function changesOf(
 }
 
 export interface LockReport {
-  /** The store shows the new lock. */
+  /** The locks that were extended and then confirmed by reading them back. */
   extended: LockChange[];
   failed: { key: string; error: EtcdOpsError }[];
-  /** Not tried, because the store had refused several. */
+  /** The number of locks that were not attempted, because the store had already refused several. */
   untried: number;
   /** See `LockPlan`. */
   incomplete?: EtcdOpsError;
 }
 
-/** A missing permission refuses every request; a few of them tell enough. */
+/** The number of failures after which the run stops. If a permission is missing, every request fails, and a few are enough to show that. */
 const FAILURES_MAX = 20;
 
 /**
- * Extends the locks of a plan, and reads each of them back. One that fails does not stop the others.
+ * Extends the locks of a plan, and reads each of them back. A single failure does not stop the others.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function extendLocks(
@@ -290,6 +294,9 @@ function noTime({ description }: ObjectStore, isUnknown: boolean): EtcdOpsError 
 function noMode({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: `${description} has no default lock mode`, zh: `${description} 没有默认的锁定模式` },
-    remedy: { en: 'Specify --lock-mode compliance or governance.', zh: '请指定 --lock-mode compliance 或 governance。' },
+    remedy: {
+      en: 'Specify --lock-mode compliance or governance.',
+      zh: '请指定 --lock-mode compliance 或 governance。',
+    },
   });
 }

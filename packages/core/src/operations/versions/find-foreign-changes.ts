@@ -17,18 +17,18 @@ import { newestStateBefore, type PastState, type ObjectHistory } from './past-st
 export interface ForeignChange {
   key: string;
   kind: 'deleted' | 'replaced';
-  /** By the store's clock. Absent where the provider does not record when an object was deleted. */
+  /** The time of the change, by the store's clock. It is absent if the provider does not record when an object was deleted. */
   atMs?: number;
 }
 
 export interface ForeignChanges {
-  /** Oldest first. */
+  /** The changes, oldest first. */
   changes: ForeignChange[];
-  /** The bucket has a version of a full's manifest, be it current or not: backups were made here. */
+  /** True if the bucket has any version of a snapshot's manifest, current or not, which shows that backups were made here. */
   hadBackups: boolean;
   /** The state of the bucket just before the first change, when the repository was still intact. It is absent without changes. */
   whole?: PastState;
-  /** A later moment that restores more, because backups went on after the first change. */
+  /** A later state of the bucket from which more can be restored, because backups continued after the first change. */
   newest?: PastState;
 }
 
@@ -37,12 +37,15 @@ export interface ForeignChangeOptions {
   nowMs: number;
   /** Changes before this time are known and accepted. */
   sinceMs?: number | undefined;
-  /** Tells when the bucket removes old versions by itself. */
+  /** The bucket's settings, which show when its lifecycle rules delete old versions. */
   bucket?: BucketFacts | undefined;
   signal?: AbortSignal | undefined;
 }
 
-/** Only retention deletes these, and it marks them first. Pins, proofs and other records go without a trace of who removed them. */
+/**
+ * The kinds of objects that only garbage collection deletes, after marking them. For pins, verification results and other records, it is
+ * unknown who deleted them.
+ */
 const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
   'cluster',
   'timeline',
@@ -52,7 +55,7 @@ const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
   'leases',
   'host-files',
 ]);
-/** Records that etcd-ops writes again and again. All other objects are written once. */
+/** The kinds of records that etcd-ops overwrites regularly. All other objects are written only once. */
 const REWRITTEN: ReadonlySet<ParsedKey['kind']> = new Set(['cluster', 'writer', 'hold', 'mark']);
 /** Replacing one of these by `ENDED_RECORD` is the same as deleting it. */
 const ENDED_IN_PLACE: ReadonlySet<ParsedKey['kind']> = new Set(['pin', 'hold', 'mark']);
@@ -63,8 +66,9 @@ interface History extends KeyHistory {
 }
 
 /**
- * Finds the objects in a versioned bucket that something other than etcd-ops deleted or overwrote. Retention announces its deletions in
- * mark records, so a deleted backup without a mark is foreign. It lists all versions, and reads content only where something changed.
+ * Finds the objects in a versioned bucket that something other than etcd-ops deleted or overwrote. Garbage collection announces its
+ * deletions in mark records, so a deleted backup without a mark was deleted by something else. This function lists all versions, and reads
+ * content only where something changed.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findForeignChanges(
@@ -76,7 +80,7 @@ export async function findForeignChanges(
   const histories = new Map<string, History>();
   for await (const history of versions.list(clusterPrefix(cluster), signal === undefined ? {} : { signal })) {
     const parsed = parseObjectKey(history.key);
-    // Where only a delete marker is left, there is nothing to judge and nothing to rescue.
+    // If only a delete marker is left, there is nothing to check and nothing to recover.
     const hasContent = history.versions.some(({ isDeleteMarker }) => !isDeleteMarker);
     if (parsed !== undefined && hasContent) histories.set(history.key, { ...history, parsed });
   }
@@ -99,7 +103,7 @@ export async function findForeignChanges(
   return { changes, hadBackups, ...newestStateBefore(objects, times) };
 }
 
-/** The bucket's lifecycle rule may remove an old version between the listing and the read. */
+/** Ignores the error for a missing version, because a lifecycle rule may delete an old version between the listing and the read. */
 function unlessExpired(error: unknown): undefined {
   if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
   throw error;
@@ -117,7 +121,7 @@ async function judgeHistory(history: History, evidence: Evidence): Promise<Forei
   if (ENDED_IN_PLACE.has(parsed.kind) && versions.at(-1)!.bytes === ENDED_RECORD.length) return undefined;
   const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? findCorruptionTime : findOverwriteTime)(history, evidence);
   const deletions = DELETED_BY_MARK.has(parsed.kind) ? deletionTimes(versions) : [];
-  // An object that retention has removed is no loss, whatever happened to it before.
+  // An object that garbage collection has deleted is not a loss, whatever happened to it before.
   if (isDeleted(versions) && evidence.own.has(key, deletions.at(-1))) return undefined;
   if (replacedAtMs !== undefined) {
     const wasGone = versionAt(versions, replacedAtMs - 1) === undefined;
@@ -135,7 +139,7 @@ function isDeleted(versions: readonly ObjectVersion[]): boolean {
   return currentVersion(versions) === undefined;
 }
 
-/** The times at which a content was deleted rather than replaced, as far as the provider records them. */
+/** Returns the times at which an object was deleted rather than overwritten, as far as the provider records them. */
 function deletionTimes(versions: readonly ObjectVersion[]): number[] {
   return versions.flatMap(({ isDeleteMarker, endedAtMs }, at) => {
     const next = versions[at + 1];
@@ -145,11 +149,11 @@ function deletionTimes(versions: readonly ObjectVersion[]): number[] {
   });
 }
 
-/** Returns since when an object that is written once has another content; undefined when its last content is the original. */
+/** Returns the time since which a write-once object has had different content, or undefined if its latest content is the original. */
 async function findOverwriteTime({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
   let contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);
   if (parsed.kind === 'full') {
-    // An upload may be repeated until the manifest is written, which describes the last attempt.
+    // A snapshot may be uploaded repeatedly until its manifest is written. The manifest describes the last attempt.
     const committedMs = evidence.histories.get(manifestKey(key))?.versions[0]!.createdAtMs ?? Infinity;
     const committed = contents.findLast(({ createdAtMs }) => createdAtMs < committedMs);
     const isTied = contents.some(({ createdAtMs }) => createdAtMs === committedMs);
@@ -164,7 +168,10 @@ async function findOverwriteTime({ key, parsed, versions }: History, evidence: E
   return sinceMs;
 }
 
-/** Returns since when a record that is rewritten cannot be read. Holds and marks that are gone are too many to read, and harm nothing. */
+/**
+ * Returns the time since which a regularly overwritten record has been unreadable. Deleted holds and marks are skipped, because they are
+ * numerous and harmless.
+ */
 async function findCorruptionTime({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
   const contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);
   if (contents.length < 2 || (parsed.kind !== 'cluster' && isDeleted(versions))) return undefined;

@@ -10,9 +10,9 @@ import { currentVersion, versionAt, type KeyHistory } from '../../storage/common
 import type { ForeignChanges } from './find-foreign-changes.ts';
 import { readVersionsView } from './read-versions-view.ts';
 
-/** Maximum pages to list: one each for deltas, fulls and newer timelines, and one for a start that was too early. */
+/** Maximum pages to list: one each for deltas, full snapshots and newer timelines, and one for a start that was too early. */
 const PAGES_MAX = 4;
-/** A server that keeps failing only this request must not hold up a restore for all of its retries. */
+/** The time limit for the listing. If a server keeps failing only this request, the retries must not delay the restore. */
 const LISTING_MS_MAX = 30_000;
 /** Sorts after every character of a key. */
 const LAST = '~';
@@ -25,11 +25,11 @@ interface HistoryPosition {
 export type HiddenNewer =
   | { kind: 'none' }
   | { kind: 'unknown'; code: ErrorCode }
-  /** The place that the deleted backups reach. `changes` is absent when the versions can be listed, but not read. */
+  /** The timeline and revision that the deleted backups reach. `changes` is absent if the versions can be listed, but not read. */
   | ({ kind: 'hidden'; changes?: ForeignChanges } & HistoryPosition);
 
 export interface HiddenNewerOptions {
-  /** The timeline was asked for by its number, so newer ones do not matter. */
+  /** True if the timeline was requested by its number, so that newer timelines do not matter. */
   only: boolean;
   signal?: AbortSignal | undefined;
 }
@@ -42,8 +42,8 @@ interface Search extends HiddenNewerOptions {
 
 /**
  * Checks a versioned bucket for deleted backups that are newer than the state that `plan` restores. Deleting the newest backups leaves no
- * gap, so an ordinary listing cannot show it. Merges and retention delete only older objects, so an intact bucket costs one version listing
- * from that state on. All versions are read only after a hit, to tell whether etcd-ops made the deletion.
+ * gap, so an ordinary listing cannot show it. Merges and garbage collection delete only older objects, so checking an intact bucket takes
+ * one listing of the versions after that state. All versions are read only if a deletion is found, to determine whether etcd-ops made it.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function findHiddenNewer(
@@ -75,7 +75,10 @@ export async function findHiddenNewer(
   return { kind: 'hidden', timeline, revision, ...(view.kind === 'read' ? { changes: view } : {}) };
 }
 
-/** Policies written for earlier releases do not allow the listing, and some servers do not have it. */
+/**
+ * Handles a failure to list versions. Access policies that were written for earlier releases do not permit that request, and some servers
+ * do not support it.
+ */
 async function withoutListing(store: ObjectStore, { code }: EtcdOpsError, signal: AbortSignal): Promise<HiddenNewer> {
   if (signal.aborted) return { kind: 'unknown', code: 'STORE_BUSY' };
   const { versioning } = (await store.bucketFacts?.({ signal }).catch(() => undefined)) ?? {};
@@ -83,7 +86,9 @@ async function withoutListing(store: ObjectStore, { code }: EtcdOpsError, signal
   return hasNone ? { kind: 'none' } : { kind: 'unknown', code };
 }
 
-/** Returns the first deleted backups beyond the plan. A page that ends among keys that cannot matter skips the rest of them. */
+/**
+ * Returns the first deleted backups that are newer than the plan. If a page ends among irrelevant keys, the listing skips the rest of them.
+ */
 async function listDeleted(versions: StoreVersions, search: Search, signal: AbortSignal): Promise<string[]> {
   const { inventory, plan, only } = search;
   const folder = timelinePrefix(inventory.cluster, plan.timeline);
@@ -93,7 +98,7 @@ async function listDeleted(versions: StoreVersions, search: Search, signal: Abor
     ...['delta', 'full'].map((kind) => ({ from: above(kind, plan.revision), to: `${folder}${kind}/${LAST}` })),
     { from: folder + LAST, to: prefix + LAST },
   ];
-  // Names begin with the first revision, and a delta that began before the newest full may end beyond it.
+  // Names begin with the first revision, and a delta that began before the newest full snapshot may end beyond it.
   const { deltas } = inventory.timelines.find(({ timeline }) => timeline === plan.timeline)!;
   const reached = deltas.reduce((highest, { last }) => Math.max(highest, last), 0);
   const isDeleted = deletionTest(search);
@@ -109,7 +114,10 @@ async function listDeleted(versions: StoreVersions, search: Search, signal: Abor
   throw new EtcdOpsError('LIMIT_EXCEEDED', { message: `The newest versions fill more than ${PAGES_MAX} pages` });
 }
 
-/** A folder that was emptied and used again keeps the higher revisions of its earlier cluster. They are older by both clocks. */
+/**
+ * Returns a test for deleted backups that ignores those of an earlier cluster. A folder that was emptied and reused still has old versions
+ * with higher revisions, but they are older by both clocks.
+ */
 function deletionTest(search: Search): (history: KeyHistory) => boolean {
   const { store, plan } = search;
   const { asOfMs } = store;
@@ -122,7 +130,10 @@ function deletionTest(search: Search): (history: KeyHistory) => boolean {
   };
 }
 
-/** A full counts by its manifest: without one it was never finished. */
+/**
+ * Returns the position of a backup if it is newer than the plan. A full snapshot is counted by its manifest, because without one it was
+ * never finished.
+ */
 function placeBeyond(key: string, { plan, only }: Search): (HistoryPosition & { timeMs: number }) | undefined {
   const parsed = parseObjectKey(key);
   if (parsed?.kind !== 'delta' && parsed?.kind !== 'manifest') return undefined;

@@ -8,7 +8,10 @@ import type { ObjectLock, ObjectStore } from '../../storage/common/object-store.
 
 const READS_PARALLEL = 16;
 
-/** A full with the deltas that lead from it to the next full, or to the end of its chain: what restores the revisions `from` to `to`. */
+/**
+ * The objects that restore the revisions `from` to `to`: a full snapshot, and the deltas up to the next snapshot or to the end of its
+ * chain.
+ */
 export interface ChainPart {
   timeline: TimelineInventory;
   full: FullEntry;
@@ -17,7 +20,7 @@ export interface ChainPart {
   deltas: DeltaEntry[];
 }
 
-/** Splits a repository into the parts that restores use, oldest first. Deltas that a merged one replaces are in none. */
+/** Splits a repository into the parts that restores use, oldest first. Deltas that a merged delta replaces belong to no part. */
 export function chainParts({ timelines }: Inventory): ChainPart[] {
   return timelines.flatMap((timeline) =>
     chains(timeline).map(({ full, from, to: end }, at): ChainPart => {
@@ -27,7 +30,7 @@ export function chainParts({ timelines }: Inventory): ChainPart[] {
   );
 }
 
-/** The objects without which no revision of a part can be restored, and those for its later revisions. */
+/** Returns the keys of a part's objects: those that all of its revisions need, and those for its later revisions. */
 export function keysOfPart({ full, deltas }: Pick<ChainPart, 'full' | 'deltas'>): string[] {
   return [full.key, manifestKey(full.key), ...deltas.map(({ key }) => key)];
 }
@@ -50,9 +53,9 @@ export interface ProtectedRange {
   timeline: number;
   from: number;
   to: number;
-  /** The earliest end of a lock among the objects that they need. Absent: one of them can be destroyed now. */
+  /** The earliest lock expiry among the objects that these revisions need. It is absent if one of the objects can be deleted now. */
   untilMs?: number;
-  /** The lock of their own newest object, if it lasts longer: extending the others would protect them until then. */
+  /** The lock expiry of the newest of those objects, if it is later. Extending the other locks would protect the revisions until then. */
   couldBeMs?: number;
 }
 
@@ -61,18 +64,18 @@ export type Protection =
   | { kind: 'unknown'; reason: string }
   | {
       kind: 'read';
-      /** Ascending. With `isPartial`, older revisions are missing, because reading all locks would take too long. */
+      /** The ranges in ascending order. With `isPartial`, older revisions are missing, because reading all locks would take too long. */
       ranges: ProtectedRange[];
       isPartial: boolean;
-      /** A lock in governance mode is among them: a special permission lifts it. */
+      /** True if any lock is in governance mode, which a user with the bypass permission can remove. */
       isLiftable: boolean;
     };
 
-/** Each lock is a request of its own. With merged deltas, this covers years. */
+/** The maximum number of locks to read, because each takes a request. With merged deltas, this covers years of backups. */
 const LOCKS_READ_MAX = 3000;
 
 /**
- * Finds until when the store protects each restorable revision. A legal hold has no end that could be relied on, so it does not count.
+ * Finds until when object locks protect each restorable revision. A legal hold does not count, because it can be removed at any time.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function readProtection(
@@ -86,7 +89,7 @@ export async function readProtection(
     const { objectLock } = (await store.bucketFacts?.(signal === undefined ? {} : { signal })) ?? {};
     if (objectLock?.enabled === false) return { kind: 'unlocked' };
     const newest = keysOfPart(parts.at(-1)!).at(-1)!;
-    // Credentials that may not read the bucket's settings may still read locks.
+    // Credentials without permission to read the bucket's settings may still have permission to read locks.
     if (objectLock === undefined && (await store.objectLock(newest)) === undefined) {
       return { kind: 'unknown', reason: "the credentials have no permission to read the bucket's Object Lock setting" };
     }
@@ -99,7 +102,8 @@ export async function readProtection(
     if (objectLock?.defaultDays !== undefined && [...locks.values()].every((lock) => lock === undefined)) {
       return {
         kind: 'unknown',
-        reason: 'no backup shows a lock: the backups are older than the lock setting, or the credentials have no permission to read locks',
+        reason:
+          'no backup shows a lock: the backups are older than the lock setting, or the credentials have no permission to read locks',
       };
     }
     const isLiftable = [...locks.values()].some((lock) => lock?.mode === 'governance' && endOf(lock, nowMs) > 0);
@@ -121,10 +125,10 @@ export function endOf(lock: ObjectLock | undefined, nowMs: number): number {
   return untilMs > nowMs ? untilMs : 0;
 }
 
-/** The ends of the locks of a repository; 0 where there is none. */
+/** The expiry times of the locks in a repository. An object without a lock has 0. */
 export interface LockEnds {
   of: (key: string) => number;
-  /** The bucket's default time. */
+  /** The bucket's default lock period. */
   days: number | undefined;
   nowMs: number;
 }
@@ -147,7 +151,9 @@ interface Stretch {
   couldBeMs: number;
 }
 
-/** A revision that several parts restore is protected as long as the best of them. Pure. */
+/**
+ * Computes the protected ranges, without side effects. A revision that several parts can restore gets the longest protection among them.
+ */
 function protectedRanges(parts: readonly ChainPart[], ends: LockEnds): ProtectedRange[] {
   const byTimeline = [...Map.groupBy(parts, ({ timeline }) => timeline)];
   return byTimeline
@@ -180,7 +186,7 @@ function stretchesOf(part: ChainPart, ends: LockEnds): Stretch[] {
   return stretches;
 }
 
-/** Cuts at every boundary, takes the longest protection of each piece, and joins neighbours that end together. */
+/** Splits the ranges at every boundary, takes the longest protection for each piece, and joins adjacent pieces with the same expiry. */
 function bestOf(stretches: readonly Stretch[]): Stretch[] {
   const starts = [...new Set(stretches.flatMap(({ from, to }) => [from, to + 1]))].toSorted((a, b) => a - b);
   const joined: Stretch[] = [];

@@ -9,9 +9,11 @@ import { readRecord } from './compare-versions.ts';
 const READS_PARALLEL = 16;
 const DAY_MS = 86_400_000;
 
-/** Distinguishes the objects that retention deleted from those that a person or another program deleted. */
+/** Distinguishes the objects that garbage collection deleted from those that a user or another program deleted. */
 export interface OwnDeletions {
-  /** Returns whether a deletion is attributed to retention. `atMs` is its time, or undefined if the provider does not record it. */
+  /**
+   * Returns whether a deletion is attributed to garbage collection. `atMs` is its time, or undefined if the provider does not record it.
+   */
   has(key: string, atMs: number | undefined): boolean;
 }
 
@@ -24,8 +26,8 @@ interface Mark {
 type History = KeyHistory & { parsed: ParsedKey };
 
 /**
- * Finds out which deletions in a versioned bucket were made by retention. Retention names each object in a mark before it deletes it, and
- * removes the mark afterwards. The mark remains readable as an old version.
+ * Finds out which deletions in a versioned bucket were made by garbage collection. It lists each object in a mark record before deleting
+ * it, and deletes the mark afterwards. The mark remains readable as an old version.
  */
 export async function readOwnDeletions(
   versions: StoreVersions,
@@ -35,7 +37,8 @@ export async function readOwnDeletions(
   const marks = await readMarks(versions, histories, options);
   const manifests = histories.filter(({ parsed }) => parsed.kind === 'manifest');
   const isWiped = manifests.length > 0 && manifests.every((history) => currentVersion(history.versions) === undefined);
-  // Retention never removes the newest full, so a mark that names it was forged. That mark and all later ones are ignored.
+  // Garbage collection never deletes the newest full snapshot, so a mark that lists it was forged. That mark and all later ones are
+  // ignored.
   const forged = isWiped ? (marks.get(manifests.at(-1)!.key) ?? []) : [];
   const forgedFromMs = forged.length === 0 ? Infinity : Math.max(...forged.map(({ fromMs }) => fromMs));
   const isTrusted = ({ fromMs }: Mark): boolean => fromMs < forgedFromMs;
@@ -49,13 +52,19 @@ export async function readOwnDeletions(
   };
 }
 
-/** A lifecycle rule removes a mark and the objects that it named on the same day, in any order. Deletions of that age cannot be judged. */
+/**
+ * Returns the time before which deletions cannot be attributed. A lifecycle rule deletes the old versions of a mark and of its objects on
+ * the same day, in any order.
+ */
 function marksExpireBeforeMs({ bucket, nowMs }: { bucket?: BucketFacts | undefined; nowMs: number }): number {
   const days = (bucket?.lifecycle ?? []).flatMap(({ expireVersionsAfterDays }) => expireVersionsAfterDays ?? []);
   return days.length === 0 ? -Infinity : nowMs - Math.min(...days) * DAY_MS;
 }
 
-/** Two collections may run at once: one removes a mark while the other still deletes what it named. */
+/**
+ * How long a deleted mark still explains deletions. With two concurrent runs of garbage collection, one may delete a mark while the other
+ * is still deleting its objects.
+ */
 const MARK_LINGERS_MS = 3_600_000;
 
 async function readMarks(

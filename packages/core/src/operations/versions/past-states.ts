@@ -6,7 +6,7 @@ import { versionAt, type KeyHistory } from '../../storage/common/object-versions
 export interface PastState {
   /** The value to pass to `--store-as-of`. */
   asOfMs: number;
-  /** The newest restorable revision. It is absent if no full of that time is left. */
+  /** The newest restorable revision. It is absent if no full snapshot of that time is left. */
   head?: { timeline: number; revision: number };
 }
 
@@ -20,10 +20,10 @@ export interface ObjectHistory extends KeyHistory {
 const MOMENTS_MAX = 64;
 
 /**
- * Chooses the times as of which to read a bucket whose backups were deleted or overwritten. `whole` is just before the first change.
- * `newest` is just before a later change, if that reaches a newer revision: a script that deleted one old delta last week must not cost the
- * backups of the whole week.
- * @param changeTimes Ascending, at least one.
+ * Chooses the past times at which to read a bucket whose backups were deleted or overwritten. `whole` is just before the first change.
+ * `newest` is just before a later change, if that gives a newer revision. For example, if a script deleted one old delta last week, the
+ * backups since then must still be usable.
+ * @param changeTimes The times of the changes in ascending order. There must be at least one.
  */
 export function newestStateBefore(
   objects: readonly ObjectHistory[],
@@ -31,7 +31,7 @@ export function newestStateBefore(
 ): { whole: PastState; newest?: PastState } {
   const backups = objects.filter(({ parsed }) => ['full', 'manifest', 'delta'].includes(parsed.kind));
   const written = backups.map(({ versions }) => versions[0]!.createdAtMs).toSorted((left, right) => left - right);
-  // Only a new backup can make a later moment better than the one before it.
+  // A later time can be better than the previous one only if a backup was uploaded in between.
   let next = 0;
   const promising = changeTimes.filter((timeMs) => {
     const before = next;
@@ -60,7 +60,7 @@ function stateBefore(objects: readonly ObjectHistory[], timeMs: number): PastSta
   const fulls = there.flatMap(({ key, parsed }) =>
     parsed.kind === 'full' && keys.has(manifestKey(key)) ? [parsed] : [],
   );
-  // Keys sort by timeline and revision, and a chain from an older full reaches no further than one from the newest.
+  // Keys sort by timeline and revision, and a chain from an older full snapshot reaches no further than one from the newest.
   const full = fulls.at(-1);
   if (full === undefined) return { asOfMs };
   const { timeline } = full;

@@ -22,7 +22,7 @@ export async function readVersionsView(store: ObjectStore, options: ForeignChang
     return { kind: 'read', ...(await findForeignChanges(store, { ...options, bucket })) };
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
-    // A server that knows neither the setting nor the listing has no versions.
+    // A server that supports neither the versioning setting nor the listing of versions has no versions.
     if (error.code === 'STORE_REFUSED' && bucket?.versioning === undefined) return { kind: 'unversioned' };
     return { kind: 'unreadable', error, versioning: bucket?.versioning };
   }

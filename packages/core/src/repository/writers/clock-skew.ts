@@ -3,13 +3,13 @@ import type { Inventory } from '../inventory.ts';
 import { readWriters, type WriterEntry } from './read-writers.ts';
 import type { WriterRecord } from './writer-record.ts';
 
-/** From this difference on, two clocks make the times of restore points unreliable. */
+/** The clock skew from which the recorded times of backups count as unreliable. */
 export const CLOCK_SKEW_LIMIT_MS = 60_000;
-/** A store may cut or round its times to whole seconds. */
+/** The precision of a store's timestamps, which may be truncated or rounded to whole seconds. */
 const ROUNDING_MS = 1_000;
-/** Interval of the comparison while the clocks agree. Each one costs a request. */
+/** The interval between comparisons while the clocks agree. Each comparison costs a request. */
 const PERIOD_MS = 10 * 60_000;
-/** The wall clock was set, or the machine suspended, if it has moved this far against the monotonic one. */
+/** If the wall clock jumps this far relative to the monotonic clock, the clock was set or the machine was suspended. */
 const STEP_MS = 5_000;
 
 /** How far the clock of a host is ahead of the store's. It does not say which of the two is wrong. */
@@ -17,9 +17,9 @@ export type ClockSkew = { host: string; aheadSeconds: number };
 
 export type ClockReading = { wallMs: number; monotonicMs: number };
 
-/** Compares the clock of a writer with the dates that the store gives to its record. */
+/** Measures clock skew by comparing a daemon's clock with the timestamps that the store assigns to its writer record. */
 export class SkewMeter {
-  /** What the writer record shall say. */
+  /** The period of clock skew to save in the writer record. */
   period: WriterRecord['skew'];
   readonly #read: () => ClockReading;
   #measured: ClockReading | undefined;
@@ -43,13 +43,13 @@ export class SkewMeter {
   }
 
   /**
-   * Takes the date of an object that was written between `began` and now. A slow answer or a stalled process only
-   * widens that span, and a span that allows both verdicts changes nothing.
-   * @returns whether a difference has begun or ended.
+   * Records the store's timestamp of an object that was written between `began` and now. A slow response or a stalled process only widens
+   * that interval. If the interval is too wide to show whether the clocks differ, the measurement is ignored.
+   * @returns whether a period of clock skew has begun or ended.
    */
   note(began: ClockReading, storedMs: number): boolean {
     const ended = this.#read();
-    // A cache in front of the store may answer with the date of the write before.
+    // A cache in front of the store may return the timestamp of the previous write.
     if (hasStepped(began, ended) || storedMs === this.#storedMs) return false;
     const leastMs = began.wallMs - storedMs - ROUNDING_MS;
     const mostMs = ended.wallMs - storedMs + ROUNDING_MS;
@@ -74,8 +74,8 @@ function hasStepped(earlier: ClockReading, later: ClockReading): boolean {
 }
 
 /**
- * Returns a difference of clocks that may have misdated the changes around a time, by either clock. One that was never
- * corrected may be older than its first measurement, so it counts for all earlier times.
+ * Returns the clock skew that may have given wrong timestamps to the changes around a time, by either clock. A skew that was never
+ * corrected may have begun before it was first measured, so it applies to all earlier times.
  */
 export function skewAt(writers: readonly Pick<WriterEntry, 'record'>[], timeMs: number): ClockSkew | undefined {
   for (const { record } of writers) {
@@ -89,7 +89,7 @@ export function skewAt(writers: readonly Pick<WriterEntry, 'record'>[], timeMs: 
   return undefined;
 }
 
-/** Reads the difference that the newest writer has recorded, unless it was corrected or that writer has stopped. */
+/** Reads the clock skew that the most recent daemon has recorded, unless it was corrected or that daemon has stopped. */
 export async function readClockSkew(
   store: ObjectStore,
   { cluster, writers = [] }: Inventory,

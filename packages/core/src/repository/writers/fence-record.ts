@@ -9,19 +9,19 @@ import { isNoRecord } from '../unusable-record.ts';
 import { STANDBY_ID_PREFIX, writerKey } from './writer-record.ts';
 
 /**
- * `fence`: a writer has seen another history alive in this repository, so for it the other's claim does not expire.
- * The services of a fleet share no disk, so the record lies in the store.
+ * The record that a daemon is fenced, because it saw another daemon back up a diverged history to this repository. For the fenced daemon,
+ * the other daemon's writer record never expires. The record is kept in the store, because the services of a fleet share no disk.
  */
 const fenceSchema = lazily(() =>
   z.object({
     version: z.literal(1),
     kind: z.literal('fence'),
-    /** An order names it, so that an old order lifts no later fence. */
+    /** The ID of this fence. A request to lift the fence must give it, so that an old request cannot lift a later fence. */
     id: textField(),
     at: timeField(),
-    /** The id of the fenced writer's etcd. */
+    /** The cluster ID of the etcd that the fenced daemon backs up. */
     clusterId: idField(),
-    /** That etcd was backed up here before the other one. */
+    /** True if that etcd was backed up to this repository before the other daemon took over. */
     wasDisplaced: z.boolean(),
   }),
 );
@@ -35,7 +35,7 @@ interface FencedWriter {
   signal?: AbortSignal | undefined;
 }
 
-/** Earlier versions skip an unknown record with the name of a standby. */
+/** Returns the key of a fence record. It looks like a standby's key, so that earlier versions skip the unknown record. */
 function fenceKey({ cluster, writer }: FencedWriter): string {
   const digest = createHash('sha256').update(`fence ${writer}`).digest('hex');
   return writerKey({ cluster, writer: STANDBY_ID_PREFIX + digest.slice(0, 8) });
@@ -58,7 +58,7 @@ export async function saveFence(store: ObjectStore, of: FencedWriter, fence: Fen
 }
 
 /**
- * Overwrites the record first, because the credentials of a writer may not allow a deletion.
+ * Lifts a fence. The record is overwritten before it is deleted, because a daemon's credentials may not permit deletions.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function liftFence(store: ObjectStore, of: FencedWriter): Promise<void> {

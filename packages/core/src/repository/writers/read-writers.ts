@@ -15,14 +15,14 @@ import {
 } from './writer-record.ts';
 
 /**
- * A writer record as listed. A writer is a process that stores backups in the repository. It renews its own record as a heartbeat, with the
- * state `claims` (about to start), `writes` or `ended`.
+ * The listing entry of a writer record. A writer is the active daemon or fleet, which uploads backups to the repository. It renews its
+ * record as a heartbeat, with the state `claims` (about to start), `writes` or `ended`.
  */
 export type ListedWriter = ObjectInfo & { writer: string };
 
 export interface WriterEntry extends ListedWriter {
   record: WriterRecord;
-  /** The reader is fenced against this writer, whose record then counts whatever its age. */
+  /** Set if the daemon that reads the record is fenced because of this record's daemon. The record then applies regardless of its age. */
   fence?: FenceRecord;
 }
 
@@ -47,8 +47,8 @@ export async function listWriters(
 }
 
 /**
- * Reads listed records. Skips records that were removed meanwhile, are damaged, or belong to a folder copied from another cluster: none of
- * them shows a running writer.
+ * Reads the listed writer records. It skips records that were deleted in the meantime, are damaged, or were copied from another cluster's
+ * folder, because none of those indicates a running daemon.
  */
 export async function readWriters(
   store: ObjectStore,
@@ -72,47 +72,54 @@ export async function readWriters(
   return (await Promise.all(read)).flat();
 }
 
-/** Whether the writer of a record may still be running. `nowMs`: by the store's clock, like `modifiedAtMs`. */
+/** Returns whether the daemon of a record may still be running. Like `modifiedAtMs`, `nowMs` must be by the store's clock. */
 export function isLiveWriter({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   return record.state !== 'ended' && nowMs - modifiedAtMs <= record.ttlMs && !isKnownDead(record.process);
 }
 
-/** Returns for how long etcd had not answered at the last renewal. Only for the records of 0.6 and earlier does that compare two clocks. */
+/**
+ * Returns how long etcd had been unreachable when the record was last renewed. Only for records of version 0.6 and earlier does this
+ * compare two different clocks.
+ */
 export function etcdSilentMs({ record, modifiedAtMs }: WriterEntry): number {
   return record.silentMs ?? modifiedAtMs - Date.parse(record.seenAt);
 }
 
-/** A writer renews its record three times within the record's life. */
+/** The number of times that a daemon renews its record within the record's TTL. */
 const RENEWALS = 3;
 const RENEWAL_GRACE_MS = 5_000;
 
-/** Returns the time by which a running writer has renewed this record. */
+/** Returns the time by which a running daemon should have renewed this record. */
 export function renewalDueMs({ record, modifiedAtMs }: Pick<WriterEntry, 'record' | 'modifiedAtMs'>): number {
   return modifiedAtMs + record.ttlMs / RENEWALS + RENEWAL_GRACE_MS;
 }
 
 const UPLOAD_MS = 10_000;
 
-/** Returns the time within which a writer in good health stores a change. */
+/** Returns the time within which a healthy daemon uploads a change. */
 export function storingMs(deltaPeriodMs: number): number {
   return deltaPeriodMs + UPLOAD_MS;
 }
 
-/** Whether a writer that stopped cleanly may only be restarting. A process of this machine that is gone does not count, as after a crash. */
+/**
+ * Returns whether a daemon that stopped cleanly may just be restarting. A process on this machine that is known to have exited does not
+ * count, the same as after a crash.
+ */
 export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   const { state, graceMs = 0, process } = record;
   return state === 'ended' && nowMs - modifiedAtMs < graceMs && !isKnownDead(process);
 }
 
-/** Only a process of this machine and this pid namespace can be checked; any other may be running. */
+/** Returns whether a daemon's process has certainly exited. Only a process on this machine and in this PID namespace can be checked. */
 function isKnownDead(process: WriterRecord['process']): boolean {
   if (process === undefined || process.place === '' || process.place !== placeOfPids()) return false;
   return processStart(process.pid) !== process.start;
 }
 
 /**
- * Returns whether a writer certainly reads the same running cluster: on one machine, an address leads to one cluster. Elsewhere rows must
- * prove it (`Kinship`), because two networks may use the same private addresses, and two clusters the same ids.
+ * Returns whether another daemon certainly backs up the same running cluster, because it runs on this machine and uses the same endpoint.
+ * For daemons on other machines, the data must be compared (`Kinship`), because two networks may use the same private addresses, and two
+ * clusters may have the same IDs.
  */
 export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord, 'clusterId' | 'endpoints'>): boolean {
   const { process, clusterId, endpoints } = record;
@@ -121,7 +128,7 @@ export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord,
 }
 
 /**
- * Changes a writer's own record from `writes` to `ended`. A one-off backup needs this, because it has no watcher service to do so.
+ * Changes this process's writer record from `writes` to `ended`. A one-off backup needs this, because it has no watcher service to do so.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<void> {
@@ -129,7 +136,7 @@ export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<voi
 }
 
 /**
- * Records that a suspended backup has been removed for good.
+ * Records that a suspended backup has been removed permanently.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function endSuspension(store: ObjectStore, own: OwnWriter): Promise<void> {
@@ -149,7 +156,10 @@ async function changeWriter(
   if (changed !== undefined) await store.put(key, encodeWriter(changed), signal === undefined ? {} : { signal });
 }
 
-/** Returns the writer of the newest history. A refused writer puts its old record back, so the time alone would mislead. */
+/**
+ * Returns the daemon that wrote the newest timeline. The modification time alone would mislead, because a daemon that is refused writes its
+ * old record again.
+ */
 export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undefined {
   return entries
     .filter(({ record }) => record.state !== 'claims')
@@ -158,7 +168,7 @@ export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undef
 }
 
 /**
- * Returns those of the other writers that keep `own` out: the `live` ones, and the last one if `own` is fenced.
+ * Returns the other daemons that prevent `own` from writing: the `live` ones, and also the last active daemon if `own` is fenced.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function withFencingWriter(
@@ -172,9 +182,9 @@ export async function withFencingWriter(
 }
 
 /**
- * Finds other running writers of a repository in which `writer` has no valid record of its own. For services that only occasionally store
- * or remove objects: the watcher maintains the record. Ages are computed from the newest of this host's clock and the store's times.
- * `returning`: include writers that may only be restarting.
+ * Finds other active daemons in a repository in which `writer` has no valid record. It is for services that upload or delete objects only
+ * occasionally, and rely on the watcher to maintain the record. Ages are measured from the latest of this host's clock and the store's
+ * timestamps. With `returning`, daemons that may just be restarting are included.
  */
 export async function otherWriters(
   store: ObjectStore,
@@ -206,7 +216,7 @@ const RECORDS_KEPT = 16;
 const RECORD_AGE_MS_MAX = 7 * 86_400_000;
 
 /**
- * Removes the records of writers that stopped long ago, except the newest few.
+ * Deletes the records of daemons that stopped long ago, except for the newest few.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function removeOldWriters(

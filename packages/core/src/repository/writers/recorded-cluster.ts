@@ -6,31 +6,33 @@ import type { WriterRecord } from './writer-record.ts';
 /** An entry of etcd's member list. */
 export interface RecordedMember {
   id: bigint;
-  /** It is empty until the member has started. */
+  /** The member's name, which is empty until the member has started. */
   name: string;
   peerUrls: string[];
   clientUrls: string[];
   isLearner: boolean;
 }
 
-/** The last known members of a cluster, from the heartbeat records that its backup daemons (writers) keep in the repository. */
+/** The last known members of a cluster, from the heartbeat records (writer records) that its daemons keep in the repository. */
 export interface RecordedCluster {
   clusterId: bigint;
   timeline: number;
   members: RecordedMember[];
-  /** The members that were removed last, oldest first. */
+  /** The most recently removed members, oldest first. */
   former: RecordedMember[];
-  /** The endpoints of its writers. A loopback address among them may mean another host. */
+  /** The etcd endpoints that the daemons use. A loopback address among them may refer to another host. */
   endpoints: string[];
-  /** The endpoints of those writers that ran on this host. */
+  /** The etcd endpoints of the daemons that ran on this host. */
   localEndpoints: string[];
 }
 
-/** A cluster of seven, the largest that etcd recommends, can have all its members replaced. */
+/**
+ * The number of removed members to remember. It is enough to replace all members of a cluster of seven, the largest that etcd recommends.
+ */
 const FORMER_MAX = 7;
 
 /**
- * Reads the current members from a repository. Returns undefined if no writer has recorded any.
+ * Reads the current members from a repository. Returns undefined if no daemon has recorded any.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readRecordedCluster(
@@ -41,11 +43,11 @@ export async function readRecordedCluster(
   return recordedCluster(await readWriters(store, cluster, await listWriters(store, cluster, options), options));
 }
 
-/** Returns the members that were seen last on the newest timeline that has any. */
+/** Returns the most recently recorded members of the newest timeline for which any are recorded. */
 export function recordedCluster(writers: readonly { record: WriterRecord }[]): RecordedCluster | undefined {
-  // A writer in the state `claims` has only asked for the repository, and may belong to another cluster.
+  // A daemon in the state `claims` has not started writing yet, and may belong to another cluster.
   const records = writers.map(({ record }) => record).filter(({ state }) => state !== 'claims');
-  // Versions up to 0.4 renew the list of their first start, so its date says nothing.
+  // Versions up to 0.4 keep renewing the member list from their first start, so a recent record may have an outdated list.
   const isKeptCurrent = ({ members }: WriterRecord): number => Number(members?.[0]?.clientUrls !== undefined);
   const newest = records
     .filter(({ members = [] }) => members.length > 0)
@@ -68,14 +70,16 @@ export function recordedCluster(writers: readonly { record: WriterRecord }[]): R
   };
 }
 
-/** Returns the members that vote and have started, of which a restored cluster consists. */
+/** Returns the voting members that have started. A restored cluster consists of these members. */
 export function recordedVoters({ members }: Pick<RecordedCluster, 'members'>): RecordedMember[] {
   return members.filter(({ name, isLearner }) => name !== '' && !isLearner);
 }
 
 type Membership = Pick<RecordedCluster, 'members' | 'former'>;
 
-/** Returns what to record of a new member list. A member that has left is remembered until another one has started at its address. */
+/**
+ * Returns the membership to record for a new member list. A removed member is remembered until another member has started at its address.
+ */
 export function nextMembership(before: Membership | undefined, list: readonly RecordedMember[]): Membership {
   const members = list
     .map(({ id, name, peerUrls, clientUrls, isLearner }) => ({ id, name, peerUrls, clientUrls, isLearner }))

@@ -12,7 +12,7 @@ import { isNoRecord } from '../unusable-record.ts';
 import { readWriters } from './read-writers.ts';
 import { STANDBY_ID_PREFIX, writerKey, writerPrefix } from './writer-record.ts';
 
-/** `standby`: shows the other hosts that a daemon with --standby runs, whether or not it is the active one. */
+/** The record by which a daemon with --standby shows the other hosts that it is running, whether or not it is the active daemon. */
 const standbySchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -21,11 +21,13 @@ const standbySchema = lazily(() =>
     /** The member at the daemon's first endpoint. */
     member: idField(),
     ttlMs: countField(),
-    /** etcd's last answer to this daemon while it stood by, recorded once etcd or the writer had fallen silent. */
+    /**
+     * The last response that this daemon received from etcd as a standby. It is recorded once etcd or the active daemon stops responding.
+     */
     seen: z.object({ clusterId: idField(), revision: countField(), at: timeField() }).exactOptional(),
-    /** Its member answers, and its disk has room. Versions up to 0.8 do not say. */
+    /** True if the daemon's member responds and its disk has enough free space. Versions up to 0.8 do not write this field. */
     canCapture: z.boolean().exactOptional(),
-    /** Its disk has less free space than the reserve. */
+    /** True if the daemon's disk has less free space than the reserved disk space. */
     isInReserve: z.boolean().exactOptional(),
     /** A digest for each group of settings that all hosts should share. Versions up to 0.7 write none. */
     settings: z.record(z.string(), z.string()).exactOptional(),
@@ -86,15 +88,17 @@ export async function readStandbys(
 }
 
 export interface Standbys {
-  /** The record of the host that writes. */
+  /** The record of the host with the active daemon. */
   active?: StandbyRecord | undefined;
   waiting: StandbyRecord[];
-  /** The hosts whose records had expired when a writer last renewed its own, so only the store's clock counts. */
+  /**
+   * The hosts whose records had expired when the active daemon last renewed its own record. This comparison uses only the store's clock.
+   */
   dead: string[];
 }
 
 /**
- * Sorts the daemons with --standby by their state. A host whose member has left the cluster is not missed.
+ * Groups the daemons with --standby by their state. A host whose member has left the cluster is not reported as dead.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findStandbys(

@@ -4,9 +4,12 @@ import { decodeClusterName, encodeClusterName } from '../keys/cluster-name.ts';
 import { countField, idField, textField, timeField, timelineField } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
 
-/** Id of a writer: 16 hex digits, the same for all services on one NATS. */
+/** The format of a writer ID: 16 hex digits. All services that share one NATS have the same ID. */
 const WRITER_ID = /^[0-9a-f]{16}$/;
-/** The records of standbys have names of writers with this beginning, so that earlier versions and lifecycle rules treat them alike. */
+/**
+ * The prefix of the IDs in standby records. They are named like writer records, so that earlier versions and lifecycle rules treat both
+ * alike.
+ */
 export const STANDBY_ID_PREFIX = '57a4db10';
 /** Maximum TTL of a record. */
 const WRITER_TTL_MS_MAX = 86_400_000;
@@ -26,8 +29,8 @@ function membersField() {
 }
 
 /**
- * `writer`: records which installation of etcd-ops stores backups of which running cluster here. Each writer has one record and renews it
- * while it runs, so that a second cluster with the same name is detected before it mixes its history in.
+ * The writer record shows which daemon or fleet backs up which running cluster to this repository. Each daemon or fleet has one record and
+ * renews it while it runs, so that a second cluster with the same name is detected before the two histories are mixed.
  */
 export const writerRecordSchema = lazily(() =>
   z.object({
@@ -37,28 +40,31 @@ export const writerRecordSchema = lazily(() =>
     writer: z.string().regex(WRITER_ID),
     /** `claims`: about to write, and still checking for other writers. `writes`: active. `ended`: stopped cleanly. */
     state: z.enum(['claims', 'writes', 'ended']),
-    /** Shown to users: host and process that wrote this record last. */
+    /** The host and process that last wrote this record. It is shown to users. */
     host: textField(),
     /** Id of the machine, if it has one (see `machineId`). Host names are not unique. */
     machine: textField().exactOptional(),
-    /** Only for a writer with a single process: other processes on the same machine can detect immediately that it has ended. */
+    /**
+     * Set only for a daemon that runs as a single process. Other processes on the same machine can then detect immediately that it has
+     * exited.
+     */
     process: z.object({ place: textField(), pid: z.int().min(1), start: textField() }).exactOptional(),
     /** etcd's client URLs, as configured. */
     endpoints: z.array(z.string().min(1).max(2_048)).max(LIST_MAX),
     clusterId: idField(),
-    /** As listed by etcd; absent when the credentials lack the permission to list them. */
+    /** The members as etcd lists them. The field is absent if the etcd user has no permission to list them. */
     members: membersField().exactOptional(),
     /** Recently removed members, oldest first. A replacement has no name until it starts, so its name is looked up here by address. */
     formerMembers: membersField().exactOptional(),
-    /** The newest auth state that the writer saw, and when it first saw it. It may be newer than every full snapshot. */
+    /** The newest auth state that the daemon saw, and when it first saw it. It may be newer than every full snapshot. */
     auth: z
       .object({ authRevision: countField().optional(), authEnabled: z.boolean().optional(), since: timeField() })
       .exactOptional(),
-    /** The timeline that it writes. */
+    /** The timeline to which the daemon uploads. */
     timeline: timelineField(),
-    /** The first timeline that this writer wrote. Two writers that began with different timelines back up different clusters. */
+    /** The first timeline that this daemon wrote. Two daemons that began with different timelines back up different clusters. */
     firstTimeline: timelineField().exactOptional(),
-    /** Start time of its writing here. */
+    /** The time at which the daemon started writing to this repository. */
     since: timeField(),
     /** Time of etcd's last response. */
     seenAt: timeField(),
@@ -66,23 +72,26 @@ export const writerRecordSchema = lazily(() =>
     headRevision: countField().exactOptional(),
     /** The age of that response when the record was written, by the monotonic clock. */
     silentMs: countField().exactOptional(),
-    /** A revision of etcd that the backups should have by now, and when it was seen. Later ones may just be on their way. */
+    /** An etcd revision that should have been uploaded by now, and when it was seen. Later revisions may still be in the backlog. */
     due: z.object({ revision: countField(), at: timeField() }).exactOptional(),
-    /** How far etcd had got on the timeline before, if it has come back with less, as after the loss of its data. */
+    /** The revision that etcd had reached in the previous timeline, if it came back with a lower one, for example after losing its data. */
     former: z.object({ timeline: timelineField(), revision: countField(), at: timeField() }).exactOptional(),
-    /** How long a change usually waits for its delta. It is 0 if deltas are off. */
+    /** The interval between deltas, which is how long a change usually waits for its upload. It is 0 if deltas are disabled. */
     deltaPeriodMs: countField().exactOptional(),
     /** Set by a daemon with a private NATS. The count reveals an outdated state directory, and the random number a clone. */
     renewal: z.object({ count: countField(), nonce: textField() }).exactOptional(),
     /** The last period in which this host's clock differed from the store's. `to` is its newest measurement. */
     skew: z.object({ aheadSeconds: z.int(), from: timeField(), to: timeField(), isOver: z.boolean() }).exactOptional(),
-    /** The cluster was removed from this writer on purpose, so a successor need not back it up. */
+    /** True if the cluster was deliberately removed from this daemon, so that a successor need not back it up. */
     isRemoved: z.boolean().exactOptional(),
-    /** With `isRemoved`: its EtcdBackup still exists, so the removal is no order for a fenced writer. */
+    /** Set with `isRemoved` if the cluster's EtcdBackup still exists. The removal then does not permit a fenced daemon to take over. */
     isSuspended: z.boolean().exactOptional(),
     /** The record expires this long after the store last wrote it. */
     ttlMs: z.int().min(1_000).max(WRITER_TTL_MS_MAX),
-    /** For `ended`: other clusters leave the repository alone for this long, because the writer may only be restarting. */
+    /**
+     * For the state `ended`, the time for which daemons of other clusters must not use the repository, because this daemon may just be
+     * restarting.
+     */
     graceMs: z.int().min(0).max(WRITER_TTL_MS_MAX).exactOptional(),
   }),
 );
@@ -122,7 +131,7 @@ export function parseWriterKey(key: string): WriterKeyFacts | undefined {
   return cluster === undefined || writer === undefined ? undefined : { kind: 'writer', cluster, writer };
 }
 
-/** Describes a writer for users: `the cluster cdf818194e3a8c32 at http://10.0.0.5:2379, from the host db-1`. */
+/** Describes the daemon of a record for users, such as `the cluster cdf818194e3a8c32 at http://10.0.0.5:2379, from the host db-1`. */
 export function describeWriter({
   host,
   clusterId,

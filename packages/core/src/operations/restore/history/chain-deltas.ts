@@ -25,7 +25,7 @@ export function linksOf({ full, deltas, revision }: RestorePlan): ChainLink[] {
   });
 }
 
-/** The rows [from, to) of a block. Row `row` has the position `first + row`; positions ascend through the full and all deltas. */
+/** The rows [from, to) of a block. Row `row` has the position `first + row`; positions ascend through the full snapshot and all deltas. */
 export interface ChainBlock {
   block: RowBlock;
   from: number;
@@ -39,9 +39,12 @@ export type IsWanted = (first: number, end: number, lastRevision: Revision) => b
 
 type Fetching = Omit<FetchDeltasOptions, 'deltas' | 'onBytes'>;
 
-/** Reads the rows of a plan's deltas, any number of times. The first reading of a delta checks all of it, and takes its lease records. */
+/**
+ * Reads the rows of a plan's deltas, any number of times. The first time that a delta is read, it is verified completely and its lease
+ * records are collected.
+ */
 export class ChainDeltas {
-  /** Gets the lease records; set it before the first reading. */
+  /** Receives the lease records. Set it before the first pass. */
   leases: ChainLeases | undefined;
   readonly #plan: RestorePlan;
   readonly #links: ChainLink[];
@@ -51,7 +54,9 @@ export class ChainDeltas {
   readonly #startPositions: number[];
   #bytesOpened = 0;
 
-  /** `first`: a position above those of the full's rows. `onBytes` gets the size of the deltas that were opened so far. */
+  /**
+   * `first` is a position above those of the full snapshot's rows. `onBytes` receives the total size of the deltas that were opened so far.
+   */
   constructor(plan: RestorePlan, first: number, fetching: Fetching, onBytes?: (bytes: number) => void) {
     this.#plan = plan;
     this.#links = linksOf(plan);
@@ -84,7 +89,7 @@ export class ChainDeltas {
     }
   }
 
-  /** Makes the next reading the first one again. */
+  /** Resets the state, so that the next pass verifies the deltas and collects their lease records again. */
   restart(): void {
     this.#startPositions.length = 1;
     this.#bytesOpened = 0;

@@ -6,7 +6,7 @@ import { copyByRuns } from '../copy-by-runs.ts';
 
 /** A checksum verification that runs in the background. Disposing of it cancels it. */
 export interface CheckBeside extends AsyncDisposable {
-  /** @throws DamagedObjectError naming the full. */
+  /** @throws DamagedObjectError naming the full snapshot. */
   finish(): Promise<void>;
 }
 
@@ -19,7 +19,7 @@ export function checkBeside(
   { path, runs, signal }: { path: string; runs: RunChecker; signal: AbortSignal | undefined },
 ): CheckBeside {
   const stop = new AbortController();
-  // The check leaves a CPU core to the caller until the caller waits in `finish`.
+  // The check leaves one CPU core free for the caller, until the caller waits in `finish`.
   const { promise: busyUntil, resolve: markIdle } = Promise.withResolvers<void>();
   const stopping = signal === undefined ? stop.signal : AbortSignal.any([signal, stop.signal]);
   const checked = blaming(key, async () => {

@@ -5,14 +5,17 @@ import { fileBytesMax } from './file-size.ts';
 import { targetBytes, toleratedForLiveKeys, type HistoryLimits } from './history-limits.ts';
 import type { KeptBy } from './keep-history.ts';
 
-/** A compaction, and the rows at or below it that stay. All later rows stay too. Sizes are those of entries in leaves. */
+/**
+ * A compact revision, and the rows at or below it that are kept. All later rows are kept too. Sizes are measured as entries in bbolt
+ * leaves.
+ */
 export interface Compaction {
   revision: Revision;
   /** What determined the revision, such as the quota or the cluster's own compaction. */
   keptBy: KeptBy;
   /** Positions of the newest row of each key that is alive at the revision, ascending. */
   survivors: Float64Array;
-  /** Whether the deletions of that very revision stay. */
+  /** Whether the tombstones of the compact revision itself are kept. */
   keepsTombstones: boolean;
   /** Size of all entries of the database. */
   entryBytes: number;
@@ -22,34 +25,35 @@ export interface Compaction {
 }
 
 export interface ChainSizes {
-  /** Size of the rows that have not been read yet and lie above `lowest`, or in a delta. */
+  /** The size of the unread rows that are above `lowest` or in a delta. */
   unreadBytes: number;
-  /** Size of the buckets other than that of the rows. */
+  /** The size of all buckets other than `key`. */
   otherBytes: number;
 }
 
-/** The result of a survey: a first pass over the full snapshot that measures its rows, and shows where the compact revision lies. */
+/** The result of a survey, which is a first pass over the full snapshot that measures its rows and locates the compact revision. */
 export type SurveyOutcome =
   /** The database fits with the lowest allowed compaction. */
   | { kind: 'at-lowest'; compaction: Compaction }
-  /** The survey has read past it, so a new chooser must read the full again with these sizes. */
+  /** The survey has read past the compact revision, so a new chooser must read the full snapshot again with these sizes. */
   | { kind: 'in-full'; sizes: ChainSizes }
   /** The same chooser continues with the deltas. */
   | { kind: 'in-deltas' };
 
 interface ChooserOptions {
   keepsTombstones: boolean;
-  /** The size of the full's rows is not known yet. The chooser measures it, and decides nothing before `endSurvey`. */
+  /** The size of the full snapshot's rows is not known yet. The chooser measures it, and decides nothing before `endSurvey`. */
   isSurvey?: boolean;
-  /** Other keys do not survive. Rows above the compaction are not filtered, so the limits must leave no history. */
+  /** Keeps only the keys with these prefixes. Rows above the compact revision are not filtered, so the limits must allow no history. */
   onlyPrefix?: readonly Uint8Array[] | undefined;
 }
 
 /**
  * Chooses the compact revision of a restored database: the lowest one, from `limits.lowest` on, at which the file fits its size limits.
  *
- * The caller passes in the rows of the full and the deltas in order. Compacted at revision C, a database holds the rows that are live at C
- * plus all later rows, whose total size is known beforehand. So reading stops at the first C that fits, and only live keys are in memory.
+ * The caller passes in the rows of the full snapshot and the deltas in order. Compacted at revision C, a database holds the rows that are
+ * live at C plus all later rows, whose total size is known beforehand. So reading stops at the first C that fits, and only live keys are in
+ * memory.
  */
 export class CompactionChooser {
   readonly #limits: HistoryLimits;
@@ -81,7 +85,7 @@ export class CompactionChooser {
     this.#onlyPrefix = onlyPrefix;
   }
 
-  /** Call before each row, with its revision. Returns the compaction once it is found; no further row is needed then. */
+  /** Call before each row, with its revision. Returns the compaction as soon as it is found, after which no more rows are needed. */
   beginRevision(main: Revision): Compaction | undefined {
     if (main === this.#revision) return undefined;
     const { lowest, lowestBy } = this.#limits;
@@ -110,13 +114,16 @@ export class CompactionChooser {
     this.#tombstones.bytes += entryBytes;
   }
 
-  /** Call for each row above `lowest`, whose size no longer belongs to the unread rest. */
+  /** Call for each row above `lowest`, to subtract its size from the unread bytes. */
   countAsRead(entryBytes: number): void {
     if (this.#isSurvey) this.#surveyedBytes += entryBytes;
     else this.#sizes.unreadBytes -= entryBytes;
   }
 
-  /** Call after the last row of the full. A database only shrinks as its compaction rises, so the sizes tell where the compaction lies. */
+  /**
+   * Call after the last row of the full snapshot. A higher compact revision never makes the database larger, so the sizes show where the
+   * compact revision must be.
+   */
   endSurvey(): SurveyOutcome {
     const atLowest = this.#atLowest;
     this.#isSurvey = false;
@@ -137,7 +144,7 @@ export class CompactionChooser {
     this.#sizes.unreadBytes = 0;
     const liveEntryBytes = this.#live.bytes + this.#sizes.otherBytes;
     const found = this.#tryCompactAt(revision);
-    // The cluster's file held at least its live keys, whatever its size was before.
+    // The cluster's file was at least as large as its live keys, whatever size was recorded earlier.
     const atLowest = this.#atLowest;
     const bytesMax = Math.min(toleratedForLiveKeys(liveEntryBytes, this.#limits), this.#limits.roomBytes);
     if (atLowest !== undefined && fileBytesMax(atLowest.entryBytes) <= bytesMax) return { ...atLowest, liveEntryBytes };
@@ -164,7 +171,7 @@ export class CompactionChooser {
     return undefined;
   }
 
-  /** The limit that a database of this compaction and size exceeds. */
+  /** Returns the limit that a database with this compact revision and size exceeds, if any. */
   #exceededBy(revision: Revision, entryBytes: number): KeptBy | undefined {
     const { lowest, highest, clusterBytes, roomBytes } = this.#limits;
     const bytes = fileBytesMax(entryBytes);

@@ -14,15 +14,15 @@ import type { Chain } from './scan-chain.ts';
 
 export interface RowTarget {
   edge: RightEdge;
-  /** Awaited now and then: limits the amount of unwritten data. */
+  /** Awaited periodically, to limit the amount of data that is not yet written. */
   settle: () => Promise<void>;
 }
 
 /**
- * Copies the rows that survive a compaction from a full and its deltas into the empty bucket `key` of a new database. This is the second
- * pass of a restore that drops history. The first pass (`scanChain`) listed the survivors by position, a number that ascends through all
- * rows of the chain. Leaves, deltas and blocks without a kept row are skipped.
- * @throws DamagedObjectError naming the full or the delta.
+ * Copies the rows that survive a compaction from a full snapshot and its deltas into the empty bucket `key` of a new database. This is the
+ * second pass of a restore that drops history. The first pass (`scanChain`) listed the survivors by position, a number that ascends through
+ * all rows of the chain. Leaves, deltas and blocks without a kept row are skipped.
+ * @throws DamagedObjectError naming the full snapshot or the delta.
  */
 export async function copyKeptRows(
   chain: Chain,
@@ -50,7 +50,7 @@ export async function copyKeptRows(
   return appended;
 }
 
-/** Decides on rows that are presented in order. */
+/** Decides which rows are kept. The rows must be passed in order. */
 class KeptRows {
   readonly compaction: Compaction;
   #next = 0;
@@ -63,7 +63,7 @@ class KeptRows {
     return this.#next === this.compaction.survivors.length;
   }
 
-  /** Whether the positions [first, end), whose last revision is given, may have a row that stays. */
+  /** Returns whether the positions [first, end), which end at `lastRevision`, may contain a row that is kept. */
   hasAny(first: number, end: number, lastRevision: Revision): boolean {
     const { survivors, revision } = this.compaction;
     if (lastRevision >= revision) return true;

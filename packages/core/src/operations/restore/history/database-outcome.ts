@@ -4,12 +4,15 @@ import { fileBytesExpected } from './file-size.ts';
 import type { HistoryLimits, HistoryOptions } from './history-limits.ts';
 import type { DatabaseOutcome } from './keep-history.ts';
 
-/** etcd refuses a write when its file and the request together reach the quota, and its start alone adds some pages. */
+/**
+ * The space that the first write needs. etcd refuses a write if the file and the request together reach the quota, and starting etcd
+ * already adds some pages.
+ */
 const FIRST_WRITE_BYTES = 64 * 1024;
 
 /**
  * Reports the size of the restored database, the history that it keeps, and whether it exceeds the quota. `compaction` is undefined if the
- * deltas were appended to the full.
+ * deltas were appended to the full snapshot.
  */
 export function describeDatabase(
   bytes: number,

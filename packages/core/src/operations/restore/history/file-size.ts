@@ -1,8 +1,8 @@
 import { DENSE_SLACK_SHARE } from '../../../formats/bolt/tree-builder.ts';
 
-/** Page headers and branches: 49 bytes for each leaf of at least 4,096, and the levels above. */
+/** The overhead of page headers and branch pages: 49 bytes for each leaf of at least 4,096 bytes, plus the higher levels of the tree. */
 const TREE_SHARE = 0.014;
-/** Meta pages, the root, the last pages of each level, and the membership. */
+/** The fixed overhead of a file: the meta pages, the root, the last page of each level, and the membership. */
 const FIXED_BYTES = 64 * 1024;
 
 /** Returns an upper bound for the size of a densely packed bbolt file. `entryBytes` counts keys, values and their element headers. */
@@ -10,7 +10,7 @@ export function fileBytesMax(entryBytes: number): number {
   return Math.ceil((entryBytes / (1 - DENSE_SLACK_SHARE)) * (1 + TREE_SHARE)) + FIXED_BYTES;
 }
 
-/** Estimates the usual file size, assuming that a leaf has half of the permitted slack. */
+/** Estimates the typical file size, assuming that each leaf has half of the maximum unused space. */
 export function fileBytesExpected(entryBytes: number): number {
   return Math.ceil((entryBytes / (1 - DENSE_SLACK_SHARE / 2)) * (1 + TREE_SHARE / 2));
 }

@@ -15,8 +15,8 @@ import { scanChain } from './scan-chain.ts';
 
 export interface ForecastOptions extends HistoryOptions, Pick<RestoreOptions, 'verify' | 'skipHashCheck'> {
   /**
-   * Reads a long chain as its restore would, so that the compaction and the size of the live keys are known. A full that is not a plain
-   * local file is unpacked below `scratchDir` (default: the system's temporary directory).
+   * Reads a long chain as its restore would, so that the compaction and the size of the live keys are known. A full snapshot that is not a
+   * plain local file is unpacked below `scratchDir` (default: the system's temporary directory).
    */
   exact?: { scratchDir?: string | undefined } | undefined;
 }
@@ -24,8 +24,9 @@ export interface ForecastOptions extends HistoryOptions, Pick<RestoreOptions, 'v
 export type DatabaseForecast = DatabaseOutcome & { warnings: Warning[] };
 
 /**
- * Predicts the database that a restore with these options gives, and writes none. Without `exact` it reads only the ends of the deltas and
- * needs no key: for a long chain the size is then that of the cluster's file, and the compaction is the lowest possible one.
+ * Predicts the size and history of the database that a restore with these options would produce, without writing it. Without `exact`, it
+ * reads only the footers of the deltas and needs no decryption key. For a long chain, it then reports the size of the cluster's file and
+ * the lowest possible compact revision.
  * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED; with `exact` also as `restore`.
  */
 export async function forecastDatabase(given: ForecastOptions): Promise<DatabaseForecast> {
@@ -56,7 +57,10 @@ async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): P
     (thrown: unknown) => {
       const cause = firstFailure(thrown);
       if (isEtcdOpsError(cause) || !(cause instanceof Error && 'syscall' in cause)) throw cause;
-      throw new EtcdOpsError('DISK_FAILED', { message: `The full snapshot cannot be unpacked in ${scratch.path}`, cause });
+      throw new EtcdOpsError('DISK_FAILED', {
+        message: `The full snapshot cannot be unpacked in ${scratch.path}`,
+        cause,
+      });
     },
   );
   const compaction = await scanChain(chain, limits, options);

@@ -7,23 +7,35 @@ import type { RestoreOptions } from '../restore-options.ts';
 import { fileBytesMax } from './file-size.ts';
 import { DEFAULT_QUOTA_BYTES, type KeepHistory, type KeptBy, type Quota } from './keep-history.ts';
 
-/** A restored file may be this much larger than the cluster's was, so that a short chain is simply appended to its full. */
+/** A restored file may be this much larger than the cluster's was, so that a short chain is simply appended to its full snapshot. */
 const GROWTH_MAX = 1.25;
 const SLACK_BYTES = 4_000_000;
-/** Sizes are sampled after about each MiB of changes. A file that was defragmented just before a sample may have been smaller by that. */
+/**
+ * The uncertainty of a recorded file size. Sizes are sampled after about each MiB of changes, so a file that was defragmented just before a
+ * sample may have been this much smaller.
+ */
 const SAMPLE_ERROR_BYTES = 2_000_000;
-/** A restored file has no free pages, so every write enlarges it until the first compaction: a tenth of the quota stays free for that. */
+/**
+ * The share of the quota that a restored file may use. The file has no free pages, so every write enlarges it until the first compaction.
+ */
 const QUOTA_SHARE = 0.9;
 /**
- * If backups record no quota, only the size of the full is known to fit it. A restore of a full below this size does not grow the file,
- * because the cluster may have a small quota, and compacting a small file is cheap. For a larger full, etcd's default quota is assumed.
+ * A restore does not grow the file of a full snapshot below this size if the backups record no quota. The cluster may have a small quota,
+ * which only the snapshot's own size is known to fit, and compacting a small file is cheap. For a larger snapshot, etcd's default quota is
+ * assumed.
  */
 const SMALL_FILE_BYTES = DEFAULT_QUOTA_BYTES / 8;
-/** Deltas up to this share of a small full are still appended: a cluster that close to its quota was about to hit it anyway. */
+/**
+ * Deltas up to this share of a small full snapshot are still appended. A cluster that is so close to its quota was about to reach it
+ * anyway.
+ */
 const SMALL_GROWTH_SHARE = 0.01;
-/** Maximum headroom for new writes when a small full is compacted. etcd's largest request has 1.5 MiB by default. */
+/** Maximum headroom for new writes when a small full snapshot is compacted. etcd's largest request has 1.5 MiB by default. */
 const SMALL_ROOM_BYTES = 2_000_000;
-/** etcd fills bbolt leaves to 90% at most, and a restore packs them densely. So this share of history fits without a larger file. */
+/**
+ * The share of additional history that fits without a larger file, because etcd fills bbolt leaves to at most 90%, while a restore packs
+ * them densely.
+ */
 const DENSE_GAIN_SHARE = 1 / 16;
 
 export type HistoryOptions = Pick<
@@ -43,21 +55,21 @@ export type HistoryOptions = Pick<
 
 /** The bounds within which the compaction of a restored database is chosen. */
 export interface HistoryLimits extends Quota {
-  /** The deltas are appended to the full, and nothing is dropped, if the file stays within this size. */
+  /** The deltas are appended to the full snapshot, and nothing is dropped, if the file stays within this size. */
   appendedBytesMax: number;
-  /** Otherwise the database is compacted at least here; never below the full's own compaction. */
+  /** The lowest allowed compact revision if the deltas are not appended. It is never below the full snapshot's own compact revision. */
   lowest: Revision;
-  /** What set `lowest`: the caller (`request`), the cluster's own compaction (`cluster`), or only that of the full (`all`). */
+  /** What set `lowest`: the caller (`request`), the cluster's own compaction (`cluster`), or only that of the full snapshot (`all`). */
   lowestBy: KeptBy;
-  /** The cluster certainly had the rows after this revision, so only the quota compacts further. Infinity: unknown. */
+  /** The cluster certainly still had the rows after this revision, so they are dropped only to fit the quota. It is Infinity if unknown. */
   highest: Revision;
   /** Size of the cluster's file, as far as it is known. */
   clusterBytes: number;
   /** The largest file that is accepted at `lowest`. */
   toleratedBytes: number;
-  /** The share of the quota that the file may take. */
+  /** The number of bytes of the quota that the file may use. */
   roomBytes: number;
-  /** Neither the quota nor the size of the file at this revision is known. */
+  /** True if neither the quota nor the size of the cluster's file at this revision is known. */
   isGuessed?: boolean;
 }
 
@@ -66,13 +78,13 @@ function toleratedBytes(clusterBytes: number): number {
   return clusterBytes * GROWTH_MAX + SLACK_BYTES;
 }
 
-/** The largest file that is accepted for a cluster of which only the live keys show how large it was. */
+/** Returns the largest accepted file size if the cluster's size can be estimated only from its live keys. */
 export function toleratedForLiveKeys(liveEntryBytes: number, { isGuessed }: HistoryLimits): number {
   if (isGuessed !== true || liveEntryBytes >= SMALL_FILE_BYTES) return toleratedBytes(liveEntryBytes);
   return Math.max(fileBytesMax(liveEntryBytes * (1 + DENSE_GAIN_SHARE)), SLACK_BYTES);
 }
 
-/** The size to which history is cut when a file would be larger than tolerated. */
+/** Returns the file size to which the history is reduced if the file would exceed the tolerated size. */
 export function targetBytes(clusterBytes: number): number {
   return Math.max(clusterBytes, SLACK_BYTES);
 }
@@ -131,7 +143,8 @@ function limitsOfCluster(options: HistoryOptions, facts: ClusterFacts, quota: Qu
 type SizeLimits = Omit<HistoryLimits, keyof Quota | 'lowest' | 'lowestBy' | 'highest'>;
 
 function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: ClusterFacts, quota: Quota): SizeLimits {
-  // A later full says nothing about the size at an earlier revision. A layered one takes no space.
+  // A later full snapshot does not show how large the file was at an earlier revision. An overlay takes no space, so it needs no such
+  // limit.
   const bytes = dbSizeBytes ?? (plan.cutFull && isLayered !== true ? 0 : plan.full.manifest.plainBytes);
   const roomBytes = roomOf(quota);
   const isGuessed = dbSizeBytes === undefined && quota.quotaSource === 'default';
@@ -181,7 +194,9 @@ async function requestedRevision(
     case 'revisions':
       return revision - whole('The number of revisions to keep', keep.count);
     case 'duration':
-      return keep.ms === 0 ? revision : await revisionBefore(whole('The duration of history to keep', keep.ms), options);
+      return keep.ms === 0
+        ? revision
+        : await revisionBefore(whole('The duration of history to keep', keep.ms), options);
   }
 }
 

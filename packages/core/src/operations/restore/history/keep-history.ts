@@ -1,11 +1,13 @@
 import type { Revision } from '../../../formats/rows/revision.ts';
 
 /**
- * How much history a restored database keeps. Only `cluster` is bounded by the quota; the others are obeyed, with a warning above it.
+ * How much history a restored database keeps. Only `cluster` is limited by the quota. The other choices are followed exactly, with a
+ * warning if the result exceeds the quota.
  *
- * - `cluster`: what the cluster had at that revision. Where the backups do not tell, the newest history that fits the full's size.
+ * - `cluster`: the history that the cluster had at that revision. If the backups do not record it, as much recent history as fits into the
+ *   size of the full snapshot.
  * - `duration`, `revisions`: counted back from the restored revision.
- * - `needed`: for scratch work that reads the revisions from `from` on. Older rows are dropped only if the chain is long.
+ * - `needed`: for a temporary database from which the revisions since `from` are read. Older rows are dropped only if the chain is long.
  */
 export type KeepHistory =
   | { kind: 'cluster' }
@@ -35,19 +37,22 @@ export interface Quota {
  */
 export type KeptBy = 'all' | 'cluster' | 'size' | 'quota' | 'request';
 
-/** The size and history of a restored database, beside the quota that etcd will apply to it. */
+/** The size and history of a restored database, together with the quota that etcd will apply to it. */
 export interface DatabaseOutcome extends Quota {
   /** Size of the file. */
   bytes: number;
-  /** -1: never compacted. */
+  /** The compact revision, or -1 if the database was never compacted. */
   compactRevision: Revision;
   keptBy: KeptBy;
   /** Rows of the backups that were left out. */
   dropped?: { rows: number; bytes: number };
-  /** Size of a file of the live keys alone; only where the rows were read up to the restored revision. */
+  /** The size that the file would have without any history. It is known only if the rows were read up to the restored revision. */
   liveBytes?: number;
-  /** Only in a forecast: room for the unpacked full, which lies beside the file until that is written. */
+  /** Set only in a forecast: the disk space for the unpacked full snapshot, which is needed until the database file is written. */
   unpackedBytes?: number;
-  /** etcd would refuse writes: with the history that was asked for, or even without any. */
+  /**
+   * Set if etcd would refuse writes because of its quota: with the requested history (`history`), or even without any history
+   * (`live-keys`).
+   */
   overQuota?: 'history' | 'live-keys';
 }

@@ -27,12 +27,15 @@ export class DeltaSizes {
     this.#links = linksOf(options.plan);
   }
 
-  /** An upper bound: includes the rows that the first and the last delta have outside the plan. */
+  /** Returns an upper bound for the size. It includes the rows of the first and the last delta that are outside the planned revisions. */
   async atMost(): Promise<number> {
     return await this.#sum((link) => this.#whole(link));
   }
 
-  /** Also reads rows of the deltas that reach outside the plan, so the result does not depend on how deltas were cut or merged. */
+  /**
+   * Returns the exact size. It reads the rows of deltas that extend beyond the planned revisions, so the result does not depend on how the
+   * deltas were split or merged.
+   */
   async exactly(): Promise<number> {
     return await this.#sum(async (link) => {
       const { entry, after, to } = link;

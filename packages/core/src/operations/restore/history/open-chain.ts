@@ -28,13 +28,16 @@ export interface OpenChainOptions extends HistoryOptions {
 
 export interface OpenedChain extends Chain, AsyncDisposable {
   fetched: FetchedFull;
-  /** Checks the parts of a full in place that no pass has read: a restore reports damage anywhere in an object. */
+  /**
+   * Verifies the parts of a full snapshot that no pass has read, if it is read in place. A restore reports damage anywhere in an object.
+   */
   checkUnread(): Promise<void>;
 }
 
 /**
- * Opens the full and the deltas of a restore plan for reading. A local full without compression or encryption is read in place. Any other
- * full is unpacked into `spoolDir`, because bbolt needs random access. Only a paced job syncs that copy.
+ * Opens the full snapshot and the deltas of a restore plan for reading. A local snapshot without compression or encryption is read in
+ * place. Any other snapshot is unpacked into `spoolDir`, because bbolt needs random access. That copy is synced to disk only if I/O
+ * throttling is on.
  * @throws as `fetchFull`.
  */
 export async function openChain(options: OpenChainOptions): Promise<OpenedChain> {
@@ -53,8 +56,8 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     ...place,
     onBytes: options.onFullBytes,
   });
-  // `lower` is the stored full if it is read in place. Its `runs` verify the CRC of each block on first read. A large full is verified on
-  // another thread instead, so its leaves are read without `runs`.
+  // `lower` is the stored full snapshot if it is read in place. Its `runs` verify the CRC of each block on first read. A large full
+  // snapshot is verified on another thread instead, so its leaves are read without `runs`.
   const { lower } = fetched;
   const deltaBytes = await sizes.exactly();
   await using opened = new AsyncDisposableStack();

@@ -6,17 +6,18 @@ import { DeltaSizes } from './measure-deltas.ts';
 export interface HistoryPlan {
   limits: HistoryLimits;
   sizes: DeltaSizes;
-  /** The deltas are appended to the full. Otherwise a new file is written, without the rows that a compaction drops. */
+  /** The deltas are appended to the full snapshot. Otherwise a new file is written, without the rows that a compaction drops. */
   isAppended: boolean;
 }
 
 /**
- * Decides whether a restore appends the deltas to the full or writes a compacted file. It appends if the result fits the size limit.
+ * Decides whether a restore appends the deltas to the full snapshot or writes a compacted file. It appends if the result fits the size
+ * limit.
  * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED.
  */
 export async function planHistory(options: HistoryOptions): Promise<HistoryPlan> {
   const sizes = new DeltaSizes(options);
-  // The cluster's own limits always need the sizes, so these are read meanwhile.
+  // The history setting `cluster` always needs the sizes of the deltas, so they are read concurrently with the limits.
   const needsSizes = (options.keepHistory?.kind ?? 'cluster') === 'cluster';
   const [limits] = await Promise.all([readHistoryLimits(options), needsSizes && sizes.atMost()]);
   const { plainBytes } = options.plan.full.manifest;

@@ -26,20 +26,20 @@ export interface Chain {
   deltas: ChainDeltas;
   /** Size of the rows that the deltas contribute. */
   deltaBytes: number;
-  /** Another thread may check a large full while its leaves are read. Waits for that. */
+  /** Waits for the thread that verifies a large full snapshot while its leaves are read, if there is one. */
   checkRead(): Promise<void>;
 }
 
 /**
- * The first pass of a restore that drops history: reads the chain up to the compaction that it chooses, and writes nothing.
- * @throws DamagedObjectError naming the full or the delta; EtcdOpsError USAGE when `onlyPrefix` leaves no key.
+ * Runs the first pass of a restore that drops history. It reads the chain until it has chosen the compact revision, and writes nothing.
+ * @throws DamagedObjectError naming the full snapshot or the delta; EtcdOpsError USAGE if no key matches `onlyPrefix`.
  */
 export async function scanChain(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
   let compaction: Compaction;
   try {
     compaction = await chooseCompaction(chain, limits, options);
   } finally {
-    // Damage in the full is the cause of whatever else went wrong.
+    // If the full snapshot is damaged, report that instead, because it is the cause of the other error.
     await chain.checkRead();
   }
   // The scan forgets expired leases as it advances. If it chose an earlier compact revision after all, those leases must be read again.
@@ -76,7 +76,7 @@ async function chooseCompaction(chain: Chain, limits: HistoryLimits, options: Hi
   return chooser.finish();
 }
 
-/** Reads the full. Without `found`, the chooser continues with the deltas. */
+/** Searches the full snapshot for the compact revision. If the result has no `found`, the search continues in the deltas. */
 async function chooseInFull(
   { full, leaves, deltaBytes }: Chain,
   limits: HistoryLimits,
@@ -86,7 +86,8 @@ async function chooseInFull(
   const span = { after: limits.lowest, to: plan.revision };
   const rules = { keepsTombstones: keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion), onlyPrefix };
   let sizes = { unreadBytes: deltaBytes, otherBytes: bytesOfOtherBuckets(full) };
-  // With this many deltas, the compact revision is rarely inside the full. So one pass (the survey) both measures and collects its rows.
+  // With this many deltas, the compact revision is rarely inside the full snapshot. So one pass (the survey) both measures and collects its
+  // rows.
   if (deltaBytes > limits.clusterBytes / 2) {
     const survey = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
     await scanFull(leaves, survey, span, yielder);
@@ -158,7 +159,7 @@ async function bytesOfRows(file: BoltFile, { after, to }: Span, yielder: Yielder
 
 function bytesOfOtherBuckets(file: BoltFile): number {
   let bytes = 0;
-  // The membership and the raft index are replaced, and differ between the fulls of one revision.
+  // Only leases and auth data count. The membership and the raft index are replaced, and differ between snapshots of the same revision.
   for (const name of file.bucketNames().filter((one) => one === 'lease' || one.startsWith('auth'))) {
     for (const leaf of file.bucket(name)!.leaves()) {
       for (let entry = 0; entry < leaf.count; entry++) bytes += bytesOfEntry(leaf, entry);
