@@ -104,7 +104,7 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
     await using held = await holdPlan(store, inventory, { plan, purpose: 'restore', exclude, isFixed, signal });
     const used = held.plan;
     plan = used;
-    // Only the first plan was checked for diverged deltas, and a plan with another full snapshot covers other revisions.
+    // Only the first plan was checked for diverged deltas, and a plan with another full covers other revisions.
     if (used.full.key !== options.plan.full.key) await requireOneHistory(store, inventory, used, options);
     const withChoices = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));

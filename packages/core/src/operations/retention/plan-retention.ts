@@ -116,9 +116,11 @@ function decideRest(inventory: Inventory, options: RetentionOptions, plan: Reten
     const isOld = options.nowMs - entry.modifiedAtMs >= options.orphanGraceMs;
     const what = ORPHANS[entry.missing];
     const facts = { keys: [entry.key], kind: 'orphan', bytes: entry.bytes } as const;
-    if (isOld) plan.remove.push({ ...facts, keys: [entry.key], code: 'orphan', reason: what });
-    else
+    if (isOld) {
+      plan.remove.push({ ...facts, keys: [entry.key], code: 'orphan', reason: what });
+    } else {
       plan.keep.push({ ...facts, keys: [entry.key], code: 'young', reason: `${what}, possibly still being uploaded` });
+    }
   }
   for (const { key, reason } of inventory.damaged) {
     const why = `${reason}: left for an operator to decide`;
