@@ -57,6 +57,7 @@ export interface DecisionSummary {
   /** The number of backups. A full snapshot and its manifest count as one. */
   count: number;
   byKind: Record<string, number>;
+  /** The reasons are keys of released JSON here, so their wording must not change. */
   byReason: Record<string, number>;
   /** The first of the keys, for display. */
   keys: string[];

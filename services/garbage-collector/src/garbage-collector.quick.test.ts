@@ -185,7 +185,7 @@ it(
     expect(second.done).toMatchObject({
       ok: true,
       summary: {
-        removed: { byKind: { full: 3, delta: 3 }, objects: 9, byReason: { 'no kept full snapshot needs it': 3 } },
+        removed: { byKind: { full: 3, delta: 3 }, objects: 9, byReason: { 'no kept full needs it': 3 } },
         lost: [{ timeline: 1, from: 90, to: 389, fromTime: new Date(START + 60_000).toISOString() }],
       },
     });

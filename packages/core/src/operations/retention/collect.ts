@@ -92,7 +92,7 @@ function neededByUnavailable(inventory: Inventory): Map<string, string> {
       ...leases.filter(({ revision }) => from <= revision && revision <= to),
     ];
   });
-  return new Map(needed.map(({ key }) => [key, 'a temporarily unreadable full snapshot may need it']));
+  return new Map(needed.map(({ key }) => [key, 'a full that cannot be read now may need it']));
 }
 
 /**

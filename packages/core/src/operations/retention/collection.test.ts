@@ -380,7 +380,7 @@ describe('interruptions and refusals', () => {
     const { plan } = await run({ store: locked, graceMs: 0 });
     const reasons = plan.keep.filter(({ code }) => code === 'locked').map(({ reason }) => reason);
     expect(reasons[0]).toMatch(/^locked until 20.*\(compliance\); no rule/);
-    expect(reasons[1]).toMatch(/^under legal hold; no kept full snapshot needs it/);
+    expect(reasons[1]).toMatch(/^under legal hold; no kept full needs it/);
     expect(tried.filter((key) => /0010-|0016-/.test(key) && !key.includes('/mark/'))).toEqual([]);
     expect(await revisions()).toEqual({ fulls: [10, 30, 40], deltas: [16, 31, 36, 41] });
   });

@@ -29,16 +29,16 @@ export function decideDeltas(
   const decide = (delta: DeltaEntry): { remove: boolean; code: RetentionCode; reason: string } => {
     const keep = (code: RetentionCode, reason: string) => ({ remove: false, code, reason });
     const remove = (code: RetentionCode, reason: string) => ({ remove: true, code, reason });
-    if (inWindow.meets(delta)) return keep('window', 'inside the point-in-time window');
+    if (inWindow.meets(delta)) return keep('window', 'inside of the point-in-time window');
     const need = needed.find(({ set }) => set.meets(delta));
     if (need !== undefined) return keep(need.code === 'rule' ? 'needed' : need.code, whyNeeded(need));
-    if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full snapshot needs it');
+    if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full needs it');
     // A delta after the newest full snapshot is kept while its timeline is active, because the gap before it may be filled, or a snapshot
     // may follow.
     if (delta.last > newest && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
-    if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full snapshot needs it');
-    if (!isOld(delta)) return keep('young', 'not part of any chain, but uploaded recently');
-    return remove('stranded', 'not part of any chain');
+    if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full needs it');
+    if (!isOld(delta)) return keep('young', 'no chain reaches it, but it is young');
+    return remove('stranded', 'no chain reaches it');
   };
   return timeline.deltas.map((delta) => {
     const { remove, code, reason } = decide(delta);
@@ -47,6 +47,6 @@ export function decideDeltas(
 }
 
 function whyNeeded({ code, reason }: { code: RetentionCode; reason: string }): string {
-  if (code === 'rule') return 'a kept full snapshot needs it';
+  if (code === 'rule') return 'a kept full needs it';
   return code === 'pinned' ? 'a pinned revision needs it' : reason;
 }

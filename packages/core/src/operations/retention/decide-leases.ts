@@ -28,14 +28,14 @@ export function decideLeases(timeline: TimelineInventory, context: LeaseContext)
   const folded = new Set(foldedLeases(leases, keptDeltas));
   const decide = (entry: LeaseEntry): { remove: boolean; code: RetentionCode; reason: string } => {
     if (context.nowMs - entry.modifiedAtMs < context.orphanGraceMs) {
-      return { remove: false, code: 'young', reason: 'uploaded recently' };
+      return { remove: false, code: 'young', reason: 'it is young' };
     }
-    if (ends.has(entry.revision)) return { remove: false, code: 'needed', reason: 'the backup before it is kept' };
+    if (ends.has(entry.revision)) return { remove: false, code: 'needed', reason: 'what it follows stays' };
     if (folded.has(entry)) {
-      return { remove: true, code: 'superseded', reason: 'a merged delta contains the same records' };
+      return { remove: true, code: 'superseded', reason: 'a larger delta holds the same records' };
     }
     if (entry.revision > newest) return { remove: false, code: 'unrecorded', reason: 'nothing newer replaces it yet' };
-    return { remove: true, code: 'unneeded', reason: 'no kept full snapshot needs it' };
+    return { remove: true, code: 'unneeded', reason: 'no kept full needs it' };
   };
   return leases.map((entry) => {
     const { remove, code, reason } = decide(entry);

@@ -113,7 +113,7 @@ function keptOf(
     if (chain !== undefined) keep(chain, 'newest', 'the newest chain');
   }
   const provenChain = find(proven?.record.full);
-  if (provenChain !== undefined) keep(provenChain, 'proven', 'the last verified chain', proven?.provenTo);
+  if (provenChain !== undefined) keep(provenChain, 'proven', 'the last chain that was proved', proven?.provenTo);
   for (const pin of pins) {
     const chain = chainOfPin(own, byKey.get(pin.full), pin.revision);
     if (chain !== undefined) keep(chain, 'pinned', `pinned at revision ${pin.revision}`, pin.revision);
@@ -128,12 +128,12 @@ function keptOf(
     if (revision >= (oldestWithDeltas?.full.revision ?? Infinity)) keep(chain, 'rule', 'shortens a chain that is kept');
     else if (revision >= (window?.from ?? Infinity)) keep(chain, 'window', 'shortens a chain in the window', revision);
   }
-  const inWindow = 'inside the point-in-time window';
+  const inWindow = 'inside of the point-in-time window';
   for (const chain of own) {
     if (window?.fulls.has(chain.full.key) === true) keep(chain, 'window', inWindow, chain.full.revision);
   }
   for (const lead of window?.leads ?? []) {
-    spans.push({ ...lead, code: 'window', reason: 'needed for the start of the point-in-time window' });
+    spans.push({ ...lead, code: 'window', reason: 'leads into the point-in-time window' });
   }
   for (const chain of own) {
     const names = hosts.get(chain.full.key);

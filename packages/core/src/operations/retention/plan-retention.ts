@@ -72,7 +72,7 @@ function decideObjects(
   const replaced = superseded(whole, options);
   for (const { key, bytes } of allDeltas(whole.timelines)) {
     if (!replaced.has(key)) continue;
-    const reason = 'a merged delta contains the same revisions';
+    const reason = 'a larger delta holds the same revisions';
     decided.set(key, { decision: { keys: [key], kind: 'delta', bytes, code: 'superseded', reason }, remove: true });
   }
   const inventory = without(whole, replaced);
@@ -103,9 +103,9 @@ function superseded(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOpt
 }
 
 const ORPHANS = {
-  manifest: 'a full snapshot without a manifest',
-  data: 'a manifest without its full snapshot',
-  full: 'host files without their full snapshot',
+  manifest: 'a full without manifest',
+  data: 'a manifest without its full',
+  full: 'files of a host without their full',
 };
 
 /** Decides whether to delete incomplete full snapshots, host files whose snapshot is gone, and damaged objects. */
@@ -119,7 +119,7 @@ function decideRest(inventory: Inventory, options: RetentionOptions, plan: Reten
     if (isOld) {
       plan.remove.push({ ...facts, keys: [entry.key], code: 'orphan', reason: what });
     } else {
-      plan.keep.push({ ...facts, keys: [entry.key], code: 'young', reason: `${what}, possibly still being uploaded` });
+      plan.keep.push({ ...facts, keys: [entry.key], code: 'young', reason: `${what}, perhaps being written` });
     }
   }
   for (const { key, reason } of inventory.damaged) {

@@ -108,13 +108,13 @@ export function keepRulesOf(settings: Omit<PolicySettings, 'maxBackups'>): Reten
   return rules;
 }
 
-/** Describes a rule as the reason for keeping a snapshot, such as `among the newest 240 full snapshots`. */
+/** Describes a rule as the reason for keeping a snapshot, such as `among the newest 240 fulls`. */
 export function describeRule(rule: RetentionRule): string {
   switch (rule.kind) {
     case 'always':
       return 'the policy keeps everything';
     case 'last':
-      return rule.count === 1 ? 'the newest full snapshot' : `among the newest ${rule.count} full snapshots`;
+      return rule.count === 1 ? 'the newest full' : `among the newest ${rule.count} fulls`;
     case 'each':
       return `the newest of its ${rule.period}, for ${rule.count} ${rule.period}${rule.count === 1 ? '' : 's'}`;
     case 'within':

@@ -47,15 +47,15 @@ test('gives reasons for its decisions, with both rules for deltas', () => {
   const withBase = planRetention(inventory, policy({ maxBackups: 2 }), OPTIONS);
   expect(names(withBase.remove)).toEqual([
     '10-10.db.json + 10-10.db: no rule of the policy keeps it',
-    '16-20-16.delta: no kept full snapshot needs it',
-    '11-15-11.delta: no kept full snapshot needs it',
-    '5-9-5.delta: no kept full snapshot needs it',
+    '16-20-16.delta: no kept full needs it',
+    '11-15-11.delta: no kept full needs it',
+    '5-9-5.delta: no kept full needs it',
   ]);
   expect(names(withBase.keep)).toEqual([
-    '20-20.db.json + 20-20.db: among the newest 2 full snapshots',
+    '20-20.db.json + 20-20.db: among the newest 2 fulls',
     '30-30.db.json + 30-30.db: the newest chain',
-    '21-25-21.delta: a kept full snapshot needs it',
-    '26-30-26.delta: a kept full snapshot needs it',
+    '21-25-21.delta: a kept full needs it',
+    '26-30-26.delta: a kept full needs it',
     '31-35-31.delta: the newest chain',
   ]);
   const newest = planRetention(inventory, policy({ maxBackups: 3, deltaRetention: 'newest-chain' }), OPTIONS);
@@ -76,7 +76,7 @@ test('the newest proof of an existing chain keeps that chain as far as it was pr
       proven: fulls.map((full) => ({ record: { full }, provenTo })),
     });
   const held = planned(['prod/gone', old!, middle!]);
-  expect(held.keep.find(({ keys }) => keys[1] === old)?.reason).toBe('the last verified chain');
+  expect(held.keep.find(({ keys }) => keys[1] === old)?.reason).toBe('the last chain that was proved');
   expect(names(held.remove)).toEqual([expect.stringContaining('20-'), expect.stringContaining('5-9-')]);
   expect(names(planned([old!], 15).remove)).toContainEqual(expect.stringContaining('16-20-'));
   expect(planned([middle!]).remove.map(({ kind }) => kind)).toEqual(['full', 'delta', 'delta', 'delta']);
@@ -279,15 +279,15 @@ test('incomplete fulls and stranded deltas wait for the grace period; damaged an
   inventory.foreign.push('prod/notes.txt');
   const plan = planRetention(inventory, policy(), OPTIONS);
   expect(plan.remove.map(({ keys, reason }) => [keys[0]!.split('/').at(-1)!.slice(0, 20), reason])).toEqual([
-    ['00000000000000000026', 'not part of any chain'],
-    ['b', 'a full snapshot without a manifest'],
-    ['c', 'a manifest without its full snapshot'],
+    ['00000000000000000026', 'no chain reaches it'],
+    ['b', 'a full without manifest'],
+    ['c', 'a manifest without its full'],
   ]);
   const reasons = plan.keep.filter(({ kind }) => kind !== 'full').map(({ reason }) => reason);
   expect(reasons).toEqual([
-    'not part of any chain, but uploaded recently',
+    'no chain reaches it, but it is young',
     'nothing newer replaces it yet',
-    'a full snapshot without a manifest, possibly still being uploaded',
+    'a full without manifest, perhaps being written',
     'the manifest is damaged: left for an operator to decide',
   ]);
   expect([...plan.keep, ...plan.remove].flatMap(({ keys }) => keys)).not.toContain('prod/notes.txt');
