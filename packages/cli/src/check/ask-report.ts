@@ -11,9 +11,9 @@ interface ReportOptions extends NatsOptions, OpsOptions {
 }
 
 /**
- * Asks the daemon or fleet over NATS for a cluster's status, for `etcd-ops check`. Returns undefined if none manages it. A daemon or fleet
- * that should run but does not answer is reported as a problem. `pins` are the ids of the repository's pins, which show whether a deletion
- * alarm was ended.
+ * Requests a cluster's status from the daemon or fleet over NATS, for `etcd-ops check`. Returns undefined if no daemon or fleet manages the
+ * cluster. A daemon or fleet that should be running but does not respond is reported as a problem. `pins` are the ids of the repository's
+ * pins, which show whether a deletion alarm has been cleared.
  */
 export async function askReport(
   options: ReportOptions,

@@ -8,7 +8,7 @@ import { needlessWord, valueFor } from '../options/near-misses.ts';
 import { sshFlags } from '../options/ssh-options.ts';
 import { checkFlags } from './check-flags.ts';
 
-/** `etcd-ops check`: checks that everything is in place, and that the backups are recent enough. */
+/** `etcd-ops check`: runs health checks on etcd, the store and the backups. */
 export const checkCommand = defineCommand({
   name: 'check',
   task: 'monitor',
@@ -17,23 +17,23 @@ export const checkCommand = defineCommand({
     zh: '检查 etcd、存储与备份是否正常，可用于监控',
   },
   description: {
-    en: 'Checks each endpoint of etcd, the store with its settings, and the backups: age, gaps, cluster, decryption, newest proof, deletions and replacements by others, protection by locks. Also reads the off-site copy, and warns if it is unreachable, empty, damaged or overdue. Prints one line for each check: OK, SKIP (could not be checked), WARN or FAIL, with cause and remedy. Needs no daemon; writes and deletes one object of 64 bytes. Exit code of the first FAIL: 8 etcd, 9 store, 6 no recent backup, 11 a failed proof or backups of another cluster, 13 decryption, 12 disk space, 4 damaged objects. Without a FAIL it is 0, also beside a CRITICAL problem, unless --fail-on-critical is given.',
-    zh: '检查 etcd 的每个 endpoint（版本、告警、法定人数、成员、复制延迟、权限、时钟）、存储（列表、写入、读取、条件写入、删除；版本控制、对象锁、生命周期规则、时钟、剩余空间）以及备份（时效、缺口、是否属于该集群、提供的密钥能否解密、最近一次恢复验证、他人的删除与替换、锁定保护）。还会读取异地副本，并在其无法访问、为空、损坏或延误时给出警告。每项一行，标为 OK、SKIP（无法检查）、WARN 或 FAIL，并给出对象、原因和处理方法。有无守护进程均可运行；除一个随即删除的 64 字节探测对象外不做任何改动。退出码：没有 FAIL 时为 0；否则为第一个 FAIL 的退出码：8 etcd，9 存储，6 没有足够新的备份，11 验证失败或备份属于其他集群，13 密钥，12 磁盘空间，4 对象损坏。使用 --strict 时，警告也视为失败。没有 FAIL 的严重问题只在给出 --fail-on-critical 时才改变退出码。',
+    en: 'Checks each etcd endpoint, the store and its settings, and the backups. For the backups, it checks their age, gaps, the cluster they belong to, decryption, the newest test restore, object locks, and whether someone else deleted or replaced them. It also warns if the off-site copy is unreachable, empty, damaged or out of date. Each check prints one line: OK, SKIP (could not be checked), WARN or FAIL, with the cause and the fix. It needs no daemon, and writes and deletes one test object of 64 bytes. The first FAIL sets the exit code: 8 etcd, 9 store, 6 no recent backup, 11 failed verification or backups of another cluster, 13 decryption, 12 disk space, 4 damaged objects. If no check fails, the exit code is 0 even when a CRITICAL problem is listed, unless you pass --fail-on-critical.',
+    zh: '检查 etcd 的每个 endpoint（版本、告警、法定人数、成员、复制延迟、权限、时钟）、存储（列表、写入、读取、条件写入、删除；版本控制、对象锁、生命周期规则、时钟、剩余空间）以及备份（时效、缺口、是否属于该集群、提供的密钥能否解密、最近一次恢复测试、他人的删除与替换、锁定保护）。还会读取异地副本，并在其无法访问、为空、损坏或延误时给出警告。每项一行，标为 OK、SKIP（无法检查）、WARN 或 FAIL，并给出对象、原因和处理方法。有无守护进程均可运行；除一个随即删除的 64 字节探测对象外不做任何改动。退出码：没有 FAIL 时为 0；否则为第一个 FAIL 的退出码：8 etcd，9 存储，6 没有足够新的备份，11 验证失败或备份属于其他集群，13 密钥，12 磁盘空间，4 对象损坏。使用 --strict 时，警告也视为失败。没有 FAIL 的严重问题只在给出 --fail-on-critical 时才改变退出码。',
   },
   flags: checkFlags,
   help: {
     about: {
-      en: 'Checks etcd, the store and the backups, and prints one line for each check, with cause and remedy. Only a FAIL changes the exit code; a stopped daemon needs --fail-on-critical.',
+      en: 'Checks etcd, the store and the backups, and prints one line per check. Only a FAIL changes the exit code. To also fail when the daemon has stopped, add --fail-on-critical.',
       zh: '检查 etcd、存储与备份，每项一行，并给出原因和处理办法。只有 FAIL 会改变退出码；守护进程停止等问题需加 --fail-on-critical。',
     },
     flags: ['maxAge', 'maxDeltaAge', 'maxProofAge', 'etcd', 'fullProbe', 'recovery', 'strict', 'failOnCritical'],
     instead: [
-      { command: 'status', en: 'for a short answer that people read', zh: '想得到供人阅读的简短结论' },
-      { command: 'verify', en: 'to read every backup and test a restore', zh: '要读取全部备份并试做恢复' },
+      { command: 'status', en: 'for a short summary of current problems', zh: '想得到供人阅读的简短结论' },
+      { command: 'verify', en: 'to read every backup and test a restore', zh: '要读取全部备份并进行恢复测试' },
     ],
   },
   examples: [
-    { command: 'etcd-ops check', en: 'beside the daemon', zh: '在守护进程所在的主机上' },
+    { command: 'etcd-ops check', en: 'on the host where the daemon runs', zh: '在守护进程所在的主机上' },
     {
       command: 'etcd-ops check --max-age 25h --max-delta-age 5m --fail-on-critical',
       en: 'for monitoring: also fail on old backups and on critical problems',
@@ -47,8 +47,8 @@ export const checkCommand = defineCommand({
     {
       command:
         'etcd-ops check --endpoints https://10.0.0.1:2379 --cacert ca.crt --bucket /var/backups/etcd --cluster-name prod',
-      en: 'everything',
-      zh: '各项是否正常？',
+      en: 'check a given etcd and its backups',
+      zh: '检查指定的 etcd 及其备份',
     },
   ],
   uses: checkUses,
@@ -69,7 +69,7 @@ export const checkCommand = defineCommand({
 });
 
 function checkUses({ options }: CallView<OptionsOf<typeof checkFlags>>): Uses {
-  const because = { en: '--no-etcd leaves the running cluster out', zh: '--no-etcd 不检查运行中的集群' };
+  const because = { en: '--no-etcd skips the checks of the running cluster', zh: '--no-etcd 不检查运行中的集群' };
   const isWithEtcd = isOn(options, 'etcd');
   const isRehearsed = isOn(options, 'recovery');
   return {
@@ -81,7 +81,7 @@ function checkUses({ options }: CallView<OptionsOf<typeof checkFlags>>): Uses {
       ...idleIf(!isWithEtcd && !isRehearsed, { sections: ['etcd'], because }),
       ...idleIf(!isRehearsed, {
         options: ['ssh', 'sudoPasswordFile'],
-        because: { en: 'only --recovery logs in on the hosts', zh: '只有 --recovery 才会登录主机' },
+        because: { en: 'only --recovery logs in to the hosts', zh: '只有 --recovery 才会登录主机' },
       }),
     ],
   };

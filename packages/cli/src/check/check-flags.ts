@@ -11,54 +11,54 @@ import type { SavedOptions } from '../options/saved-options.ts';
 
 export const checkFlags = {
   maxAge: duration({
-    en: 'maximum age of the newest full',
+    en: 'fail if the newest full snapshot is older than this',
     zh: '最新的全量备份早于该时长时失败',
   }),
   maxDeltaAge: duration({
-    en: 'maximum age of the newest backed-up change, unless etcd shows none since',
+    en: 'fail if the newest backed-up change is older than this, unless etcd has not changed since',
     zh: '备份中最新的变更早于该时长、且 etcd（若可访问）此后又有变更时失败',
   }),
   maxProofAge: duration({
-    en: 'maximum age of the newest proof',
-    zh: '该时长内没有任何链通过恢复验证时失败',
+    en: 'fail if no test restore has passed within this time',
+    zh: '该时长内没有通过的恢复测试时失败',
   }),
   etcd: boolean({ default: true, en: 'check etcd; turn off with --no-etcd', zh: '检查 etcd；--no-etcd 则跳过' }),
   probe: boolean({
     default: true,
-    en: 'write and delete an object of 64 bytes; use --no-probe for a read-only store',
+    en: 'write and delete a test object of 64 bytes; use --no-probe for a read-only store',
     zh: '写入一个 64 字节的对象并随即删除；存储只读时使用 --no-probe',
   }),
   fullProbe: boolean({
-    en: 'try each behaviour of the store that backups rely on; writes and deletes about 1,100 small objects and one of two parts',
+    en: 'test every feature of the store that backups need; writes and deletes about 1,100 small objects and one multipart upload',
     zh: '逐项尝试备份所依赖的存储行为；会写入并删除约 1,100 个小对象和一个分片上传的对象',
   }),
   versions: boolean({
     default: true,
-    en: "look for changes by others in the bucket's versions, which lists all of them; turn off with --no-versions",
+    en: 'list all object versions in the bucket, to detect changes that others made; turn off with --no-versions',
     zh: '在 bucket 的历史版本中查找他人的改动（需列出全部版本）；--no-versions 则跳过',
   }),
   changesSince: time({
-    en: 'report only the changes by others from this time on, because the earlier ones are known',
-    zh: '只报告该时刻之后他人的改动，此前的改动视为已知',
+    en: 'ignore changes that others made to the bucket before this time',
+    zh: '只报告该时间点之后他人的改动，此前的改动视为已知',
   }),
   deletions: boolean({
-    en: 'fail while an alarm for a deletion has its pin',
+    en: 'fail while a deletion alarm is open, which is as long as its pin exists',
     zh: '存在删除告警所建的固定点时失败',
   }),
   recovery: boolean({
     lineOnly: true,
-    en: 'log in on the hosts and plan `recover cluster`, without changing anything',
-    zh: '登录各主机并生成 `recover cluster` 的计划，不做任何改动',
+    en: 'run a recovery drill: log in to the hosts and plan `recover cluster`, without changing anything',
+    zh: '进行恢复演练：登录各主机并生成 `recover cluster` 的计划，不做任何改动',
   }),
   ...sshFlags,
   ssh: {
     ...sshFlags.ssh,
-    en: 'with --recovery: the hosts, unless init has saved them',
+    en: 'with --recovery: the SSH logins of the etcd hosts, unless init has saved them',
     zh: '配合 --recovery：各主机；init 已保存时无需给出',
   },
   strict: boolean({ en: 'treat warnings as failures', zh: '警告也视为失败' }),
   failOnCritical: boolean({
-    en: 'also fail on each critical problem, such as a stopped service',
+    en: 'also fail if there is any critical problem, such as a stopped service',
     zh: '有任何严重问题（如服务已停止）时也失败',
   }),
   ...identityFlags,

@@ -17,7 +17,7 @@ export async function checkRecovery(
   const { ssh } = options;
   if (ssh === undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: '--recovery needs a host of the cluster', zh: '--recovery 需要集群的一台主机' },
+      message: { en: '--recovery needs an SSH login to one of the etcd hosts', zh: '--recovery 需要集群的一台主机' },
       remedy: { en: 'Add --ssh user@host.', zh: '请加上 --ssh user@host。' },
     });
   }
@@ -37,13 +37,13 @@ export async function checkRecovery(
   }
   const hosts = rehearsal.hosts.map(({ host }) => host).join(', ');
   return [
-    { ...PLAN, level: 'ok', why: { en: `its plan succeeds on ${hosts}`, zh: `已在 ${hosts} 上成功生成计划` } },
+    { ...PLAN, level: 'ok', why: { en: `the recovery drill passed on ${hosts}`, zh: `恢复演练已在 ${hosts} 上通过` } },
     ...rehearsal.warnings.map((remedy): CheckFinding => ({
       ...PLAN,
       id: 'recovery.manual-step',
       level: 'warn',
       code: 'HOST_FAILED',
-      why: { en: 'it would leave a step to you', zh: '有步骤需要你自己完成' },
+      why: { en: 'a recovery would need a manual step', zh: '有步骤需要你自己完成' },
       remedy,
     })),
   ];

@@ -29,13 +29,13 @@ import type { CheckOptions } from './check-flags.ts';
 
 const TEXTS = {
   en: {
-    columns: ['', 'what', 'found'],
-    invariant: 'invariant',
+    columns: ['', 'check', 'result'],
+    summary: 'summary',
     withHint: (found: string, hint: string) => `${found}. ${hint}`,
   },
   zh: {
     columns: ['', '项目', '结果'],
-    invariant: '不变量',
+    summary: '总体状况',
     withHint: (found: string, hint: string) => `${found}。${hint}`,
   },
 };
@@ -59,16 +59,16 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
   if (options.fullProbe && (!options.probe || options.storeAsOf !== undefined)) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: '--full-probe writes to the store, which --no-probe and --store-as-of forbid',
+        en: '--full-probe writes to the store, so it cannot be combined with --no-probe or --store-as-of',
         zh: '--full-probe 需要写入存储，而 --no-probe 和 --store-as-of 禁止写入',
       },
-      remedy: { en: 'Leave one of them out.', zh: '请去掉其中一个。' },
+      remedy: { en: 'Remove one of these flags.', zh: '请去掉其中一个。' },
     });
   }
   const spec = storeSpec(options);
   const isRehearsed = options.recovery;
   const ofRecovery = isRehearsed ? await (await import('./check-recovery.ts')).checkRecovery(options, signal) : [];
-  // A workstation reaches etcd only through the hosts.
+  // A workstation may have no endpoints of etcd, because it reaches etcd only over SSH to the hosts.
   const etcd = options.etcd && (!isRehearsed || options.endpoints !== undefined) ? etcdSpec(options) : undefined;
   const identities = await identitiesOf(options);
   await using store = await openGivenStore(spec, options);
@@ -102,12 +102,12 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
 function offsiteStore({ offsite, isOfWorkstation = false }: CheckOptions): OffsiteStore | undefined {
   if (offsite === undefined) return undefined;
   const { store } = offsite;
-  // A workstation gets the path of an off-site folder from the hosts, and need not mount it.
+  // A workstation inherits the path of an off-site directory from the hosts, but does not have to mount that directory.
   if (isOfWorkstation && store.provider === 'Local' && !existsSync(store.bucket)) return undefined;
   return { ...offsite, open: () => openGivenStore(store), mayLackAccess: isOfWorkstation };
 }
 
-/** The client of NATS is loaded only where a daemon or fleet may answer. */
+/** Requests the status over NATS. The NATS client is slow to load, so it is loaded only if a daemon or fleet may be running. */
 async function askReport(
   options: CheckOptions & { stateDir: string },
   pins: readonly string[] | undefined,
@@ -136,17 +136,17 @@ function checkDocument(cluster: string, result: CheckResult): object {
   };
 }
 
-/** Renders the result of `check`. The problems and their remedies come last, so that they stay on the screen after the long table. */
+/** Renders the result of `check`. The problems and their fixes come last, so that they stay on the screen after the long table. */
 export function renderCheck(cluster: string, result: CheckResult, language: Language): string {
   const { findings, problems } = result;
-  const { columns, invariant, withHint } = TEXTS[language];
+  const { columns, summary, withHint } = TEXTS[language];
   const rows = findings.map((finding) => {
     const { level, what, why, remedy } = finding;
     const found = isOnlyHint(finding) ? withHint(why[language], renderOn(remedy!, TERMINAL)[language]) : why[language];
     return [level.toUpperCase(), what[language], found];
   });
   const ofInvariants = invariantRows(result.invariants, language, { off: result.unconfigured });
-  const table = `${renderTable(columns, rows)}\n\n${renderTable(['', invariant], ofInvariants)}`;
+  const table = `${renderTable(columns, rows)}\n\n${renderTable(['', summary], ofInvariants)}`;
   if (problems.length === 0) return table;
   const described = describeAll(cluster, result, language, { omitsCheck: true });
   return `${table}\n\n${renderProblems(cluster, described, { nowMs: Date.now(), language })}`;
@@ -158,7 +158,7 @@ function describeAll(
   language: Language,
   { omitsCheck = false } = {},
 ): DescribedProblem[] {
-  // The command that starts a service takes no name of a cluster.
+  // The suggested command that starts a service does not accept a cluster name.
   return problems.flatMap((problem) =>
     describeProblems(
       [problem],

@@ -7,9 +7,9 @@ import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { autoCompactionFlags, embeddedEtcdFlags } from '../options/unneeded-flags.ts';
 
-/** The reason given for restore flags that are `unneeded` here: they are accepted, and ignored with a note. */
+/** The note for restore flags that `compact` accepts but ignores. */
 const NO_MEMBER = {
-  en: 'compact works in a scratch directory of its own and makes no member',
+  en: 'compact works in its own temporary directory, and does not create an etcd member',
   zh: 'compact 使用自己的临时目录，不生成成员',
 };
 const { restoreTempSnapshotsDir: _, ...embedded } = embeddedEtcdFlags;
@@ -18,20 +18,20 @@ export const compactFlags = {
   revision: count({
     value: 'revision',
     conflicts: ['keep-history'],
-    en: 'compact at this revision instead of the newest; later ones stay restorable from the new full',
+    en: 'compact at this revision instead of the newest; later revisions stay restorable from the new full snapshot',
     zh: '压缩到该 revision 而非最新：新的全量备份可恢复从该 revision 起的每个 revision',
   }),
   keepHistory: text({
     value: 'duration|count',
     conflicts: ['revision'],
-    en: 'history to keep in the new full: a duration such as 24h, or a number of revisions',
+    en: 'history to keep in the new full snapshot: a duration such as 24h, or a number of revisions',
     zh: '保留这么多历史：时长（如 24h）或 revision 数量',
   }),
   allowOlder: boolean(OLDER_WILL_DO),
   tempDir: directory({
     aliases: ['restore-temp-snapshots-dir', 'restoration-temp-snapshots-dir'],
     defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
-    en: 'scratch space; needs twice the size of the database',
+    en: 'temporary directory; needs free space of twice the database size',
     zh: '临时目录所在位置；需要两倍数据库大小的空间',
   }),
   ...packingFlags,
@@ -46,8 +46,8 @@ export const compactFlags = {
   initialCluster: unneeded(NO_MEMBER),
   initialClusterToken: unneeded(NO_MEMBER),
   initialAdvertisePeerUrls: unneeded(NO_MEMBER),
-  skipHashCheck: unneeded({ en: 'what is compacted is always checked', zh: '合并时始终校验' }),
-  maxFetchers: unneeded({ en: 'deltas are fetched ahead as they are needed', zh: '增量备份按需预取' }),
+  skipHashCheck: unneeded({ en: 'compact always verifies the backups', zh: '合并时始终校验' }),
+  maxFetchers: unneeded({ en: 'deltas are prefetched automatically', zh: '增量备份按需预取' }),
   defrag: unneeded({ en: 'the new file never has free pages', zh: '新文件没有碎片' }),
   ...autoCompactionFlags,
   ...embedded,

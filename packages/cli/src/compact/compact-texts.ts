@@ -15,19 +15,19 @@ export const COMPACT_TEXTS: Readonly<Record<Language, CompactTexts>> = {
   en: {
     header: ['what', 'compacted'],
     rows: {
-      full: 'full',
+      full: 'full snapshot',
       revision: 'revision',
-      base: 'made of',
-      rows: 'rows',
+      base: 'built from',
+      rows: 'key versions',
       database: 'database',
-      stored: 'stored',
+      stored: 'uploaded',
       time: 'time',
       note: 'note',
     },
     revision: ({ revision, timeline, compactRevision }) =>
       `${formatCount(revision)} of timeline ${timeline}, compacted at ${formatCount(compactRevision)}`,
     base: (key, deltas) => `${key} and ${formatNumberOf(deltas, 'delta')}`,
-    kept: (kept, dropped) => `${formatCount(kept)} kept, ${formatCount(dropped)} of older revisions left out`,
+    kept: (kept, dropped) => `${formatCount(kept)} kept, ${formatCount(dropped)} older ones removed`,
     database: (before, now) => `${before} before, ${now} now`,
   },
   zh: {
@@ -36,7 +36,7 @@ export const COMPACT_TEXTS: Readonly<Record<Language, CompactTexts>> = {
       full: '全量备份',
       revision: 'revision',
       base: '来源',
-      rows: '行',
+      rows: 'key 版本',
       database: '数据库',
       stored: '存储大小',
       time: '用时',
@@ -45,7 +45,7 @@ export const COMPACT_TEXTS: Readonly<Record<Language, CompactTexts>> = {
     revision: ({ revision, timeline, compactRevision }) =>
       `时间线 ${timeline} 的 ${formatCount(revision)}，压缩至 ${formatCount(compactRevision)}`,
     base: (key, deltas) => `${key} 及 ${formatCount(deltas)} 个增量备份`,
-    kept: (kept, dropped) => `保留 ${formatCount(kept)} 行，略去较早 revision 的 ${formatCount(dropped)} 行`,
+    kept: (kept, dropped) => `保留 ${formatCount(kept)} 个，去除较早的 ${formatCount(dropped)} 个`,
     database: (before, now) => `之前 ${before}，现在 ${now}`,
   },
 };

@@ -14,10 +14,10 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import type { CompactOptions } from './compact-flags.ts';
 
 /**
- * Combines the newest full and its deltas into a new full, and prints the report.
- * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; NOTHING_TO_DO when the newest full is already at the head and compacted there;
- * REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE and USAGE for the revision to compact at; PROOF_FAILED when an object that it would be made
- * from is in doubt.
+ * Combines the newest full snapshot and its deltas into a new full snapshot, and prints the report.
+ * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; NOTHING_TO_DO if the newest full snapshot is already compacted at the newest
+ * revision; REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE or USAGE if the revision to compact at is invalid; PROOF_FAILED if one of the
+ * input backups has failed a verification.
  */
 export async function runCompact(options: CompactOptions): Promise<void> {
   const startedMs = performance.now();
@@ -25,7 +25,8 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   const { signal } = cancel;
   const store = await openGivenStore(storeSpec(options));
   const found = await readInventory(store, options.clusterName, { signal });
-  // An earlier run may have stored its full and failed before it copied the host files (such as certificates) to it. Finish that first.
+  // An earlier run may have uploaded its full snapshot, and then failed to copy the host files (such as certificates) next to it. That copy
+  // is completed first.
   const all = (await completeHostFiles(store, found))
     ? await readInventory(store, options.clusterName, { signal })
     : found;
@@ -43,7 +44,7 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   else emitTable(result, planned.plan.warnings);
 }
 
-/** Chooses the scratch folder. For a local store it is next to the repositories, so that the new full can be renamed instead of copied. */
+/** Chooses the temporary directory. For a local store it is on the same file system, so that the new snapshot is renamed, not copied. */
 function scratchRoot(options: CompactOptions): string | undefined {
   const local = options.storageProvider.toLowerCase() === 'local';
   return options.tempDir ?? (local ? stateDirectory(options) : undefined);

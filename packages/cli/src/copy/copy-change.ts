@@ -11,8 +11,9 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 
 /**
- * Sends a new backup or a change of pins to the off-site store at once, because no daemon may run.
- * @throws EtcdOpsError of the copy after a backup. For a pin that is only a warning, because a second call would make a second pin.
+ * Copies a new backup or a change of pins to the off-site store immediately, because there may be no daemon that would copy it.
+ * @throws EtcdOpsError if copying a backup fails. If copying a pin fails, it only warns, because repeating the command would create a
+ * second pin.
  */
 export async function copyChange(change: NonNullable<Uses['copiesOffsite']>, given: CallOptions): Promise<void> {
   const options = given as ChosenStoreOptions;
@@ -38,14 +39,14 @@ export async function copyChange(change: NonNullable<Uses['copiesOffsite']>, giv
     const [key] = [...outcome.damaged.map((one) => one.key), ...outcome.differing];
     if (key === undefined || given['output'] === 'json') return;
     return say({
-      en: `WARNING: The off-site copy skipped ${key}, which is damaged in one of the stores. The command copy lists all such objects.`,
+      en: `WARNING: The off-site copy skipped ${key}, which is damaged in one of the stores. Run copy to list all damaged objects.`,
       zh: `警告：异地复制跳过了 ${key}，它在其中一个存储中已损坏。copy 命令会列出所有此类对象。`,
     });
   }
   if (given['output'] !== 'json' || !isBackup) {
     say({
-      en: 'WARNING: Only the first store has this change. The daemon or the command copy sends it to the off-site store later.',
-      zh: '警告：目前只有第一存储有这项变更。守护进程或 copy 命令之后会把它发送到异地存储。',
+      en: 'WARNING: This change has only reached the primary store. The daemon copies it to the off-site store later, or you can run copy.',
+      zh: '警告：目前只有主存储有这项变更。守护进程或 copy 命令之后会把它发送到异地存储。',
     });
   }
   if (isBackup) throw await withFlagsOfCopy(outcome, offsite);

@@ -10,13 +10,13 @@ export const copyCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'copy backups into another store', zh: '将备份复制到另一个存储' },
   description: {
-    en: 'Copies the missing backups of a cluster into another store of any kind: all, one chain, or all needed since a time. Can be interrupted, repeated and scheduled; the target is restorable throughout. Damaged objects are listed instead of copied (exit code 4). Deletes no backup and never overwrites a different one (exit code 9). Encrypted backups need no key. Exit code 0 also when nothing was missing.',
-    zh: '将一个集群的备份复制到另一个存储（任意提供商之间）：全部、一条链，或自某一时刻起的全部内容。只复制目标缺少的对象，因此可随时中断后继续，也可定时运行。复制过程中目标始终可用于恢复：先复制最新的链，全量备份先于其增量备份。复制时校验大小以及清单与增量备份的校验和。不删除任何备份，也绝不覆盖内容不同的同名备份（退出码 9）。加密的备份原样复制，不需要密钥。损坏的对象不复制并会列出（退出码 4）。没有需要复制的内容时退出码为 0。不需要 etcd。',
+    en: 'Copies the backups of a cluster into another store of any provider: all backups, one chain, or everything needed to restore from a given time on. Only missing objects are copied, so you can interrupt, repeat or schedule the command, and you can restore from the target at any time. Damaged objects are listed and skipped (exit code 4). It never deletes a backup, and never overwrites an object that has different content (exit code 9). Encrypted backups are copied without a key. The exit code is also 0 if there was nothing to copy.',
+    zh: '将一个集群的备份复制到另一个存储（任意提供商之间）：全部、一条链，或自某一时间点起的全部内容。只复制目标缺少的对象，因此可随时中断后继续，也可定时运行。复制过程中目标始终可用于恢复：先复制最新的链，全量备份先于其增量备份。复制时校验大小以及清单与增量备份的校验和。不删除任何备份，也绝不覆盖内容不同的同名备份（退出码 9）。加密的备份原样复制，不需要密钥。损坏的对象不复制并会列出（退出码 4）。没有需要复制的内容时退出码为 0。不需要 etcd。',
   },
   flags: copyFlags,
   help: {
     about: {
-      en: 'Copies the backups that another store lacks. It can be interrupted and repeated, deletes nothing, and needs no key for encrypted backups.',
+      en: 'Copies the backups that are missing in another store. You can interrupt and repeat it. It deletes nothing, and needs no key for encrypted backups.',
       zh: '复制另一个存储中缺少的备份。可以中断和重复执行，不删除任何内容；加密的备份无需密钥。',
     },
     flags: ['toBucket', 'newest', 'since', 'bandwidth', 'dryRun'],
@@ -28,23 +28,23 @@ export const copyCommand = defineCommand({
   examples: [
     {
       command: 'etcd-ops copy --to-bucket s3://off-site',
-      en: 'everything that is missing there',
+      en: 'copy all backups that are missing in the target',
       zh: '复制目标中缺少的全部内容',
     },
     {
       command: 'etcd-ops copy --newest --to-bucket /mnt/usb --bandwidth 10Mi',
-      en: 'the newest state onto a disk, with limited bandwidth',
+      en: 'copy the newest chain to a disk, with limited bandwidth',
       zh: '限速把最新状态复制到磁盘',
     },
     {
       command: 'etcd-ops copy --since 7d --to-bucket s3://off-site --dry-run',
-      en: 'show how much the last week needs',
+      en: 'show how much data would be copied for the last week',
       zh: '查看最近一周所需的数据量',
     },
     {
       command:
         'etcd-ops copy --kept-only --keep-daily 30 --bucket /var/backups/etcd --cluster-name prod --to-storage-provider S3 --to-bucket off-site',
-      en: 'keep one full a day for a month off-site, independently of the source',
+      en: 'keep one full snapshot a day off site for a month, whatever the source keeps',
       zh: '异地按天保留一个月，与本地保留策略无关',
     },
   ],

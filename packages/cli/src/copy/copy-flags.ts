@@ -19,7 +19,7 @@ export const copyFlags = {
     section: 'point',
     value: 'key',
     conflicts: ['newest', 'since'],
-    en: 'only this full, or that of this pin, and the deltas after it',
+    en: 'only this full snapshot, or the full snapshot of this pin, and the deltas after it',
     zh: '只复制该全量备份（或该固定点的全量备份）及其后的增量备份',
   }),
   newest: boolean({
@@ -32,24 +32,24 @@ export const copyFlags = {
   since: time({
     section: 'point',
     conflicts: ['snapshot', 'newest'],
-    en: 'only what is needed to restore moments from this time on',
-    zh: '只复制可恢复该时刻之后任意时刻所需的内容，如 2026-11-20T06:00:00Z',
+    en: 'only the backups needed to restore any point in time from this time on',
+    zh: '只复制可恢复该时间点之后任意时间点所需的内容，如 2026-11-20T06:00:00Z',
   }),
   pins: boolean({
     default: true,
-    en: 'copy pins, too, with a whole repository',
+    en: 'also copy pins when the whole repository is copied',
     zh: '复制整个仓库时同时复制 pin',
   }),
   keptOnly: boolean({
     conflicts: ['snapshot', 'newest', 'since'],
-    en: 'copy only what the retention flags keep in the target; `gc apply` there with the same flags removes the rest for good',
+    en: 'copy only the backups that the retention flags would keep in the target, so that backups deleted there by `gc apply` are not copied again',
     zh: '不复制按保留策略参数在目标中不会保留的内容；在目标上以相同参数执行 gc apply 删除的内容不会再次复制',
   }),
   dryRun: boolean({ en: 'show what would be copied', zh: '只显示将要复制的内容' }),
   parallel: count({
     value: 'count',
     default: 4,
-    en: 'small objects copied in parallel, each in memory (up to 4 MiB); large ones are copied one at a time, in parts',
+    en: 'number of small objects (up to 4 MiB) to copy in parallel, in memory; large objects are copied one at a time, in parts',
     zh: '同时复制的小对象数，每个最多占用 4 MiB 内存；大对象逐个分块复制',
   }),
   bandwidth: bytes({ en: 'maximum read rate in bytes per second', zh: '每秒最多读取的字节数' }),

@@ -17,9 +17,9 @@ import { CONNECTION_KEY, storeSpec } from '../store/store-spec.ts';
 import { hasStoreKeys } from '../store/store-env.ts';
 
 /**
- * Returns the store of --to-bucket. It is reached with the connection that `init` saved if the bucket is on that server.
- * Otherwise its own flags and the provider's defaults apply, as for a copy from a private server into a cloud.
- * @throws EtcdOpsError of that store, with a remedy that names the flags of the target.
+ * Returns the store of --to-bucket. If that bucket is on the server that `init` saved, the saved connection settings are used. Otherwise
+ * the --to-... flags and the provider's defaults apply, as for a copy from a private server to a cloud.
+ * @throws EtcdOpsError of the target store, with a remedy that names the --to-... flags.
  */
 export async function reachTarget(
   to: RepositoryOptions,
@@ -35,7 +35,7 @@ export async function reachTarget(
     if (failure.code === 'STORE_NO_BUCKET' && to.storeEndpoint !== undefined) throw ofTarget(failure);
     const { en, zh } = failureLine(failure);
     say({
-      en: `The saved settings do not reach the target, so the provider's defaults are tried: ${en}`,
+      en: `The target cannot be accessed with the saved settings, so the provider's defaults are tried instead: ${en}`,
       zh: `已保存的设置无法访问目标，因此改用提供商的默认设置：${zh}`,
     });
   }
@@ -45,7 +45,10 @@ export async function reachTarget(
   return own;
 }
 
-/** Returns undefined if the target has a server or credentials of its own. */
+/**
+ * Adds the connection settings that `init` saved to the target's options. Returns undefined if the target has its own server or
+ * credentials.
+ */
 export function withSavedConnection(
   to: RepositoryOptions,
   first: RepositoryOptions & SavedOptions,
@@ -56,14 +59,14 @@ export function withSavedConnection(
   const isSameServer = (['storeEndpoint', 'storeAccount', 'storeRegion'] as const).every(
     (key) => (to[key] ?? first[key])?.replace(/\/$/, '') === saved[key]?.replace(/\/$/, ''),
   );
-  // The keys in the variables are meant for a target whose address is complete without the saved settings.
+  // Credentials in environment variables apply to the target only if its address is complete without the saved settings.
   const usesVariables = (to.storeEndpoint !== undefined || saved.storeEndpoint === undefined) && hasStoreKeys();
   const hasCredentials =
     usesVariables || (to.storeCredentialsDir ?? to.storeCredentialsFile ?? to.storeProfile) !== undefined;
   if (to.storageProvider === 'Local' || !isSameServer || hasCredentials || Object.keys(saved).length === 0) {
     return undefined;
   }
-  // The source may be the folder that the saved bucket has replaced.
+  // The source may be the local directory that held the backups before they moved to the saved bucket.
   const isFromFolder = first.storageProvider === 'Local' && first.savedByInit?.includes('bucket') === false;
   const isSameProvider = to.storageProvider === first.storageProvider || isFromFolder;
   const given = Object.entries(to).filter(([, value]) => value !== 'auto' && value !== false);

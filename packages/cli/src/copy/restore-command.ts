@@ -17,8 +17,8 @@ const { bucket: _, storageProvider: __, storeFolder: ___, clusterName: ____, ...
 const REPEATED = { ...connectionFlags, identityFile: identityFlags.identityFile };
 
 /**
- * Returns the command that restores a snapshot file from the copy. It shuts out the settings and variables of the source, which could
- * lead back there, or send its credentials to the target.
+ * Returns the command that restores a snapshot file from the copy. The command ignores the source's configuration file and environment
+ * variables, because they could select the source store, or send the source's credentials to the target.
  */
 export function restoreCommand(
   target: StoreSpec,
@@ -26,7 +26,7 @@ export function restoreCommand(
   environment: Readonly<Record<string, string | undefined>>,
 ): string {
   const store = optionsOfStore(target);
-  // A restore writes a hold, for which the bucket may demand encryption.
+  // A restore writes a hold (a marker that protects the backups it reads), and the bucket may require server-side encryption for that.
   const sse = target.provider === 'Local' ? undefined : target.sse;
   const options = { ...store, storeSse: sse?.mode, storeSseKmsKeyId: sse?.kmsKeyId, identityFile };
   const unset = flagsOf({ flags: { ...repositoryFlags, ...asOfFlags, ...destinationFlags } })

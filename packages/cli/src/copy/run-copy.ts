@@ -47,7 +47,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   const { parallel, bandwidth, dryRun, pins, clusterName } = options;
   if (parallel < 1 || parallel > 64) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: '--parallel is a count from 1 to 64', zh: '--parallel 应为 1 到 64' },
+      message: { en: '--parallel must be between 1 and 64', zh: '--parallel 应为 1 到 64' },
     });
   }
   const offsite =
@@ -89,14 +89,14 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
   const { clusterName, toBucket } = options;
   if (toBucket === undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: 'No target is given', zh: '没有给出目标' },
+      message: { en: 'No target store is specified', zh: '没有给出目标' },
       remedy: {
-        en: 'Give --to-bucket, and --to-storage-provider unless it is a folder.',
+        en: 'Pass --to-bucket. If the target is not a local directory, also pass --to-storage-provider.',
         zh: '请给出 --to-bucket；目标不是目录时还需 --to-storage-provider。',
       },
     });
   }
-  // The upload flags apply only to the target. So does --store-sse, unless the target has its own.
+  // The upload flags apply only to the target. --store-sse also applies to the target, unless --to-store-sse is given.
   const { minChunkSize, maxParallelChunkUploads, ...withSse } = options;
   const { storeSse, storeSseKmsKeyId, ...withoutSse } = withSse;
   const hasOwnSse = options.toStoreSse !== undefined;
@@ -108,8 +108,8 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
   // With --store-as-of, a versioned bucket may be copied onto itself. That brings back the objects that were deleted since that time.
   if (options.storeAsOf === undefined && storePlace(specs.source) === storePlace(specs.target)) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: 'Source and target are the same place', zh: '源与目标是同一位置' },
-      remedy: { en: 'Give another --to-bucket.', zh: '请给出另一个 --to-bucket。' },
+      message: { en: 'The source and the target are the same location', zh: '源与目标是同一位置' },
+      remedy: { en: 'Pass a different --to-bucket.', zh: '请给出另一个 --to-bucket。' },
     });
   }
   return specs;
@@ -144,14 +144,14 @@ function emit(
   if (damaged.length === 0) return;
   throw new EtcdOpsError('OBJECT_DAMAGED', {
     message: {
-      en: `${formatNumberOf(damaged.length, 'object')} of ${cluster} in ${facts.from} are damaged or in doubt, and were not copied: ${damaged
+      en: `The copy skipped ${formatNumberOf(damaged.length, 'object')} of ${cluster} in ${facts.from} because of damage or a failed verification: ${damaged
         .slice(0, 3)
         .map(({ key }) => key)
         .join(', ')}`,
-      zh: `${facts.from} 中 ${cluster} 有 ${damaged.length} 个对象已损坏或存疑，未被复制`,
+      zh: `${facts.from} 中 ${cluster} 有 ${damaged.length} 个对象已损坏或未通过验证，未被复制`,
     },
     remedy: (say) => ({
-      en: `Everything else is copied. ${say.command('verify')} shows the details.`,
+      en: `All other objects were copied. ${say.command('verify')} shows the details.`,
       zh: `其余内容均已复制。${say.command('verify')} 可显示详情。`,
     }),
   });
@@ -185,7 +185,7 @@ function render(
       ),
     ...incomplete.slice(0, SHOWN_MAX).map(({ key, missing }) =>
       ownText({
-        en: `without its ${missing}, not copied: ${key}`,
+        en: `its ${missing} is missing, not copied: ${key}`,
         zh: `缺少${missing === 'data' ? '数据' : '清单'}，未复制：${key}`,
       }),
     ),
@@ -207,7 +207,7 @@ function render(
   if (holdProblem !== undefined) {
     lines.push(
       ownText({
-        en: `no hold could be placed on the source (${holdProblem}): only the grace period of its retention protects the objects while they are copied`,
+        en: `the source could not be marked as in use (${holdProblem}), so only the grace period of garbage collection protects the objects while they are copied`,
         zh: `无法在源端登记占用（${holdProblem}）：复制期间只有保留策略的宽限期保护这些对象`,
       }),
     );

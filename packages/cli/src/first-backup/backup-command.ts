@@ -9,14 +9,14 @@ import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { needlessWord, valueFor, verbOfOtherTool } from '../options/near-misses.ts';
 import { pinFlags } from '../options/pin-options.ts';
 
-/** `etcd-ops backup`: `snapshot --once` for a cluster that is found as by `status`, followed by `pin`. */
+/** `etcd-ops backup`: finds the cluster in the same way as `status`, runs `snapshot --once`, and pins the result if requested. */
 export const backupCommand = defineCommand({
   name: 'backup',
   aliasOf: 'snapshot',
   task: 'backup',
   summary: { en: 'take one backup now, such as before an upgrade', zh: '立即备份一次，例如在升级之前' },
   description: {
-    en: 'Stores one full snapshot like the earlier ones, with or without a running daemon. With --name it is pinned: it stays until `unpin`, and `restore --snapshot NAME` goes back to it.',
+    en: 'Takes one full snapshot with the same settings as the earlier backups, whether or not a daemon is running. With --name, the snapshot is pinned: it is kept until you run `unpin`, and `restore --snapshot NAME` restores it.',
     zh: '按已有备份的设置保存一个全量备份，守护进程运行与否均可。给出 --name 时将其固定：保留到执行 `unpin` 为止，可用 `restore --snapshot 名称` 回到该状态。',
   },
   flags: {
@@ -24,7 +24,7 @@ export const backupCommand = defineCommand({
     reason: { ...pinFlags.reason, lineOnly: true },
     until: { ...pinFlags.until, lineOnly: true },
     standby: boolean({
-      en: "the given settings are those of this host's daemon, and replace the recorded ones; `init` sets it",
+      en: "use the given settings of this host's daemon instead of the settings recorded in the store; `init` sets this",
       zh: '所给设置即本机守护进程的设置，取代已记录的设置；由 `init` 设定',
     }),
     ...backupSettingFlags,
@@ -38,10 +38,10 @@ export const backupCommand = defineCommand({
     flags: ['name', 'until', 'endpoints', 'bucket', 'clusterName'],
     instead: [
       { command: 'init', en: 'to back up continuously', zh: '要持续备份' },
-      { command: 'pin', en: 'to name an earlier moment', zh: '要为更早的时刻命名' },
+      { command: 'pin', en: 'to name and keep an earlier point in time', zh: '要为更早的时间点命名' },
       {
         command: 'rollback',
-        en: 'to take keys of a running cluster back to it',
+        en: 'to roll keys of a running cluster back to a backup',
         zh: '要把运行中集群的 key 回滚到该备份',
       },
     ],
@@ -49,13 +49,17 @@ export const backupCommand = defineCommand({
   examples: [
     {
       command: 'etcd-ops backup',
-      en: 'after `init`, or beside a daemon',
+      en: 'after `init`, or on the host where the daemon runs',
       zh: '在 `init` 之后，或在守护进程所在的主机上',
     },
-    { command: 'etcd-ops backup --name before-upgrade', en: 'keep it under a name', zh: '以该名称保留' },
+    {
+      command: 'etcd-ops backup --name before-upgrade',
+      en: 'name the backup, and keep it until `unpin`',
+      zh: '以该名称保留',
+    },
     {
       command: 'etcd-ops backup --endpoints 10.0.0.1:2379 --bucket /var/backups/etcd --cluster-name prod',
-      en: 'without any set-up',
+      en: 'without any setup',
       zh: '无需任何配置',
     },
   ],

@@ -22,20 +22,20 @@ import { chooseEncryption, type EncryptionOptions } from '../store/choose-encryp
 type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions & EncryptionOptions;
 
 export interface ClusterToChange<Options> extends AsyncDisposable {
-  /** Its recipients are unchecked, so a backup MUST take `forBackup` instead. */
+  /** The cluster's settings. Their public keys (recipients) are not verified, so a backup MUST use `forBackup` instead. */
   readonly cluster: ClusterSpec;
   forBackup(urgency?: Pick<EncryptionOptions, 'isEmergency'>): Promise<ClusterSpec>;
-  /** False when neither a fleet nor the repository has its settings. */
+  /** False if neither a fleet nor the repository has the cluster's settings. */
   readonly isConfigured: boolean;
-  /** The given options; with --nats, those for the repository come from the fleet. */
+  /** The command's options. With --nats, the repository options come from the fleet. */
   readonly options: Options;
 }
 
 /**
- * Returns the configuration of a cluster that a command is about to back up and change, as `recover` and `members remove` do. That safety
- * backup must match the daemon's backups. So its settings come from the fleet (--nats) or from the record in the repository, and flags
- * override them. The record is trusted neither with the recipients nor with where a password goes.
- * @throws EtcdOpsError of the store and the bus, USAGE, CONFIG_INVALID.
+ * Returns the configuration of a cluster that a command is about to back up and then change, as `recover` and `members remove` do. This
+ * safety backup must match the daemon's backups, so its settings come from the fleet (--nats) or from the record in the repository, and
+ * flags override them. The record could be forged, so it decides neither the encryption recipients nor which server receives a password.
+ * @throws EtcdOpsError of the store or of NATS, USAGE, CONFIG_INVALID.
  */
 export async function clusterToChange<Options extends ClusterOptions>(
   given: Options,
@@ -62,7 +62,7 @@ export async function clusterToChange<Options extends ClusterOptions>(
     timeouts: {
       ...stored?.timeouts,
       connectMs: options.etcdConnectionTimeout,
-      // A flag that is not given has its default, which may be too short for a database that was configured with more.
+      // A flag that is not given has its default value, which may be shorter than the timeout that was configured for a large database.
       snapshotMs: Math.max(options.etcdSnapshotTimeout, stored?.timeouts.snapshotMs ?? 0),
       defragMs: Math.max(options.etcdDefragTimeout, stored?.timeouts.defragMs ?? 0),
     },
@@ -90,7 +90,7 @@ function withRecordedSse(place: ClusterSpec['store'], stored: ClusterSpec): Clus
   return { sse: stored.store.sse, ...place } as ClusterSpec['store'];
 }
 
-/** Where the fleet's file of public keys is on another host, a backup is encrypted to the user's key. */
+/** Returns the encryption settings for a fleet's cluster. If the fleet's recipients file is on another host, the user's key is used. */
 async function encryptionOfFleet(
   { encryption }: ClusterSpec,
   options: EncryptionOptions,
@@ -107,7 +107,7 @@ async function readManagedSpec(options: ClusterOptions): Promise<ClusterSpec> {
   return (await readFleetSpec(bus, options.clusterName)).spec;
 }
 
-/** The store is read as of --store-as-of, because the record may have been forged since. */
+/** Opens the store for one read. It honours --store-as-of, because the record may have been forged after that time. */
 async function withStore<Result>(
   place: ClusterSpec['store'],
   options: AsOfOptions,
@@ -118,8 +118,9 @@ async function withStore<Result>(
 }
 
 /**
- * Reads the recorded settings. A forged record could name any file as a password, and any server to receive it. So a login counts only for
- * a server that the user has named or whose CA the user has given. If etcd needs a dropped login, its own error says so.
+ * Reads the settings that are recorded in the repository. A forged record could name any file as the password, and any server to receive
+ * it. A recorded login is therefore used only if the user has specified the server or its CA. If etcd needs a login that was dropped for
+ * this reason, etcd's own error reports that.
  */
 async function readRecordedSpec(
   place: ClusterSpec['store'],
@@ -146,10 +147,10 @@ async function readRecordedSpec(
     ]);
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Only the store says how to reach etcd, so no password is sent',
+        en: 'The password was not sent, because the connection settings for etcd come only from the store and could be forged',
         zh: '访问 etcd 的方式仅来自存储中的记录，因此不发送密码',
       },
-      remedy: { en: `If these settings are right, add ${flags}`, zh: `若这些设置无误，请加上 ${flags}` },
+      remedy: { en: `If these settings are correct, add ${flags}`, zh: `若这些设置无误，请加上 ${flags}` },
     });
   }
   const isUsable = (login: NonNullable<ClusterSpec['auth']>): boolean =>

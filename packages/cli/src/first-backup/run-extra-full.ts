@@ -25,13 +25,14 @@ interface Taking {
   pin: ReturnType<typeof wantedPin> | undefined;
   progress: ProgressLine;
   signal: AbortSignal;
-  /** It is filled step by step, so that a stored full is reported even if a later step fails. */
+  /** The result is filled in step by step, so that an uploaded snapshot is reported even if a later step fails. */
   result: Partial<BackupResult>;
 }
 
 /**
- * `backup` and `snapshot --once --like-daemon`: adds a full to the backups from any host, as a repair does before it changes the cluster.
- * @throws EtcdOpsError NO_BACKUP for --like-daemon without recorded settings; as `runOnce` and `createPin`.
+ * Runs `backup` and `snapshot --once --like-daemon`, which add a full snapshot to the backups from any host. The repair commands take their
+ * safety backup in the same way.
+ * @throws EtcdOpsError NO_BACKUP for --like-daemon without recorded settings; the errors of `runOnce` and `createPin`.
  */
 export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
   const { likeDaemon = false, output = 'table' } = given;
@@ -41,16 +42,19 @@ export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
   const { cluster, options, isConfigured } = target;
   if (likeDaemon && !isConfigured) {
     throw new EtcdOpsError('NO_BACKUP', {
-      message: { en: `No settings of ${cluster.name} are recorded there`, zh: `该处没有记录 ${cluster.name} 的设置` },
+      message: {
+        en: `The store has no recorded settings for ${cluster.name}`,
+        zh: `该处没有记录 ${cluster.name} 的设置`,
+      },
       remedy: {
-        en: "Check --bucket and --cluster-name, or give the daemon's flags instead of --like-daemon.",
+        en: "Check --bucket and --cluster-name, or pass the daemon's flags instead of --like-daemon.",
         zh: '请检查 --bucket 与 --cluster-name，或去掉 --like-daemon 并给出守护进程的参数。',
       },
     });
   }
   const hasOwnSettings = !likeDaemon && (!isConfigured || options.standby === true);
   if (!hasOwnSettings) {
-    const because = { en: 'the recorded settings apply', zh: '以已记录的设置为准' };
+    const because = { en: 'the settings recorded in the store are used', zh: '以已记录的设置为准' };
     noteIdleFlags(given, { sections: ['schedule', 'retention', 'compression', 'alarm'], because });
   }
   const progress = new ProgressLine(process.stderr, options.progress ?? 'auto');
@@ -109,7 +113,10 @@ async function askFleet(
   result.pin = { id, name, until };
 }
 
-/** The backups were found without the user's help, and a full of another etcd would become their newest state. */
+/**
+ * Rejects an etcd that is not the backed-up cluster. The repository was found automatically, and the snapshot would become its newest
+ * state.
+ */
 async function requireOwnEtcd(store: ObjectStore, options: ExtraFullOptions): Promise<void> {
   const { endpoints, clusterName } = options;
   const recorded = await readRecordedEtcd(store, clusterName);
@@ -117,11 +124,11 @@ async function requireOwnEtcd(store: ObjectStore, options: ExtraFullOptions): Pr
   if (!isOtherCluster(recorded.clusterId, (await liveClusterId({ ...options })) ?? '0')) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `The backups of ${clusterName} are those of the etcd at ${recorded.endpoints.join()}, and ${endpoints.join()} is another cluster`,
+      en: `The backups of ${clusterName} belong to the etcd at ${recorded.endpoints.join()}, but ${endpoints.join()} is a different cluster`,
       zh: `${clusterName} 的备份属于 ${recorded.endpoints.join()} 上的 etcd，而 ${endpoints.join()} 是另一个集群`,
     },
     remedy: {
-      en: 'Give it its own --bucket or --cluster-name. If it replaces the other cluster, back it up with snapshot --once first.',
+      en: 'Back up this etcd with a different --bucket or --cluster-name. If it replaces the original cluster, back it up with snapshot --once first.',
       zh: '请为它指定单独的 --bucket 或 --cluster-name。若它取代了原集群，请先用 snapshot --once 备份一次。',
     },
   });

@@ -32,19 +32,19 @@ interface Step extends LocalizedText {
   run(plan: InitPlan, context: InitContext): Promise<void>;
 }
 
-/** A host backs up an etcd. The other role is a workstation, which only reads the backups. */
+/** Returns whether this machine is a host, which backs up an etcd. The other role is a workstation, which only reads the backups. */
 const isHost = ({ etcd }: InitPlan): boolean => etcd !== undefined;
 const hasKey = ({ draft, isLockedOut }: InitPlan): boolean =>
   isLockedOut !== true && draft.has('identityFile', 'identityCommand');
 const canProve = (plan: InitPlan): boolean =>
   hasKey(plan) || !plan.draft.has('encryptionRecipients', 'encryptionRecipientsFile');
 
-/** The steps run in this order. Each is idempotent, so a second call continues one that failed. */
+/** The steps run in this order. Each step is idempotent, so running `init` again continues after a failure. */
 const STEPS: Record<InitStep, Step> = {
   store: {
-    en: 'Trying to write to the store',
+    en: 'Testing write access to the store',
     zh: '正在试写存储',
-    // A local folder is not tested here: it is created later, for the user of the service.
+    // A local directory is not tested here, because it is created later for the user of the service.
     isDue: (plan) =>
       isHost(plan) && [plan.storeSpec, plan.offsite?.store].some((spec) => spec && spec.provider !== 'Local'),
     run: async (plan, context) => {
@@ -69,11 +69,11 @@ const STEPS: Record<InitStep, Step> = {
     run: async (plan, context) => {
       const { service, draft, storeSpec: spec } = plan;
       await writeFiles(plan, context);
-      // A locked bucket refuses this record, which costs at most a warning.
+      // A bucket with object lock may reject this record. The only consequence is a warning that the recipients have changed.
       if (plan.isRotation) await orError(() => recordRotation(plan.store, plan.name, draft));
       for (const [key, receipt] of plan.takeover ?? []) await writeReceipt(plan.store, key, receipt, context.signal);
       if (draft.has('sealedFiles')) {
-        // An unreadable control-plane file must not keep the backups of etcd from starting. The step `host-files` reports this failure.
+        // An unreadable control-plane file must not prevent the etcd backups from starting. The step `host-files` reports this failure.
         await orError(async () => await runSealFiles(parseSettings(draft.values)));
       }
       if (service !== undefined) {
@@ -85,7 +85,7 @@ const STEPS: Record<InitStep, Step> = {
     },
   },
   list: {
-    en: 'Reading the backups with them',
+    en: 'Listing the backups with the new settings',
     zh: '正在用这些设置读取备份',
     isDue: ({ stored, lacksBackup }) => stored !== undefined && lacksBackup !== true,
     run: (plan, context) => runOwnCommand(['list'], plan, context),
@@ -114,16 +114,16 @@ const STEPS: Record<InitStep, Step> = {
     run: backUpWithRetries,
   },
   secrets: {
-    en: 'Storing what further hosts need',
-    zh: '正在保存其他主机所需的信息',
+    en: 'Saving the settings for other hosts in the bucket',
+    zh: '正在把供其他主机使用的设置保存到 bucket',
     isDue: (plan) =>
       isHost(plan) && (hasSharedKey(plan.draft) || hasReceiver(plan.draft) || plan.removesWebhook === true),
     run: shareOrWarn,
   },
   'host-files': {
-    en: 'Waiting until the files of the control plane are stored',
-    zh: '正在等待控制平面的文件存入',
-    // Without the service, the backup above has stored them.
+    en: 'Waiting for the control-plane files to be uploaded',
+    zh: '正在等待控制平面的文件上传完成',
+    // Without the service, the step `backup` has already uploaded these files.
     isDue: ({ draft, service }) => service?.isStarted === true && draft.has('sealedFiles'),
     run: awaitHostFiles,
   },
@@ -134,7 +134,7 @@ const STEPS: Record<InitStep, Step> = {
     run: (plan, context) => runOwnCommand([...PROOF, '--record'], plan, context),
   },
   offsite: {
-    en: 'Copying the backups off site, and checking them there',
+    en: 'Copying the backups off site, and verifying the copy',
     zh: '正在把备份复制到异地并在那里校验',
     isDue: (plan) => isHost(plan) && plan.offsite !== undefined,
     run: async (plan, context) => {
@@ -154,10 +154,11 @@ export function dueSteps(plan: InitPlan): InitStep[] {
  * @throws CommandFailure; EtcdOpsError of the store, DISK_FAILED, HOST_FAILED.
  */
 export async function applyInit(plan: InitPlan, context: InitContext): Promise<void> {
-  // The proxy and the CAs are the daemon's since the plan began, and the copies of its CA files do not exist yet.
+  // The daemon's proxy and CA settings have been in effect since planning began. They stay, because the copies of the CA files do not exist
+  // yet.
   const isReplaced = (name: string): boolean => isConnectionVariable(name) && !isNetworkVariable(name);
   using _variables = replaceVariables(daemonEnvironment(plan, context), isReplaced);
-  // The store of the plan keeps the credentials that it has found in this shell.
+  // The store is reopened, because the instance from planning still uses the credentials of this shell.
   await plan.store.close?.();
   plan.store = await openGivenStore(plan.storeSpec);
   for (const step of dueSteps(plan).map((name) => STEPS[name])) {
@@ -167,9 +168,9 @@ export async function applyInit(plan: InitPlan, context: InitContext): Promise<v
   warnOfExposedState(plan, context);
 }
 
-/** Hosts that are set up together each take a backup, and the repository admits one of them at a time. */
+/** Takes a backup, and retries while the repository is in use. Hosts that are set up in parallel can only back up one at a time. */
 async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<void> {
-  // They are named, because the store still shows the recipients that this run replaces.
+  // The recipients are passed explicitly, because the store still records the recipients that this run replaces.
   const recipients =
     plan.draft.values.get('encryptionRecipients')?.flatMap((one) => ['--encryption-recipients', one]) ?? [];
   for (let tries = 1; ; tries++) {
@@ -183,7 +184,7 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
       const lacksAccess = error instanceof CommandFailure && /\((?:ETCD|STORE)_/.test(error.message);
       if (lacksAccess && plan.draft.earlier.has('standby')) {
         context.warnings.push({
-          en: 'If a daemon runs, it has tried this backup with its earlier settings. Restart it, and run init again.',
+          en: 'If a daemon is running, it attempted this backup with its old settings. Restart the daemon, and run init again.',
           zh: '若有守护进程在运行，这次备份是它用先前的设置尝试的。请重启它，然后再次运行 init。',
         });
       }
@@ -195,8 +196,8 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
 }
 
 /**
- * Stores the daemons' key and the notification settings in the bucket, encrypted, for hosts that join later. A permanent failure, such as
- * an object lock, is only a warning, because this host's backups do not depend on this step.
+ * Saves the daemon's encryption key and the notification settings in the bucket, encrypted, for hosts that join later. A permanent failure,
+ * such as an object lock, is only a warning, because this host's backups do not depend on this step.
  */
 async function shareOrWarn({ store, name }: InitPlan, context: InitContext): Promise<void> {
   const failure = await orError(() => shareWithHosts(store, name, context));
@@ -204,7 +205,7 @@ async function shareOrWarn({ store, name }: InitPlan, context: InitContext): Pro
   if (failure.retriable) throw failure;
   const { en, zh } = failureLine(failure);
   context.warnings.push({
-    en: `Further hosts cannot learn the webhook and the key from the bucket: ${en}. Give them --notify-url, and --identity-file with a copy of this host's key.`,
+    en: `The webhook and the encryption key could not be saved in the bucket for other hosts: ${en}. On those hosts, pass --notify-url, and --identity-file with a copy of this host's key.`,
     zh: `其他主机无法从 bucket 得知 webhook 与密钥：${zh}。请为它们给出 --notify-url，并用 --identity-file 给出本机密钥的副本。`,
   });
 }

@@ -19,5 +19,5 @@ export async function awaitHostFiles({ draft, store, name }: InitPlan, { signal 
   const fulls = new FullFollower(store, name);
   const isStored = async () => ((await fulls.newest())?.versions.get(host) ?? 0) >= changedAtMs;
   if (await pollUntil(isStored, { everyMs: POLL_MS, timeoutMs: TIMEOUT_MS, signal })) return;
-  throw serviceFailure({ en: 'has not stored the files of the control plane', zh: '未能存入控制平面的文件' });
+  throw serviceFailure({ en: 'has not uploaded the control-plane files', zh: '未能上传控制平面的文件' });
 }

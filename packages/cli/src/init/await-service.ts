@@ -27,14 +27,17 @@ import { parseSettings } from './settings-draft.ts';
 
 const POLL_MS = 2_000;
 const PROGRESS_MS = 10_000;
-/** The first start may have to fetch a nats-server. */
+/** The timeout for the service to become ready. It is long because the first start may have to download nats-server. */
 const START_MS_MAX = 180_000;
-/** An error is lasting after this time. Even a denial may pass, because new permissions take some seconds to apply. */
+/** An error counts as persistent after this time. Even "access denied" may be temporary, because new permissions take seconds to apply. */
 const LASTING_MS = { retriable: 60_000, final: 30_000 };
 
 const PHASES = {
   starting: { en: 'the service is starting', zh: '服务正在启动' },
-  storing: { en: 'the service runs, and no current backup is stored yet', zh: '服务已在运行，尚未存入最新的备份' },
+  storing: {
+    en: 'the service is running, but has not uploaded a current backup yet',
+    zh: '服务已在运行，尚未上传最新的备份',
+  },
 };
 
 /** A failure of the service, with the time of its latest occurrence. */
@@ -43,8 +46,8 @@ interface SeenFailure extends Failure {
 }
 
 /**
- * Starts the service, and waits until it is ready and the bucket has what etcd held when this command began.
- * @throws EtcdOpsError HOST_FAILED if the service ends, reports a lasting error, or takes too long.
+ * Starts the service, and waits until it is ready and has backed up the revision that etcd had when this command began.
+ * @throws EtcdOpsError HOST_FAILED if the service exits, reports a persistent error, or takes too long.
  */
 export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: InitContext): Promise<void> {
   const options = parseSettings(plan.draft.values);
@@ -67,7 +70,7 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
     wasReady ||= isReady;
     const current = isEtcdOpsError(isStored) ? failureOf(isStored) : services?.find((one) => one.failure)?.failure;
     failure = current ? { ...current, atMs: Date.now() } : services && (await askForFailure(place, startedAtMs));
-    // A service that has not answered in time may still have its error.
+    // If the health request timed out, the service may still have its error, so the failure is not reset.
     if (services !== undefined && lasting.note(failure)) throw cannotBackUp(failure!);
 
     const waitedMs = monotonicMs() - beganMs;
@@ -80,17 +83,17 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
   };
   const timeoutMs = START_MS_MAX + options.etcdSnapshotTimeout;
   if (await pollUntil(probe, { everyMs: POLL_MS, pausesFirst: true, timeoutMs, signal })) return;
-  throw giveUp({ en: 'has stored no current backup', zh: '未能存入最新的备份' });
+  throw giveUp({ en: 'has not uploaded a current backup', zh: '未能上传最新的备份' });
 }
 
 /**
- * Decides whether the failures that the service reports are more than a passing error. A task's failure is reported until its retry
- * succeeds, which takes long for a large snapshot. So a failure is lasting only once it has occurred again.
+ * Decides whether the failure that the service reports is persistent. A failed task is reported until its retry succeeds, which takes a
+ * long time for a large snapshot. A failure therefore counts as persistent only after it has occurred again.
  */
 export class LastingFailure {
   #firstMs: number | undefined;
 
-  /** Takes what one poll has found, and returns whether it is lasting. */
+  /** Records the result of one poll, and returns whether the failure is persistent. */
   note(failure: SeenFailure | undefined): boolean {
     this.#firstMs = failure && (this.#firstMs ?? failure.atMs);
     // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The service records its failures with the time of day.
@@ -99,7 +102,7 @@ export class LastingFailure {
 }
 
 function lastingMs(code: string): number {
-  // A daemon that may be a clone waits for its original, and then takes over.
+  // A daemon that may be running on a cloned host first waits for the original host to boot, and only then becomes active.
   if (code === 'REPOSITORY_IN_USE') return ORIGINAL_BOOT_MS + LASTING_MS.final;
   const isFinal = Object.hasOwn(ERROR_CODES, code) && !ERROR_CODES[code as ErrorCode].retriable;
   return LASTING_MS[isFinal ? 'final' : 'retriable'];
@@ -114,7 +117,7 @@ async function readHealth(url: string): Promise<ServiceHealth[] | undefined> {
   }
 }
 
-/** Returns the newest failure of the capture or of an upload since the start. A standby does not answer this request. */
+/** Returns the newest capture or upload failure since the service started. A standby does not respond to this request. */
 async function askForFailure(place: ServicesPlace, startedAtMs: number): Promise<SeenFailure | undefined> {
   const answer = await askServices(place);
   return (isEtcdOpsError(answer) ? [] : (answer.status.clusters[0]?.failures ?? []))
@@ -135,7 +138,7 @@ function showProgress(waitedMs: number, { en, zh }: LocalizedText): void {
 
 function retrying(failure: Failure): LocalizedText {
   const { en, zh } = describeCause(failure).cause;
-  return { en: `the service retries after an error: ${en}`, zh: `服务出错后正在重试：${zh}` };
+  return { en: `the service is retrying after an error: ${en}`, zh: `服务出错后正在重试：${zh}` };
 }
 
 function cannotBackUp(failure: Failure): EtcdOpsError {

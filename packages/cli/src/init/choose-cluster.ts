@@ -30,7 +30,7 @@ export interface ChosenCluster {
   isKubernetes?: boolean;
   /** The bucket has no record of the cluster. */
   isUnclaimed?: boolean;
-  /** Another host has claimed the cluster, but has stored no backup. */
+  /** Another host has claimed the cluster, but has not uploaded a backup yet. */
   lacksBackup?: boolean;
 }
 
@@ -40,8 +40,8 @@ const NON_KUBERNETES_RUNTIMES = new Set(['unit', 'process', 'container', 'none']
 
 /**
  * Decides for `etcd-ops init` whether this machine backs up an etcd (role `host`) or only reads its backups (role `workstation`), and which
- * cluster of the bucket that is. The first host "claims" a new cluster by writing its record into the bucket.
- * @throws EtcdOpsError USAGE; that of etcd where it must be backed up; ETCD_WRONG_CLUSTER.
+ * cluster in the bucket it uses. The first host "claims" a new cluster by writing the cluster's record into the bucket.
+ * @throws EtcdOpsError USAGE, ETCD_WRONG_CLUSTER, or the connection error of an etcd that must be backed up.
  */
 export async function chooseCluster(context: InitContext, reached: ReachedStore): Promise<ChosenCluster> {
   const { given, draft, ask, warnings } = context;
@@ -61,7 +61,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
     draft.setDefault(
       'endpoints',
       await ask.text({
-        en: 'No etcd was found here. At which URL does it answer?',
+        en: 'No etcd was found on this machine. What is its client URL?',
         zh: '本机未找到 etcd。它的 URL 是什么？',
       }),
     );
@@ -74,7 +74,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
     }
     const { en, zh } = failureLine(etcd);
     warnings.push({
-      en: `This host takes no backups yet: ${en}. \`etcd-ops status\` names the repair; afterwards, run init again.`,
+      en: `This host will not take backups yet: ${en}. \`etcd-ops status\` shows how to repair etcd. After the repair, run init again.`,
       zh: `本机暂不进行备份：${zh}。\`etcd-ops status\` 会给出修复方法；修复后请再次运行 init。`,
     });
     return await chooseStoredCluster(context, reached);
@@ -82,7 +82,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const isKubernetes = !NON_KUBERNETES_RUNTIMES.has(runtime);
   const name = named ?? (await chooseName(context, reached, etcd)) ?? (isKubernetes ? 'kubernetes' : 'etcd');
   const stored = reached.clusters.find(({ cluster }) => cluster === name);
-  // A restore may have given the cluster another id, which the user confirms.
+  // A restore may have changed the cluster id. The user confirms that with --overwrite.
   if (stored !== undefined && !given.overwrite && !(await checkBackupsMatch(reached, name, etcd))) {
     throw otherCluster(name);
   }
@@ -95,7 +95,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   if (stored === undefined) return { ...chosen, isUnclaimed: true };
   await refuseRehearsal(context, reached.store, { name, clusterId: etcd.clusterId });
   if (stored.spec === undefined || (await hasBackup(reached.store, name, context.signal))) return { ...chosen, stored };
-  // This host has claimed the cluster in an earlier run, which it now continues.
+  // If this host claimed the cluster in an earlier run of `init`, that run is continued.
   const isOwn = String(draft.earlier.get('encryptionRecipients')) === String(stored.spec.encryption?.recipients);
   if (isOwn && draft.earlier.has('standby')) return chosen;
   return { ...chosen, stored, lacksBackup: !(await awaitFirstBackup(reached.store, name, context)) };
@@ -120,7 +120,7 @@ async function chooseStoredCluster(
   throw missingAnswer(message, '--cluster-name');
 }
 
-/** Returns the name under which the bucket has this etcd's backups, or asks for one. Returns undefined for an empty bucket. */
+/** Returns the cluster name under which the bucket has this etcd's backups, or asks for a name. Returns undefined for an empty bucket. */
 async function chooseName({ ask }: InitContext, reached: ReachedStore, etcd: RunningEtcd): Promise<string | undefined> {
   const names = reached.clusters.map(({ cluster }) => cluster);
   if (names.length === 0) return undefined;
@@ -152,7 +152,7 @@ async function checkBackupsMatch(
   );
   const newest = newestFullOf(await readInventory(store, name));
   const recorded = newest?.manifest ?? (await readClusterRecord(store, name));
-  // A recovery gives the cluster a new id, and the lost daemon's record stays for some minutes.
+  // A recovery gives the cluster a new id, and the record of the lost daemon stays valid for a few minutes afterwards.
   const recovered = await readRecoveredIds();
   if (recovered?.to === clusterId && recovered.from?.toString(16) === recorded?.clusterId) {
     return true;
@@ -166,11 +166,11 @@ async function checkBackupsMatch(
 function noEtcd(bucket: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `There is no etcd to back up here, and ${bucket} has no backups of one`,
+      en: `No etcd was found on this machine, and ${bucket} contains no backups`,
       zh: `本机没有可备份的 etcd，${bucket} 中也没有它的备份`,
     },
     remedy: {
-      en: 'Run this with sudo on a host of etcd, or give --endpoints. To reach existing backups, check --bucket.',
+      en: 'Run init with sudo on an etcd host, or pass --endpoints. To connect to existing backups, check --bucket.',
       zh: '请在 etcd 主机上用 sudo 运行，或给出 --endpoints。若要访问已有的备份，请检查 --bucket。',
     },
   });
@@ -179,11 +179,11 @@ function noEtcd(bucket: string): EtcdOpsError {
 function otherCluster(name: string): EtcdOpsError {
   return new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `The backups of ${name} belong to another cluster than this etcd`,
+      en: `The backups of ${name} belong to a different cluster than this etcd`,
       zh: `${name} 的备份属于另一个集群，而不是这个 etcd`,
     },
     remedy: {
-      en: 'To restore them, add --role workstation. If this etcd was restored from them, add --overwrite. Otherwise give it a --cluster-name of its own.',
+      en: 'To restore these backups, add --role workstation. If this etcd was restored from them, add --overwrite. Otherwise, back up this etcd under a different --cluster-name.',
       zh: '若要恢复这些备份，请加上 --role workstation；若该 etcd 正是由它们恢复而来，请加上 --overwrite；否则请用 --cluster-name 为它另起名称。',
     },
   });

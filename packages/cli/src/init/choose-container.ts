@@ -8,9 +8,9 @@ const PAGE = { en: 'docs/operations/compose.md', zh: 'docs/zh/operations/compose
 /**
  * Chooses the container whose etcd `init` backs up. Returns undefined for an etcd that runs directly on the host. A container's `address`
  * says how its endpoint was found: `published` is a port on the host, `private` is the container's own IP address, and `guessed` means that
- * the container engine could not be asked.
- * @param mayOnlyRead The machine can become a workstation, so containers that cannot be used are no failure.
- * @throws EtcdOpsError USAGE if there are several and none is chosen, or if the host cannot reach the chosen one.
+ * the container engine could not be queried.
+ * @param mayOnlyRead The machine can become a workstation, so an unusable container is not an error.
+ * @throws EtcdOpsError USAGE if there are several containers and none is chosen, or if the host cannot reach the chosen container.
  */
 export async function chooseContainer(
   { draft, ask, warnings }: Pick<InitContext, 'draft' | 'ask' | 'warnings'>,
@@ -30,27 +30,27 @@ export async function chooseContainer(
     return undefined;
   }
   const { name, address, client } = chosen;
-  // With several containers, a guessed port may be that of another one.
+  // With several containers, a guessed port may belong to a different container.
   if (client === undefined || (address === 'guessed' && containers.length > 1 && !isOneCluster(containers))) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `No address was found at which this host reaches the etcd of the container ${name}`,
+        en: `The etcd in the container ${name} has no known address that this host can reach`,
         zh: `未找到本机可以访问容器 ${name} 中 etcd 的地址`,
       },
       remedy: {
-        en: `Publish its client port and give --endpoints, or back it up from a container: ${PAGE.en}`,
+        en: `Publish its client port and pass --endpoints, or run etcd-ops in a container: ${PAGE.en}`,
         zh: `请发布其客户端端口并给出 --endpoints，或改从容器中备份：${PAGE.zh}`,
       },
     });
   }
   if (address === 'private') {
     warnings.push({
-      en: `The container ${name} publishes no port, and its address can change when it restarts. Publish the port, or back it up from a container: ${PAGE.en}`,
+      en: `The container ${name} publishes no port, and its address can change when it restarts. Publish the port, or run etcd-ops in a container: ${PAGE.en}`,
       zh: `容器 ${name} 没有发布端口，其地址在重启后可能改变。请发布该端口，或改从容器中备份：${PAGE.zh}`,
     });
   } else if (address === 'guessed') {
     warnings.push({
-      en: `The engine of the container ${name} could not be asked for its ports. Check that ${client.endpoints[0]} leads to it.`,
+      en: `The container engine could not be queried for the ports of ${name}. Check that ${client.endpoints[0]} is the address of this container.`,
       zh: `无法向容器引擎查询 ${name} 的端口。请确认 ${client.endpoints[0]} 指向该容器。`,
     });
   }
@@ -71,21 +71,24 @@ async function askWhich(
   const labels = containers.map(labelOf);
   const outside = `${ownText({ en: 'this host', zh: '本机' })} (${client?.endpoints[0] ?? etcd?.name})`;
   const answer = await ask.choice(
-    { en: 'Several etcds run here. Which one is to be backed up?', zh: '本机运行着多个 etcd。要备份哪一个？' },
+    {
+      en: 'Several etcd servers run on this machine. Which one do you want to back up?',
+      zh: '本机运行着多个 etcd。要备份哪一个？',
+    },
     runsOnHostToo ? [outside, ...labels] : labels,
   );
   // A non-interactive call gets no answer, and then prefers the etcd that runs directly on the host.
   if (answer !== undefined || runsOnHostToo) {
     return containers.find((container) => labelOf(container) === answer);
   }
-  // Scripts rely on this default: the container that is reachable at the endpoint that the inspection of the host found.
+  // Scripts rely on this default: the container that serves the endpoint which was detected on the host.
   const defaultEndpoint = client?.endpoints[0];
   const served = containers.find((one) =>
     one.client?.endpoints.some((url) => addressOf(url) === addressOf(defaultEndpoint ?? '')),
   );
   if (defaultEndpoint !== undefined && (served !== undefined || mayOnlyRead)) {
     warnings.push({
-      en: `Several containers run etcd here: ${labels.join(', ')}. Without --endpoints, ${defaultEndpoint} is meant.`,
+      en: `Several containers run etcd here: ${labels.join(', ')}. Without --endpoints, ${defaultEndpoint} is used.`,
       zh: `本机有多个容器在运行 etcd：${labels.join('、')}。未给出 --endpoints 时，使用 ${defaultEndpoint}。`,
     });
     return served?.address === 'guessed' ? undefined : served;
@@ -96,7 +99,7 @@ async function askWhich(
       zh: `本机有多个容器在运行 etcd：${labels.join('、')}`,
     },
     remedy: {
-      en: 'Choose one with --endpoints. To only read existing backups, give --role workstation.',
+      en: 'Choose one with --endpoints. To only read existing backups, pass --role workstation.',
       zh: '请用 --endpoints 选择其中一个。若只需读取已有的备份，请给出 --role workstation。',
     },
   });
@@ -105,7 +108,7 @@ async function askWhich(
 /** Returns whether all containers are members of one etcd cluster, judging by their --initial-cluster. */
 function isOneCluster(containers: readonly EtcdContainer[]): boolean {
   const members = containers[0]?.initialCluster ?? '';
-  // Two copies of one Compose project have the same list, but more containers than it names.
+  // Two copies of one Compose project have the same member list, but together they have more containers than the list has members.
   return members.split(',').length >= containers.length && containers.every((one) => one.initialCluster === members);
 }
 

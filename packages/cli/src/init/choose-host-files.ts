@@ -23,27 +23,28 @@ const NOT_BACKED_UP = {
 };
 const REMEDIES = {
   off: {
-    en: 'Without them, encrypted Secrets are lost with the hosts. Keep a copy, or run `sudo etcd-ops init --control-plane-files` on each host.',
+    en: 'Without these files, encrypted Secrets cannot be recovered if the hosts are lost. Keep a copy, or run `sudo etcd-ops init --control-plane-files` on each host.',
     zh: '没有它们，加密的 Secret 会随主机一起丢失。请自行保存副本，或在每台主机上运行 `sudo etcd-ops init --control-plane-files`。',
   },
   elsewhere: {
-    en: 'No manifest or unit of an API server was found here. Keep a copy, or run `sudo etcd-ops init --role host --control-plane-files` with --endpoints on its host.',
+    en: "No manifest or systemd unit of an API server was found on this host. Keep a copy of the files, or run `sudo etcd-ops init --role host --control-plane-files` with --endpoints on the API server's host.",
     zh: '本机未找到 API server 的清单或 unit。请自行保存副本，或在它的主机上带 --endpoints 运行 `sudo etcd-ops init --role host --control-plane-files`。',
   },
   noKey: {
-    en: 'They need a recovery key that no daemon holds. Run init again with --control-plane-files, and its public key in --files-recipients.',
+    en: 'These files must be encrypted with a recovery key that no daemon has. Run init again with --control-plane-files, and pass the public part of that key in --files-recipients.',
     zh: '它们需要一把任何守护进程都不持有的恢复密钥。请带上 --control-plane-files，并用 --files-recipients 给出其公钥，再次运行 init。',
   },
 };
 const QUESTION = {
-  en: 'Also back up the certificates, keys and manifests of Kubernetes? Only the recovery key opens them.',
-  zh: '是否同时备份 Kubernetes 的证书、密钥和清单？只有恢复密钥能打开它们。',
+  en: 'Also back up the certificates, keys and manifests of Kubernetes? Only the recovery key can decrypt them.',
+  zh: '是否同时备份 Kubernetes 的证书、密钥和清单？只有恢复密钥能解密它们。',
 };
 
 /**
  * Decides during `init` whether this host also backs up the certificates, keys and manifests of its Kubernetes control plane, and returns
- * their paths. That is the default for a new cluster, and for a new host if the other hosts do so. An existing installation needs consent.
- * @throws EtcdOpsError USAGE if they were asked for, and cannot be backed up.
+ * their paths. They are backed up by default for a new cluster, and on a new host if the other hosts back them up. An existing installation
+ * needs the user's confirmation.
+ * @throws EtcdOpsError USAGE if the user requested these files, but they cannot be backed up.
  */
 export async function chooseHostFiles(
   context: InitContext,
@@ -84,12 +85,12 @@ export async function chooseHostFiles(
   if (!(wanted ?? isDefault)) {
     return skipFiles(REMEDIES.off);
   }
-  // Files that nobody has asked for must not fail the set-up of the backups.
+  // If the user did not request these files, an unreadable file must not fail the setup of the backups.
   const paths = found.paths.filter((path) => !isExcludedHostFile(path, filesExclude));
   const failure = wanted === undefined ? await orError(() => readHostFiles(paths, filesExclude)) : undefined;
   if (isEtcdOpsError(failure)) {
     const { en, zh } = failureLine(failure);
-    return skipFiles({ en: `${REMEDIES.off.en} First correct this: ${en}`, zh: `${REMEDIES.off.zh}请先解决：${zh}` });
+    return skipFiles({ en: `${REMEDIES.off.en} Fix this first: ${en}`, zh: `${REMEDIES.off.zh}请先解决：${zh}` });
   }
   draft.set('controlPlaneFiles', 'true');
   draft.set('filesRecipients', recipients);
@@ -97,8 +98,8 @@ export async function chooseHostFiles(
 }
 
 /**
- * Plans the file in which root stores the encrypted control-plane files, which the service may not read itself. Root's unit runs only if
- * that file exists.
+ * Plans the encrypted archive of the control-plane files. A systemd unit that runs as root writes the archive, because the service is not
+ * allowed to read the original files. That unit runs only if the archive exists.
  */
 export function planSealedFiles(draft: SettingsDraft): void {
   const path = draft.secretPath('sealedFiles');
@@ -109,8 +110,8 @@ export function planSealedFiles(draft: SettingsDraft): void {
 }
 
 /**
- * Returns the public keys to which the files are encrypted. These are the user's --files-recipients, or else the recovery keys: those
- * recipients of the backups whose private keys no daemon holds.
+ * Returns the public keys with which the files are encrypted. These are the user's --files-recipients, or else the recovery keys, which are
+ * the recipients of the backups whose private keys no daemon has.
  */
 async function chooseRecipients(
   { given, draft }: InitContext,
@@ -123,6 +124,6 @@ async function chooseRecipients(
   }
   const all = draft.values.get('encryptionRecipients') ?? [];
   const held = (await identitiesOf(await draft.options()))?.recipients;
-  // A host without a key learns from the bucket which of the recipients are recovery keys.
+  // A host without a key reads from the bucket which of the recipients are recovery keys.
   return all.filter((one) => (held === undefined ? [...recorded, ...earlier].includes(one) : !held.includes(one)));
 }

@@ -29,16 +29,16 @@ import { chooseRecipients, readOwnRecipients } from './choose-recipients.ts';
 import { adoptExistingKey, updateKeyFile } from './key-file.ts';
 
 const WHICH_KEY = {
-  en: 'The backups are encrypted. Paste the recovery key (AGE-SECRET-KEY-1...) that the first host wrote, or the path of its file.',
+  en: 'The backups are encrypted. Paste the recovery key (AGE-SECRET-KEY-1...) that init created on the first host, or the path of its file.',
   zh: '备份已加密。请粘贴第一台主机生成的恢复密钥（AGE-SECRET-KEY-1...），或其文件的路径。',
 };
 
 const KEY_IS_KEPT = {
-  en: 'The bucket has no key of the daemons that opens the backups, so this machine keeps the key that you gave.',
-  zh: 'bucket 中没有能打开备份的守护进程密钥，因此本机会保存你给出的密钥。',
+  en: 'The bucket has no daemon key that can decrypt the backups, so the key that you provided is saved on this machine.',
+  zh: 'bucket 中没有能解密备份的守护进程密钥，因此本机会保存你给出的密钥。',
 };
 
-/** A key that the user has to take away from this host. */
+/** The recovery key, which the user has to move off this host. */
 export interface RecoveryKey {
   path: string;
   /** The content of the key file. It is undefined if an earlier run has written that file. */
@@ -46,9 +46,10 @@ export interface RecoveryKey {
 }
 
 /**
- * Chooses the age keys of a new cluster during `init`. Backups are encrypted to two recipients (public keys): the daemons' key, which stays
- * on the hosts for test restores, and a recovery key, which the user keeps elsewhere. A key that the user gives serves as the recovery key.
- * @throws EtcdOpsError CONFIG_INVALID for a given key that is invalid.
+ * Chooses the age keys of a new cluster during `init`. Backups are encrypted to two recipients (public keys): the daemon's encryption key,
+ * which stays on the hosts for test restores, and a recovery key, which the user keeps elsewhere. If the user provides a key, it becomes
+ * the recovery key.
+ * @throws EtcdOpsError CONFIG_INVALID if the provided key is invalid.
  */
 export async function createKeys({ given, draft }: InitContext, cluster: string): Promise<RecoveryKey | undefined> {
   if (!given.encrypt) return undefined;
@@ -56,7 +57,7 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
   const userKey = await identitiesOf({ identityFile: given.identityFile ?? [] });
   const userRecipients = [...(given.encryptionRecipients ?? []), ...(userKey?.confirmed ?? [])];
   if (userRecipients.length === 0 && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
-    // After a rotation the file holds the earlier key, which the user must not take for the one to keep.
+    // After a key rotation, this file still contains the old key, which must not be presented as the recovery key to keep.
     const found = existsSync(path) ? await orError(() => Identities.fromFiles([path])) : undefined;
     if (found === undefined || isEtcdOpsError(found)) return undefined;
     const used = await readOwnRecipients(draft);
@@ -84,9 +85,9 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
 }
 
 /**
- * Gives this machine the keys and recipients of existing backups, and returns the secrets that the other hosts share. If those hold the
- * daemons' key, the recovery key only decrypts and authenticates them, and is not kept.
- * @throws EtcdOpsError IDENTITY_MISSING for a key that does not open the newest backup; USAGE when a host cannot learn the recipients.
+ * Obtains the keys and recipients of existing backups for this machine, and returns the secrets that the other hosts share. If those
+ * secrets include the daemon's encryption key, the recovery key is only used to decrypt and authenticate them, and is not saved.
+ * @throws EtcdOpsError IDENTITY_MISSING if the key cannot decrypt the newest backup; USAGE if a host cannot determine the recipients.
  */
 export async function obtainKey(
   context: InitContext,
@@ -98,7 +99,8 @@ export async function obtainKey(
   const encryption = stored?.spec && (stored.spec.encryption ?? (await readDroppedEncryption(context, store, cluster)));
   const recorded = encryption?.recipients ?? [];
   const local = await readOwnRecipients(draft);
-  // Returns the error if the keys do not fit. Before the first backup, they can only be compared with the recorded recipients.
+  // Returns an error if the keys cannot decrypt the backups. Before the first backup, they can only be compared with the recorded
+  // recipients.
   const checkKey = async (identities: Identities | undefined, accepted?: readonly string[]) => {
     if (!lacksBackup) return await findDecryptionError(store, cluster, identities, accepted);
     const fits = recorded.length === 0 || recorded.some((one) => identities?.recipients.includes(one));
@@ -117,7 +119,7 @@ export async function obtainKey(
 
   adoptExistingKey(draft);
   const own = await identitiesOf(await draft.options());
-  // A host that could not confirm this host's key may have stored the newest backup, for the same recovery key.
+  // The newest backup may come from a host that could not confirm this host's key, but that encrypts to the same recovery key.
   const ownError =
     own &&
     (await checkKey(
@@ -128,7 +130,7 @@ export async function obtainKey(
   const userKey = isOwnEnough ? undefined : await obtainFromUser(context, checkKey);
   if (userKey === undefined && ownError !== undefined) throw ownError;
   const key = userKey ?? (local === undefined ? own : own?.confirming(local));
-  // The host that failed may never have shown its recovery key.
+  // If `init` failed on the first host, the user may never have seen the recovery key.
   if (key === undefined && lacksBackup) throw unfinishedSetUp(cluster);
   if (key === undefined) warnOfMissingKey(context);
 
@@ -168,7 +170,7 @@ export async function obtainKey(
   return secrets;
 }
 
-/** Returns whether this host's key fails to open the newest backup, which a host that could not confirm it has then stored. */
+/** Warns and returns true if this host's key cannot decrypt the newest backup. That happens if another host could not confirm the key. */
 export async function warnIfLockedOut(
   { draft, warnings }: InitContext,
   store: ObjectStore,
@@ -177,13 +179,13 @@ export async function warnIfLockedOut(
   const own = await identitiesOf(await draft.options());
   if (own === undefined || (await findDecryptionError(store, cluster, own)) === undefined) return false;
   warnings.push({
-    en: "Another host does not encrypt to this host's key, so the backups are not proven here. Run init with --overwrite and the recovery key in --identity-file on the first host, and then on the others.",
-    zh: '另一台主机没有为本机的密钥加密，因此本机不验证备份。请先在第一台主机、再在其他主机上运行 init，带上 --overwrite，并用 --identity-file 给出恢复密钥。',
+    en: "Another host does not encrypt backups with this host's key, so this host cannot run test restores. Run init with --overwrite and the recovery key in --identity-file, first on the first host and then on the others.",
+    zh: '另一台主机没有为本机的密钥加密，因此本机无法进行恢复测试。请先在第一台主机、再在其他主机上运行 init，带上 --overwrite，并用 --identity-file 给出恢复密钥。',
   });
   return true;
 }
 
-/** Whoever sets up a machine with a key or a fingerprint wants encryption, even if the bucket shows none. */
+/** Returns whether the user expects encryption. Passing a key or a fingerprint shows that, even if the bucket records no encryption. */
 function expectsEncryption({ given, draft }: InitContext): boolean {
   const hasKey = draft.has('identityFile', 'identityCommand') || existsSync(given.recoveryKeyFile ?? '');
   const isExpected = hasKey || (given.identityFile ?? given.fingerprint) !== undefined;
@@ -192,12 +194,12 @@ function expectsEncryption({ given, draft }: InitContext): boolean {
 
 function warnOfMissingKey({ warnings }: InitContext): void {
   warnings.push({
-    en: 'This machine has no key, so it can neither restore nor prove the backups. Run init again with --identity-file and the recovery key.',
+    en: 'This machine has no private key, so it can neither restore nor test the backups. Run init again, and pass the recovery key with --identity-file.',
     zh: '本机没有密钥，既不能恢复也不能验证备份。请带上 --identity-file 与恢复密钥再次运行 init。',
   });
 }
 
-/** Returns the encryption that was recorded before a misconfigured daemon dropped it, so that a new host still encrypts. */
+/** Returns the encryption settings from before a misconfigured daemon turned encryption off, so that a new host still encrypts. */
 async function readDroppedEncryption(
   { given, draft }: InitContext,
   store: ObjectStore,
@@ -212,17 +214,17 @@ async function readDroppedEncryption(
 function unfinishedSetUp(cluster: string): EtcdOpsError {
   return new EtcdOpsError('IDENTITY_MISSING', {
     message: {
-      en: `Another run of init has chosen the keys of ${cluster}, but has stored no backup yet`,
-      zh: `另一次 init 已为 ${cluster} 选定密钥，但尚未存入任何备份`,
+      en: `Another run of init has created the keys for ${cluster}, but has not uploaded a backup yet`,
+      zh: `另一次 init 已为 ${cluster} 选定密钥，但尚未上传任何备份`,
     },
     remedy: {
-      en: `Finish init on that host, or give its recovery key with --identity-file. If both are lost, delete ${clusterRecordKey(cluster)} from the bucket.`,
+      en: `Finish init on the host where it was started, or pass its recovery key with --identity-file. If both are lost, delete ${clusterRecordKey(cluster)} from the bucket.`,
       zh: `请在那台主机上完成 init，或用 --identity-file 给出它的恢复密钥。若两者均已丢失，请从 bucket 中删除 ${clusterRecordKey(cluster)}。`,
     },
   });
 }
 
-/** Returns a key that opens the backups. After a wrong answer it asks again, so that the earlier answers are not lost. */
+/** Returns a key that decrypts the backups. After a wrong key it prompts again, so that the user's earlier answers are not lost. */
 async function obtainFromUser(
   { given, ask }: InitContext,
   checkKey: (key: Identities) => Promise<EtcdOpsError | undefined>,
@@ -233,7 +235,7 @@ async function obtainFromUser(
     return key;
   };
   if (given.identityFile !== undefined) return await requireWorkingKey(await Identities.fromFiles(given.identityFile));
-  // A playbook may give all hosts the same file, whichever of them is first.
+  // An Ansible playbook may pass the same --recovery-key-file to all hosts, regardless of which host creates the key.
   const files = [given.recoveryKeyFile ?? []].flat().filter((path) => existsSync(path));
   if (files.length > 0) return await requireWorkingKey(await Identities.fromFiles(files));
   for (;;) {
@@ -245,7 +247,9 @@ async function obtainFromUser(
   }
 }
 
-/** Returns undefined if the keys open the newest backup, if it is encrypted to all `accepted` recipients, or if there is none. */
+/**
+ * Returns an error unless the keys decrypt the newest backup, the backup is encrypted to all `accepted` recipients, or no backup exists.
+ */
 async function findDecryptionError(
   store: ObjectStore,
   cluster: string,
@@ -259,8 +263,8 @@ async function findDecryptionError(
     }
     return new EtcdOpsError('IDENTITY_MISSING', {
       message: {
-        en: `The key does not open the newest backup of ${cluster}, which is encrypted to ${recipients.join(' or ')}`,
-        zh: `该密钥打不开 ${cluster} 最新的备份；它加密给了 ${recipients.join(' 或 ')}`,
+        en: `The key cannot decrypt the newest backup of ${cluster}, which is encrypted to ${recipients.join(' or ')}`,
+        zh: `该密钥无法解密 ${cluster} 最新的备份；它加密给了 ${recipients.join(' 或 ')}`,
       },
     });
   } catch (error) {
@@ -271,7 +275,7 @@ async function findDecryptionError(
 
 function unrecordedRecipients(cluster: string): EtcdOpsError {
   const message = {
-    en: `The backups of ${cluster} are encrypted, but the bucket does not say to which keys`,
+    en: `The backups of ${cluster} are encrypted, but the bucket does not record their public keys`,
     zh: `${cluster} 的备份已加密，但无法从 bucket 得知其接收者`,
   };
   return missingAnswer(message, '--encryption-recipients');
@@ -279,7 +283,7 @@ function unrecordedRecipients(cluster: string): EtcdOpsError {
 
 function unknownRecipients(file: string): EtcdOpsError {
   const message = {
-    en: `The other hosts read their recipients from ${file}, which the bucket does not have`,
+    en: `The other hosts read their public keys (recipients) from the file ${file}, which is not in the bucket`,
     zh: `其他主机从 ${file} 读取接收者，而 bucket 中没有该文件`,
   };
   return missingAnswer(message, '--encryption-recipients');

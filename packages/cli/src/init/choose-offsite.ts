@@ -16,8 +16,9 @@ import type { SettingsDraft } from './settings-draft.ts';
 import { takeCredentials, textOf } from './shell-credentials.ts';
 
 /**
- * Completes the settings of the off-site store. Its address comes from a flag, from the earlier file, or from the authenticated secrets of
- * the other hosts. The destinations in `cluster.json` only show that an address is missing.
+ * Completes the settings of the off-site store. Its address comes from a flag, from the existing configuration file, or from the
+ * authenticated secrets of the other hosts. The destinations in `cluster.json` could be forged, so they are only used to detect that an
+ * address is missing.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function chooseOffsite(
@@ -29,19 +30,19 @@ export async function chooseOffsite(
   const isRecorded = stored?.spec?.destinations?.some((one) => one.name === OFFSITE) === true;
   const shared = secrets?.isAuthentic === true ? secrets.fields : undefined;
   if (!draft.has('offsiteBucket') && (isRecorded || shared?.['offsiteBucket'] !== undefined)) {
-    // The store is the copy itself.
+    // If the primary store is itself the off-site copy, there is no further copy to configure.
     if ((await readReplicaReceipt(store, name, signal)) !== undefined) return undefined;
     if (shared?.['offsiteBucket'] !== undefined) adoptOffsite(draft, shared);
     else {
       const message = {
-        en: `The store says that ${name} has an off-site copy, but nothing here confirms where`,
+        en: `The store records that ${name} has an off-site copy, but its location cannot be confirmed on this machine`,
         zh: `存储中记录 ${name} 有异地副本，但本机无法确认其位置`,
       };
       if (etcd !== undefined && shared === undefined && !draft.earlier.has('standby')) {
         throw missingAnswer(message, '--offsite-bucket');
       }
       warnings.push({
-        en: `${message.en}. To use it here, give --offsite-bucket.`,
+        en: `${message.en}. To use the copy here, pass --offsite-bucket.`,
         zh: `${message.zh}。如需在本机使用，请给出 --offsite-bucket。`,
       });
     }
@@ -53,12 +54,12 @@ export async function chooseOffsite(
   if (!isComplete && hasOwnKeys) {
     const bucket = draft.get('offsiteBucket')!;
     const message = {
-      en: `The off-site store ${bucket} has credentials of its own`,
+      en: `The off-site store ${bucket} needs its own credentials`,
       zh: `异地存储 ${bucket} 使用单独的凭证`,
     };
     if (etcd !== undefined) throw missingAnswer(message, '--offsite-credentials-file');
     warnings.push({
-      en: `${message.en}. To read it here, give --offsite-credentials-file.`,
+      en: `${message.en}. To read it here, pass --offsite-credentials-file.`,
       zh: `${message.zh}。如需在本机读取，请给出 --offsite-credentials-file。`,
     });
   }
@@ -66,8 +67,8 @@ export async function chooseOffsite(
   if (offsite?.store.provider === 'Local' && isInStore(offsite.store.bucket, storeSpec)) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: '--offsite-bucket lies in the first store, and would be lost with it',
-        zh: '--offsite-bucket 位于第一存储之内，会随其一起丢失',
+        en: '--offsite-bucket is inside the primary store, and would be lost with it',
+        zh: '--offsite-bucket 位于主存储之内，会随其一起丢失',
       },
     });
   }
@@ -78,14 +79,17 @@ export async function chooseOffsite(
     context.given.offsiteBucket !== undefined
   ) {
     warnings.push({
-      en: 'Only the daemon that backs up makes the off-site copy. Give the same --offsite-bucket to init on every other host, and restart daemons that init does not start.',
+      en: 'Only the active daemon writes the off-site copy. Run init with the same --offsite-bucket on every other host, and restart any daemon that init does not restart.',
       zh: '异地副本只由正在备份的守护进程写入。请在其他每台主机上用相同的 --offsite-bucket 运行 init，并重启不由 init 启动的守护进程。',
     });
   }
   return offsite;
 }
 
-/** Saves what this shell knows of a new store, or asks for it. Returns false if the store is left without credentials of its own. */
+/**
+ * Saves the connection settings of a new off-site store from this shell, or prompts for them. Returns false if it gets no credentials of
+ * its own.
+ */
 async function chooseConnection(
   context: InitContext,
   { isShared, hasOwnKeys, isHost }: Record<'isShared' | 'hasOwnKeys' | 'isHost', boolean>,
@@ -95,7 +99,7 @@ async function chooseConnection(
   const place = options.offsiteBucket === undefined ? undefined : offsitePlace(options.offsiteBucket);
   if (place === undefined || place.provider === 'Local') return true;
   const ofShell = await readStoreEnvironment(place.provider, environment);
-  // With one provider for both stores, the variables describe the first.
+  // If both stores have the same provider, the environment variables belong to the primary store.
   const found = place.provider === options.storageProvider ? undefined : ofShell;
   const renewal = found ?? (hadSameKeys(draft) ? { ...ofShell, endpoint: undefined, region: undefined } : undefined);
   if (renewal !== undefined && draft.earlier.has('offsiteBucket')) await renewCredentials(context, 'offsite', renewal);
@@ -112,7 +116,8 @@ async function chooseConnection(
     return true;
   }
   if (isHost && !isShared) await askForServer(context, place.provider, 'offsite');
-  // A script is not asked. The SDK would use the keys of the first store's variables here, too, and the daemon does not get those.
+  // A script cannot be prompted. In this shell the SDK would also use the primary store's environment variables for the off-site store, but
+  // the daemon does not get them, so those credentials are saved.
   const usesSameKeys = isHost && context.ask === NON_INTERACTIVE && (hasOwnKeys || !isShared);
   const source = usesSameKeys ? ofShell : found;
   if (source?.keys !== undefined && !source.isTemporary) {
@@ -121,7 +126,7 @@ async function chooseConnection(
   return draft.has('offsiteCredentialsFile');
 }
 
-/** Returns whether both stores have had one access key, which is then rotated for both. */
+/** Returns whether both stores have used the same access key so far. In that case the key is rotated for both. */
 function hadSameKeys({ earlier }: SettingsDraft): boolean {
   const [first, second] = ['store', 'offsite'].map((of) => textOf(earlier.get(`${of}CredentialsFile`)?.[0] ?? ''));
   return first !== '' && first === second;

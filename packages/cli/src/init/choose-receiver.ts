@@ -10,18 +10,18 @@ import { flagName } from '../options/define-command.ts';
 import type { HostSecrets } from '../store/host-secrets.ts';
 
 const ASK_FIRST_HOST = {
-  en: 'Which webhook is told of problems? Paste its URL (Slack, Teams, Discord, PagerDuty, DingTalk, Feishu, WeCom or your own), or leave it empty.',
+  en: 'Which webhook should receive alerts? Paste its URL (Slack, Teams, Discord, PagerDuty, DingTalk, Feishu, WeCom or your own), or leave it empty.',
   zh: '出现问题时通知哪个 webhook？请粘贴其 URL（Slack、Teams、Discord、PagerDuty、钉钉、飞书、企业微信或自建），或留空。',
 };
 const ASK_JOINING_HOST = {
-  en: 'The other hosts tell a webhook of problems, and this one must, too. Paste its URL.',
+  en: 'The other hosts send alerts to a webhook, so this host needs one too. Paste its URL.',
   zh: '其他主机会把问题通知给一个 webhook，本机也必须如此。请粘贴其 URL。',
 };
 
 /**
- * Asks during `init` for the webhook that receives alerts. It does not ask if a flag, the configuration file or the settings that the other
- * hosts share already name a receiver.
- * @throws EtcdOpsError USAGE when this host would be silent among hosts that notify.
+ * Prompts during `init` for the webhook that receives alerts. There is no prompt if a flag, the configuration file or the settings that the
+ * other hosts share already specify a receiver.
+ * @throws EtcdOpsError USAGE if the other hosts send notifications, and this host would not.
  */
 export async function chooseReceiver(
   context: InitContext,
@@ -50,12 +50,12 @@ export async function chooseReceiver(
     }
   }
   checkUnsavedUrls(draft);
-  // A flow that gets our JSON already must keep getting it.
+  // An existing Microsoft workflow already receives the JSON format, so only a new webhook is switched to the Teams format.
   const isNew = !otherHostsNotify && !draft.earlier.has('notifyUrlFile') && !draft.earlier.has('notifyUrl');
   if (isNew && !draft.has('notifyFormat') && namesWorkflow(draft)) {
     draft.set('notifyFormat', 'teams');
     warnings.push({
-      en: 'The webhook is taken for a workflow of Teams. For a flow of your own, add --notify-format json.',
+      en: 'The webhook looks like a Teams workflow, so messages use the Teams format. For a custom workflow, add --notify-format json.',
       zh: '该 webhook 被视为 Teams 的工作流。若是自建的流程，请加上 --notify-format json。',
     });
   }
@@ -64,7 +64,7 @@ export async function chooseReceiver(
     .map((key) => `${URL.parse(secrets!.fields[key]!.trim())?.host ?? '?'} (--${flagName(key)})`);
   if (ignored.length > 0) {
     warnings.push({
-      en: `The receivers in the bucket are not authenticated, so this host needs their flags: ${ignored.join(', ')}.`,
+      en: `The alert receivers recorded in the bucket are not authenticated, so they are ignored. To use them on this host, pass their flags: ${ignored.join(', ')}.`,
       zh: `bucket 中的通知接收端未经认证，因此本机需要相应的参数：${ignored.join('、')}。`,
     });
   }
@@ -73,12 +73,12 @@ export async function chooseReceiver(
       throw missingReceiver(draft, stored.spec?.encryption !== undefined);
     }
     warnings.push({
-      en: 'Nobody is told of problems. Run init again with --notify-url.',
+      en: 'No alerts will be sent. To set up a webhook, run init again with --notify-url.',
       zh: '出现问题时不会通知任何人。请带上 --notify-url 再次运行 init。',
     });
   } else if (stored !== undefined && !otherHostsNotify) {
     warnings.push({
-      en: 'If other hosts back this cluster up, they may notify nobody. Run init on each of them afterwards.',
+      en: 'If other hosts back up this cluster, they may not send alerts. Run init on each of them afterwards.',
       zh: '若还有其他主机在备份该集群，它们可能不会通知任何人。请随后在每台主机上运行 init。',
     });
   }
@@ -88,30 +88,30 @@ function namesWorkflow(draft: SettingsDraft): boolean {
   try {
     return isMicrosoftWorkflow(new URL(draft.readSecret('notifyUrlFile') ?? ''));
   } catch {
-    // The check of the receivers explains a file or an address that cannot be used.
+    // An unusable file or URL is reported later, when the receivers are validated.
     return false;
   }
 }
 
 function missingReceiver(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsError {
   const withKey = {
-    en: "Give the recovery key with --identity-file: it opens their webhook and the daemons' key, and is not kept. With --notify-url instead, this host notifies but cannot prove backups.",
-    zh: '请用 --identity-file 给出恢复密钥：它会打开其他主机的 webhook 与守护进程的密钥，自身不会被保存。若改用 --notify-url，本机可以通知，但不能验证备份。',
+    en: "Pass the recovery key with --identity-file. It is used to decrypt the shared webhook URL and the daemon's encryption key, and is not saved. If you pass --notify-url instead, this host sends alerts but cannot run test restores.",
+    zh: '请用 --identity-file 给出恢复密钥：它会打开其他主机的 webhook 与守护进程的密钥，自身不会被保存。若改用 --notify-url，本机可以通知，但不能进行恢复测试。',
   };
   const withUrl = {
-    en: `Give --notify-url, or write a notify-command into ${draft.path}. To do without, give --notify-url none.`,
+    en: `Pass --notify-url, or set notify-command in ${draft.path}. To run without alerts, pass --notify-url none.`,
     zh: `请给出 --notify-url，或在 ${draft.path} 中写入 notify-command。若不需要通知，请给出 --notify-url none。`,
   };
   return new EtcdOpsError('USAGE', {
     message: {
-      en: 'The other hosts send notifications, but this one would be silent when they are lost',
+      en: 'The other hosts send notifications, but this host has no receiver, so you would get no alerts if they fail',
       zh: '其他主机会发送通知，而它们丢失后本机将无法通知任何人',
     },
     remedy: isEncrypted && !draft.has('identityFile', 'identityCommand') ? withKey : withUrl,
   });
 }
 
-/** Later checks read these URLs from scratch files, whose names mean nothing to the user. */
+/** Validates the URLs early. Later checks read them from temporary files, whose names in an error would mean nothing to the user. */
 function checkUnsavedUrls(draft: SettingsDraft): void {
   for (const key of ['notifyUrl', 'heartbeatUrl'] as const) {
     const text = draft.secrets.get(draft.get(`${key}File`) ?? '');

@@ -17,8 +17,8 @@ export async function readOwnRecipients(draft: SettingsDraft): Promise<readonly 
 }
 
 /**
- * Sets the recipients of a host that joins existing backups. Its own settings win, and `confirmed` serves where it has none.
- * @throws EtcdOpsError USAGE if no recipient remains, or if the host lacks a confirmed one.
+ * Sets the recipients of a host that joins existing backups. The host's own settings take precedence, and `confirmed` is the fallback.
+ * @throws EtcdOpsError USAGE if no recipient remains, or if the host's settings are missing a confirmed recipient.
  */
 export async function chooseRecipients(
   context: InitContext,
@@ -31,7 +31,7 @@ export async function chooseRecipients(
   let recipients = [...(draft.values.get('encryptionRecipients') ?? []), ...named];
   if (!draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
     const holdsNothing = key === undefined && fingerprint === undefined && named.length === 0;
-    // Playbooks join hosts without any key, and rely on one recovery key for all backups.
+    // Ansible playbooks add hosts without any key, and expect one recovery key to decrypt all backups.
     recipients = [...(holdsNothing ? ((await recipientsInUse(store, options)) ?? recorded) : confirmed)];
     if (recipients.length === 0 && !given.encrypt) return;
     if (recipients.length === 0) throw noRecipient(cluster);
@@ -39,7 +39,7 @@ export async function chooseRecipients(
   } else if (!draft.has('encryptionRecipientsFile')) {
     const missing = confirmed.filter((one) => recorded.includes(one) && !recipients.includes(one));
     const lockedOut = missing.filter((one) => !held.includes(one));
-    // Without a MAC, the confirmed list lacks the key of the first host, which must not give that key up.
+    // If the shared secrets have no MAC, the confirmed list is missing the first host's key, and that host must keep its key.
     const isOutdated = (options.isAuthentic === true ? missing : lockedOut).length > 0;
     if (isOutdated && given.overwrite) recipients = [...confirmed];
     else if (lockedOut.length > 0) throw lacksRecipients(lockedOut);
@@ -50,21 +50,21 @@ export async function chooseRecipients(
 
 function noRecipient(cluster: string): EtcdOpsError {
   const message = {
-    en: `The recipients that the bucket names for ${cluster} cannot be confirmed, so they may have been changed`,
+    en: `The public keys (recipients) that the bucket records for ${cluster} cannot be confirmed, so someone may have changed them`,
     zh: `无法确认 bucket 中记录的 ${cluster} 的接收者，它们可能已被改动`,
   };
   return missingAnswer(message, '--identity-file');
 }
 
-/** The recovery key might not open this host's backups after a takeover. */
+/** Returns the error for missing recipients. After a failover, the recovery key might not decrypt this host's backups. */
 function lacksRecipients(missing: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `This host would not encrypt to ${missing.join(' and ')}, as the host that backs up does`,
+      en: `The active host encrypts backups to ${missing.join(' and ')}, but this host would not`,
       zh: `负责备份的主机会加密给 ${missing.join(' 与 ')}，而本机不会`,
     },
     remedy: {
-      en: "To take that host's recipients, add --overwrite, and --identity-file with its recovery key. To keep those of this host, write them into that host's file, and restart its daemon.",
+      en: "To use the active host's recipients, add --overwrite, and pass its recovery key with --identity-file. To keep this host's recipients, add them to the active host's configuration file, and restart its daemon.",
       zh: '若要采用那台主机的接收者，请加上 --overwrite，并用 --identity-file 给出它的恢复密钥。若要保留本机的接收者，请把它们写入那台主机的文件并重启其守护进程。',
     },
   });

@@ -30,15 +30,15 @@ interface StatePlan extends ChosenCluster, ReachedStore {
 }
 
 /**
- * Plans a state directory on this machine. The default of a folder lies inside that folder, where it would hold etcd's data in plain text
- * and be shared between hosts. Returns that default if this host's state has to move from there.
+ * Plans a state directory on this machine. For a local store, the default state directory is inside the store, where it would expose etcd's
+ * data in plain text and be shared between hosts. Returns that default directory if this host's state has to be moved out of it.
  */
 export async function chooseStateDir(
   { draft, environment }: InitContext,
   plan: StatePlan,
 ): Promise<string | undefined> {
   const { service, storeSpec, name, etcd } = plan;
-  // A set-up without the service has put the state into root's home, which the unit hides.
+  // An earlier setup without the service may have put the state in root's home directory, which systemd hides from the service.
   const isNewToService =
     service !== undefined && (service.unitSource !== undefined || !service.variables['ETCD_OPS_CONFIG']);
   if (isNewToService && HIDDEN.test(draft.get('stateDir') ?? '')) {
@@ -49,7 +49,7 @@ export async function chooseStateDir(
   const options = await draft.options();
   const ofUser = join(environment['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'etcd-ops');
   if (storeSpec.provider !== 'Local') {
-    // The default for a remote store depends on the working directory, which only the service fixes.
+    // For a remote store, the default depends on the working directory, which is constant only for the service.
     if (service === undefined && etcd !== undefined) draft.set('stateDir', stateDirectory(options, ofUser));
     return undefined;
   }
@@ -60,7 +60,7 @@ export async function chooseStateDir(
   const daemons = [...registeredDaemons(environment), ...stoppedDaemons(environment)];
   const wasHost = draft.earlier.has('standby') || service?.settings.has('bucket') === true;
   if (!existsSync(earlier) || !(wasHost || daemons.some(({ stateDir }) => stateDir === earlier))) return undefined;
-  // A link on the share could lead to any folder of this host.
+  // A symbolic link on a shared file system could point to any directory of this host, so a linked directory is not moved.
   const isLinked =
     relative(realpathSync(storeSpec.bucket), realpathSync(earlier)) !== relative(storeSpec.bucket, earlier);
   return isLinked || (await isUsedByOtherHost(earlier, plan)) ? undefined : earlier;
@@ -74,7 +74,7 @@ async function isUsedByOtherHost(stateDir: string, { store, storeSpec, name }: S
   );
 }
 
-/** Leaves the note with which the next start of the daemon moves its state. */
+/** Writes the marker file that makes the daemon move its state directory at its next start. */
 export async function requestStateMove({ draft, service, earlierStateDir }: StatePlan): Promise<void> {
   if (earlierStateDir === undefined) return;
   const stateDir = draft.get('stateDir')!;
@@ -87,13 +87,13 @@ export async function requestStateMove({ draft, service, earlierStateDir }: Stat
   }
 }
 
-/** Warns if plain text is still in the folder of the backups at the end of `init`. */
+/** Warns at the end of `init` if unencrypted state is still in the backup directory. */
 export function warnOfExposedState({ draft, name, storeSpec }: StatePlan, { warnings }: InitContext): void {
   const stateDir = draft.get('stateDir');
   if (stateDir === undefined) return;
   if (existsSync(join(stateDir, MOVE_NOTE))) {
     warnings.push({
-      en: `The running daemon still keeps its state beside the backups. Restart it, and it moves the state to ${stateDir}.`,
+      en: `The running daemon still keeps its state in the backup directory. Restart the daemon to move the state to ${stateDir}.`,
       zh: `运行中的守护进程仍把状态保存在备份旁。请重启它，它会把状态移到 ${stateDir}。`,
     });
   } else if (draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
@@ -101,7 +101,7 @@ export function warnOfExposedState({ draft, name, storeSpec }: StatePlan, { warn
   }
 }
 
-/** Warns if the disk of a host's state directory is too small for the daemon's work, or is nearly full beside etcd. */
+/** Warns if the disk of the state directory is too small for the daemon, or if that disk is shared with etcd and nearly full. */
 export async function warnOfSmallDisk({ draft, etcd }: StatePlan, { warnings }: InitContext): Promise<void> {
   if (etcd === undefined) return;
   const stateDir = draft.get('stateDir') ?? SERVICE_FOLDERS.state;
@@ -109,7 +109,7 @@ export async function warnOfSmallDisk({ draft, etcd }: StatePlan, { warnings }: 
   const messages = judgeDisk(disk, etcd.databaseBytes).map(({ id, facts }) => kindOf(id).describe(facts).message);
   for (const { en, zh } of messages.length > 0 ? messages : describeNearlyFull(disk, etcd.databaseBytes)) {
     warnings.push({
-      en: `${en} Free space there, or set state-dir in ${draft.path} to a folder on another disk.`,
+      en: `${en} Free up space on that disk, or set state-dir in ${draft.path} to a directory on another disk.`,
       zh: `${zh}请腾出空间，或在 ${draft.path} 中把 state-dir 设为其他磁盘上的目录。`,
     });
   }

@@ -15,8 +15,9 @@ const SWITCHES = [
 ];
 
 /**
- * Adds the variables of this shell that the daemon needs to the draft. They may be somebody's own, so the rule for credentials applies: a
- * service that is set up gets none from a call that changes something else, and a saved value is replaced only with --overwrite.
+ * Adds the environment variables of this shell that the daemon needs to the draft. They may be the user's personal settings, so they are
+ * treated like credentials: an existing service gets none of them from a call that changes other settings, and a saved value is replaced
+ * only with --overwrite.
  */
 export function chooseVariables(context: InitContext): void {
   const { given, draft, environment, unitEnvironment = {} } = context;
@@ -42,7 +43,10 @@ export function chooseVariables(context: InitContext): void {
   });
 }
 
-/** A store with an endpoint gets no saved region, because it may refuse that of the shell. Its client still falls back to these variables. */
+/**
+ * Saves the shell's region variables for a store without a saved region. A custom endpoint may reject the shell's region, so it is not
+ * saved as a setting, but the store's client still falls back to these environment variables.
+ */
 export function chooseRegionVariables(context: InitContext, stores: readonly (StoreSpec | undefined)[]): void {
   const { draft, environment, unitEnvironment = {} } = context;
   if (findOtherChanges(context).length > 0) return;
@@ -57,7 +61,7 @@ export function chooseRegionVariables(context: InitContext, stores: readonly (St
   }
 }
 
-/** The first set-up of the service has no earlier state to protect. */
+/** Returns the other settings that this call changes. The first setup of the service has no earlier state to protect, so it has none. */
 function findOtherChanges(context: InitContext): string[] {
   return context.unitEnvironment?.['ETCD_OPS_CONFIG'] ? findUnrelatedChanges(context, 'store') : [];
 }
@@ -74,7 +78,7 @@ function readShellVariables(environment: InitContext['environment']): Map<string
   return found;
 }
 
-/** For a proxy, the lower-case variable takes precedence, as in the clients of the stores. */
+/** Reads an environment variable. For proxies, the lower-case name takes precedence, as it does in the store clients. */
 function valueOf(name: string, environment: InitContext['environment']): string | undefined {
   const lowerCase = PROXY_VARIABLES.includes(name) ? environment[name.toLowerCase()] : undefined;
   return (lowerCase || environment[name])?.trim() || undefined;

@@ -37,8 +37,8 @@ export class ClaimLost extends EtcdOpsError {
 
 /**
  * Claims a new cluster for this run of `init`, by creating its record in the bucket with the public keys and shared secrets. If several
- * hosts run `init` at once, only one succeeds, so that all of them end up with the same keys.
- * @throws ClaimLost, after removing a recovery key that nothing is encrypted to; EtcdOpsError of the store.
+ * hosts run `init` at once, only one succeeds, so that all hosts end up with the same keys.
+ * @throws ClaimLost, after deleting this run's unused recovery key; EtcdOpsError of the store.
  */
 export async function claimCluster(plan: InitPlan, context: InitContext): Promise<void> {
   const { signal } = context;
@@ -53,7 +53,7 @@ export async function claimCluster(plan: InitPlan, context: InitContext): Promis
   // A retried put reports a conflict with its own first attempt, so the content decides who has won.
   const winner = await readClusterRecord(store, cluster, { signal });
   if (isDeepStrictEqual(winner, decodeClusterRecord(body))) return;
-  // If the hosts share a folder, the winner may have adopted this host's recovery key file. That file must then stay.
+  // If the hosts share a directory, the winner may have adopted this host's recovery key file. That file must then be kept.
   const theirs = parseRecordedSpec(winner?.spec)?.encryption?.recipients ?? [];
   const isUsed = spec.encryption?.recipients?.some((one) => theirs.includes(one)) === true;
   if (recoveryKey?.text !== undefined && !isUsed) await rm(recoveryKey.path, { force: true });

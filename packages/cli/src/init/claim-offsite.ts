@@ -23,7 +23,9 @@ import type { ChosenCluster } from './choose-cluster.ts';
 import type { ReachedStore } from './reach-store.ts';
 import { missingAnswer } from './questions.ts';
 
-/** A running daemon renews the receipt every five minutes, so after this time it has missed two turns. */
+/**
+ * A running daemon renews the copy receipt (the record of its last copy) every five minutes, so after this time it has missed two renewals.
+ */
 const ABANDONED_MS = 11 * 60_000;
 
 interface OffsitePlan extends ChosenCluster, ReachedStore {
@@ -31,9 +33,10 @@ interface OffsitePlan extends ChosenCluster, ReachedStore {
 }
 
 /**
- * Keeps a rehearsal from writing to the off-site copy of production, be that its first store or its second. Returns the receipts, by their
- * keys in the first store, with which a host that replaces production takes the copy over.
- * @throws EtcdOpsError REPOSITORY_IN_USE, STORE_EXISTS, or that of a store.
+ * Prevents a recovery drill from writing to production's off-site copy, whether the drill uses that copy as its primary or its off-site
+ * store. Returns the copy receipts that a host must write to take the copy over when it replaces production, by their object keys in the
+ * primary store.
+ * @throws EtcdOpsError REPOSITORY_IN_USE, STORE_EXISTS, or an error of either store.
  */
 export async function planTakeover(
   context: InitContext,
@@ -56,18 +59,18 @@ export async function planTakeover(
     receipts.set(receiptKey(cluster), { ...asCopy, sequence: asCopy.sequence + 1, host: hostname(), isPromoted: true });
   }
   if (offsite === undefined) return receipts;
-  // The shell's endpoint may be that of the first store.
+  // The endpoint in the shell's environment may belong to the primary store.
   using _variables = replaceVariables(plannedEnvironment(context), isEndpointVariable);
   await using target = await openGivenStore(offsite.store);
   if (!(await hasBackup(target, cluster, signal))) return receipts;
   const found = await readReceipts({ source, target, cluster, signal, destination: offsite.name });
   if (await hasBackup(source, cluster, signal)) {
-    // The plan of a copy refuses the backups of another cluster.
+    // A dry run of the copy fails if the target contains the backups of a different cluster.
     const identities = async () => await identitiesOf(await draft.options());
     await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
   } else if (!isMove || followsOther(found, ownHost)) throw hasOtherBackups(target, cluster);
   if (!followsOther(found, ownHost)) {
-    // A duplicate of the first store has the current receipt until production copies again.
+    // A duplicate of the primary store also has the current receipt, until production makes its next copy.
     const isMoved = stored?.spec === undefined ? isMove : !isSamePlace(stored.spec.store, storeSpec);
     const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
     if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {
@@ -79,7 +82,7 @@ export async function planTakeover(
   return receipts.set(receiptKey(cluster, offsite.name), { ...found.received!, pins: [] });
 }
 
-/** Tests a remote off-site store. A folder is created later, for the user of the service. */
+/** Tests write access to a remote off-site store. A local directory is created later, for the user of the service. */
 export async function probeOffsite(
   { name: cluster, offsite }: OffsitePlan,
   { warnings, signal }: InitContext,
@@ -87,7 +90,7 @@ export async function probeOffsite(
   if (offsite === undefined || offsite.store.provider === 'Local') return;
   await using store = await openGivenStore(offsite.store);
   const found = await requireWritableStore(store, { cluster, spec: offsite.store, signal });
-  warnings.push(...found.map(({ en, zh }) => ({ en: `Off site: ${en}`, zh: `异地存储：${zh}` })));
+  warnings.push(...found.map(({ en, zh }) => ({ en: `Off-site store: ${en}`, zh: `异地存储：${zh}` })));
 }
 
 function requireAbandoned(
@@ -102,16 +105,16 @@ function requireAbandoned(
     Date.now() >= freeMs
       ? { en: '', zh: '' }
       : {
-          en: ` That works from ${free} on, or once you have deleted ${key} in the copy.`,
+          en: ` This is possible from ${free} on, or after you delete ${key} in the copy.`,
           zh: `这须等到 ${free} 之后，或先删除副本中的 ${key}。`,
         };
   throw new EtcdOpsError('REPOSITORY_IN_USE', {
     message: {
-      en: `${place} is the off-site copy of another store, which ${host} last renewed at ${last}`,
+      en: `${place} is the off-site copy of another store, and ${host} last updated it at ${last}`,
       zh: `${place} 是另一个存储的异地副本，${host} 最近一次于 ${last} 更新`,
     },
     remedy: {
-      en: `To restore, add --role workstation. A rehearsal needs a --bucket of its own, and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and --offsite-bucket with the place of its copy or with none.${wait.en}`,
+      en: `To restore from it, add --role workstation. For a recovery drill, use a separate --bucket and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and set --offsite-bucket to the location of the new copy or to none.${wait.en}`,
       zh: `若只需恢复，请加上 --role workstation；演练请使用单独的 --bucket，并加上 --offsite-bucket none。若本机要取代 ${host}，请加上 --overwrite，并用 --offsite-bucket 给出副本的位置或 none。${wait.zh}`,
     },
   });
@@ -120,11 +123,11 @@ function requireAbandoned(
 function mayBeRehearsal(bucket: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `This store may be a duplicate of the one that is copied to ${bucket}`,
+      en: `This store may be only a duplicate of the production store that is copied to ${bucket}`,
       zh: `本存储可能只是复制到 ${bucket} 的那个存储的一份拷贝`,
     },
     remedy: {
-      en: `For a rehearsal, add --offsite-bucket none. For production, add --offsite-bucket ${shellWord(bucket)}.`,
+      en: `For a recovery drill, add --offsite-bucket none. For production, add --offsite-bucket ${shellWord(bucket)}.`,
       zh: `演练请加上 --offsite-bucket none；生产环境请加上 --offsite-bucket ${shellWord(bucket)}。`,
     },
   });
@@ -133,12 +136,12 @@ function mayBeRehearsal(bucket: string): EtcdOpsError {
 function hasOtherBackups({ description: place }: ObjectStore, cluster: string): EtcdOpsError {
   return new EtcdOpsError('STORE_EXISTS', {
     message: {
-      en: `${place} has backups of ${cluster}, and the first store has none`,
-      zh: `${place} 中已有 ${cluster} 的备份，而第一存储中没有`,
+      en: `${place} has backups of ${cluster}, but the primary store has none`,
+      zh: `${place} 中已有 ${cluster} 的备份，而主存储中没有`,
     },
     remedy: {
-      en: 'If the first store was lost, copy them back first: docs/operations/copies.md#when-the-first-store-is-lost. A host with a first store of its own needs its own folder, as in --offsite-bucket s3://name/host2.',
-      zh: '若第一存储已丢失，请先把备份复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。拥有独立第一存储的主机需要单独的目录，如 --offsite-bucket s3://名称/host2。',
+      en: 'If the primary store was lost, copy the backups back first: docs/operations/copies.md#when-the-first-store-is-lost. If each host has its own primary store, each needs its own off-site directory, such as --offsite-bucket s3://name/host2.',
+      zh: '若主存储已丢失，请先把备份复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。拥有独立主存储的主机需要单独的目录，如 --offsite-bucket s3://名称/host2。',
     },
   });
 }

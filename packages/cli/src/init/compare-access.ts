@@ -20,7 +20,7 @@ export async function findBackups(spec: StoreSpec, cluster: string): Promise<boo
   });
 }
 
-/** Returns what a store would no longer allow with the `offered` credentials in place of the `saved` ones, if anything. */
+/** Returns the access that would be lost if the `offered` credentials replaced the `saved` ones, or undefined if none would be lost. */
 export async function findLostAccess(
   saved: StoreSpec,
   offered: StoreSpec,
@@ -34,9 +34,9 @@ export async function findLostAccess(
       zh: `它们无法读取 ${offered.bucket}（${found.code}）`,
     };
   }
-  // Credentials may name their own server or account, which can have a bucket of the same name.
+  // Credentials can specify a different server or account, which may have an unrelated bucket of the same name.
   if (!found && (await findBackups(saved, cluster)) === true) {
-    return { en: `they do not lead to the backups of ${cluster}`, zh: `用它们找不到 ${cluster} 的备份` };
+    return { en: `they give no access to the backups of ${cluster}`, zh: `用它们找不到 ${cluster} 的备份` };
   }
   if (!trial.mayWrite || (await canWrite(offered, trial)) || !(await canWrite(saved, trial))) return undefined;
   return { en: `they cannot write to ${offered.bucket}`, zh: `它们无法写入 ${offered.bucket}` };

@@ -14,11 +14,11 @@ export async function confirmDelivery({ draft, ask }: Pick<InitContext, 'draft' 
   }
   throw new EtcdOpsError('NOTIFICATION_REFUSED', {
     message: {
-      en: 'The test message was accepted but has not arrived, so the set-up is not complete',
+      en: 'The test message was accepted but has not arrived, so the setup is not complete',
       zh: '测试消息已被接受但未送达，因此设置尚未完成',
     },
     remedy: {
-      en: `Run init again with --overwrite and the right --notify-format or --notify-url. It continues with the settings in ${draft.path}.`,
+      en: `Run init again with --overwrite and the correct --notify-format or --notify-url. The other settings are kept in ${draft.path}.`,
       zh: `请带上 --overwrite 以及正确的 --notify-format 或 --notify-url 再次运行 init；它会沿用 ${draft.path} 中的设置。`,
     },
   });

@@ -4,17 +4,17 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { systemPath } from '../settings/service-folders.ts';
 import type { InitContext } from './init-context.ts';
 
-/** Only our image has this file. Other containers may be lasting machines, such as the nodes of kind, so they get only a warning. */
+/** Only the etcd-ops image has this file. Other containers may be long-lived machines, such as kind nodes, so they get only a warning. */
 const IMAGE_MARKER = '/usr/local/bin/etcd-ops-ready';
 const CONTAINER_MARKERS = [IMAGE_MARKER, '/.dockerenv', '/run/.containerenv'];
-/** `docker run --rm` removes a volume without a name, and an emptyDir ends with its pod. */
+/** Matches temporary volumes: `docker run --rm` removes an anonymous volume, and an emptyDir is deleted with its pod. */
 const EPHEMERAL_VOLUME = /\/[0-9a-f]{64}\/_data(?:\/|$)|\/kubernetes\.io~empty-dir\//;
 
 const SUGGESTED_FLAGS = '--config /keys/config.yaml --recovery-key-file /keys/recovery-key.txt';
 
 /**
- * When `init` runs in a container, checks whether keys or a local bucket would be written to paths that vanish with it. In our own image,
- * it throws if a new recovery key or its backups would be lost as soon as `init` exits. In the other cases it warns.
+ * When `init` runs in a container, checks whether keys or local backups would be written to paths that are deleted with the container. In
+ * the etcd-ops image, it throws if a new recovery key or its backups would be lost as soon as `init` exits. Otherwise it warns.
  * @throws EtcdOpsError USAGE
  */
 export function refuseEphemeralPaths(
@@ -39,10 +39,10 @@ export function refuseEphemeralPaths(
     zh: `${lost.join(' 与 ')} 会随本容器一起丢失`,
   };
   const remedy = {
-    en: `Keep keys and backups in folders of the host or in named volumes. For the keys, mount one at /keys and add ${SUGGESTED_FLAGS}`,
+    en: `Keep keys and backups in host directories or named volumes. For the keys, mount a volume at /keys and add ${SUGGESTED_FLAGS}`,
     zh: `请把密钥和备份放在主机目录或具名卷中。对于密钥，可挂载到 /keys 并加上 ${SUGGESTED_FLAGS}`,
   };
-  // The recovery key opens the backups without the key of the daemon.
+  // Losing only the daemon's key is not fatal, because the recovery key also decrypts the backups.
   const isFatal = newRecoveryKey !== undefined && lost.some((path) => path !== daemonKey);
   if (marker === IMAGE_MARKER && isFatal && isContainerMainProcess(environment)) {
     throw new EtcdOpsError('USAGE', { message, remedy });
@@ -50,19 +50,21 @@ export function refuseEphemeralPaths(
   warnings.push({ en: `${message.en}. ${remedy.en}`, zh: `${message.zh}。${remedy.zh}` });
 }
 
-/** Returns whether the container ends with this command. After `docker exec`, or within a script, the keys can still be copied out. */
+/** Returns whether the container exits with this command. After `docker exec`, or within a script, the keys can still be copied out. */
 function isContainerMainProcess(environment: InitContext['environment']): boolean {
   const path = systemPath('/proc/1/cmdline', environment);
   return process.pid === 1 || !existsSync(path) || readFileSync(path, 'utf8').split('\0').includes('init', 1);
 }
 
-/** Returns the mounts with the deepest last. A line is `id parent device root point options... - type ...`, with blanks in octal. */
+/**
+ * Parses mountinfo, and sorts the deepest mounts last. A line is `id parent device root point options... - type ...`, with spaces in octal.
+ */
 function parseMounts(text: string, isImage: boolean): { point: string; isEphemeral: boolean }[] {
   const mounts = [...text.matchAll(/^\S+ \S+ \S+ (\S+) (\S+) .*? - (\S+)/gm)].map(([, root, point, type]) => ({
     point: join(point!, '/').replaceAll(/\\([0-7]{3})/g, (_, code: string) =>
       String.fromCodePoint(Number.parseInt(code, 8)),
     ),
-    // A folder of the host's own tmpfs has another root, and outlasts the container.
+    // A directory that is mounted from the host's tmpfs has a root other than `/`, and outlives the container.
     isEphemeral:
       point === '/'
         ? isImage || type === 'overlay'
@@ -71,7 +73,7 @@ function parseMounts(text: string, isImage: boolean): { point: string; isEphemer
   return mounts.toSorted((left, right) => left.point.length - right.point.length);
 }
 
-/** Returns the part of a path that exists, without links and with a closing slash. */
+/** Returns the part of a path that exists, with symbolic links resolved and a trailing slash. */
 function existingPart(path: string): string {
   return existsSync(path) ? join(realpathSync(path), '/') : existingPart(dirname(resolve(path)));
 }

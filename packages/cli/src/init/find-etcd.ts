@@ -15,7 +15,7 @@ import type { InitContext } from './init-context.ts';
 const ETCD_TIMEOUT_MS = 10_000;
 const KUBERNETES_KEY = '/registry/namespaces/kube-system';
 const NAME_USER = {
-  en: 'Name a user with the role root by --etcd-username and --etcd-password-file.',
+  en: 'Specify an etcd user that has the root role, with --etcd-username and --etcd-password-file.',
   zh: '请用 --etcd-username 与 --etcd-password-file 指定拥有 root 角色的用户。',
 };
 
@@ -36,8 +36,8 @@ interface FoundEtcd {
 }
 
 /**
- * Detects for `init` how etcd runs on this machine. Its endpoint and certificates go into the draft of the configuration file, unless the
- * user has given endpoints. With `mayOnlyRead`, the machine may just read existing backups, so an unusable container is no failure.
+ * Detects for `init` how etcd runs on this machine. Its endpoint and certificates are added to the draft of the configuration file, unless
+ * the user has specified endpoints. With `mayOnlyRead`, the machine can become a workstation, so an unusable container is not an error.
  */
 export async function findEtcd(context: InitContext, mayOnlyRead = false): Promise<FoundEtcd> {
   const { draft } = context;
@@ -58,7 +58,7 @@ export function describeDetected({ way, client, container, etcd }: FoundEtcd): L
   if (client === undefined) return undefined;
   const source = `${way} ${container ?? etcd?.service.id.replace(/^\/proc\//, '') ?? ''}`.trim();
   return {
-    en: `The address and the TLS files were taken from the etcd that runs on this machine (${source}). To only read the backups here, add --role workstation. To back up another etcd, give --endpoints.`,
+    en: `The address and the TLS files were taken from the etcd that runs on this machine (${source}). To only read the backups here, add --role workstation. To back up another etcd, pass --endpoints.`,
     zh: `地址与 TLS 文件取自本机运行的 etcd（${source}）。若本机只需读取备份，请加上 --role workstation；若要备份其他 etcd，请给出 --endpoints。`,
   };
 }
@@ -66,7 +66,7 @@ export function describeDetected({ way, client, container, etcd }: FoundEtcd): L
 async function inspectMachine(context: InitContext, mayOnlyRead: boolean): Promise<FoundEtcd> {
   const { signal } = context;
   const host = await inspectHost(localShell(), { signal });
-  // A Kubernetes distribution such as k3s has its own etcd, whatever else runs beside it.
+  // A Kubernetes distribution such as k3s embeds its own etcd, so other etcd containers on the host are ignored.
   if (host.etcd === undefined && host.way !== 'container') {
     return host;
   }
@@ -74,7 +74,7 @@ async function inspectMachine(context: InitContext, mayOnlyRead: boolean): Promi
   return container === undefined ? host : { way: 'container', client: container.client, container: container.name };
 }
 
-/** Connects as the daemon will, and asks for a user if etcd wants one. Returns the failure of an etcd that cannot be backed up. */
+/** Connects to etcd in the same way as the daemon will, and prompts for a user if etcd requires one. A failure is returned, not thrown. */
 export async function tryEtcd(context: InitContext): Promise<RunningEtcd | EtcdOpsError> {
   const { draft, ask } = context;
   if (draft.has('etcdUsername') && !draft.has('etcdPasswordFile')) {
@@ -86,7 +86,7 @@ export async function tryEtcd(context: InitContext): Promise<RunningEtcd | EtcdO
   if (!isEtcdOpsError(found, 'ETCD_AUTH') || draft.has('etcdUsername')) return found;
   draft.setDefault(
     'etcdUsername',
-    await ask.text({ en: 'Which user of etcd has the role root?', zh: 'etcd 的哪个用户拥有 root 角色？' }),
+    await ask.text({ en: 'Which etcd user has the root role?', zh: 'etcd 的哪个用户拥有 root 角色？' }),
   );
   return draft.has('etcdUsername')
     ? await tryEtcd(context)
@@ -102,7 +102,7 @@ async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
   const { head, member } = await etcd.chooseForWatch({ signal });
   if ((await etcd.checkRights({ signal })).length > 0) {
     throw new EtcdOpsError('ETCD_AUTH', {
-      message: { en: 'etcd does not let this user take backups', zh: 'etcd 不允许该用户进行备份' },
+      message: { en: 'This etcd user does not have permission to take backups', zh: 'etcd 不允许该用户进行备份' },
       remedy: NAME_USER,
     });
   }
@@ -115,7 +115,7 @@ async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
   };
 }
 
-/** No backup has the keys of the v2 API, so the plan names them. */
+/** Adds a warning to the plan if etcd has keys of the v2 API, because backups do not include them. */
 export async function warnOfV2Keys({ draft, warnings, signal }: InitContext): Promise<void> {
   const { endpoints, tls } = etcdAccess(clusterFromOptions(await draft.options()));
   const answers = await Promise.all(endpoints.map((endpoint) => fetchV2Names(endpoint, tls)));

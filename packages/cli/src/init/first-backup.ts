@@ -2,7 +2,7 @@ import { pollUntil, readClusterRecord, readRepositoryNames, type ObjectStore } f
 import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 
-/** The host that has claimed a cluster gets this long for its first backup. */
+/** How long other hosts wait for the first backup of the host that has claimed the cluster. */
 const FIRST_BACKUP_MS = 180_000;
 const POLL_MS = 2_000;
 
@@ -13,8 +13,8 @@ export async function hasBackup(store: ObjectStore, cluster: string, signal: Abo
 }
 
 /**
- * When several hosts run `init` at once, the one that creates the cluster's record has "claimed" it. The others wait here for its first
- * backup. Returns whether that backup came in time; --plan does not wait.
+ * When several hosts run `init` at once, the host that creates the cluster's record has "claimed" the cluster. The other hosts wait here
+ * for its first backup. Returns whether that backup arrived in time. With --plan, it does not wait.
  */
 export async function awaitFirstBackup(
   store: ObjectStore,

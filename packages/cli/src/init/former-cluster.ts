@@ -17,8 +17,9 @@ const OF_CLUSTER = [
 const KEYS = ['encryptionRecipients', 'encryptionRecipientsFile', 'identityFile', 'identityCommand'];
 
 /**
- * Drops what belongs to the cluster of the earlier settings when a host gets another name, as on a copy of production's image. What a flag
- * gives again stays. The keys also stay if the new name has backups, because they may open those.
+ * Removes the previous cluster's settings when a host gets a different cluster name, for example on a clone of a production host. Settings
+ * that are passed again as flags are kept. The keys are also kept if the new name already has backups, because they may decrypt those
+ * backups.
  */
 export function leaveFormerCluster(
   { given, draft, warnings }: Pick<InitContext, 'given' | 'draft' | 'warnings'>,
@@ -43,7 +44,7 @@ export function leaveFormerCluster(
   }
   const keyFile = draft.secretPath('identityFile');
   if (stored !== undefined || !existsSync(keyFile)) return;
-  // The whole key file is shared with further hosts, so the former keys must leave it.
+  // The whole key file is shared with other hosts, so the previous cluster's keys are moved to a separate file.
   const aside = `${keyFile}-of-${encodeClusterName(former)}`;
   draft.secrets.set(
     aside,

@@ -18,7 +18,7 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
   for (const { key, flag } of flagsOf({ flags: settingFlags })) {
     const value = given[key as keyof typeof settingFlags];
     if (!(key in settingFlags) || BUCKET_URL_PARTS.has(key) || value === undefined) continue;
-    // A default needs no entry, unless it is given in place of a saved value.
+    // A default value is not written to the file, unless the user passes it to replace a saved value.
     if (value === flag.defaultValue && !(draft.earlier.has(key) && currentCall()?.settings.has(key))) continue;
     // A flag with `completes` (shell completion of files or directories) holds a path.
     draft.set(
@@ -32,7 +32,7 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
     dropFormerConnection({ given, draft });
   } else if (given.storeFolder !== undefined && draft.has('bucket')) {
     draft.notTaken.push({
-      en: 'The saved bucket stays, because --store-folder counts only with --bucket.',
+      en: 'The saved bucket is not changed, because --store-folder only takes effect together with --bucket.',
       zh: '已保存的 bucket 保持不变，因为 --store-folder 只有与 --bucket 一同给出才生效。',
     });
   }
@@ -44,7 +44,7 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
       'offsiteBucket',
       place === undefined ? NO_OFFSITE : isFolder ? resolve(place.bucket) : given.offsiteBucket,
     );
-    // The address and the credentials of an earlier store do not fit one of another kind.
+    // The previous store's address and credentials do not apply to a store of a different provider.
     const [earlier] = draft.earlier.get('offsiteBucket') ?? [];
     if (earlier !== undefined && offsitePlace(earlier)?.provider !== place?.provider) {
       for (const key of OFFSITE_KEYS) if (given[key] === undefined && key !== 'offsiteKeep') draft.values.delete(key);
@@ -64,7 +64,7 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
   }
 }
 
-/** The address and the credentials of an earlier store do not fit one of another provider, and must not be sent there. */
+/** Removes the previous store's address and credentials if the provider changes, because they must not be sent to the new provider. */
 function dropFormerConnection({ given, draft }: Pick<InitContext, 'given' | 'draft'>): void {
   const former = findSavedProvider(draft.earlier);
   if (former === undefined || former === findSavedProvider(draft.values)) return;
@@ -74,7 +74,7 @@ function dropFormerConnection({ given, draft }: Pick<InitContext, 'given' | 'dra
   }
 }
 
-/** Recognises only the URL that `init` writes. In a file that was written by hand, other settings may decide the provider. */
+/** Returns the provider of a bucket URL as `init` writes it. In a hand-written file, other settings may select the provider instead. */
 function findSavedProvider(settings: SettingTexts): RemoteProviderName | undefined {
   const [bucket = ''] = settings.get('bucket') ?? [];
   return REMOTE_PROVIDER_NAMES.find((name) => bucket.startsWith(schemeOf(name)));

@@ -16,7 +16,7 @@ export function inheritedSettings(recorded: ClusterSpec): SettingTexts {
   const wanted = settingsOf(recorded);
   // The recommended preset sets a point-in-time window that no flag can unset.
   const settings: SettingTexts = new Map([['preset', [wanted.has('pointInTimeWindow') ? 'recommended' : 'none']]]);
-  // Some defaults depend on other settings, so each is compared after those before it are set.
+  // Some defaults depend on other settings, so each setting is compared with its default after the preceding settings are applied.
   for (const [key, texts] of wanted) {
     const present = settingsOf(clusterFromOptions(parseSettings(settings)));
     if (key === 'timezone' || !isDeepStrictEqual(present.get(key), texts)) settings.set(key, texts);

@@ -7,13 +7,13 @@ import { initFlags } from '../options/init-options.ts';
 import { valueFor } from '../options/near-misses.ts';
 
 const IN_FILE: LocalizedText = {
-  en: "It is a flag of the daemon. After init, write it into the daemon's config.yaml without the dashes, as `etcd-ops help changes` shows. ",
+  en: "This is a flag of the daemon. After init, add it to the daemon's config.yaml without the leading dashes. See `etcd-ops help changes`. ",
   zh: '它是守护进程的参数。请在 init 之后去掉前面的横线，把它写入守护进程的 config.yaml，见 `etcd-ops help changes`。',
 };
 
 /**
- * `etcd-ops init` sets up the backups on a host of etcd, or access to them on another machine.
- * @param commands All commands, against whose flags an existing configuration file is checked.
+ * `etcd-ops init` sets up backups on an etcd host, or access to the backups on any other machine.
+ * @param commands All commands. An existing configuration file is validated against their flags.
  */
 export function initCommand(commands: () => readonly Command[]): RunnableCommand {
   return defineCommand({
@@ -21,8 +21,8 @@ export function initCommand(commands: () => readonly Command[]): RunnableCommand
     task: 'backup',
     summary: { en: 'set up backups on this host, or connect to them', zh: '在本机配置备份，或连接到已有的备份' },
     description: {
-      en: 'On a host of etcd, sets up encrypted backups and notifications, and proves the first backup by a restore. Elsewhere, it saves the address of the backups. Other commands then need no flags for the store or the key. For later changes, see `etcd-ops help changes`.',
-      zh: '在 etcd 主机上配置加密备份与通知，并通过一次恢复验证首个备份；在其他机器上则只记住备份的位置。此后其他命令无需再给出存储或密钥的参数。日后的修改见 `etcd-ops help changes`。',
+      en: 'On an etcd host, sets up encrypted backups and alerts, and runs a test restore of the first backup. On any other machine, it saves the location of the backups. Afterwards, other commands need no flags for the store or the key. To change settings later, see `etcd-ops help changes`.',
+      zh: '在 etcd 主机上配置加密备份与通知，并对首个备份进行恢复测试；在其他机器上则只记住备份的位置。此后其他命令无需再给出存储或密钥的参数。日后的修改见 `etcd-ops help changes`。',
     },
     flags: initFlags,
     help: {
@@ -41,17 +41,17 @@ export function initCommand(commands: () => readonly Command[]): RunnableCommand
     examples: [
       {
         command: 'etcd-ops init --bucket s3://backups',
-        en: 'with sudo on each host of etcd; it asks for the rest',
+        en: 'run with sudo on each etcd host; it prompts for the rest',
         zh: '在每台 etcd 主机上用 sudo 运行；其余信息会逐项询问',
       },
       {
         command: 'etcd-ops init --bucket s3://backups --identity-file etcd-recovery-key.txt',
-        en: 'on a workstation, or on the day after',
+        en: 'on a workstation, or on a new machine after a disaster',
         zh: '在工作站上，或在灾难发生之后',
       },
       {
         command: 'etcd-ops init --bucket /var/backups/etcd --keep-last 10 --offsite-bucket s3://backups',
-        en: 'ten backups on this host, and a month off site',
+        en: 'keep ten backups on this host, and one month off site',
         zh: '本机保留十份备份，异地保留一个月',
       },
       {
@@ -60,7 +60,7 @@ export function initCommand(commands: () => readonly Command[]): RunnableCommand
         zh: '在脚本中使用',
       },
     ],
-    // It writes the settings that other commands find, and looks for etcd itself.
+    // `init` writes the settings that other commands read, and detects etcd itself.
     uses: () => ({ savesSettings: true }),
     strayWords: [valueFor('address', '--endpoints'), valueFor('path', '--bucket')],
     flagHint: (spelling) => when(isOnlyDaemonFlag(spelling.replace(/^-+/, '')), IN_FILE),

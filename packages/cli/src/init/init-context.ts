@@ -10,13 +10,13 @@ export interface InitContext {
   /** All commands, because the configuration file may also have settings for others. */
   commands: readonly Command[];
   environment: Readonly<Record<string, string | undefined>>;
-  /** The variables in the service's snapshot.env, which `environment` has beneath those of the shell. */
+  /** The environment variables in the service's snapshot.env. `environment` includes them, but the shell's values take precedence there. */
   serviceVariables?: Readonly<Record<string, string>> | undefined;
-  /** All variables that systemd gives the service before this run. It is empty without a service. */
+  /** All environment variables that systemd gives the service before this run. It is empty if there is no service. */
   unitEnvironment?: Readonly<Record<string, string>>;
   draft: SettingsDraft;
   ask: Questions;
-  /** Each warning names something that the set-up will lack, and its remedy. */
+  /** Each warning describes something that will be missing from the setup, and how to fix it. */
   warnings: LocalizedText[];
   signal: AbortSignal;
 }

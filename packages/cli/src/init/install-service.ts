@@ -21,13 +21,13 @@ const UNIT_NAMES = /^etcd-ops-(?:snapshot|.*files)\.(?:service|timer)$/;
 const HEADING =
   '# `etcd-ops init --install-service` wrote this file, and replaces it. Make changes with `systemctl edit`.\n';
 const USER = 'etcd-ops';
-/** The service's user does not exist during the plan. It will be able to read what the user nobody can. */
+/** The service's user does not exist yet during planning. File access is tested as the user `nobody`, who has the same permissions. */
 const NOBODY = { uid: 65_534, gid: 65_534 };
 
 /**
- * Plans the systemd service that `init` configures: the installed one, a new one, or none. The result has `unitSource`, the folder of the
- * unit files, if these still have to be installed. Installing needs --install-service, or consent in a terminal.
- * @throws EtcdOpsError HOST_FAILED if --install-service cannot be done.
+ * Plans the systemd service that `init` configures: the installed service, a new service, or none. If the units still have to be installed,
+ * the result has `unitSource`, the directory of the unit files. Installing needs --install-service, or confirmation in a terminal.
+ * @throws EtcdOpsError HOST_FAILED if --install-service is not possible.
  */
 export async function planService(
   { given, draft, ask }: InitContext,
@@ -42,7 +42,7 @@ export async function planService(
     throw new EtcdOpsError('HOST_FAILED', {
       message: { en: `The service cannot be installed: ${unitSource.en}`, zh: `无法安装服务：${unitSource.zh}` },
       remedy: {
-        en: 'See docs/operations/service.md#without-the-package for what it needs. Nothing was changed.',
+        en: 'See docs/operations/service.md#without-the-package for the requirements. Nothing was changed.',
         zh: '所需条件见 docs/zh/operations/service.md#without-the-package。未改动任何内容。',
       },
     });
@@ -56,7 +56,7 @@ export async function planService(
   return { ...NOBODY, variables: {}, settings: new Map(), ...installed, unitSource };
 }
 
-/** Returns the folder of the units that came with the installed program, or why systemd could not run that program. */
+/** Returns the directory of the unit files that came with the installed program, or the reason why systemd could not run that program. */
 function findUnits(config: string): string | LocalizedText {
   const { system } = defaultConfigPaths({ environment: {}, service: SERVICE_FOLDERS });
   if (process.getuid?.() !== 0 || config !== system || !existsSync('/run/systemd/system')) {
@@ -79,12 +79,13 @@ function findUnits(config: string): string | LocalizedText {
   );
   return unrunnable === undefined
     ? source
-    : { en: `its user could not run ${unrunnable}`, zh: `其用户无法运行 ${unrunnable}` };
+    : { en: `the service user could not run ${unrunnable}`, zh: `其用户无法运行 ${unrunnable}` };
 }
 
 /**
- * Under SELinux, a service leaves the domain of systemd, where Node cannot work, only through a file that is labelled as
- * a program. npm's folders are labelled as libraries, and a moved archive keeps any label, so env starts the launcher.
+ * Adapts a packaged unit so that `env` starts the launcher. Under SELinux, Node cannot run in systemd's domain, and a service leaves that
+ * domain only by executing a file that is labelled as a program. npm's directories are labelled as libraries, and an unpacked archive can
+ * have any label.
  */
 export function unitToInstall(packaged: string): string {
   return HEADING + packaged.replace(/^ExecStart=(?=etcd-ops )/m, 'SyslogIdentifier=etcd-ops\nExecStart=/usr/bin/env ');

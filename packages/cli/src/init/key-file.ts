@@ -6,19 +6,21 @@ import type { SettingsDraft } from './settings-draft.ts';
 export interface KeyFileUpdate {
   cluster: string;
   added?: readonly (Identities | undefined)[];
-  /** All other keys in the file only decrypt: those from before a rotation, and those of an unauthenticated record. */
+  /**
+   * The confirmed public keys. Other keys in the file, from before a rotation or from an unauthenticated record, are only used to decrypt.
+   */
   confirmed: readonly string[];
   recoveryKey?: Identities | undefined;
   secrets?: HostSecrets | undefined;
 }
 
-/** Reuses the key in the private folder, which remains when the file of settings is deleted. */
+/** Reuses the key in the secrets directory, which remains even if the configuration file is deleted. */
 export function adoptExistingKey(draft: SettingsDraft): void {
   const path = draft.secretPath('identityFile');
   if (existsSync(path) && !draft.hasNewKeyFile) draft.setDefault('identityFile', path);
 }
 
-/** Plans this machine's key file. Keys are only ever added, because an earlier one may be the last that opens some backup. */
+/** Plans this machine's key file. Keys are never removed, because an old key may be the only one that decrypts some backup. */
 export async function updateKeyFile(
   draft: SettingsDraft,
   { cluster, added = [], confirmed, recoveryKey, secrets }: KeyFileUpdate,

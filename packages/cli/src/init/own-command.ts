@@ -9,7 +9,7 @@ import type { InitContext } from './init-context.ts';
 import { readUnitEnvironment } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
 
-/** A command has failed, and the message is all that it printed. */
+/** The failure of a child command. The message is the command's complete output. */
 export class CommandFailure extends Error {
   readonly exitCode: number;
 
@@ -36,12 +36,15 @@ export async function runOwnCommand(words: readonly string[], plan: InitPlan, co
   using _ = addAbortListener(signal, () => child.kill());
   const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   if (child.exitCode === 0) return;
-  // The reader repeats `init`, which lacks this flag. The service's user must be able to write the folder.
+  // The user will run `init` again, which has no --temp-dir, so the advice names TMPDIR. The service's user needs write access to it.
   const variable = service === undefined ? 'TMPDIR' : 'TMPDIR (chmod 1777)';
   throw new CommandFailure(output + errors.replaceAll('--temp-dir', variable), child.exitCode ?? 1);
 }
 
-/** The child starts without the launcher, which would find a nats-server, and perhaps before systemd has created the service's cache. */
+/**
+ * Returns the child's environment. The child starts without the launcher, which normally locates nats-server, and possibly before systemd
+ * has created the service's cache directory.
+ */
 async function environmentAsService(uid: number, shell: InitContext['environment']): Promise<NodeJS.ProcessEnv> {
   const { XDG_CACHE_HOME: _, NODE_COMPILE_CACHE: __, ...ofUnit } = readUnitEnvironment();
   const ofLauncher = Object.entries(shell).filter(
@@ -56,7 +59,7 @@ async function environmentAsService(uid: number, shell: InitContext['environment
   };
 }
 
-/** The TMPDIR of root may be a private folder, as with pam_tmpdir. */
+/** Returns whether a user can write to a directory. Root's TMPDIR may be private, for example with pam_tmpdir. */
 function isOpenTo(uid: number, folder: string): boolean {
   if (!existsSync(folder)) return false;
   const found = statSync(folder);

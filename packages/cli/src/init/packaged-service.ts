@@ -11,19 +11,19 @@ import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { SettingTexts, SettingsDraft } from './settings-draft.ts';
 
 export const UNIT = 'etcd-ops-snapshot.service';
-/** The daemon's pods on a Kubernetes control plane listen on the same port. */
+/** The HTTP address of the service. The daemon's pods on a Kubernetes control plane listen on the same port. */
 export const SERVICE_HTTP = '127.0.0.1:9379';
 export const VARIABLES_FILE = join(SERVICE_FOLDERS.settings, 'snapshot.env');
-/** Where systemd finds a command without a path: systemd.service(5), "Command lines". */
+/** The directories in which systemd looks for a command without a path: systemd.service(5), "Command lines". */
 export const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin'];
 /**
  * Returns the lines for snapshot.env that point the service to the configuration file. They also clear ETCD_OPS_BUCKET, which the unit
- * sets, because a variable would override the file.
+ * sets, because an environment variable would override the file.
  */
 const configPointer = (config: string): string =>
   `\n# The settings are in this file, which \`etcd-ops init\` wrote.\nETCD_OPS_CONFIG=${config}\nETCD_OPS_BUCKET=\n`;
 
-/** The unit of the Debian package, or its copy that `init` installs. */
+/** The systemd service from the Debian package, or the copy of it that `init` installs. */
 export interface PackagedService {
   uid: number;
   gid: number;
@@ -31,11 +31,11 @@ export interface PackagedService {
   variables: Record<string, string>;
   /** The settings that the user has made in those variables. `init` moves them into the configuration file. */
   settings: SettingTexts;
-  /** The folder from which the units are still to be installed. */
+  /** The directory of the unit files, if they still have to be installed. */
   unitSource?: string;
 }
 
-/** Returns undefined unless systemd runs here and has the unit. */
+/** Returns the installed service, or undefined if systemd is not running or does not have the unit. */
 export function findPackagedService(): PackagedService | undefined {
   if (!existsSync('/run/systemd/system') || readUnitProperty('LoadState') !== 'loaded') return undefined;
   const user = readUnitProperty('User') || 'root';
@@ -51,14 +51,16 @@ export function findPackagedService(): PackagedService | undefined {
     const isPath = !/bucket$/i.test(named.key) && named.flag.completes !== undefined;
     if (text !== undefined) settings.set(named.key, [isPath ? resolve(SERVICE_FOLDERS.state, text) : text]);
   }
-  // The package sets the preset, and it must not replace the retention of backups that other hosts began.
+  // The package sets this preset by default. It must not override the retention policy of backups that other hosts have started.
   if (!settings.has('bucket') && variables['ETCD_OPS_PRESET'] === 'recommended') settings.delete('preset');
   return { uid, gid, variables, settings };
 }
 
-/** Returns the variables that systemd gives the service, also those of drop-ins. Their order is that of systemd.exec(5). */
+/**
+ * Returns the environment variables that systemd gives the service, including those from drop-ins, with the precedence of systemd.exec(5).
+ */
 export function readUnitEnvironment(): Record<string, string> {
-  // Both queries give nothing for a unit that is not installed yet.
+  // Both queries return nothing for a unit that is not installed yet.
   const ask = (...words: string[]): string => spawnSync('systemctl', words, { encoding: 'utf8' }).stdout ?? '';
   const show = (name: string): string => ask('show', '--value', '--property', name, UNIT);
   const files = [...show('EnvironmentFiles').matchAll(/^(\/.*) \(ignore_errors=\w+\)$/gm)].map(([, path]) => path!);
@@ -71,7 +73,10 @@ export function readUnitEnvironment(): Record<string, string> {
   };
 }
 
-/** Lets the service read the file of settings instead of its variables, gives it the variables of the draft, and lets it write to the folders of the backups and of their copy. */
+/**
+ * Configures the service to read the configuration file instead of settings in its environment. It also adds the draft's environment
+ * variables, and allows the service to write to the directories of the backups and of the off-site copy.
+ */
 export async function configureService(
   { uid, gid }: PackagedService,
   { path: config, variables }: SettingsDraft,
@@ -86,7 +91,7 @@ export async function configureService(
   );
   const added = [...variables].map(([name, value]) => `${name}=${environmentValue(value)}\n`).join('');
   const text = rest.replace(/(?<=[^\n])$/, '\n') + added + configPointer(config);
-  // Only root may read the new file, because the URL of a proxy can have a password.
+  // Only root may read the new file, because a proxy URL can contain a password.
   await writeFileAtomic(VARIABLES_FILE, Buffer.from(text));
   for (const path of [SERVICE_FOLDERS.state, folder, copy].filter((one) => one !== undefined)) {
     await makeDirectories(resolve(path, '..'), 0o755);
@@ -99,7 +104,7 @@ export async function configureService(
     ...(folder === undefined
       ? []
       : ['[Unit]', `RequiresMountsFor=${quoted(folder)}`, '[Service]', `ReadWritePaths=${quoted(folder)}`]),
-    // The backups must start while the second store is away, and "-" lets a path be absent: systemd.exec(5).
+    // The service must start even if the off-site directory is unavailable. The prefix "-" makes a path optional: systemd.exec(5).
     ...(copy === undefined
       ? []
       : ['[Unit]', 'After=remote-fs.target', '[Service]', `ReadWritePaths=${quoted(`-${copy}`)}`]),
@@ -112,19 +117,19 @@ function environmentValue(value: string): string {
   return /[\s"'\\]/.test(value) ? `"${value.replaceAll(/["\\`$]/g, '\\$&')}"` : value;
 }
 
-/** Quotes and backslashes are escaped as in JSON, and % begins a specifier: systemd.syntax(7), systemd.unit(5). */
+/** Quotes a path for a unit file. Quotes and backslashes are escaped as in JSON, and % is doubled: systemd.syntax(7), systemd.unit(5). */
 function quoted(path: string): string {
   return JSON.stringify(path).replaceAll('%', '%%');
 }
 
-/** Starts the service with its new settings. Returns a function that throws once that process has ended. */
+/** Starts the service with its new settings. Returns a function that throws if the service's process has exited. */
 export function startService(): () => void {
   runProgram('systemctl', 'daemon-reload');
   runProgram('systemctl', 'enable', UNIT);
   runProgram('systemctl', 'restart', UNIT);
   const pid = readUnitProperty('MainPID');
   return () => {
-    if (pid === '0' || readUnitProperty('MainPID') !== pid) throw serviceFailure({ en: 'has ended', zh: '已退出' });
+    if (pid === '0' || readUnitProperty('MainPID') !== pid) throw serviceFailure({ en: 'has exited', zh: '已退出' });
   };
 }
 
@@ -136,13 +141,13 @@ export function serviceFailure(what: { en: string; zh: string }): EtcdOpsError {
     message: { en: `${UNIT} ${what.en}`, zh: `${UNIT} ${what.zh}` },
     cause: new Error(journal.error?.message ?? journal.stdout.trim().split('\n').map(sentenceOf).join('\n')),
     remedy: {
-      en: `Fix what \`journalctl -u ${UNIT}\` names, and run init again.`,
+      en: `Fix the error that \`journalctl -u ${UNIT}\` shows, and run init again.`,
       zh: `请处理 \`journalctl -u ${UNIT}\` 指出的问题，然后再次运行 init。`,
     },
   });
 }
 
-/** Returns a line of the journal without the fields and stack traces of its JSON. */
+/** Returns the message of a JSON log line from the journal, without its other fields and stack traces. */
 function sentenceOf(line: string): string {
   const { msg, error } = (tryParseJson(line) ?? {}) as { msg?: string; error?: { message?: string } };
   return msg === undefined ? line : `${[msg, error?.message].filter(Boolean).join(': ')}.`;

@@ -37,15 +37,15 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   isRotation: boolean;
   /** Whether --notify-url none removes the webhook. */
   removesWebhook?: boolean;
-  /** This host has a key, but not one for the newest backup. */
+  /** This host has a key, but the key cannot decrypt the newest backup. */
   isLockedOut?: boolean;
-  /** The state directory in the folder of the backups, which moves to this host. */
+  /** The existing state directory inside the backup directory, if it has to be moved out. */
   earlierStateDir?: string | undefined;
   offsite?: DestinationSpec | undefined;
-  /** The receipts with which this host takes an off-site copy over, by their keys in the first store. */
+  /** The copy receipts that this host writes to take over an off-site copy, by their object keys in the primary store. */
   takeover?: ReadonlyMap<string, CopyReceipt>;
   recoveryKey?: RecoveryKey | undefined;
-  /** The service that is given the settings, and the files that it gets a copy of. */
+  /** The systemd service to configure, and the files that are copied so that it can read them. */
   service?: (PackagedService & { isStarted: boolean; copies: FileCopy[] }) | undefined;
 }
 
@@ -71,13 +71,13 @@ export async function planInit(context: InitContext, installed: PackagedService 
   else secrets = await obtainKey(context, reached.store, chosen);
   if (given.recoveryKeyFile !== undefined && plan.recoveryKey === undefined && !existsSync(given.recoveryKeyFile)) {
     context.warnings.push({
-      en: `No key is written to ${given.recoveryKeyFile}, because only the first set-up of a cluster makes a recovery key.`,
+      en: `No key is written to ${given.recoveryKeyFile}, because a recovery key is only created during the first setup of a cluster.`,
       zh: `不会向 ${given.recoveryKeyFile} 写入密钥，因为只有集群的首次设置才会生成恢复密钥。`,
     });
   }
   if (!given.encrypt && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
     draft.notTaken.push({
-      en: 'The backups stay encrypted, because --no-encrypt counts only for a new cluster.',
+      en: 'The backups stay encrypted, because --no-encrypt only applies to a new cluster.',
       zh: '备份仍会加密，因为 --no-encrypt 只对新集群生效。',
     });
   }
@@ -85,7 +85,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   if (reached.storeSpec.provider === 'Local' && plan.offsite === undefined) {
     const folder = draft.get('bucket')!;
     context.warnings.unshift({
-      en: `${folder} is a folder. Unless it is mounted from elsewhere, the backups are lost with this machine. --offsite-bucket adds a second store.`,
+      en: `${folder} is a local directory. Unless it is a network mount, the backups are lost if this machine is lost. To add a second store, pass --offsite-bucket.`,
       zh: `${folder} 是一个目录。除非它挂载自别处，否则备份会随本机一起丢失。可用 --offsite-bucket 添加第二个存储。`,
     });
   }
@@ -106,7 +106,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   plan.removesWebhook = removesReceiver(given, 'notifyUrl');
   plan.hostFiles = await chooseHostFiles(context, reached.store, chosen);
   const options = await draft.options();
-  // A wrong address of a receiver is refused before anything is written.
+  // An invalid receiver URL is rejected before anything is written.
   await notificationsFromOptions(options);
   const packaged = await planService(context, installed);
   chooseRegionVariables(context, [plan.storeSpec, plan.offsite?.store]);
@@ -120,7 +120,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
     planSealedFiles(draft);
   }
   draft.setDefault('http', SERVICE_HTTP);
-  const question = { en: 'Start the service now, and with each boot?', zh: '是否现在启动服务，并随系统启动？' };
+  const question = { en: 'Start the service now, and at every boot?', zh: '是否现在启动服务，并随系统启动？' };
   const isStarted = given.startService && (given.plan || (await ask.yesOrNo(question, true)) !== false);
   plan.service = { ...packaged, isStarted, copies: planCopies(draft, packaged, environment) };
   refuseHiddenPaths(context, plan);
@@ -135,11 +135,11 @@ async function chooseSchedule({ draft }: InitContext, { name, stored }: ChosenCl
     if (draft.has('preset')) return;
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: `The bucket does not say which backups of ${name} are to be kept: ${stored.problem}`,
+        en: `The retention policy of ${name} cannot be read from the bucket: ${stored.problem}`,
         zh: `无法从 bucket 得知 ${name} 的哪些备份应当保留：${stored.problem}`,
       },
       remedy: {
-        en: `Write "preset: recommended", or "preset: none" and your own retention, into ${draft.path}. Then run init again.`,
+        en: `Add "preset: recommended", or "preset: none" and your own retention rules, to ${draft.path}. Then run init again.`,
         zh: `请在 ${draft.path} 中写入 "preset: recommended"，或 "preset: none" 加上你自己的保留策略，然后再次运行 init。`,
       },
     });

@@ -14,9 +14,9 @@ import { parseSettings, type SettingTexts, type SettingsDraft } from './settings
 const PLACE_KEYS = ['bucket', 'storageProvider', 'storeFolder', 'clusterName'];
 
 /**
- * Plans for a host whose backups get another store, and returns whether they do. The earlier backups stay where they
- * are, so it names the command that copies them.
- * @throws EtcdOpsError USAGE while a daemon runs that `init` does not restart.
+ * Plans the move of a host's backups to a different store, and returns whether there is such a move. The existing backups stay in the old
+ * store, so a warning shows the command that copies them.
+ * @throws EtcdOpsError USAGE if a daemon is running that `init` does not restart.
  */
 export async function planMove(
   { given, draft, warnings }: InitContext,
@@ -30,7 +30,8 @@ export async function planMove(
   if (former.clusterName !== name || (from === to && !isOtherServer)) return false;
 
   const stateDir = draft.get('stateDir') ?? stateDirectory(former, SERVICE_FOLDERS.state);
-  // The default depends on the bucket. In an empty one, only the daemon's state knows which timeline goes on.
+  // The default state directory depends on the bucket. The old directory is kept, because with an empty bucket only the daemon's state
+  // records the current timeline.
   if (hasService && stored === undefined && former.storageProvider !== 'Local') draft.setDefault('stateDir', stateDir);
   const running = given.plan || (hasService && given.startService) ? undefined : await readConnectionFile(stateDir);
   if (running !== undefined) {
@@ -47,13 +48,15 @@ export async function planMove(
   }
   const copy = shellLine(['etcd-ops', 'copy', '--bucket', from, '--to-bucket', to, ...reachingFlags(draft)]);
   warnings.push({
-    en: `The earlier backups stay in ${from}. After this set-up, copy those that ${to} lacks: \`${copy}\``,
+    en: `The earlier backups stay in ${from}. After this setup, copy them to ${to} with \`${copy}\``,
     zh: `较早的备份仍在 ${from} 中。设置完成后，请复制 ${to} 缺少的部分：\`${copy}\``,
   });
   return true;
 }
 
-/** Names the file of settings if its connection reaches both stores, and otherwise each server. */
+/**
+ * Returns the connection flags for `copy`: --config if the saved connection works for both stores, and otherwise the flags of each store.
+ */
 function reachingFlags(draft: SettingsDraft): string[] {
   const { values, path } = draft;
   const ofSource = flagsOf(keepFormerCredentials(draft), CONNECTION_KEY);
@@ -61,7 +64,7 @@ function reachingFlags(draft: SettingsDraft): string[] {
   return [...flagsOf(values, /^(?:clusterName|identityFile)$/), ...ofSource, ...flagsOf(values, CONNECTION_KEY, 'to-')];
 }
 
-/** Returns the settings of the former store. If this run rewrites its credentials, they get a file of their own. */
+/** Returns the settings of the old store. If this run overwrites its credentials file, the old credentials are saved in a separate file. */
 function keepFormerCredentials({ earlier, secrets }: SettingsDraft): SettingTexts {
   const [path = ''] = earlier.get('storeCredentialsFile') ?? [];
   const text = secrets.has(path) && existsSync(path) ? readFileSync(path, 'utf8') : undefined;

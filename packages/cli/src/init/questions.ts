@@ -9,7 +9,7 @@ export interface Questions {
   text(question: LocalizedText): Promise<string | undefined>;
   /** The answer is not shown. */
   secret(question: LocalizedText): Promise<string | undefined>;
-  /** Asks for a private key, whose whole file may be pasted. */
+  /** Prompts for a private key. The user may paste the whole key file. */
   key(question: LocalizedText): Promise<string | undefined>;
   choice(question: LocalizedText, choices: readonly string[]): Promise<string | undefined>;
   yesOrNo(question: LocalizedText, preselected: boolean): Promise<boolean | undefined>;
@@ -26,7 +26,7 @@ export const NON_INTERACTIVE: Questions = {
 
 const promptOptions = (question: LocalizedText, terminal: Terminal) => ({ message: ownText(question), ...terminal });
 
-/** Ctrl-C and Ctrl-D throw EtcdOpsError CANCELLED. */
+/** The prompts on a terminal. Ctrl-C and Ctrl-D throw EtcdOpsError CANCELLED. */
 export const TERMINAL: Questions = {
   text: async (question) => textAnswer(await runPrompt((terminal) => text(promptOptions(question, terminal)))),
   secret: async (question) => textAnswer(await runPrompt((terminal) => password(promptOptions(question, terminal)))),
@@ -43,9 +43,9 @@ export const TERMINAL: Questions = {
   },
 };
 
-/** Returns the failure for an answer that is needed and was not given. */
+/** Returns the error for a required answer that is missing. Its remedy names the flags that provide the answer. */
 export function missingAnswer(message: LocalizedText, flags: string): EtcdOpsError {
-  return new EtcdOpsError('USAGE', { message, remedy: { en: `Give ${flags}.`, zh: `请给出 ${flags}。` } });
+  return new EtcdOpsError('USAGE', { message, remedy: { en: `Pass ${flags}.`, zh: `请给出 ${flags}。` } });
 }
 
 export function declined(): EtcdOpsError {
@@ -60,7 +60,7 @@ function throwIfCancelled<Answer>(answer: Answer): Exclude<Answer, symbol> {
   if (isCancel(answer)) {
     throw new EtcdOpsError('CANCELLED', {
       message: {
-        en: 'A question was not answered, so the set-up is not complete',
+        en: 'A question was not answered, so the setup is not complete',
         zh: '有问题未得到回答，因此设置尚未完成',
       },
     });

@@ -27,27 +27,27 @@ export interface ReachedStore {
 }
 
 const BUCKET_QUESTION = {
-  en: 'Where do the backups go? Name s3://bucket, oss://, az://, gs:// or a folder.',
+  en: 'Where should the backups be stored? Enter s3://bucket, oss://, az://, gs:// or a directory.',
   zh: '备份存放在哪里？请填写 s3://bucket、oss://、az://、gs:// 或一个目录。',
 };
 const SUDO_REMEDY = {
-  en: 'Check the keys. sudo drops the variables of your shell: keep them with sudo --preserve-env=NAME, or give --store-credentials-file.',
-  zh: '请检查密钥。sudo 会丢弃 shell 的环境变量：请用 sudo --preserve-env=变量名 保留它们，或给出 --store-credentials-file。',
+  en: 'Check the credentials. sudo removes the environment variables of your shell, so keep them with sudo --preserve-env=NAME, or pass --store-credentials-file.',
+  zh: '请检查凭证。sudo 会丢弃 shell 的环境变量：请用 sudo --preserve-env=变量名 保留它们，或给出 --store-credentials-file。',
 };
-/** The stores in questions, by the prefix of their settings. */
+/** The names of the stores in prompts, by the prefix of their settings. */
 const STORES = { store: { en: 'the store', zh: '存储' }, offsite: { en: 'the off-site store', zh: '异地存储' } };
 
 /**
- * Connects to the backup store for `init`, and lists its clusters. The endpoint and credentials are taken from this shell's variables or
- * asked for, and saved in the draft of the configuration file, because the daemon will not have those variables.
- * @throws EtcdOpsError USAGE, or that of the store.
+ * Connects to the backup store for `init`, and lists its clusters. The endpoint and credentials come from this shell's environment
+ * variables or from prompts. They are saved in the draft of the configuration file, because the daemon will not have those variables.
+ * @throws EtcdOpsError USAGE, or an error of the store.
  */
 export async function reachStore(context: InitContext): Promise<ReachedStore> {
   const { draft, ask } = context;
   if (!draft.has('bucket')) {
     draft.setDefault('bucket', await ask.text(BUCKET_QUESTION));
     if (!draft.has('bucket')) {
-      throw missingAnswer({ en: 'The backups have no place', zh: '尚未指定备份位置' }, '--bucket');
+      throw missingAnswer({ en: 'No location for the backups is specified', zh: '尚未指定备份位置' }, '--bucket');
     }
     draft.set('bucket', bucketUrl(await draft.options()));
   }
@@ -92,7 +92,7 @@ function explainRefusal(
   { code, message, remedy, facts, cause }: EtcdOpsError,
   { draft, environment }: InitContext,
 ): EtcdOpsError {
-  // Keys that are not saved yet were read from a scratch file, whose name would not help.
+  // Credentials that are not saved yet were read from a temporary file, so the message names their original source instead.
   const scratch = draft.secrets.has(draft.secretPath('storeCredentialsFile')) ? facts['credentialsFrom'] : undefined;
   const source = draft.credentialSources.get('store') ?? 'stdin';
   return EtcdOpsError.relayed(code, {
@@ -102,10 +102,10 @@ function explainRefusal(
   });
 }
 
-/** Takes over the server-side encryption of the other hosts, because the bucket's policy may refuse each write without it. */
+/** Adopts the server-side encryption setting of the other hosts, because the bucket's policy may reject every write without it. */
 export async function adoptSse({ draft }: InitContext, reached: ReachedStore, recorded?: StoreSpec): Promise<void> {
   if (recorded === undefined || recorded.provider === 'Local' || recorded.sse === undefined) return;
-  // The record of a copy describes its source.
+  // In a copy, the record describes the source store, so its setting does not apply.
   const { provider, bucket } = reached.storeSpec;
   if (draft.has('storeSse') || recorded.provider !== provider || recorded.bucket !== bucket) return;
   draft.set('storeSse', recorded.sse.mode);
@@ -118,14 +118,17 @@ export async function adoptSse({ draft }: InitContext, reached: ReachedStore, re
 function keepCredentials({ draft, warnings }: InitContext, found: StoreEnvironment): void {
   if (found.path === undefined && found.isTemporary) {
     warnings.push({
-      en: 'The credentials of the store expire, so they are not kept. For lasting ones, give --store-credentials-file.',
+      en: "The store's credentials are temporary, so they are not saved. To save permanent credentials, pass --store-credentials-file.",
       zh: '存储的凭证会过期，因此不予保存。如需长期凭证，请给出 --store-credentials-file。',
     });
   } else if ((found.path ?? found.keys) !== undefined) takeCredentials(draft, 'store', found);
   else draft.setDefault('storeProfile', found.profile);
 }
 
-/** Saves the credentials of this shell's AWS_PROFILE. The daemon lacks that variable, and would take other keys from the same file. */
+/**
+ * Saves the credentials of this shell's AWS_PROFILE. The daemon does not have that variable, and would use another profile of the same
+ * file.
+ */
 async function keepSelectedProfile({ given, draft, environment }: InitContext): Promise<void> {
   const file = environment['AWS_PROFILE'] && given.storeCredentialsFile;
   const selected = file && (await readSelectedProfile(file, environment));
@@ -155,7 +158,7 @@ export async function askForKeys(
 ): Promise<void> {
   const [first = 'serviceaccount.json', second] = names ?? [];
   const id = await ask.text({
-    en: `What is ${STORES[of].en}'s ${first}? Leave it empty if this machine has a role in the cloud.`,
+    en: `What is ${STORES[of].en}'s ${first}? Leave it empty if this machine uses a cloud IAM role.`,
     zh: `${STORES[of].zh}的 ${first} 是什么？若本机已有云上的角色，请留空。`,
   });
   if (id === undefined) return;
@@ -168,7 +171,7 @@ function refuseServerFlags({ draft, given }: InitContext): void {
   const folder = draft.get('bucket')!;
   if ((given.storeEndpoint ?? given.storeRegion) !== undefined) {
     const message = {
-      en: `${folder} is a folder of this machine, but the other flags name a server`,
+      en: `${folder} is a local directory, but the other flags specify a server`,
       zh: `${folder} 是本机目录，而其他参数指向一台服务器`,
     };
     throw missingAnswer(message, `--bucket s3://${folder.split('/').at(-1)}`);
@@ -183,7 +186,7 @@ async function listClusters({ draft }: InitContext): Promise<ReachedStore> {
   if (own?.denial !== undefined) {
     throw own.denial;
   }
-  // The policy of a daemon allows only its own folder of a shared bucket.
+  // In a shared bucket, a daemon's IAM policy allows access only to the directory of its own cluster.
   const clusters = folders.filter(({ denial }) => denial === undefined);
   const isUnknown = clusters.length === 0 && !draft.has('clusterName');
   return { store, storeSpec: spec, clusters, denial: isUnknown ? folders[0]?.denial : undefined };

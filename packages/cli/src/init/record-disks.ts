@@ -13,8 +13,8 @@ interface Account {
 }
 
 /**
- * Records where the members of this host keep their data, and its API server its keys. Returns a warning for each disk that the service
- * cannot measure.
+ * Records the data directories of this host's etcd members, and the encryption configuration of its API server. Returns a warning for each
+ * disk whose free space the service cannot measure.
  */
 export async function recordDisks(
   configPath: string,
@@ -36,12 +36,12 @@ export async function recordDisks(
   return [...new Set(folders.flatMap((folder) => mountAt(folder, mounts) ?? []))]
     .filter(({ device }) => !mounts.some((one) => one.device === device && mayReach(one.point, service)))
     .map(({ point }) => ({
-      en: `The service cannot measure etcd's disk at ${point}, because a folder above it is closed. If the database lies there, the scheduled defragmentation skips that member. ${HOW_TO_MEASURE.en}`,
+      en: `The service cannot measure the free space on etcd's disk at ${point}, because it has no permission to enter a parent directory. If the database is on that disk, scheduled defragmentation skips this member. ${HOW_TO_MEASURE.en}`,
       zh: `服务无法测量 ${point} 处 etcd 的磁盘，因为它无权进入上层目录。若数据库位于该磁盘，定时碎片整理会跳过该成员。${HOW_TO_MEASURE.zh}`,
     }));
 }
 
-/** To measure a folder, a user needs only the right to search each folder above it (statfs(2)). */
+/** Returns whether a user can measure a directory's disk. That needs only search permission on each parent directory (statfs(2)). */
 function mayReach(path: string, account: Account): boolean {
   if (path === '/') return true;
   const parent = statSync(dirname(path), { throwIfNoEntry: false });

@@ -20,14 +20,15 @@ import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 
 const POLL_MS = 2_000;
-/** A busy host renews its record late, and must not be taken for a lost one. */
+/** The allowance for a busy host that renews its record late, so that it is not mistaken for a lost host. */
 const LATE_RENEWAL = 1.5;
-/** The successor of a daemon gets a minute to start, and may then wait before it writes anything. */
+/** The time for a replacement daemon to show up: a minute to start, plus the wait before its first write. */
 const SUCCESSOR_MS = 60_000 + ORIGINAL_BOOT_MS;
 
 /**
- * Tells a rehearsal from a recovery: in a rehearsal, the daemon of the original etcd goes on reporting answers from it.
- * @throws EtcdOpsError ETCD_WRONG_CLUSTER, before this host has called a receiver or written anything.
+ * Distinguishes a recovery drill from a real recovery. In a drill, the original etcd still runs, and its daemon keeps recording responses
+ * from it in the repository.
+ * @throws EtcdOpsError ETCD_WRONG_CLUSTER for a drill, before this host has sent a notification or written anything.
  */
 export async function refuseRehearsal(
   { draft, given, signal }: InitContext,
@@ -58,7 +59,7 @@ export async function refuseRehearsal(
         zh: `正在确认 ${record.host} 的集群是否仍在运行（最多 ${seconds} 秒）……`,
       });
     }
-    // A standby, or a daemon that has lost its state directory, continues under another id.
+    // A standby, or a daemon that has lost its state directory, continues the backups under a different daemon id.
     const findRenewal = async (): Promise<WriterEntry | undefined> => {
       const listed = (await listWriters(store, name, { signal })).filter(
         ({ key, modifiedAtMs }) =>
@@ -69,25 +70,25 @@ export async function refuseRehearsal(
       );
     };
     const renewed = (await pollUntil(findRenewal, { everyMs: POLL_MS, timeoutMs, clock, signal }))?.record;
-    // A daemon that has survived the recovery reports the new etcd by now.
+    // A daemon that was running throughout a real recovery reports the new etcd by this time.
     if (renewed?.state === 'writes' && (await hasOtherEtcd(renewed))) throw stillRuns(name, renewed.host);
   }
 }
 
-/** Returns how old a record may become before its daemon, or the successor of that, shows that its cluster runs. */
+/** Returns the maximum age that a record can reach, if its cluster still runs, before its daemon or a replacement writes a new record. */
 function longestSilenceMs(
   record: WriterRecord,
   { isRunning, isNewest }: Record<'isRunning' | 'isNewest', boolean>,
 ): number {
   const dueMs = renewalDueMs({ record, modifiedAtMs: 0 });
   const lateMs = isRunning ? dueMs * LATE_RENEWAL : 0;
-  // An older record has its successor already, and that of this host's stopped daemon is being set up now.
+  // No replacement is awaited for an older record, which already has one, or for this host's stopped daemon, which `init` is replacing.
   if (!isNewest || (!isRunning && record.host === hostname())) return lateMs;
   if (record.state !== 'ended') return Math.max(lateMs, dueMs + SUCCESSOR_MS);
   return isPossibleOriginal(record) ? SUCCESSOR_MS : 0;
 }
 
-/** Containers with different names may share their loopback. Their places begin with the same id of the boot. */
+/** Returns whether a daemon runs on this machine, by the boot id. Containers with different host names may share one loopback interface. */
 function isOnThisMachine({ process }: WriterRecord): boolean {
   return process?.place.split(' ')[0] === placeOfPids().split(' ')[0];
 }
@@ -99,7 +100,7 @@ function stillRuns(name: string, host: string): EtcdOpsError {
       zh: `集群 ${name} 仍在运行，并由 ${host} 备份，因此这个 etcd 是副本`,
     },
     remedy: {
-      en: `A rehearsal ends here, or goes on with a --cluster-name of its own. If this etcd replaces that cluster, first stop the daemon on ${host}.`,
+      en: `If this is a recovery drill, stop here, or continue with a different --cluster-name. If this etcd replaces the original cluster, first stop the daemon on ${host}.`,
       zh: `演练可到此结束，或用 --cluster-name 另起名称后继续。若这个 etcd 要取代该集群，请先停止 ${host} 上的守护进程。`,
     },
   });

@@ -13,20 +13,20 @@ import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 
 const QUESTION = {
-  en: 'To rehearse a recovery without changing anything, name an SSH login on a host of etcd (user@host; empty skips this):',
+  en: 'To run a recovery drill that changes nothing, enter an SSH login for an etcd host (user@host), or leave it empty to skip:',
   zh: '若要演练恢复（不做任何改动），请给出一台 etcd 主机的 SSH 登录（user@host；留空则跳过）：',
 };
 const COMMENT = {
-  en: ' The hosts on which `recover` works. `etcd-ops check --recovery` tries them.',
+  en: ' The etcd hosts that `recover` logs in to. To test them, run `etcd-ops check --recovery`.',
   zh: ' `recover` 所操作的主机；可用 `etcd-ops check --recovery` 测试。',
 };
 
 /**
- * Rehearses a recovery on the hosts of --ssh, or offers to do so on a workstation. It saves all hosts in the configuration file, because
- * any one may be the only survivor.
+ * Runs a recovery drill on the hosts of --ssh, or offers to run one on a workstation. It saves all hosts in the configuration file, because
+ * any of them may be the only host that survives a disaster.
  * @param config The `--config` flag for printed commands; empty for a default file.
- * @returns The hosts that were tried, as `member=destination`.
- * @throws EtcdOpsError of the recovery's plan, for the hosts of --ssh.
+ * @returns The hosts that were tested, as `member=destination`.
+ * @throws EtcdOpsError if planning the recovery fails on the hosts of --ssh.
  */
 export async function rehearseSsh(
   plan: InitPlan,
@@ -49,7 +49,7 @@ export async function rehearseSsh(
   if (rehearsal === undefined) {
     const command = shellLine(['etcd-ops', 'init', ...config, '--ssh', 'user@host']);
     const hint = {
-      en: `No recovery was rehearsed. \`${command}\` does that, and saves the hosts for the commands that alerts print.`,
+      en: `No recovery drill was run. To run one, and to save the hosts for the recovery commands that alerts suggest, use \`${command}\`.`,
       zh: `尚未演练恢复。\`${command}\` 可进行演练，并保存各主机，供告警中的命令使用。`,
     };
     if (isShown) emitText(ownText(hint));
@@ -59,16 +59,15 @@ export async function rehearseSsh(
   const hosts = rehearsal.hosts.map(({ name, host }) => `${name}=${host}`);
   if (!given.plan) await saveHosts(draft.path, hosts);
   if (isShown) {
-    emitText(
-      ownText({ en: 'The plan of a recovery succeeds on these hosts:', zh: '已在以下主机上成功生成恢复计划：' }),
-    );
+    emitText(ownText({ en: 'The recovery drill passed on these hosts:', zh: '恢复演练已在以下主机上通过：' }));
     emitHosts(rehearsal.hosts);
   }
   return hosts;
 }
 
 /**
- * Asks for ssh hosts and rehearses a recovery on them. A failure does not end the set-up, because after a disaster the hosts may be gone.
+ * Prompts for SSH hosts and runs a recovery drill on them. A failure does not stop the setup, because the hosts may be lost after a
+ * disaster.
  */
 async function askAndRehearse(
   { ask }: InitContext,

@@ -1,7 +1,7 @@
 import type { InitOptions } from '../options/init-options.ts';
 import type { InitContext } from './init-context.ts';
 
-/** The settings that the value `none` removes, by the flag that takes it. */
+/** For each flag that accepts the value `none`, the settings that this value removes. */
 const RECEIVER_SETTINGS = {
   notifyUrl: ['notifyUrlFile', 'notifySecretFile', 'notifyHeadersFile', 'notifyFormat'],
   heartbeatUrl: ['heartbeatUrlFile'],

@@ -1,6 +1,8 @@
 import type { StoreSpec } from '@etcd-ops/core';
 import { renderTable, shellLine, type Language } from '@etcd-ops/texts';
+import { summarizePolicy } from '@etcd-ops/texts/retention';
 import { parseUrlFile } from '@etcd-ops/scheduler';
+import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { flagName } from '../options/define-command.ts';
 import type { InitResult } from './init-result.ts';
 import { UNIT, VARIABLES_FILE } from './packaged-service.ts';
@@ -12,7 +14,7 @@ import { bucketUrl } from '../store/bucket-url.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { hasSharedKey, OFFSITE_SETTINGS } from './shared-secrets.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
-import type { StorePrefix } from './settings-draft.ts';
+import { parseSettings, type StorePrefix } from './settings-draft.ts';
 import { credentialsPath } from './shell-credentials.ts';
 
 const EN = {
@@ -22,44 +24,45 @@ const EN = {
     container: 'container',
     backups: 'backups',
     credentials: 'credentials',
-    offsite: 'off site',
-    keeps: 'keeps',
+    offsite: 'off-site copy',
+    retention: 'retention',
+    schedule: 'schedule',
     keys: 'encrypted to',
     recovery: 'recovery key',
-    hostFiles: 'also stores',
-    filesKeys: 'only for',
-    tells: 'tells',
+    hostFiles: 'host files',
+    filesKeys: 'host files key',
+    webhook: 'webhook',
+    heartbeat: 'heartbeat',
+    notifyCommand: 'alert command',
     file: 'settings',
-    moves: 'moves',
-    copies: 'copies',
+    moves: 'moved state',
+    copies: 'copied files',
     variables: 'environment',
     service: 'service',
     replaces: 'REPLACES',
   },
   members: (endpoints: string, names: string[]) => `${endpoints}, with the members ${names.join(', ')}`,
-  unsaved: 'none are saved; each command uses its variables or the role of this machine',
+  unsaved: 'none are saved; each command uses its environment variables or the IAM role of this machine',
   isNew: 'new',
-  joins: 'this host takes part',
+  joins: 'this host joins the existing backups',
   reads: 'this machine only reads them',
-  recommended: 'a full snapshot each day, and every moment of a week; defragments etcd every three days',
-  asBefore: 'as set before',
-  newest: (count: string) => `the newest ${count} full snapshots`,
-  offsite: (place: string, keep: string) => `${place}, with every moment of ${keep}`,
-  offsiteProven: 'So is a backup that was restored from the off-site copy.',
-  offsiteCommand: 'the credentials of the off-site store, and this command, for the day that the first store is lost:',
-  nobody: 'nobody',
+  recommended: 'a full snapshot every day; defragments etcd every three days',
+  offsite: (place: string, keep: string) => `${place}, keeps every point in time for ${keep}`,
+  offsiteProven: 'A backup from the off-site copy was also restored, and is EQUAL to etcd.',
+  offsiteCommand: 'the credentials of the off-site store, and this command, in case the primary store is lost:',
+  noWebhook: 'none',
   plain: 'no key: the backups are not encrypted',
-  starts: (isStarted: boolean): string => (isStarted ? 'starts now, and with each boot' : 'is not started'),
+  starts: (isStarted: boolean): string => (isStarted ? 'starts now, and at every boot' : 'is not started'),
   proven: (name: string) => `A backup of ${name} was restored, and is EQUAL to etcd.`,
   connected: (name: string) => `This machine is set up for the backups of ${name}.`,
   noDaemon: 'No daemon was started. For continuous backups, run:',
-  restart: 'A daemon that already runs keeps its earlier settings until you restart it. If none runs, start one:',
+  restart: 'A running daemon keeps its old settings until you restart it. If no daemon is running, start one:',
   orInstall: 'On a host with systemd, `sudo etcd-ops init --install-service` installs it as a service.',
-  installs: 'is installed first, with the user etcd-ops',
+  installs: 'will be installed first, with the system user etcd-ops',
   safe: 'Keep these in a safe place outside the cluster. They are all that a restore needs:',
   safeForEtcd: 'Keep these in a safe place outside the cluster. A restore of etcd needs them:',
   rotated:
-    'The settings of this host now name the new keys. Run the same command on every other host, and then remove the key file from them.',
+    'This host now uses the new keys. Run the same command on every other host, and then delete the key file from all hosts.',
   moveKey: (path: string) => `the recovery key ${path}; then remove it from this host`,
   ownKey: 'your recovery key',
   credentials: 'the credentials of the store',
@@ -79,15 +82,18 @@ const TEXTS: Record<Language, typeof EN> = {
       backups: '备份',
       credentials: '凭证',
       offsite: '异地副本',
-      keeps: '保留',
+      retention: '保留策略',
+      schedule: '定时任务',
       keys: '加密给',
       recovery: '恢复密钥',
-      hostFiles: '同时备份',
-      filesKeys: '仅加密给',
-      tells: '通知',
+      hostFiles: '主机文件',
+      filesKeys: '文件的密钥',
+      webhook: 'webhook',
+      heartbeat: '心跳',
+      notifyCommand: '告警命令',
       file: '设置',
-      moves: '移动',
-      copies: '复制',
+      moves: '迁移状态',
+      copies: '复制的文件',
       variables: '环境变量',
       service: '服务',
       replaces: '将替换',
@@ -97,13 +103,11 @@ const TEXTS: Record<Language, typeof EN> = {
     isNew: '新建',
     joins: '本机参与备份',
     reads: '本机只读取',
-    recommended: '每天一次全量备份，以及一周内的每个时刻；每三天整理一次 etcd 的碎片',
-    asBefore: '沿用先前的设置',
-    newest: (count) => `最新的 ${count} 份全量备份`,
-    offsite: (place, keep) => `${place}，保留 ${keep} 内的每个时刻`,
+    recommended: '每天一次全量备份；每三天整理一次 etcd 的碎片',
+    offsite: (place, keep) => `${place}，保留 ${keep} 内的每个时间点`,
     offsiteProven: '从异地副本恢复的备份同样一致。',
-    offsiteCommand: '异地存储的凭证，以及下面这条在第一存储丢失后使用的命令：',
-    nobody: '无',
+    offsiteCommand: '异地存储的凭证，以及下面这条在主存储丢失后使用的命令：',
+    noWebhook: '无',
     plain: '无密钥：备份不加密',
     starts: (isStarted) => (isStarted ? '现在启动，并随系统启动' : '不启动'),
     proven: (name) => `已恢复 ${name} 的一份备份，与 etcd 完全一致（EQUAL）。`,
@@ -125,7 +129,7 @@ const TEXTS: Record<Language, typeof EN> = {
   },
 };
 
-/** The settings with which another machine finds the backups. */
+/** The settings that another machine needs to find the backups. */
 const LOCATION_SETTINGS = [
   'bucket',
   'storageProvider',
@@ -151,8 +155,8 @@ export function renderPlan(
       value,
     ]);
   };
-  // The path of a webhook is its secret.
-  const receivers = (['notifyUrlFile', 'heartbeatUrlFile'] as const).map((key) =>
+  // Only the host name is shown, because the path of a webhook URL is a secret.
+  const [webhook, heartbeat] = (['notifyUrlFile', 'heartbeatUrlFile'] as const).map((key) =>
     etcd && draft.has(key) ? parseUrlFile(draft.readSecret(key)!, draft.get(key)!).host : undefined,
   );
   const credentials = (of: StorePrefix): string | undefined =>
@@ -163,13 +167,15 @@ export function renderPlan(
   const hostRows = etcd && [
     [labels.etcd, texts.members(draft.values.get('endpoints')!.join(','), etcd.members.toSorted())],
     ...rows(labels.container, [container]),
-    [labels.keeps, result.isNew && draft.earlier.size === 0 ? texts.recommended : texts.asBefore],
-    ...rows('', draft.values.get('keepLast')?.map(texts.newest) ?? []),
+    [labels.retention, summarizePolicy(clusterFromOptions(parseSettings(draft.values)).retention)[language]],
+    ...rows(labels.schedule, [result.isNew && draft.earlier.size === 0 ? texts.recommended : undefined]),
     ...rows(labels.keys, [...result.recipients, draft.get('encryptionRecipientsFile')], texts.plain),
     ...rows(labels.recovery, [result.recoveryKeyFile]),
     ...rows(labels.hostFiles, result.controlPlaneFiles),
     ...rows(labels.filesKeys, result.controlPlaneFiles.length === 0 ? [] : draft.values.get('filesRecipients')!),
-    ...rows(labels.tells, [...receivers, draft.get('notifyCommand')], texts.nobody),
+    ...rows(labels.webhook, [webhook], texts.noWebhook),
+    ...rows(labels.heartbeat, [heartbeat]),
+    ...rows(labels.notifyCommand, [draft.get('notifyCommand')]),
   ];
   return renderTable(
     [labels.cluster, name],
@@ -189,7 +195,7 @@ export function renderPlan(
       [labels.file, draft.path],
       ...rows(labels.moves, [earlierStateDir && `${earlierStateDir} -> ${draft.get('stateDir')}`]),
       ...rows(labels.copies, service?.copies.map(({ original }) => original) ?? []),
-      // Only the names are shown, because the URL of a proxy can have a password.
+      // Only the names are shown, because a proxy URL can contain a password.
       ...rows(labels.variables, [variables.length > 0 ? `${variables.join(', ')} -> ${VARIABLES_FILE}` : undefined]),
       ...rows(labels.service, [
         service && `${UNIT} ${texts.starts(service.isStarted)}`,
@@ -209,7 +215,7 @@ export function renderOutcome(
   const texts = TEXTS[language];
   const { name, draft, service } = plan;
   const line = (...words: string[]): string => shellLine([...(service === undefined ? [] : ['sudo']), ...words]);
-  // Without a key to authenticate them, further hosts take these settings only from the command.
+  // Without a key, other hosts cannot authenticate the off-site settings in the bucket, so the printed command includes them.
   const offsiteKeys = plan.offsite === undefined || hasSharedKey(draft) ? [] : OFFSITE_SETTINGS;
   const locationFlags = [...LOCATION_SETTINGS, ...offsiteKeys].flatMap((key) =>
     draft.has(key) ? [`--${flagName(key)}`, draft.get(key)!] : [],
@@ -244,7 +250,7 @@ export function renderOutcome(
       ? `${draft.earlier.has('standby') ? texts.restart : texts.noDaemon}\n    ${start}`
       : `${texts.next} ${line('etcd-ops', 'status', ...config)}`,
     result.role === 'host' && service === undefined && config.length === 0 && texts.orInstall,
-    // The success above must not pass for that of a change that was not made.
+    // These warnings are repeated, so that the success message is not read as confirming a change that was not saved.
     ...draft.notTaken.map((note) => renderWarning(note[language], language)),
   ]
     .filter((paragraph) => paragraph !== false)

@@ -1,8 +1,9 @@
 /**
- * A repeated `init` may find other credentials in its shell than it has saved. They can be a new key, but also somebody's own, which
- * merely happen to be set. So they replace the saved ones only with consent, and only if the store lets them read and write as before.
- * Every change of a setting needs --overwrite, so that flag is consent only if the call changes nothing else, or changes the store itself.
- * Otherwise `init` goes on with the saved ones, and says why.
+ * When `init` runs again, its shell may have different credentials than the saved ones. They can be a rotated access key, but they can also
+ * be the user's personal credentials that happen to be set. They therefore replace the saved credentials only with the user's confirmation,
+ * and only if they have the same read and write access to the store. --overwrite is needed for any change of a setting, so it counts as
+ * confirmation only if the call changes nothing else, or changes the store itself. Otherwise `init` continues with the saved credentials,
+ * and prints the reason.
  */
 import { resolve } from 'node:path';
 import { isEtcdOpsError, type StoreEnvironment, type StoreSpec } from '@etcd-ops/core';
@@ -17,13 +18,13 @@ import { findRequestedChanges } from './requested-changes.ts';
 import type { SettingsDraft, StorePrefix } from './settings-draft.ts';
 import { credentialsPath, hasOtherCredentials, ownFileOf, sourceOf, takeCredentials } from './shell-credentials.ts';
 
-/** The flags that name another store. */
+/** The flags that select a different store. */
 const STORE_FLAGS = {
   store: ['bucket', 'store-endpoint', 'store-account'],
   offsite: ['offsite-bucket', 'offsite-endpoint'],
 };
 
-/** Compares a store's saved connection with what the shell has. A flag outranks both. */
+/** Compares a store's saved connection settings with those in the shell, and renews the credentials if allowed. A flag overrides both. */
 export async function renewCredentials(context: InitContext, of: StorePrefix, found: StoreEnvironment): Promise<void> {
   const { draft, given } = context;
   const isOtherServer = noteOtherSettings(context, of, found);
@@ -32,21 +33,21 @@ export async function renewCredentials(context: InitContext, of: StorePrefix, fo
   const profile = of === 'store' ? draft.get('storeProfile') : undefined;
   const saved = credentialsPath(draft, of) ?? (profile && `profile ${profile}`);
   if (named !== undefined || saved === undefined || !hasOtherCredentials(draft, of, found)) return;
-  // The default profile is nobody's order, so it matters only where it may have been the source.
+  // The user did not choose the default AWS profile explicitly, so it is considered only if the saved credentials may have come from it.
   if (found.variable === undefined && saved !== draft.secretPath(`${of}CredentialsFile`)) return;
   const reason = isOtherServer
     ? { en: 'they are meant for another server', zh: '它们属于另一台服务器' }
     : (whyUnfit(context, of, found) ?? (await tryCredentials(context, of, found)));
   if (reason === undefined) return takeCredentials(draft, of, found);
   draft.notTaken.push({
-    en: `The credentials in ${saved} stay in use. Those of ${sourceOf(found)} differ, and are NOT saved: ${reason.en}.`,
+    en: `The credentials in ${saved} stay in use. The credentials from ${sourceOf(found)} differ, and are NOT saved: ${reason.en}.`,
     zh: `仍使用 ${saved} 中的凭证。${sourceOf(found)} 的凭证与之不同，且未被保存：${reason.zh}。`,
   });
 }
 
 /**
- * Returns whether a store without saved credentials may get those of the shell. The daemon of a host that was set up without any uses a
- * role of the cloud, which they would replace.
+ * Returns whether the shell's credentials may be saved for a store that has none. If a host was set up without credentials, its daemon uses
+ * a cloud IAM role, and saved credentials would override that role.
  */
 export async function mayAddCredentials(context: InitContext, found: StoreEnvironment): Promise<boolean> {
   const { draft, environment, serviceVariables = {} } = context;
@@ -56,19 +57,22 @@ export async function mayAddCredentials(context: InitContext, found: StoreEnviro
   if (!draft.earlier.has('standby') || draft.has('storeProfile') || isOfService || !hasLasting) return true;
   const unrelated = findUnrelatedChanges(context, 'store');
   const question = {
-    en: `This host has no saved credentials. Use those of ${sourceOf(found)} from now on?`,
+    en: `This host has no saved credentials. Use the credentials from ${sourceOf(found)} from now on?`,
     zh: `本机没有已保存的凭证。是否从现在起使用 ${sourceOf(found)} 的凭证？`,
   };
   if (unrelated.length === 0 || (await isConfirmed(context, question))) return true;
   const reason = needsOwnCall(unrelated);
   draft.notTaken.push({
-    en: `The credentials of ${sourceOf(found)} are NOT saved: ${reason.en}.`,
+    en: `The credentials from ${sourceOf(found)} are NOT saved: ${reason.en}.`,
     zh: `${sourceOf(found)} 的凭证未被保存：${reason.zh}。`,
   });
   return false;
 }
 
-/** Variables only fill in a server's settings, so each that differs gets a note. Returns whether they name another server. */
+/**
+ * Adds a note for each saved server setting that differs in the shell, because environment variables never replace saved values. Returns
+ * whether the shell specifies a different server.
+ */
 function noteOtherSettings({ draft, given }: InitContext, of: StorePrefix, found: StoreEnvironment): boolean {
   const isCaCopied = draft.get('storeCacert') === draft.secretPath('storeCacert');
   const offered = [
@@ -86,41 +90,43 @@ function noteOtherSettings({ draft, given }: InitContext, of: StorePrefix, found
   for (const [key, value] of differing) {
     const flags = shellLine([`--${flagName(key)}`, withoutLogin(key, ANY_VALUE, value!), '--overwrite']);
     draft.notTaken.push({
-      en: `The saved ${flagName(key)} stays, although this shell names another. To change it, add ${flags}.`,
+      en: `The saved ${flagName(key)} is not changed, although this shell sets a different value. To change it, add ${flags}.`,
       zh: `已保存的 ${flagName(key)} 保持不变，尽管当前 shell 指定了另一个值。如需更改，请加上 ${flags}。`,
     });
   }
   return differing.some(([key]) => /Endpoint|Account/.test(key));
 }
 
-/** Returns a reason against the shell's credentials that needs no request. */
+/** Returns a reason not to use the shell's credentials, if one can be found without contacting the store. */
 function whyUnfit(
   { draft, environment, serviceVariables = {} }: InitContext,
   of: StorePrefix,
   { variable, path, keys, profile = 'default', isTemporary }: StoreEnvironment,
 ): LocalizedText | undefined {
   const fileFlag = `--${of}-credentials-file FILE`;
-  // The first key stays in that file after a rotation, and must not come back.
+  // After a rotation, snapshot.env still contains the original access key, which must not replace the newer saved key.
   if (variable !== undefined && serviceVariables[variable] === environment[variable]) {
     return {
-      en: `remove them from snapshot.env, or give them with ${fileFlag} --overwrite`,
+      en: `remove them from snapshot.env, or pass them with ${fileFlag} --overwrite`,
       zh: `请把它们从 snapshot.env 中删除，或用 ${fileFlag} --overwrite 给出`,
     };
   }
   if (path !== undefined) return undefined;
-  if (isTemporary) return { en: 'they expire', zh: '它们会过期' };
+  if (isTemporary) return { en: 'they are temporary', zh: '它们会过期' };
   if (variable === undefined || keys === undefined) {
     return needs(`${of === 'store' ? shellLine(['--store-profile', profile]) : fileFlag} --overwrite`);
   }
   const own = ownFileOf(draft, of, keys);
   if (own === undefined) return undefined;
   return {
-    en: `to change the key, write it into ${own}, or add ${fileFlag} --overwrite`,
+    en: `to change the access key, write it into ${own}, or add ${fileFlag} --overwrite`,
     zh: `如需更换密钥，请把它写入 ${own}，或加上 ${fileFlag} --overwrite`,
   };
 }
 
-/** Asks for consent, and tries the credentials on each store that would get them. Returns a reason against them. */
+/**
+ * Asks for confirmation, and tests the credentials on each store that would use them. Returns a reason not to use them, if there is one.
+ */
 async function tryCredentials(
   context: InitContext,
   of: StorePrefix,
@@ -130,13 +136,13 @@ async function tryCredentials(
   const { clusterName: cluster } = await draft.options();
   const saved = await storesOf(draft, of);
   const question = {
-    en: `${sourceOf(found)} has other credentials than the saved ones. Use them from now on?`,
+    en: `The credentials from ${sourceOf(found)} differ from the saved ones. Use them from now on?`,
     zh: `${sourceOf(found)} 的凭证与已保存的不同。是否从现在起改用它们？`,
   };
   const unrelated = findUnrelatedChanges(context, of);
   const isWanted = (given.overwrite && unrelated.length === 0) || (await isConfirmed(context, question));
   if (!isWanted && unrelated.length > 0) return needsOwnCall(unrelated);
-  // If the saved ones fail, the plan shows the replacement, and then needs consent as any other.
+  // If the saved credentials no longer work, the plan shows the replacement, which then needs confirmation like any other change.
   if (!isWanted && !isEtcdOpsError(await findBackups(saved[0]!, cluster))) return needs('--overwrite');
   const changed = draft.copy();
   takeCredentials(changed, of, found);
@@ -153,7 +159,10 @@ async function tryCredentials(
   return undefined;
 }
 
-/** Returns the flags that change something else than this store's credentials. Another store needs other credentials, so it has none. */
+/**
+ * Returns the flags that change anything other than this store's credentials. If the store itself changes, it needs new credentials anyway,
+ * so the list is empty.
+ */
 export function findUnrelatedChanges(context: InitContext, of: StorePrefix): string[] {
   const changes = findRequestedChanges(context);
   return changes.some((name) => STORE_FLAGS[of].includes(name)) ? [] : changes;
@@ -163,7 +172,7 @@ async function isConfirmed({ given, ask }: InitContext, question: LocalizedText)
   return !given.plan && (await ask.yesOrNo(question, false)) === true;
 }
 
-/** An off-site copy without credentials of its own may use those of the first store. */
+/** Returns the stores that use these credentials. An off-site copy without its own credentials may use those of the primary store. */
 async function storesOf(draft: SettingsDraft, of: StorePrefix): Promise<StoreSpec[]> {
   const options = await draft.options();
   const copy = offsiteSpec(options)?.store;

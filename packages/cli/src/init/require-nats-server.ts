@@ -3,12 +3,12 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { askVersion } from '@etcd-ops/local-servers';
 import type { InitContext } from './init-context.ts';
 
-/** The launcher of the systemd service fetches into this folder, because the unit sets XDG_CACHE_HOME. */
+/** The launcher of the systemd service downloads programs into this directory, because the unit sets XDG_CACHE_HOME. */
 const SERVICE_TOOLS = '/var/cache/etcd-ops';
 
 /**
- * Makes sure that a host can start its private nats-server, before any key or setting is written. With --plan it only
- * warns, because the launcher fetches nothing for a plan.
+ * Checks that a host can start its private nats-server, before any key or setting is written. With --plan it only warns, because the
+ * launcher downloads nothing for a plan.
  * @throws EtcdOpsError BINARY_MISSING
  */
 export async function requireNatsServer(context: InitContext, hasService: boolean): Promise<void> {
@@ -17,7 +17,7 @@ export async function requireNatsServer(context: InitContext, hasService: boolea
   const find = (more = {}) => findNatsServer({ ...environment, ...more }).catch(() => undefined);
   const path = await find();
   if (path !== undefined && askVersion('nats-server', path) !== undefined) return;
-  // The service's user can change its own copy, so root must not run that one.
+  // The service's user can modify the service's copy of nats-server, so root must not run that copy.
   if (path === undefined && hasService && (await find({ ETCD_OPS_TOOLS_DIR: SERVICE_TOOLS })) !== undefined) return;
   const named = path ?? environment['ETCD_OPS_NATS_SERVER'];
   const message = {
@@ -26,7 +26,7 @@ export async function requireNatsServer(context: InitContext, hasService: boolea
   };
   if (given.plan) {
     warnings.push({
-      en: `${message.en}. init tries to fetch a missing one, and stops without one that runs.`,
+      en: `${message.en}. init tries to download nats-server if it is missing, and stops if no working nats-server is available.`,
       zh: `${message.zh}。缺少时 init 会尝试获取；没有可运行的则会停止。`,
     });
     return;
@@ -35,7 +35,7 @@ export async function requireNatsServer(context: InitContext, hasService: boolea
     message,
     facts: { program: 'nats-server' },
     remedy: {
-      en: 'Put nats-server 2.9 or newer into /usr/local/bin, or install the Debian package, the RPM or the archive of etcd-ops, which bring it. Nothing was changed.',
+      en: 'Put nats-server 2.9 or newer into /usr/local/bin, or install the Debian package, the RPM or the archive of etcd-ops, which include it. Nothing was changed.',
       zh: '请把 nats-server 2.9 或更新版本放到 /usr/local/bin，或安装自带它的 etcd-ops Debian 软件包、RPM 或压缩包。未改动任何内容。',
     },
   });

@@ -19,9 +19,9 @@ import type { SettingsDraft } from './settings-draft.ts';
 const KEYS_REPLACED = 2;
 
 /**
- * Plans `init --rotate-key`. Backups are encrypted to two age keys: the user's recovery key, and a key that the daemons hold. Both are
- * replaced, because the old recovery key decrypts the copy of the daemons' old key in the bucket. The daemons' new key is derived from the
- * new recovery key, so all hosts get the same one in any order, without trusting the bucket.
+ * Plans `init --rotate-key`. Backups are encrypted to two age keys: the user's recovery key, and the daemon's encryption key. Both are
+ * replaced, because the old recovery key can decrypt the copy of the old daemon key in the bucket. The new daemon key is derived from the
+ * new recovery key, so all hosts get the same key in any order, without having to trust the bucket.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function rotateKeys(
@@ -34,11 +34,11 @@ export async function rotateKeys(
   if (etcd === undefined || earlier === undefined || draft.has('encryptionRecipientsFile', 'identityCommand')) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: '--rotate-key needs a host whose keys init has set up, and a running etcd',
+        en: '--rotate-key only works on a host whose keys were set up by init, and while etcd is running',
         zh: '--rotate-key 需要在由 init 设置了密钥的主机上运行，且 etcd 须在运行',
       },
       remedy: {
-        en: 'On a workstation or a new host, give the new key with --identity-file. Otherwise follow docs/operations/encryption.md#rotate-a-key.',
+        en: 'On a workstation or a new host, pass the new key with --identity-file. Otherwise follow docs/operations/encryption.md#rotate-a-key.',
         zh: '在工作站或新主机上，请用 --identity-file 给出新密钥；其他情况请按 docs/operations/encryption.md#rotate-a-key 操作。',
       },
     });
@@ -47,7 +47,7 @@ export async function rotateKeys(
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: `The new key ${path} does not exist`, zh: `新密钥 ${path} 不存在` },
       remedy: {
-        en: 'Make it once with `age-keygen -o FILE`, from the package age, and give every host the same file.',
+        en: 'Create the key once with `age-keygen -o FILE`, from the package age, and use the same file on every host.',
         zh: '请用 `age-keygen -o FILE`（来自软件包 age）生成一次，并在每台主机上使用同一个文件。',
       },
     });
@@ -58,10 +58,13 @@ export async function rotateKeys(
   if (recoveryKey.recipients.length > 1 || (!isRepeated && earlier.includes(recoveryKey.recipients[0]!))) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${path} must hold exactly one key, which is not in use yet`,
+        en: `${path} must contain exactly one key, which is not in use yet`,
         zh: `${path} 必须只含一把尚未使用的密钥`,
       },
-      remedy: { en: 'Make one with `age-keygen -o new-key.txt`.', zh: '请用 `age-keygen -o new-key.txt` 生成。' },
+      remedy: {
+        en: 'Create a new key with `age-keygen -o new-key.txt`.',
+        zh: '请用 `age-keygen -o new-key.txt` 生成。',
+      },
     });
   }
   const recipients = [...daemonKey.recipients, ...recoveryKey.recipients, ...(given.encryptionRecipients ?? [])];
@@ -70,11 +73,11 @@ export async function rotateKeys(
   const dropped = earlier.filter((one) => !confirmed.includes(one));
   if (dropped.length > (isRepeated ? 0 : KEYS_REPLACED)) {
     warnings.push({
-      en: `New backups no longer open with ${dropped.join(', ')}. If one of these is an escrow key that should stay, repeat this with --encryption-recipients.`,
+      en: `New backups cannot be decrypted with ${dropped.join(', ')}. To keep one of these keys, such as an escrow key, repeat the command and pass it with --encryption-recipients.`,
       zh: `新的备份不再能用 ${dropped.join('、')} 打开。若其中有应当保留的托管密钥，请带上 --encryption-recipients 重新运行。`,
     });
   }
-  // A host that had no key must not drop the earlier keys that another host has shared.
+  // A host that had no key must keep the earlier keys that another host has shared, so it reads them from the bucket.
   const secrets = draft.has('identityFile')
     ? undefined
     : await openHostSecrets(await readClusterRecord(store, name), { cluster: name, key: recoveryKey });
@@ -82,7 +85,7 @@ export async function rotateKeys(
 }
 
 /**
- * Records that the new recipients are ordered, so that no daemon warns of the loss of the old ones.
+ * Records that the user requested the new recipients, so that no daemon warns that the old recipients were removed.
  * @throws EtcdOpsError of the store.
  */
 export async function recordRotation(store: ObjectStore, cluster: string, draft: SettingsDraft): Promise<void> {
@@ -92,7 +95,7 @@ export async function recordRotation(store: ObjectStore, cluster: string, draft:
   await store.put(clusterRecordKey(cluster), encodeClusterRecord({ ...record, rotation }));
 }
 
-/** Returns the notice that the receivers get in place of the test message. */
+/** Returns the notification that is sent after a key rotation, instead of the test message. */
 export function rotationNotice(cluster: string, language: Language = 'en'): string {
   return {
     en: `${cluster}: The keys of the backups were rotated on ${hostname()} with init --rotate-key. New backups need the new recovery key.`,

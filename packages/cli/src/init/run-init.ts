@@ -1,23 +1,26 @@
 /**
  * `init` writes one configuration file from what it detects and what the user answers, and then tests that file.
  *
- * The plan (`plan-init.ts`) fills a draft. Flags come first, then an earlier file, then the bucket, and last this machine and the defaults.
- * 1. It reaches the store, and lists its clusters.
- * 2. It finds the etcd of this machine, which makes it a host. Any other machine is a workstation.
- * 3. A new cluster gets two keys. For a known one, the user's recovery key decrypts and authenticates the daemons' key and receivers.
- * 4. On a Kubernetes host, it finds the certificates, keys and manifests to back up. Only the recovery key decrypts those.
- * The steps of `apply-init.ts` write the files, and run ordinary commands with them. A workstation then rehearses a recovery.
+ * Planning (`plan-init.ts`) fills a draft of the file. Flags have the highest precedence, followed by an existing file, the settings
+ * recorded in the bucket, and finally detected values and defaults. Planning has four steps:
+ * 1. Connect to the store, and list its clusters.
+ * 2. Detect etcd on this machine. A machine with an etcd is a host, and any other machine is a workstation.
+ * 3. Create two keys for a new cluster. For an existing cluster, use the recovery key to decrypt and authenticate the daemon's encryption
+ *    key and the alert receivers, which the hosts share through the bucket.
+ * 4. On a Kubernetes host, find the certificates, keys and manifests to back up. Only the recovery key can decrypt these files.
  *
- * This always holds:
- * - The plan changes nothing, and each of its questions has a flag.
- * - Of hosts that start together, one claims the cluster (`claim-cluster.ts`). The others plan again, and join it.
- * - No private key is removed, not even by a rotation, and no setting is replaced without consent.
- * - The steps run with the environment variables of the daemon (`daemon-environment.ts`).
- * - The file has no secret, and names private files instead.
- * - A machine with a key or a fingerprint encrypts only to recipients that these confirm (`store/confirm-recipients.ts`).
- * - No host joins silently without a receiver where the others have one, because it may be the only one that survives.
- * - The address of the off-site copy is never taken from an unauthenticated record, and a rehearsal does not write there.
- * - A host that joins adopts the retention policy of the others, because its daemon may one day run the garbage collection.
+ * `apply-init.ts` then writes the files, and tests them by running ordinary commands. On a workstation, a recovery drill follows.
+ *
+ * `init` guarantees the following:
+ * - Planning changes nothing, and every prompt can be answered with a flag.
+ * - If several hosts start together, one claims the cluster (`claim-cluster.ts`). The other hosts plan again, and join that cluster.
+ * - No private key is deleted, not even by a key rotation, and no setting is replaced without confirmation.
+ * - The tests run with the daemon's environment variables (`daemon-environment.ts`).
+ * - The configuration file contains no secrets. It refers to private files instead.
+ * - A machine with a key or a fingerprint encrypts only to recipients that the key or fingerprint confirms (`store/confirm-recipients.ts`).
+ * - If the other hosts send alerts, a host cannot join without a receiver unnoticed, because it may be the only host that survives.
+ * - The address of the off-site copy is never taken from an unauthenticated record, and a recovery drill never writes to that copy.
+ * - A joining host adopts the retention policy of the other hosts, because its daemon runs the garbage collection after a failover.
  */
 import { mkdtempDisposable } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -56,7 +59,10 @@ export async function runInit(given: InitOptions, commands: readonly Command[]):
   } catch (error) {
     if (!(error instanceof ClaimLost)) throw error;
     if (given.output !== 'json') {
-      say({ en: 'Another host was first, so this one joins it.', zh: '另一台主机已先完成登记，本机将加入它。' });
+      say({
+        en: 'Another host set up this cluster first, so this host joins it.',
+        zh: '另一台主机已先完成登记，本机将加入它。',
+      });
     }
     return await planAndApply(given, commands);
   }
@@ -91,7 +97,7 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
   using _network = replaceVariables(plannedEnvironment(context), isNetworkVariable);
   const plan = await planInit(context, service).catch(async (error: unknown) => {
     if (given.output !== 'json') for (const note of notTaken) say(note);
-    // The mistake may be in the settings themselves.
+    // The settings themselves may be invalid, so an error in parsing them again is ignored.
     throw withOffsiteFlags(
       error,
       await context.draft
@@ -115,7 +121,7 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
     showWarnings();
     if (!given.plan) {
       await requireConsent(result, context);
-      // A warning of the probe may explain why a later step fails.
+      // Warnings are also shown after a failure, because a warning from the store test may explain why a later step failed.
       await applyInit(plan, context).finally(showWarnings);
     }
     const config = path === user || path === system ? [] : ['--config', path];
@@ -132,7 +138,7 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
     writeStderr(error.message);
     if (note !== undefined && /\((?:STORE_|NOTIFICATION_|IDENTITY_COMMAND_)/.test(error.message)) say(note);
     say({
-      en: `The set-up is not complete. Its settings are in ${path}, and init continues with them.`,
+      en: `The setup is not complete. The settings so far are saved in ${path}. Run init again to continue.`,
       zh: `设置尚未完成。已有的设置保存在 ${path}，再次运行 init 即可继续。`,
     });
     return error.exitCode;
@@ -162,7 +168,7 @@ function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): Init
 }
 
 async function requireConsent({ replaced, config, role }: InitResult, { given, ask }: InitContext): Promise<void> {
-  // These flags ask for the replacement themselves.
+  // These flags explicitly request a replacement, so the settings that they change need no further confirmation.
   const requested = [
     ...(given.rotateKey === undefined ? [] : ['encryption-recipients', 'files-recipients']),
     ...(given.controlPlaneFiles === undefined ? [] : ['control-plane-files', 'sealed-files']),
@@ -172,10 +178,10 @@ async function requireConsent({ replaced, config, role }: InitResult, { given, a
       en: `This replaces ${replaced.join(', ')} in ${config}`,
       zh: `这会替换 ${config} 中的 ${replaced.join('、')}`,
     };
-    const answer = await ask.yesOrNo({ en: `${what.en}. Go on?`, zh: `${what.zh}。是否继续？` }, false);
+    const answer = await ask.yesOrNo({ en: `${what.en}. Continue?`, zh: `${what.zh}。是否继续？` }, false);
     if (answer === undefined) {
       const remedy = {
-        en: 'Add --overwrite, or write the file of another cluster with --config.',
+        en: 'Add --overwrite. To set up a second cluster instead, pass a different file with --config.',
         zh: '请加上 --overwrite，或用 --config 为另一个集群另写一个文件。',
       };
       throw new EtcdOpsError('USAGE', { message: what, remedy });
@@ -185,7 +191,7 @@ async function requireConsent({ replaced, config, role }: InitResult, { given, a
     const answer = await ask.yesOrNo({ en: 'Set this up?', zh: '是否按此设置？' }, true);
     if (answer === undefined) {
       throw missingAnswer(
-        { en: 'Without a terminal, nobody can confirm the set-up', zh: '没有终端，无法请求确认' },
+        { en: 'The setup needs confirmation, but there is no terminal for the prompt', zh: '没有终端，无法请求确认' },
         '--yes',
       );
     }

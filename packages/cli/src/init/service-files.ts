@@ -7,20 +7,21 @@ import { CA_VARIABLES } from '../store/store-env.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 /**
- * Paths that systemd's `ProtectHome` and `PrivateTmp` hide from the service. Users other than root may write there, so files from these
- * paths are copied once and never renewed.
+ * Paths that systemd's `ProtectHome` and `PrivateTmp` hide from the service. Users other than root can write there, so files from these
+ * paths are copied once and never refreshed.
  */
 export const HIDDEN = /^\/(?:home|root|tmp|var\/tmp|run\/user|dev)\//;
 
-/** A copy that etcd-ops-files.timer renews, so that a new certificate reaches the service. */
+/** A copy that etcd-ops-files.timer refreshes, so that the service gets a renewed certificate. */
 export interface FileCopy {
   original: string;
   copy: string;
 }
 
 /**
- * Plans a private copy of each file that the service's user cannot read, such as kubeadm's keys, and points the settings and variables at it.
- * @param environment The variables that the service will have.
+ * Plans a private copy of each file that the service's user cannot read, such as kubeadm's keys, and points the settings and environment
+ * variables to the copies.
+ * @param environment The environment variables that the service will have.
  */
 export function planCopies(
   draft: SettingsDraft,
@@ -36,7 +37,7 @@ export function planCopies(
   const isPairUnreadable = [draft.get('cert'), draft.get('key')].some(
     (path) => path !== undefined && !isReadable(path),
   );
-  /** Returns the place of the copy, if one is needed. */
+  /** Returns the path of the copy, if a copy is needed. */
   const planCopy = (key: string, path: string): string | undefined => {
     if (path.startsWith(`${draft.secretsFolder}/`) || !existsSync(path)) return undefined;
     // For a single file, the list has one empty name, so that `join(path, name)` is the file itself.

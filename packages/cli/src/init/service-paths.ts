@@ -8,8 +8,8 @@ import { missingAnswer } from './questions.ts';
 import { HIDDEN } from './service-files.ts';
 
 /**
- * Saves the absolute path of the program of --identity-command where the daemon would not find it, because it has another working directory
- * and another PATH.
+ * Saves the absolute path of the --identity-command program if the daemon would not find it otherwise. The daemon has a different working
+ * directory and PATH than this shell.
  */
 export function locateIdentityCommand(
   { given, draft, environment }: InitContext,
@@ -30,7 +30,8 @@ export function locateIdentityCommand(
 }
 
 /**
- * Refuses folders and programs that the sandbox of the service hides. They cannot be copied, and the checks run outside of that sandbox.
+ * Rejects directories and programs that systemd's sandbox hides from the service. They cannot be copied, and the checks of `init` would not
+ * notice the problem, because they run outside the sandbox.
  * @throws EtcdOpsError USAGE
  */
 export function refuseHiddenPaths(

@@ -8,7 +8,7 @@ import { resolveDaemonOptions } from '../settings/saved-settings.ts';
 
 export type SettingKey = keyof SnapshotOptions;
 
-/** The settings of the first store and of the off-site one begin with these words. */
+/** The prefixes of the settings of the primary store and of the off-site store. */
 export type StorePrefix = 'store' | 'offsite';
 
 /** Unparsed settings of `etcd-ops snapshot` by option key, such as `maxBackups` -> `['7']`. */
@@ -18,21 +18,21 @@ export type SettingTexts = Map<string, readonly string[]>;
 export class SettingsDraft {
   /** The path of the configuration file. */
   readonly path: string;
-  /** The private folder beside the file. */
+  /** The private directory for secrets, next to the configuration file. */
   readonly secretsFolder: string;
   /** The settings as they were before this run of `init`. */
   readonly earlier: SettingTexts;
   /** The settings that will be written. */
   readonly values: SettingTexts;
-  /** The texts of private files, by their paths. */
+  /** The contents of the private files, by their paths. */
   readonly secrets = new Map<string, string>();
   /** The environment variables of this shell that the daemon needs, and does not have yet. */
   readonly variables = new Map<string, string>();
   /** Where this run has found the credentials of each store, such as AWS_ACCESS_KEY_ID. */
   readonly credentialSources = new Map<StorePrefix, string>();
-  /** Each note names something that this run was given and does not save, and says why. */
+  /** Notes on values that this run received but does not save, each with the reason. */
   readonly notTaken: LocalizedText[] = [];
-  /** The keys on this machine are those of another cluster, and move to a file of their own. */
+  /** The existing keys on this machine belong to a different cluster, and are moved to a separate file. */
   hasNewKeyFile = false;
   readonly #scratch: string;
 
@@ -72,28 +72,28 @@ export class SettingsDraft {
     this.values.set(key, [value].flat());
   }
 
-  /** Sets a value that was found or is recommended, unless the user has one. */
+  /** Sets a detected or recommended value, unless the setting already has a value. */
   setDefault(key: string, value: string | readonly string[] | undefined): void {
     if (value !== undefined && !this.values.has(key)) this.set(key, value);
   }
 
-  /** Returns the place of a setting's file in the private folder. */
+  /** Returns the path of a setting's file in the secrets directory. */
   secretPath(key: string): string {
     return join(this.secretsFolder, flagName(key).replace(/-(?:file|dir)$/, ''));
   }
 
-  /** Returns the place of the link to the original of a copy, which deploy/systemd/etcd-ops-files.service renews from there. */
+  /** Returns the path of the symbolic link to a copy's original. deploy/systemd/etcd-ops-files.service follows it to refresh the copy. */
   originalLink(copy: string): string {
     return join(this.secretsFolder, 'originals', relative(this.secretsFolder, copy));
   }
 
-  /** Lets a setting name a private file with this text. */
+  /** Plans a private file with this content, and points the setting to that file. */
   setSecret(key: SettingKey, text: string): void {
     this.secrets.set(this.secretPath(key), text.endsWith('\n') ? text : `${text}\n`);
     this.set(key, this.secretPath(key));
   }
 
-  /** Returns the text of the file that a setting names. */
+  /** Returns the content of the file that a setting points to. */
   readSecret(key: SettingKey): string | undefined {
     const path = this.get(key);
     return path && (this.secrets.get(path) ?? decodeLines(readFileSync(path)));
@@ -110,8 +110,8 @@ export class SettingsDraft {
   }
 
   /**
-   * Parses the draft into the options of `snapshot`. Secrets that are not installed yet are written to scratch files for that.
-   * @throws UsageError for a value that `snapshot` would refuse.
+   * Parses the draft into the options of `snapshot`. Secrets that are not installed yet are written to temporary files for this purpose.
+   * @throws UsageError for a value that `snapshot` would reject.
    */
   async options(): Promise<SnapshotOptions> {
     const withScratchPath = (text: string): string => {

@@ -9,48 +9,48 @@ import { flagsOf, settingsByName } from '../options/flag-index.ts';
 import type { SettingTexts } from './settings-draft.ts';
 
 const HEADING = {
-  en: ' Settings of etcd-ops. Each flag of a command can stand here, without its dashes: see `etcd-ops snapshot --help-all`.',
+  en: ' Settings of etcd-ops. You can set any flag here, without its leading dashes: see `etcd-ops snapshot --help-all`.',
   zh: ' etcd-ops 的设置。命令的任何参数都可以去掉前面的横线写在这里：见 `etcd-ops snapshot --help-all`。',
 };
 
-/** The paragraphs of the file, with the sections of the help whose flags they hold. */
+/** The paragraphs of the file. Each has a comment, and contains the flags of the listed help sections. */
 const PARAGRAPHS: readonly (LocalizedText & { sections: readonly string[] })[] = [
-  { sections: ['repository', 'store', 'upload'], en: 'Where the backups are.', zh: '备份所在的位置。' },
+  { sections: ['repository', 'store', 'upload'], en: 'The location of the backups.', zh: '备份所在的位置。' },
   {
     sections: ['offsite'],
-    en: 'The second store. Commands read it with --destination offsite-copy.',
-    zh: '第二个存储；命令加上 --destination offsite-copy 即可读取。',
+    en: 'The off-site copy. To read from it, pass --destination offsite-copy to a command.',
+    zh: '异地副本；命令加上 --destination offsite-copy 即可读取。',
   },
   {
     sections: ['etcd'],
-    en: 'The way into etcd. The other members are found from there.',
+    en: 'The connection to etcd. The other members are discovered automatically.',
     zh: '访问 etcd 的入口；其他成员会由此找到。',
   },
   {
     sections: ['encryption'],
-    en: 'The private key of any recipient opens all backups.',
-    zh: '任一接收者的私钥都能打开全部备份。',
+    en: 'Encryption. The private key of any one recipient can decrypt all backups.',
+    zh: '任一接收者的私钥都能解密全部备份。',
   },
   {
     sections: ['notify'],
-    en: 'Who is told of problems. `etcd-ops notify test` tries it.',
+    en: 'Where alerts are sent. To send a test message, run `etcd-ops notify test`.',
     zh: '出现问题时通知谁；可用 `etcd-ops notify test` 测试。',
   },
   {
     sections: ['retention'],
-    en: 'The recommended preset takes a full snapshot each day, and keeps every moment of a week.',
-    zh: '推荐的预设每天做一次全量备份，并保留一周内的每个时刻。',
+    en: 'Retention. The recommended preset takes a full snapshot every day, and can restore any point in time of the last week.',
+    zh: '推荐的预设每天做一次全量备份，并保留一周内的每个时间点。',
   },
 ];
-/** All other settings stand below `snapshot`, because some of them mean something else to other commands. */
+/** The comment on the `snapshot` section. All other settings go there, because some have a different meaning for other commands. */
 const DAEMON_COMMENT = {
-  en: 'The daemon. With standby, it waits while that of another host works.',
+  en: 'Settings of the daemon. With standby, it waits while the daemon on another host is active.',
   zh: '守护进程。设置了 standby 时，它会在另一台主机工作期间待命。',
 };
 
 /**
- * Returns the settings that `snapshot` finds in a file; none if there is no file.
- * @throws UsageError for a mistake in it.
+ * Returns the settings in a file that apply to `snapshot`, or none if the file does not exist.
+ * @throws UsageError if the file is invalid.
  */
 export async function readSettings(path: string, commands: readonly Command[]): Promise<SettingTexts> {
   if (!existsSync(path)) return new Map();
@@ -77,7 +77,7 @@ export async function renderSettings(
     document.contents = new YAMLMap();
   }
   const top = document.contents as YAMLMap;
-  // Unquoted, these would be read as no value.
+  // Without quotes, YAML would read `null` and `~` as an empty value.
   const scalarOf = (one: string) =>
     Object.assign(new Scalar(one), /^(?:null|~)$/i.test(one) && { type: Scalar.QUOTE_SINGLE });
   const nodeOf = (texts: readonly string[]) =>

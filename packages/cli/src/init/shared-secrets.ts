@@ -21,7 +21,10 @@ const RECORD_BYTES_MAX = 1024 * 1024;
  */
 const FILE_SETTINGS = ['notifyUrlFile', 'notifySecretFile', 'notifyHeadersFile', 'heartbeatUrlFile'] as const;
 const TEXT_SETTINGS = ['notifyFormat', 'notifyLanguage'] as const;
-/** The credentials of the off-site store are not shared, so that a key that reads the first store cannot also delete the second. */
+/**
+ * The shared settings of the off-site store. Its credentials are not shared, so that access to the primary store is not enough to delete
+ * the copy.
+ */
 export const OFFSITE_SETTINGS = [
   'offsiteBucket',
   'offsiteEndpoint',
@@ -31,7 +34,7 @@ export const OFFSITE_SETTINGS = [
   'offsiteSse',
 ] as const;
 
-/** Gives the draft the off-site store of the other hosts. The fields MUST be authentic. */
+/** Adds the other hosts' off-site store to the draft. The shared fields MUST have been authenticated. */
 export function adoptOffsite(draft: SettingsDraft, shared: HostSecrets['fields']): void {
   for (const key of OFFSITE_SETTINGS) draft.setDefault(key, shared[key]);
   if (shared['offsiteCacert'] !== undefined && !draft.has('offsiteCacert')) {
@@ -39,7 +42,7 @@ export function adoptOffsite(draft: SettingsDraft, shared: HostSecrets['fields']
   }
 }
 
-/** Gives the draft the authenticated receivers of the other hosts, except where it has its own. */
+/** Adds the other hosts' alert receivers to the draft if they are authenticated, unless the draft has its own. */
 export function adoptReceivers(draft: SettingsDraft, { fields: shared, isAuthentic }: HostSecrets): void {
   if (!isAuthentic) return;
   const hasWebhook = draft.has('notifyUrlFile');
@@ -53,18 +56,19 @@ export function hasReceiver(draft: SettingsDraft): boolean {
   return draft.has('notifyUrlFile', 'notifyCommand');
 }
 
-/** Returns whether `init` has given some host of the cluster a receiver. That fact needs no key. */
+/** Returns whether `init` has configured an alert receiver on any host of the cluster. Reading this needs no key. */
 export async function readHostsNotify(store: ObjectStore, cluster: string): Promise<boolean> {
   return (await readRecord(store, cluster)).hostsNotify === true;
 }
 
-/** Returns whether the private key may be shared with other hosts. Only the key that `init` keeps in its secrets folder may be. */
+/** Returns whether the private key may be shared with other hosts. Only the key that `init` keeps in its secrets directory is shared. */
 export function hasSharedKey(draft: SettingsDraft): boolean {
   return draft.has('encryptionRecipients') && draft.get('identityFile') === draft.secretPath('identityFile');
 }
 
 /**
- * Stores what further hosts need, unless the repository already has just that. A locked bucket may refuse to replace the record.
+ * Saves the settings and secrets for other hosts in the cluster's record, unless the record is already up to date. A bucket with object
+ * lock may refuse to replace the record.
  * @throws EtcdOpsError of the store.
  */
 export async function shareWithHosts(store: ObjectStore, cluster: string, context: InitContext): Promise<void> {
@@ -100,11 +104,12 @@ async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: In
   const plain = JSON.stringify(withMacs(fields, cluster, key.only(recipients)));
   const earlier = await openHostSecrets(record, { cluster, key, trusted: recipients });
   if (JSON.stringify(earlier?.fields) === plain) return record.hostSecrets!;
-  // Secrets without a MAC may be those of 0.6, and a recipient that this host could not confirm may be the recovery key.
+  // Secrets without a MAC may have been written by version 0.6. They are kept if they have a recipient that this host could not confirm,
+  // because that may be the recovery key.
   const locksOut = earlier?.isAuthentic === false && earlier.recipients.some((one) => !recipients.includes(one));
   if (locksOut && !given.overwrite && given.rotateKey === undefined) {
     warnings.push({
-      en: 'The secrets that the hosts share in the bucket are not authenticated. Run init with --overwrite and the recovery key in --identity-file on the first host, and then on the others.',
+      en: 'The secrets that the hosts share in the bucket are not authenticated. Run init with --overwrite and the recovery key in --identity-file, first on the first host and then on the others.',
       zh: '各主机在 bucket 中共享的机密未经认证。请先在第一台主机、再在其他主机上运行 init，带上 --overwrite，并用 --identity-file 给出恢复密钥。',
     });
     return record.hostSecrets!;

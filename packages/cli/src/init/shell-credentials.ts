@@ -4,11 +4,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { decodeLines, tryParseJson, type StoreEnvironment } from '@etcd-ops/core';
 import type { SettingsDraft, StorePrefix } from './settings-draft.ts';
 
-/** The fields that `init` copies from variables. Any other, such as the key of SSE-C, would be lost with its file. */
+/**
+ * The fields that `init` copies from environment variables. Other fields, such as the SSE-C key, would be lost if their file were replaced.
+ */
 const COPIED_FIELD =
   /^(?:accessKey(?:ID|Secret)|secretAccessKey|storage(?:Account|Key)|sasToken|connectionString|tenantID|clientID)$/;
 
-/** Names the source of the shell's credentials. Without a variable, only Amazon's default profile gives any. */
+/** Returns the source of the shell's credentials. If no environment variable is set, they can only come from the default AWS profile. */
 export function sourceOf({ variable }: StoreEnvironment): string {
   return variable ?? '~/.aws';
 }
@@ -18,7 +20,7 @@ export function credentialsPath(draft: SettingsDraft, of: StorePrefix): string |
   return draft.get(`${of}CredentialsFile`) ?? (of === 'store' ? draft.get('storeCredentialsDir') : undefined);
 }
 
-/** Saves the path that the shell names, or else a copy of its keys. */
+/** Saves the path of the shell's credentials file, or a copy of the access key if there is no file. */
 export function takeCredentials(draft: SettingsDraft, of: StorePrefix, found: StoreEnvironment): void {
   if (found.path === undefined) draft.setSecret(`${of}CredentialsFile`, JSON.stringify(found.keys));
   else if (of === 'store' && isFolder(found.path)) draft.set('storeCredentialsDir', resolve(found.path));
@@ -40,13 +42,16 @@ export function hasOtherCredentials(
   if (keys === undefined) return profile !== undefined && profile !== draft.get('storeProfile');
   if (saved === undefined) return true;
   const text = textOf(saved);
-  // A file of the user may have any of several forms.
+  // A file that the user maintains can have several formats, so it is only searched for the values.
   return ownFileOf(draft, of, keys) === undefined
     ? !isDeepStrictEqual(tryParseJson(text), keys)
     : !Object.values(keys).every((value) => text.includes(value));
 }
 
-/** Returns the saved file or folder if the user maintains it, or if it holds more than `keys` would put there. */
+/**
+ * Returns the saved credentials path if `init` must not overwrite it: the user maintains it, or it has fields that `keys` would not
+ * replace.
+ */
 export function ownFileOf(draft: SettingsDraft, of: StorePrefix, keys: object): string | undefined {
   const saved = credentialsPath(draft, of);
   if (saved !== draft.secretPath(`${of}CredentialsFile`)) return saved;
@@ -74,7 +79,7 @@ export function textOf(path: string): string {
       .map((file) => decodeLines(readFileSync(file)))
       .join('\n');
   } catch {
-    // The store explains credentials that cannot be read.
+    // Unreadable credentials are reported later, when the store is opened.
     return '';
   }
 }

@@ -18,10 +18,10 @@ import { recordDisks } from './record-disks.ts';
 import { renderSettings } from './settings-file.ts';
 
 /**
- * Writes the files that `init` has planned. The recovery key comes first and the settings last, so that no backup is ever encrypted to a
- * key that was not saved. In between, a new cluster's record is created in the bucket. If another host wins that race, this one has no
- * settings yet.
- * @throws ClaimLost; EtcdOpsError DISK_FAILED, or that of the store.
+ * Writes the files that `init` has planned. The recovery key is written first and the settings last, so that no backup is ever encrypted to
+ * a key that was not saved. In between, a new cluster's record is created in the bucket. If another host creates that record first, this
+ * host has not written any settings yet.
+ * @throws ClaimLost; EtcdOpsError DISK_FAILED, or an error of the store.
  */
 export async function writeFiles(plan: InitPlan, context: InitContext): Promise<void> {
   try {
@@ -38,11 +38,11 @@ export async function writeFiles(plan: InitPlan, context: InitContext): Promise<
     if (!(error instanceof Error && 'syscall' in error)) throw error;
     throw new EtcdOpsError('DISK_FAILED', {
       message: {
-        en: `The set-up could not be saved: ${describeError(error)}`,
+        en: `The settings could not be saved: ${describeError(error)}`,
         zh: `无法保存设置：${describeError(error)}`,
       },
       remedy: {
-        en: 'Name places that you may write to, with --config and --recovery-key-file.',
+        en: 'Pass writable paths with --config and --recovery-key-file.',
         zh: '请用 --config 与 --recovery-key-file 指定可写的位置。',
       },
     });
@@ -57,7 +57,7 @@ async function writeRecoveryKey(
   try {
     await writeFile(recoveryKey.path, recoveryKey.text, { mode: 0o600, flag: 'wx', flush: true });
   } catch (error) {
-    // A host that shares this folder has written its key since the plan. A dangling link gives the same code.
+    // Another host that shares this directory may have written its key since planning. A dangling symbolic link also causes EEXIST.
     const isTaken = error instanceof Error && 'code' in error && error.code === 'EEXIST';
     throw isTaken && existsSync(recoveryKey.path) ? new ClaimLost(name) : error;
   }
@@ -66,7 +66,7 @@ async function writeRecoveryKey(
   if (SUDO_UID && SUDO_GID) await chown(recoveryKey.path, Number(SUDO_UID), Number(SUDO_GID)).catch(() => undefined);
 }
 
-/** A workstation keeps no copy of the recovery key. It links to the file, so that a recovery finds the key for as long as it lies there. */
+/** Links to the recovery key on a workstation instead of copying it, so that a recovery finds the key for as long as the file exists. */
 async function linkRecoveryKey({ draft, etcd }: InitPlan, { given }: InitContext): Promise<void> {
   const [path] = given.identityFile ?? [];
   if (
@@ -92,14 +92,14 @@ async function writeSettings({ draft, service }: InitPlan, { commands }: InitCon
   for (const [path, text] of draft.secrets) {
     await makeDirectories(dirname(path), 0o700);
     await rm(draft.originalLink(path), { force: true });
-    // A running daemon may read the file at any moment.
+    // The write is atomic, because a running daemon may read the file at any time.
     await writeFileAtomic(path, Buffer.from(text), { readerGid: service?.gid });
   }
   for (const { original, copy } of service?.copies ?? []) {
     await makeDirectories(dirname(draft.originalLink(copy)), 0o700);
     await symlink(original, draft.originalLink(copy));
   }
-  // An earlier run may have written some of them for a workstation, without the service's group.
+  // An earlier run may have written some of these files for a workstation, without access for the service's group.
   const named = [...draft.values.values()]
     .flat()
     .filter((path) => dirname(path) === draft.secretsFolder && !path.endsWith('.d'));

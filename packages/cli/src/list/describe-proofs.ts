@@ -18,22 +18,24 @@ import {
   type LocalizedText,
 } from '@etcd-ops/texts';
 
-/** Describes the test restores (proofs) of a repository: `restorable to ..., proven ..., restore takes ...`, and why one has failed. */
+/**
+ * Returns the summary line on what is restorable and when the last test restore passed, followed by a line for each failed verification.
+ */
 export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   if (timeline === undefined) return [];
   const to = Math.max(...chains(timeline).map((chain) => chain.to));
   const { proven, restoreMs } = proofs;
   const unproven = hasUnreadableProof(proofs.listed)
-    ? { en: 'proof unknown (its record cannot be read)', zh: '验证结果未知（其记录无法读取）' }
-    : { en: 'never proven', zh: '从未验证' };
+    ? { en: 'test restore unknown (its record cannot be read)', zh: '恢复测试结果未知（其记录无法读取）' }
+    : { en: 'no test restore has passed yet', zh: '尚无通过的恢复测试' };
   const parts = [
     ownText({ en: `Restorable to revision ${formatCount(to)}`, zh: `可恢复到 revision ${formatCount(to)}` }),
     proven === undefined
       ? ownText(unproven)
       : ownText({
-          en: `proven to ${formatCount(proven.provenTo)} at ${formatTime(proven.record.provedAt)}`,
-          zh: `${formatTime(proven.record.provedAt)} 已验证到 ${formatCount(proven.provenTo)}`,
+          en: `test restore passed up to ${formatCount(proven.provenTo)} at ${formatTime(proven.record.provedAt)}`,
+          zh: `${formatTime(proven.record.provedAt)} 恢复测试通过至 ${formatCount(proven.provenTo)}`,
         }),
     ...(restoreMs === undefined
       ? []
@@ -41,7 +43,7 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   ];
   const isOlder = proven !== undefined && proven.record.timeline !== timeline.timeline;
   return [
-    `${parts.join(ownText({ en: ', ', zh: '，' }))}${isOlder ? ownText({ en: ` (proven: timeline ${proven.record.timeline})`, zh: `（已验证的是时间线 ${proven.record.timeline}）` }) : ''}`,
+    `${parts.join(ownText({ en: ', ', zh: '，' }))}${isOlder ? ownText({ en: ` (the test restore was of timeline ${proven.record.timeline})`, zh: `（恢复测试针对的是时间线 ${proven.record.timeline}）` }) : ''}`,
     ...failedOf(proofs).map(({ proof, full, problem, provedAt, damaged }) => {
       if (damaged !== undefined) {
         return ownText({
@@ -50,17 +52,17 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
         });
       }
       return ownText({
-        en: `PROOF FAILED at ${formatTime(provedAt)}: ${proof} of ${full}: ${problem ?? ''}`,
-        zh: `验证失败（${formatTime(provedAt)}，${proof}）：${full}：${problem ?? ''}`,
+        en: `VERIFICATION FAILED at ${formatTime(provedAt)}: ${PROOF_WORDS[proof].en} of ${full}: ${problem ?? ''}`,
+        zh: `验证失败（${formatTime(provedAt)}，${PROOF_WORDS[proof].zh}）：${full}：${problem ?? ''}`,
       });
     }),
     ...groupDoubts(inventory.doubts ?? []).map(({ key, reason }) =>
-      ownText({ en: `In doubt: ${key}: ${reason}`, zh: `存疑：${key}：${reason}` }),
+      ownText({ en: `Failed verification: ${key}: ${reason}`, zh: `未通过验证：${key}：${reason}` }),
     ),
   ];
 }
 
-/** Renders the newest proofs, oldest first like the fulls. Only a record that was read has the last two columns. */
+/** Renders the newest verification results, oldest first. The last two columns are filled only for records that were read. */
 export function proofTable(proofs: Proofs, shownMax: number, terminalWidth?: number): string[] {
   const listed = shownProofs(proofs.listed);
   if (listed.length === 0) return [];
@@ -75,21 +77,21 @@ export function proofTable(proofs: Proofs, shownMax: number, terminalWidth?: num
       record?.restoreMs === undefined ? '' : formatDuration(record.restoreMs),
     ]);
   const headings = [
-    { en: 'made', zh: '验证时间' },
-    { en: 'full', zh: '全量备份' },
+    { en: 'time', zh: '验证时间' },
+    { en: 'full snapshot', zh: '全量备份' },
     { en: 'kind', zh: '方式' },
     { en: 'result', zh: '结果' },
-    { en: 'confirmed to', zh: '确认至' },
-    { en: 'restore', zh: '恢复用时' },
+    { en: 'verified to', zh: '验证至' },
+    { en: 'restore took', zh: '恢复用时' },
   ];
-  const title = tableTitle({ en: 'Proofs', zh: '验证记录' }, rows.length, listed.length);
+  const title = tableTitle({ en: 'Verification results', zh: '验证记录' }, rows.length, listed.length);
   return [title, renderTable(headings.map(ownText), rows.toReversed(), terminalWidth), ''];
 }
 
 export function tableTitle({ en, zh }: LocalizedText, shown: number, all: number): string {
   if (shown === all) return ownText({ en, zh });
   return ownText({
-    en: `${en} (the newest ${shown} of ${all}; --all shows each)`,
+    en: `${en} (the newest ${shown} of ${all}; --all shows all)`,
     zh: `${zh}（共 ${all} 个，显示最新的 ${shown} 个；--all 显示全部）`,
   });
 }
@@ -118,7 +120,7 @@ export function describeProofs(proofs: Proofs, { timelines }: Inventory): unknow
   };
 }
 
-/** Returns the failed proofs. `chains` test a full snapshot with its deltas, and `edges` compare neighbouring backups. */
+/** Returns the failed verifications. `chains` are test restores, and `edges` are consistency checks between adjacent backups. */
 function failedOf({ chains: records, edges }: Proofs): ProofRecord[] {
   return [...records, ...edges].map(({ record }) => record).filter(({ verdict }) => verdict === 'failed');
 }

@@ -12,15 +12,15 @@ import { repositoryFlags } from '../options/repository-options.ts';
 export const infoCommand = defineCommand({
   name: 'info',
   task: 'look',
-  summary: { en: 'summarise the repository, or one full or delta', zh: '查看一个全量或增量备份，或仓库概况' },
+  summary: { en: 'summarise the repository, or describe one backup file', zh: '查看一个全量或增量备份，或仓库概况' },
   description: {
-    en: 'Describes a full (or its manifest) or delta, given its key or the last part of it; without one, summarises the repository. Needs only the store.',
+    en: 'Describes a full snapshot, its manifest, or a delta. Pass the object name or its last part. Without an argument, it summarises the repository. It needs only the store.',
     zh: '显示一个全量备份（或其清单）或增量备份的信息，用键名或其最后一段指定；不指定则显示仓库概况。只读取存储。',
   },
   argument: {
     name: 'object',
     required: false,
-    en: 'key of a full, manifest or delta, as `list -o json` names it',
+    en: 'object name of a full snapshot, manifest or delta, as `list -o json` shows it',
     zh: '全量、清单或增量的键名（见 list -o json）',
   },
   flags: {
@@ -35,20 +35,24 @@ export const infoCommand = defineCommand({
   help: {
     flags: ['bucket', 'clusterName', 'output'],
     instead: [
-      { command: 'list', en: 'to see all backups, and what they restore', zh: '想查看全部备份及可恢复的范围' },
+      { command: 'list', en: 'to see all backups, and what can be restored', zh: '想查看全部备份及可恢复的范围' },
       { command: 'inspect', en: 'for a file outside a repository', zh: '文件不在仓库中时' },
     ],
   },
   examples: [
-    { command: 'etcd-ops info --bucket /var/backups/etcd --cluster-name prod', en: 'the repository', zh: '仓库概况' },
+    {
+      command: 'etcd-ops info --bucket /var/backups/etcd --cluster-name prod',
+      en: 'summarise the repository',
+      zh: '仓库概况',
+    },
     {
       command: 'etcd-ops info --cluster-name prod 00000000000000184467-1795154400000.db',
-      en: 'one full',
+      en: 'describe one full snapshot',
       zh: '查看一个全量备份',
     },
     {
       command: 'etcd-ops info -o json',
-      en: 'for programs, beside the daemon',
+      en: 'print JSON, on the host where the daemon runs',
       zh: '在守护进程所在的主机上，JSON 输出',
     },
   ],

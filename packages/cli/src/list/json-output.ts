@@ -33,7 +33,7 @@ const objectInfoSchema = z
     z
       .unknown()
       .describe(
-        'the manifest, or the footer of a delta (encrypted, without a key: its unencrypted part); see FORMAT.md',
+        'the fields of the manifest, or of the footer of a delta (without a key, only the unencrypted fields); see FORMAT.md',
       ),
   );
 

@@ -14,17 +14,17 @@ export const listCommand = defineCommand({
   name: 'list',
   task: 'look',
   summary: {
-    en: 'show the backups, their proofs and what can be restored',
+    en: 'show the backups, test restores and what can be restored',
     zh: '列出已有备份、验证记录和可恢复的范围',
   },
   description: {
-    en: 'Shows the fulls, deltas, pins, proofs, restorable ranges and gaps of a repository. Needs only the store.',
+    en: 'Shows the full snapshots, deltas, pins, verification results, restorable ranges and gaps of a repository. It needs only the store.',
     zh: '列出仓库中的全量备份、增量备份、固定点、验证记录、可恢复的 revision 与时间范围以及缺口。只读取存储。',
   },
   flags: {
     all: boolean({
       lineOnly: true,
-      en: 'show every full and read every proof, not only the newest',
+      en: 'show all full snapshots and verification results, not only the newest',
       zh: '显示全部全量备份并读取全部验证记录，而不只是最新的',
     }),
     ...repositoryFlags,
@@ -39,23 +39,23 @@ export const listCommand = defineCommand({
     instead: [
       {
         command: 'status',
-        en: 'to see whether all is well, and what to do if not',
+        en: 'to see current problems, and how to fix them',
         zh: '想知道是否一切正常，以及该怎么办',
       },
-      { command: 'verify', en: 'to read every backup and test a restore', zh: '要读取全部备份并试做恢复' },
+      { command: 'verify', en: 'to read every backup and test a restore', zh: '要读取全部备份并进行恢复测试' },
       { command: 'get', en: 'to read the keys in the backups', zh: '要读取备份中的 key' },
     ],
   },
   examples: [
-    { command: 'etcd-ops list', en: 'beside the daemon', zh: '在守护进程所在的主机上' },
+    { command: 'etcd-ops list', en: 'on the host where the daemon runs', zh: '在守护进程所在的主机上' },
     {
       command: 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod --all',
-      en: 'all backups and proofs in a folder, as for an auditor',
+      en: 'all backups and verification results, for an audit',
       zh: '目录中的全部备份与验证记录，可用于审计',
     },
     {
       command: 'etcd-ops list --bucket s3://backups --cluster-name prod -o json',
-      en: 'one in S3, for programs',
+      en: 'a repository in S3, as JSON',
       zh: 'S3 中的仓库，JSON 输出',
     },
   ],

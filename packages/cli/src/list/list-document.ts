@@ -4,42 +4,52 @@ import { listedPinSchema, rangeSchema, shownRetentionSchema } from '../retention
 
 const proof = z.object({
   proof: z.string(),
-  verdict: z.string().describe('ok, failed, or open: sound, but there was nothing to compare with'),
+  verdict: z
+    .string()
+    .describe('ok, failed, or open: no error was found, but there was no data from etcd to compare with'),
   timeline: z.int(),
   full: z.string(),
   from: z.int(),
   to: z.int(),
-  provenTo: z.int().describe('of an ok one: last revision confirmed by the cluster').optional(),
+  provenTo: z
+    .int()
+    .describe('if the verdict is ok: the last revision that was verified against the cluster')
+    .optional(),
   provedAt: z.string(),
   restoreMs: z.number().optional(),
-  equal: z.int().describe('matching hashes from the cluster'),
+  equal: z.int().describe('the number of hashes from the cluster that matched'),
   problem: z.string().optional(),
 });
 
 /** Describes the output of `list -o json`. */
 export const listSchema = z.object({
   cluster: z.string(),
-  formerCluster: z.string().describe('original name, if the folder was copied or renamed').optional(),
-  store: z.string().describe('with --all, like retention').optional(),
+  formerCluster: z.string().describe('the original name, if the directory was copied or renamed').optional(),
+  store: z.string().describe('only with --all, as is retention').optional(),
   retention: shownRetentionSchema.optional(),
   restorable: z.array(rangeSchema),
   gaps: z.array(
     z.object({ timeline: z.int(), after: z.int(), before: z.int().optional(), capturedTo: z.int().optional() }),
   ),
   proofs: z.object({
-    proven: proof.describe('newest proven chain').optional(),
+    proven: proof.describe('the newest test restore that passed').optional(),
     restoreMs: z.number().optional(),
-    chains: z.array(proof).describe('newest proof of each full'),
+    chains: z.array(proof).describe('the newest test restore of each full snapshot'),
     failed: z.array(proof),
     all: z
       .array(proof.partial({ full: true, from: true, to: true, equal: true }).extend({ key: z.string() }))
-      .describe('every stored proof, newest first; older ones are read only with --all, and may then be unreadable'),
+      .describe(
+        'every verification result, newest first; older records are read only with --all, and may turn out to be unreadable',
+      ),
   }),
-  doubts: z.array(z.object({ key: z.string(), reason: z.string() }).describe('contradicted by a failed proof')),
+  doubts: z.array(z.object({ key: z.string(), reason: z.string() }).describe('a backup that failed a verification')),
   timelines: z.array(
     z.object({
       timeline: z.int(),
-      cause: z.string().describe('first, or fork: the cluster did not continue from what was captured').optional(),
+      cause: z
+        .string()
+        .describe('first, or fork: the history of the cluster diverged from the captured changes')
+        .optional(),
       startedAtRevision: z.int().optional(),
       fulls: z.array(
         z.object({
@@ -49,14 +59,16 @@ export const listSchema = z.object({
           bytes: z.int(),
           createdAt: z.string(),
           seenAt: z.string().describe('when the cluster was last seen in this state').optional(),
-          cause: z.string().describe('compact and import: derived, so no proof of other backups'),
+          cause: z
+            .string()
+            .describe('compact and import: not taken from the cluster, so never used to verify other backups'),
           etcdVersion: z.string(),
           codec: z.string(),
           stale: z
             .boolean()
             .describe('true: from a member without quorum; acknowledged writes may be missing')
             .optional(),
-          superseded: z.boolean().describe('true: a later full has all of it').optional(),
+          superseded: z.boolean().describe('true: a later full snapshot contains all of its data').optional(),
           hostFiles: z.array(z.object({ host: z.string(), key: z.string(), bytes: z.int() })).optional(),
         }),
       ),
@@ -76,10 +88,14 @@ export const listSchema = z.object({
   damaged: z.array(z.object({ key: z.string(), reason: z.string() })),
   pins: z.array(listedPinSchema),
   markedForRemoval: z.array(z.string()),
-  protection: protectionSchema.describe('in a bucket with locks: until when which revisions are protected').optional(),
+  protection: protectionSchema
+    .describe('in a bucket with object lock: until when each range of revisions is protected')
+    .optional(),
   layout: z
     .string()
-    .describe('native, seed (the Go etcd-ops) or gardener; for the latter two, only what object names tell is listed')
+    .describe(
+      'native, seed (the Go etcd-ops) or gardener; seed and gardener backups are listed from their object names only',
+    )
     .optional(),
   otherLayout: z
     .object({
@@ -90,6 +106,6 @@ export const listSchema = z.object({
       toTime: z.string().optional(),
       command: z.string(),
     })
-    .describe("another tool's backups of this cluster in the same place")
+    .describe("another tool's backups of this cluster in the same location")
     .optional(),
 });

@@ -91,11 +91,11 @@ async function objectFacts(
   if (half !== undefined) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
       message: {
-        en: `${half.key} is half of a full: its ${half.missing} is missing`,
+        en: `${half.key} is an incomplete full snapshot: its ${half.missing} is missing`,
         zh: `${half.key} 只是全量备份的一半：缺少其 ${half.missing}`,
       },
       remedy: {
-        en: 'An upload is running, or was interrupted; the garbage collector removes it later.',
+        en: 'Its upload is still running, or was interrupted. If it was interrupted, garbage collection deletes the object later.',
         zh: '上传仍在进行或已中断；垃圾回收稍后会删除它。',
       },
     });
@@ -107,7 +107,7 @@ async function objectFacts(
       zh: `${store.description} 中没有 ${inventory.cluster} 的对象 ${object}`,
     },
     remedy: (say) => ({
-      en: `${say.command('list')} shows the fulls; ${say.command('list', '-o', 'json')} the deltas, too.`,
+      en: `${say.command('list')} shows the full snapshots, and ${say.command('list', '-o', 'json')} also shows the deltas.`,
       zh: `${say.command('list')} 列出全量备份；${say.command('list', '-o', 'json')} 还会列出增量。`,
     }),
   });

@@ -58,7 +58,7 @@ const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: []
 
 /**
  * Runs `etcd-ops list`: prints the stored backups and the restorable revisions. `foreign` is set if another tool wrote the backups.
- * @throws EtcdOpsError NO_BACKUP without a full snapshot; OBJECT_DAMAGED or MANIFEST_DAMAGED when all of them are damaged.
+ * @throws EtcdOpsError NO_BACKUP if there is no full snapshot; OBJECT_DAMAGED or MANIFEST_DAMAGED if all full snapshots are damaged.
  */
 export async function runList(
   options: ChosenStoreOptions & LayoutOptions & { all?: boolean; output: 'table' | 'json' },
@@ -122,11 +122,11 @@ function holdsAnything({ timelines, incomplete, damaged, foreign }: Inventory): 
   return timelines.length + incomplete.length + damaged.length + foreign.length > 0;
 }
 
-/** Returns the note above a list of another tool's backups. Their object names show only one revision of each full. */
+/** Returns the note above a list of another tool's backups. Their object names show only one revision of each full snapshot. */
 function foreignLines({ layout }: ForeignRepository): string[] {
   return [
     ownText({
-      en: `Written by ${LAYOUT_NAMES[layout].en}; listed by object names only. Fulls may hold older revisions, too.`,
+      en: `Written by ${LAYOUT_NAMES[layout].en}; listed by object names only. Full snapshots may also contain older revisions.`,
       zh: `由 ${LAYOUT_NAMES[layout].zh} 写入；仅按对象名称列出。全量备份中可能还有更早的 revision。`,
     }),
     '',
@@ -221,15 +221,15 @@ export function renderInventory(
       terminalWidth,
     ),
     '',
-    tableTitle({ en: 'Fulls', zh: '全量备份' }, shown.length, fulls.length),
+    tableTitle({ en: 'Full snapshots', zh: '全量备份' }, shown.length, fulls.length),
     renderTable(
       [
         { en: 'timeline', zh: '时间线' },
         'revision',
         { en: 'taken', zh: '备份时间' },
         { en: 'size', zh: '大小' },
-        { en: 'deltas behind it', zh: '其后的增量备份' },
-        { en: 'proof', zh: '验证' },
+        { en: 'deltas after it', zh: '其后的增量备份' },
+        { en: 'verification', zh: '验证' },
         { en: 'note', zh: '备注' },
         { en: 'key', zh: '对象' },
       ].map(ownText),
@@ -258,7 +258,7 @@ export function renderInventory(
       ? []
       : [
           ownText({
-            en: `Files not written by etcd-ops, left alone: ${inventory.foreign.length}`,
+            en: `Files not written by etcd-ops, ignored: ${inventory.foreign.length}`,
             zh: `并非 etcd-ops 写入、不会改动的文件：${inventory.foreign.length} 个`,
           }),
         ]),
@@ -279,7 +279,7 @@ function describePin({ id, name, timeline, revision, full, time, reason, created
   return { id, name, timeline, revision, full, time, reason, createdAt, until };
 }
 
-/** Pins that have not expired. */
+/** Returns the pins that have not expired. */
 function pinsOf({ retention }: Inventory): PinRecord[] {
   const nowMs = Date.now();
   const pins = (retention?.pins ?? []).map(({ record }) => record);
@@ -306,7 +306,7 @@ function markedLines({ retention }: Inventory): string[] {
       ];
 }
 
-/** Reports a cluster that did not continue from the captured state, so that users notice it at once. */
+/** Returns a line that explains why a timeline began: a restore, or a history that diverged from the captured changes. */
 function forkLine(found: TimelineInventory): string[] {
   const { timeline, record } = found;
   const origin = forkOriginOf(found);
@@ -314,7 +314,7 @@ function forkLine(found: TimelineInventory): string[] {
     const [source, start] = [formatCount(origin.revision), formatCount(origin.startsAt)];
     return [
       ownText({
-        en: `Timeline ${timeline}: begun at revision ${start}, by a restore of revision ${source}${origin.isLowerBound ? ' or later' : ''} of timeline ${origin.timeline}`,
+        en: `Timeline ${timeline}: started at revision ${start} by a restore of revision ${source}${origin.isLowerBound ? ' or later' : ''} of timeline ${origin.timeline}`,
         zh: `时间线 ${timeline}：始于 revision ${start}，恢复自时间线 ${origin.timeline} 的 revision ${source}${origin.isLowerBound ? ' 或更晚' : ''}`,
       }),
     ];
@@ -322,7 +322,7 @@ function forkLine(found: TimelineInventory): string[] {
   if (record === undefined || record.cause === 'first') return [];
   return [
     ownText({
-      en: `Timeline ${timeline}: begun at revision ${formatCount(record.startedAtRevision)}, because the cluster did not continue from what was captured (${record.cause})`,
+      en: `Timeline ${timeline}: started at revision ${formatCount(record.startedAtRevision)}, because the cluster's history diverged from the backups (${record.cause})`,
       zh: `时间线 ${timeline}：始于 revision ${formatCount(record.startedAtRevision)}，因为集群没有接续已备份的历史（${record.cause}）`,
     }),
   ];
@@ -335,8 +335,8 @@ function raiseLine({ origin: { timeline, startsAt, source }, after }: ReturnType
     zh: `（来自时间线 ${source.timeline} 的 revision ${formatCount(source.revision)}${source.isLowerBound ? ' 或更晚' : ''}）`,
   };
   return ownText({
-    en: `Timeline ${timeline}: after revision ${from}, a restore${restored?.en ?? ''} raised the revision to ${to}`,
-    zh: `时间线 ${timeline}：revision ${from} 之后，一次恢复${restored?.zh ?? ''}将 revision 提高到了 ${to}`,
+    en: `Timeline ${timeline}: after revision ${from}, a restore${restored?.en ?? ''} bumped the revision to ${to}`,
+    zh: `时间线 ${timeline}：revision ${from} 之后，一次恢复${restored?.zh ?? ''}将 revision 提升到了 ${to}`,
   });
 }
 
@@ -345,7 +345,7 @@ function withNotes(fulls: readonly FullEntry[]): { full: FullEntry; isSuperseded
   return fulls.map((full) => ({ full, isSuperseded: superseded.has(full) }));
 }
 
-/** Hosts whose files are beside the full. */
+/** Returns a note on the hosts whose files are stored with this full snapshot. */
 function hostsOf({ hostFiles = [] }: FullEntry): string[] {
   const hosts = [...new Set(hostFiles.map(({ host }) => host))];
   return hosts.length === 0
@@ -370,7 +370,7 @@ function notesOf({ cause, stale }: FullManifest, isSuperseded: boolean): string[
   ].filter((note) => note !== undefined);
 }
 
-/** Returns the deltas that follow this full and no later one. */
+/** Returns the number and size of the deltas between this full snapshot and the next. */
 function deltasAfter({ fulls, deltas }: TimelineInventory, full: FullEntry): { count: number; bytes: number } {
   const next = fulls.find(({ revision }) => revision > full.revision)?.revision ?? Infinity;
   const isLast = fulls.findLast(({ revision }) => revision === full.revision) === full;

@@ -13,19 +13,19 @@ export const mergeFlags = {
   }),
   settle: duration({
     default: '10m',
-    en: 'wait this long after the end of a window',
+    en: 'merge a window only this long after it has ended',
     zh: '窗口结束后等待多久再合并',
   }),
   maxBytes: bytes({
     default: 512 * 1024 * 1024,
     defaultText: { en: '512Mi', zh: '512Mi' },
-    en: 'skip windows with more bytes',
+    en: 'skip a window if its deltas are larger than this in total',
     zh: '增量备份超过该字节数的窗口不合并',
   }),
   dryRun: boolean({ en: 'show what would be merged', zh: '只显示将要合并的内容' }),
   tempDir: directory({
     defaultText: { en: "the system's", zh: '系统临时目录' },
-    en: 'scratch space; emptied afterwards',
+    en: 'temporary directory; emptied afterwards',
     zh: '生成合并结果的临时目录；用后清空',
   }),
   ...packingFlags,

@@ -29,7 +29,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   const { signal } = cancel;
   const store = await openGivenStore(storeSpec(options));
   const cluster = options.clusterName;
-  // The hold keeps garbage collection from removing the deltas while they are read.
+  // The hold is a marker that prevents garbage collection from deleting the deltas while they are read.
   await using _hold = options.dryRun ? undefined : await holdObjects(store, { cluster, purpose: 'merge' });
   const inventory = await readInventory(store, cluster, { signal });
   const { summaries } = inventory;
@@ -56,7 +56,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   let before = 0;
   for (const job of jobs) {
     const onBytes = (done: number): void => line.update('merge', before + done, total);
-    // Summaries index the deletions in the deltas, so they are merged along with them.
+    // Summaries are indexes of the deletions in the deltas, so they are merged together with the deltas.
     if (summaries !== undefined) {
       const { mergeSummaries } = await import('@etcd-ops/undo/deletions');
       await mergeSummaries(store, summaries, { ...job, identities, recipients, signal });
@@ -77,7 +77,7 @@ function windowsOf({ windows }: MergeOptions): number[] {
     } catch (cause) {
       throw new EtcdOpsError('USAGE', {
         message: {
-          en: `--windows ${text}: a duration looks like 5m or 1h`,
+          en: `--windows ${text}: expected a duration such as 5m or 1h`,
           zh: `--windows ${text}：时长应写作 5m 或 1h`,
         },
         cause,

@@ -7,7 +7,7 @@ const notifySchema = z.object({
     z.object({
       channel: z.string().describe('webhook, command or heartbeat'),
       isDelivered: z.boolean(),
-      reason: z.string().describe('why not').optional(),
+      reason: z.string().describe('why the delivery failed').optional(),
     }),
   ),
   on: z.array(z.string()).describe('the events that these receivers get'),

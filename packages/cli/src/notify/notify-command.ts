@@ -7,14 +7,14 @@ export const notifyCommand = defineCommand({
   task: 'monitor',
   summary: { en: 'send a test notification', zh: '发送一条测试通知' },
   description: {
-    en: 'Sends one test message to each receiver, and says whether it was taken. The receivers are those of the flags, which `snapshot` has too; or of the file of `up`; or of ETCD_OPS_SCHEDULER_NOTIFICATIONS. Exit code 12 means that one of them did not take it.',
+    en: 'Sends one test message to each receiver, and reports whether it was accepted. The receivers come from the flags (the same as for `snapshot`), from the configuration file of `up`, or from ETCD_OPS_SCHEDULER_NOTIFICATIONS. It exits with code 12 if a receiver does not accept the message.',
     zh: '向每个接收方发送一条测试消息，并报告对方是否接受。接收方取自命令行参数（与 `snapshot` 相同）、`up` 的配置文件或 ETCD_OPS_SCHEDULER_NOTIFICATIONS。退出码 12 表示有接收方未接受。',
   },
-  argument: { name: 'action', required: false, choices: ['test'], en: 'what is done: test', zh: '操作：test' },
+  argument: { name: 'action', required: false, choices: ['test'], en: 'the action: test', zh: '操作：test' },
   flags: notifyCommandFlags,
   help: {
     about: {
-      en: 'Sends one test message to each receiver of notifications, and says whether it was taken. `snapshot` has the same flags.',
+      en: 'Sends one test message to each receiver of notifications, and reports whether it was accepted. `snapshot` has the same flags.',
       zh: '向每个通知接收方发送一条测试消息，并报告对方是否接受。`snapshot` 使用相同的参数。',
     },
     flags: ['notifyUrl', 'notifyUrlFile', 'notifyFormat', 'notifySecretFile', 'file'],
@@ -31,7 +31,11 @@ export const notifyCommand = defineCommand({
       en: 'a DingTalk robot with signatures',
       zh: '启用加签的钉钉机器人',
     },
-    { command: 'etcd-ops notify test --file clusters.yaml', en: 'the receivers of `up`', zh: '`up` 的接收方' },
+    {
+      command: 'etcd-ops notify test --file clusters.yaml',
+      en: 'the receivers in the configuration file of `up`',
+      zh: '`up` 的接收方',
+    },
   ],
   uses: ({ settings }) => ({
     needsSavedReceivers: ![...settings.keys()].some((key) => /^(?:notify|heartbeat|file)/.test(key)),

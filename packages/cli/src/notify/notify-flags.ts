@@ -7,10 +7,10 @@ export const notifyCommandFlags = {
   file: file({
     short: 'f',
     notInFile: true,
-    en: 'take the receivers from this file of `up`',
+    en: 'read the receivers from this configuration file of `up`',
     zh: '从 `up` 的配置文件读取接收方',
   }),
-  text: text({ notInFile: true, en: 'send this text in place of the test message', zh: '发送这段文字，代替测试消息' }),
+  text: text({ notInFile: true, en: 'send this text instead of the test message', zh: '发送这段文字，代替测试消息' }),
   ...notifyFlags,
   ...outputFlags,
 };

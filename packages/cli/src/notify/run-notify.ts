@@ -20,7 +20,7 @@ const VARIABLE = 'ETCD_OPS_SCHEDULER_NOTIFICATIONS';
 
 /**
  * Runs `etcd-ops notify test`: sends a test message to each configured receiver.
- * @throws EtcdOpsError NOTIFICATION_REFUSED when a receiver did not take the message.
+ * @throws EtcdOpsError NOTIFICATION_REFUSED if a receiver did not accept the message.
  */
 export async function runNotify(options: NotifyCommandOptions): Promise<void> {
   using cancel = cancelOnSignal();
@@ -41,7 +41,7 @@ export async function runNotify(options: NotifyCommandOptions): Promise<void> {
     const taken = channels.filter(({ isDelivered }) => isDelivered);
     const lines = [
       ...taken.map(({ channel }) => ({
-        en: `The ${channel} took the test message.`,
+        en: `The ${channel} accepted the test message.`,
         zh: `${channel} 已接受测试消息。`,
       })),
     ];
@@ -50,7 +50,7 @@ export async function runNotify(options: NotifyCommandOptions): Promise<void> {
     }
     if (on.length > 0 && !on.includes('problem')) {
       lines.push({
-        en: 'Add `problem` to the list, or a lost quorum sends nothing.',
+        en: 'Add `problem` to these events. Otherwise, no notification is sent if etcd loses its quorum.',
         zh: '请把 `problem` 加入列表，否则失去法定人数时不会有通知。',
       });
     }
@@ -65,7 +65,7 @@ async function settingsOf(options: NotifyCommandOptions): Promise<Notifications 
   if (options.file !== undefined && ofFlags !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Both --file and --notify-... flags name receivers',
+        en: 'Receivers are specified both by --file and by --notify-... flags',
         zh: '--file 与 --notify-... 参数同时指定了接收方',
       },
     });

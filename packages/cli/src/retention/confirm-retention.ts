@@ -15,19 +15,20 @@ import { storeSpec } from '../store/store-spec.ts';
 import { summarizePolicy } from '@etcd-ops/texts/retention';
 import type { GcOptions } from './gc-flags.ts';
 
-const NONE_WAITS = { en: 'No shorter retention waits for a confirmation.', zh: '没有等待确认的更短保留策略。' };
+const NONE_WAITS = { en: 'No retention change is waiting for confirmation.', zh: '没有等待确认的更短保留策略。' };
 const WARNING_ENDED = {
-  en: 'Confirmed. The change is in force already, and its warning has ended.',
+  en: 'Confirmed. The change was already in effect, and its warning is cleared.',
   zh: '已确认。该改动已经生效，其警告已结束。',
 };
 const CONFIRMED = {
-  en: 'Confirmed. The next garbage collection removes the other backups.',
+  en: 'Confirmed. The next garbage collection deletes the backups that the new policy does not keep.',
   zh: '已确认。下一次垃圾回收将删除其余的备份。',
 };
 
 /**
- * Runs `etcd-ops gc confirm`. It reads the rules from the record, because this machine may have others or none.
- * @throws EtcdOpsError of the store; CANCELLED when the answer was no.
+ * Runs `etcd-ops gc confirm`. It reads the retention rules from the cluster's record, because this machine may have different rules or
+ * none.
+ * @throws EtcdOpsError of the store; CANCELLED if the user declines.
  */
 export async function runGcConfirm(options: GcOptions): Promise<void> {
   const { clusterName: cluster, destination: only } = options;
@@ -51,7 +52,7 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
     await confirm({ what, yes: options.yes });
   }
   const holds = waiting.map(({ held }) => held);
-  // The end of a warning deletes nothing, so it needs no question.
+  // Clearing a warning deletes nothing, so it needs no confirmation prompt.
   const allWarningsAtMs = only === undefined ? Date.now() : undefined;
   const hadWarning = await endHeldRetentions(store, cluster, holds, { allWarningsAtMs });
   if (options.output === 'json') {
@@ -61,7 +62,9 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
   emitText([...(options.yes ? changes : []), waiting.length > 0 ? CONFIRMED : otherwise].map(ownText).join('\n'));
 }
 
-/** Takes `gc apply` with the daemon's shorter retention as its confirmation, because the daemon would take the marks back. */
+/**
+ * Confirms a pending retention change if `gc apply` has just applied the same rules. Otherwise the daemon would unmark those backups again.
+ */
 export async function confirmApplied(
   store: ObjectStore,
   applied: ClusterSpec['retention'],

@@ -1,5 +1,5 @@
-// A removal before a moment also concerns the other stores of a cluster. Each resolves a time by itself, because a copy
-// may have states after that time which the first store has dropped or lost.
+// `gc --before` also affects the other stores of a cluster. A time is resolved to a revision separately in each store, because a copy may
+// have states after that time which the primary store has deleted or lost.
 import { resolveCutoff, type ResolvedCutoff } from '@etcd-ops/actions/compact';
 import {
   isEtcdOpsError,
@@ -15,7 +15,7 @@ import {
 
 export interface Removal {
   cluster: string;
-  /** The moment in the store that the command names. */
+  /** The cutoff, as resolved in the store that the command was run on. */
   cutoff: ResolvedCutoff;
   identities: Identities | undefined;
   now: () => number;
@@ -39,7 +39,7 @@ export async function resolveElsewhere(
   return await resolveCutoff({ store, inventory, identities }, target, signal);
 }
 
-/** Returns undefined for an empty place, which may be a disk that is not mounted on this host. */
+/** Plans the deletion in another store. Returns undefined for an empty store, which may be a disk that is not mounted on this host. */
 export async function planElsewhere(
   store: ObjectStore,
   removal: Removal,

@@ -26,10 +26,10 @@ import { describeReason } from './gc-texts.ts';
 import { countObjects } from './report-gc.ts';
 import { stateDirectory } from '@etcd-ops/daemon';
 
-/** Something that has, or may have, data from before a cutoff. */
+/** A location that contains, or may contain, data from before the cutoff of `gc --before`. */
 export interface Holder {
   kind: string;
-  /** It is part of the backups, so their removal is incomplete. */
+  /** The location is part of the backups, so the deletion is incomplete. */
   isBackup: boolean;
   text: LocalizedText;
 }
@@ -39,10 +39,10 @@ interface Looking extends Removal {
   options: ChosenStoreOptions & { offsite?: DestinationSpec; stateDir?: string };
   spec: ClusterSpec | undefined;
   isFlushed: boolean;
-  /** The removals of the plan are still to come. */
+  /** The planned deletions have not been carried out yet. */
   isPreview: boolean;
   includesOffsite: boolean;
-  /** The flags that choose the stores of the removal. */
+  /** The flags that select the stores to delete from. */
   scope: readonly string[];
 }
 
@@ -67,8 +67,8 @@ export function holderLines(holders: readonly Holder[]): string[] {
     return lines.length === 0 ? [] : ['', ownText(title), ...lines];
   };
   return [
-    ...section(true, { en: 'Backups that still hold older data', zh: '仍含有更早数据的备份' }),
-    ...section(false, { en: 'Not checked, and may hold it too', zh: '未检查，但也可能含有这些数据' }),
+    ...section(true, { en: 'Backups that still contain older data', zh: '仍含有更早数据的备份' }),
+    ...section(false, { en: 'Not checked, but may also contain older data', zh: '未检查，但也可能含有这些数据' }),
   ];
 }
 
@@ -79,7 +79,7 @@ function inRepository(
   const there = destination === undefined ? [] : ['--destination', destination];
   const holders = pins.map(({ id, name = id, revision, reason }) =>
     backup('pin', {
-      en: `A pin keeps revision ${revision} (${reason}). Release it with ${command('unpin', name, ...there)}.`,
+      en: `A pin keeps revision ${revision} (${reason}). Remove the pin with ${command('unpin', name, ...there)}.`,
       zh: `固定点保留着 revision ${revision}（${reason}）。可用 ${command('unpin', name, ...there)} 解除。`,
     }),
   );
@@ -104,25 +104,31 @@ function inRepository(
   if (!isFlushed) {
     holders.push(
       backup('unstored', {
-        en: 'Captured changes still wait in NATS, and will be stored.',
-        zh: '已捕获的变更仍在 NATS 中等待，之后会被保存。',
+        en: 'Some captured changes are still in NATS, and will be uploaded later.',
+        zh: '已捕获的变更仍在 NATS 中等待，之后会被上传。',
       }),
     );
   }
   return holders;
 }
 
-/** Such a store numbers its own timelines, so the cutoff cannot be applied to it. It may also be the only backup of its host. */
+/**
+ * Lists the separate repositories of hosts with a diverged history. The cutoff cannot be applied to them, because they number their own
+ * timelines. Each may also be the only backup of its host.
+ */
 function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): Holder[] {
   return displaced.map((folder) =>
     backup('displaced', {
-      en: `${folder} has the backups of a displaced host. Delete that folder once ${command('status')} shows no dispute.`,
-      zh: `${folder} 中有被取代主机的备份。待 ${command('status')} 不再显示争议后，请删除该目录。`,
+      en: `${folder} contains the backups of a host whose history diverged. Delete that directory once ${command('status')} no longer reports diverged histories.`,
+      zh: `${folder} 中有一台历史已分叉的主机的备份。待 ${command('status')} 不再报告历史分叉后，请删除该目录。`,
     }),
   );
 }
 
-/** In a bucket with versions, a deletion only hides an object. etcd-ops never deletes a version, so that its keys cannot destroy backups. */
+/**
+ * Lists old object versions. In a versioned bucket, a deletion only hides an object. etcd-ops never deletes a version, so that its
+ * credentials cannot destroy backups.
+ */
 async function inVersions(
   { inventory, plan }: CutoffCollection,
   { store, cluster, cutoff, isPreview, signal }: Omit<Looking, 'cutoff'> & { cutoff: Cutoff },
@@ -150,7 +156,7 @@ async function inVersions(
     const cause = describeError(failure);
     return [
       backup('versions', {
-        en: `Whether the bucket keeps older versions is unknown: ${cause}`,
+        en: `It is unknown whether the bucket keeps older versions: ${cause}`,
         zh: `无法确定 bucket 是否保留了旧版本：${cause}`,
       }),
     ];
@@ -158,13 +164,16 @@ async function inVersions(
   if (hidden.size === 0) return [];
   return [
     backup('versions', {
-      en: `The bucket keeps ${hidden.size} of the removed objects as older versions. Delete the noncurrent versions below ${clusterPrefix(cluster)} with the tools of the store, once no lock protects them.`,
+      en: `The bucket keeps ${hidden.size} of the removed objects as older versions. Delete the noncurrent versions under ${clusterPrefix(cluster)} with your storage provider's tools, once no lock protects them.`,
       zh: `bucket 以旧版本的形式保留着 ${hidden.size} 个被删除的对象。请在锁定到期后，用存储自己的工具删除 ${clusterPrefix(cluster)} 下的非当前版本。`,
     }),
   ];
 }
 
-/** Looks into the other stores of the cluster. A server that only the record names is not asked, because it would get the user's credentials. */
+/**
+ * Checks the cluster's other stores. A server that appears only in the record is not contacted, because it would receive the user's
+ * credentials.
+ */
 async function inOtherStores(looking: Looking): Promise<Holder[]> {
   const { options, spec, cutoff } = looking;
   const { offsite, destination } = options;
@@ -192,15 +201,15 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
     );
     holders.push(
       backup('destination', {
-        en: `${name === undefined ? 'The first store' : `The destination ${name}`} ${holds === true ? 'has older backups' : 'was not read'}. Run ${again}.`,
-        zh: `${name === undefined ? '第一存储' : `副本位置 ${name} `}${holds === true ? '中有更早的备份' : '未能检查'}。请执行 ${again}。`,
+        en: `${name === undefined ? 'The primary store' : `The secondary store ${name}`} ${holds === true ? 'has older backups' : 'was not read'}. Run ${again}.`,
+        zh: `${name === undefined ? '主存储' : `副本位置 ${name} `}${holds === true ? '中有更早的备份' : '未能检查'}。请执行 ${again}。`,
       }),
     );
   }
   return holders;
 }
 
-/** Returns undefined where that is unknown. If the removal `isPlanned` there, only what it has to leave counts. */
+/** Returns whether a store has older data, or undefined if that is unknown. If a deletion `isPlanned` there, only what remains counts. */
 async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boolean): Promise<boolean | undefined> {
   const found = await planElsewhere(store, looking);
   if (found === undefined) return undefined;
@@ -211,13 +220,15 @@ async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boole
   );
 }
 
-/** Only the user can know whether such changes precede the time, so they are no reason to fail. */
+/**
+ * Lists changes that were captured late. Only the user can know whether they happened before the cutoff, so they do not fail the command.
+ */
 function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking): Holder[] {
   if (uncertainTo === undefined) return [];
   const later = command('gc', 'apply', '--before', `${uncertainTo}@${timeline}`, ...scope);
   return [
     other('pause', {
-      en: `The changes up to revision ${uncertainTo} were captured after a pause, and may be older than that time. So older data may remain. To give up revision ${revision} as well, run ${later}.`,
+      en: `The changes up to revision ${uncertainTo} were captured after a pause, and may be older than that time. So older data may remain. To delete revision ${revision} as well, run ${later}.`,
       zh: `直到 revision ${uncertainTo} 的变更是在一次中断之后捕获的，可能早于该时间，因此可能仍留有更早的数据。若要连 revision ${revision} 一并放弃，请执行 ${later}。`,
     }),
   ];
@@ -232,17 +243,17 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
   const hosts = [...new Set(fulls.flatMap(({ hostFiles = [] }) => hostFiles.map(({ host }) => host)))].join(', ');
   return [
     other('etcd', {
-      en: `etcd's own history and free pages, which each new full copies. Run \`etcdctl compact --physical ${revision}\` and \`etcdctl defrag --cluster\`, unless you have. Its write-ahead log keeps values longer.`,
+      en: `etcd's own history and free pages, which are copied into every new full snapshot. If you have not done so, run \`etcdctl compact --physical ${revision}\` and \`etcdctl defrag --cluster\`. etcd's write-ahead log keeps old values for longer.`,
       zh: `etcd 自身的历史与空闲页，每个新的全量备份都会复制它们。若尚未执行，请运行 \`etcdctl compact --physical ${revision}\` 和 \`etcdctl defrag --cluster\`。其预写日志保留得更久。`,
     }),
     snapshots > 0 &&
       other('free-pages', {
-        en: `The free pages of later fulls (${snapshots}), if etcd was not defragmented before them. A later moment removes them too.`,
-        zh: `之后的全量备份（${snapshots} 个）中的空闲页，除非此前已整理 etcd 的碎片。指定更晚的时刻可将其一并删除。`,
+        en: `The free pages in later full snapshots (${snapshots}), unless etcd was defragmented before they were taken. To delete these snapshots too, pass a later point in time.`,
+        zh: `之后的全量备份（${snapshots} 个）中的空闲页，除非此前已整理 etcd 的碎片。指定更晚的时间点可将其一并删除。`,
       }),
     hosts !== '' &&
       other('host-files', {
-        en: `The files of ${hosts}. The newest of each host stay unchanged, and so do those beside a rewritten full.`,
+        en: `The host files of ${hosts}. The newest files of each host are kept unchanged, and so are the files of a rewritten full snapshot.`,
         zh: `${hosts} 的主机文件：每台主机最新的一份，以及重写的全量备份旁的文件，都原样保留。`,
       }),
     inventory.foreign.length > 0 &&
@@ -252,11 +263,11 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
       }),
     existsSync(nats) &&
       other('state', {
-        en: `${nats} has recent changes in plain text. Delete it after you have stopped the daemon; the next start continues from the backups.`,
+        en: `${nats} contains recent changes in plain text. Stop the daemon, and then delete this directory. The next start continues from the backups.`,
         zh: `${nats} 以明文保存着最近的变更。请在停止守护进程后删除它；下次启动会从备份接续。`,
       }),
     other('hosts', {
-      en: 'The files of any other NATS, the cache of get and at (~/.cache/etcd-ops), mirrors, and your own copies and restores.',
+      en: 'The data of any other NATS server, the cache of the commands get and at (~/.cache/etcd-ops), mirrors, and your own copies and restores.',
       zh: '其他 NATS 的文件、get 与 at 的缓存（~/.cache/etcd-ops）、镜像，以及你自己做的副本与恢复。',
     }),
   ].filter((holder) => holder !== false);

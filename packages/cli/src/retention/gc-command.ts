@@ -6,49 +6,49 @@ import { retentionFlags } from '../options/retention-options.ts';
 import type { SavedOptions } from '../options/saved-options.ts';
 import { gcFlags } from './gc-flags.ts';
 
-/** `etcd-ops gc plan|apply`: shows what retention would remove and why, or removes it; works on a repository without a daemon. */
+/** `etcd-ops gc plan|apply`: shows which backups the retention policy would delete and why, or deletes them. It needs no daemon. */
 export const gcCommand = defineCommand({
   name: 'gc',
   task: 'maintain',
   summary: {
-    en: 'remove old backups, by rules or all before a moment',
-    zh: '按规则删除旧备份，或删除某时刻之前的全部备份',
+    en: 'delete old backups, by retention rules or before a time',
+    zh: '按规则删除旧备份，或删除某时间点之前的全部备份',
   },
   description: {
-    en: 'plan shows each decision with its reason, and what would become unrestorable. apply marks backups for removal, and removes those marked at least the grace period ago. The newest chain, the last proven chain, pinned revisions and locked objects always stay. Needs only the store. Pass the same policy flags as to the daemon, best in a configuration file.',
-    zh: 'plan 显示每个备份保留或删除的原因，以及删除后无法再恢复的范围，不做任何改动。apply 标记要删除的备份，并删除标记已超过宽限期的备份。只需要存储。最新的链、最近一次验证过的链、被 pin 的 revision 以及被锁定的对象始终保留。策略以参数为准：请与守护进程使用相同的参数，最好写在配置文件中。',
+    en: 'plan shows which backups would be kept or deleted and why, and what could then no longer be restored. apply marks backups for deletion, and deletes those that were marked at least one grace period ago. The newest chain, the last chain that passed a test restore, pinned revisions and locked objects are always kept. It needs only the store. Pass the same retention flags as to the daemon, preferably in a configuration file.',
+    zh: 'plan 显示每个备份保留或删除的原因，以及删除后无法再恢复的范围，不做任何改动。apply 标记要删除的备份，并删除标记已超过宽限期的备份。只需要存储。最新的链、最近一次通过恢复测试的链、被 pin 的 revision 以及被锁定的对象始终保留。策略以参数为准：请与守护进程使用相同的参数，最好写在配置文件中。',
   },
   argument: {
     name: 'action',
     required: true,
     choices: ['plan', 'apply', 'confirm'],
-    en: 'plan: only show it; apply: do it; confirm: allow a shorter retention',
+    en: 'plan: preview; apply: delete; confirm: allow a shorter retention',
     zh: 'plan：仅预览；apply：执行；confirm：允许更短的保留策略',
   },
   flags: gcFlags,
   help: {
     about: {
-      en: 'Applies retention rules to the backups by hand; the daemon does that by itself. The newest backups and pinned ones always stay. To get rid of a value, delete it in etcd, take a `backup`, and give --before latest. The report says what still holds it.',
+      en: 'Applies retention rules manually; the daemon does this automatically. The newest and pinned backups are always kept. To erase a leaked value, delete it in etcd, run `backup`, and pass --before latest. The report lists remaining copies.',
       zh: '手动对备份应用保留规则；守护进程会自动执行。最新的和被固定的备份始终保留。要彻底清除某个值，请先在 etcd 中删除它，执行 `backup`，再给出 --before latest；报告会列出仍含有它的地方。',
     },
     flags: ['before', 'keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
     instead: [
-      { command: 'pin', en: 'to keep one moment regardless of the rules', zh: '要不受规则影响地保留某个时刻' },
+      { command: 'pin', en: 'to keep one point in time regardless of the rules', zh: '要不受规则影响地保留某个时间点' },
       { command: 'recover space', en: 'to free space in etcd itself', zh: '要释放 etcd 自身的空间' },
     ],
     actions: {
       plan: {
         summary: { en: 'show what would be removed, and why', zh: '显示将删除的内容及原因' },
         about: {
-          en: 'Shows which backups the rules would remove, and which moments could then no longer be restored. It changes nothing.',
-          zh: '显示规则将删除哪些备份，以及哪些时刻将无法再恢复。不做任何改动。',
+          en: 'Shows which backups the rules would delete, and which points in time could then no longer be restored. It changes nothing.',
+          zh: '显示规则将删除哪些备份，以及哪些时间点将无法再恢复。不做任何改动。',
         },
         flags: ['before', 'preset', 'keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
       },
       apply: {
-        summary: { en: 'remove it', zh: '执行删除' },
+        summary: { en: 'delete the backups', zh: '执行删除' },
         about: {
-          en: 'Marks backups for removal, and removes those that were marked at least the grace period ago. Give it the same rules as the daemon.',
+          en: 'Marks backups for deletion, and deletes those that were marked at least one grace period ago. Pass the same rules as to the daemon.',
           zh: '标记要删除的备份，并删除标记已超过宽限期的备份。请使用与守护进程相同的规则。',
         },
         flags: [
@@ -64,9 +64,9 @@ export const gcCommand = defineCommand({
         instead: [{ command: 'gc plan', en: 'to see the effect first', zh: '想先查看效果' }],
       },
       confirm: {
-        summary: { en: 'allow a shorter retention that is held back', zh: '允许被暂缓的更短保留策略生效' },
+        summary: { en: 'confirm a pending change to a shorter retention', zh: '确认待生效的保留策略变更' },
         about: {
-          en: 'A shorter retention that comes with another host or a new NATS waits for a week. This shows both retentions, and lets the daemon apply the shorter one now. It also ends the warning after your own edit.',
+          en: 'If a failover or a new NATS brings a shorter retention policy, the change stays pending for a week. This command shows both policies, and lets the daemon apply the shorter policy now. It also clears the warning after you shorten the policy yourself.',
           zh: '随另一台主机或新的 NATS 而来的更短保留策略会暂缓一周。本命令显示前后两种策略，并允许守护进程现在就应用较短的那个。它也会结束你自己修改后出现的警告。',
         },
         flags: ['yes'],
@@ -81,17 +81,17 @@ export const gcCommand = defineCommand({
     },
     {
       command: 'etcd-ops gc apply --keep-daily 30 --point-in-time-window 7d',
-      en: 'keep one full a day for a month, and every moment of a week',
-      zh: '每天一份全量保留一个月，一周内任意时刻可恢复',
+      en: 'keep daily snapshots for a month, and every revision for a week',
+      zh: '每天一份全量保留一个月，一周内任意时间点可恢复',
     },
     {
       command: 'etcd-ops gc apply --before "yesterday 14:00"',
-      en: 'remove all that was deleted or overwritten by then',
+      en: 'erase all values that were deleted or overwritten by then',
       zh: '清除到那时为止已被删除或覆盖的全部内容',
     },
     {
       command: 'etcd-ops gc plan --config etcd-ops.yaml',
-      en: 'with the settings file of the daemon',
+      en: "use the daemon's configuration file",
       zh: '使用守护进程的配置文件',
     },
     {
@@ -130,8 +130,8 @@ export const gcCommand = defineCommand({
 type GcCallOptions = OptionsOf<typeof gcFlags> & SavedOptions;
 
 /**
- * Gives the off-site copy its own retention, unless a flag sets a rule. The saved rules are for the first store, and would remove most of
- * the copy.
+ * Applies the off-site copy's own retention policy, unless a flag sets a rule. The saved rules are for the primary store, and would delete
+ * most of the copy.
  */
 function useRetentionOfCopy({ options, settings }: CallView<GcCallOptions>): GcCallOptions {
   const { offsite, destination } = options;

@@ -11,13 +11,13 @@ export const gcFlags = {
   before: text({
     value: 'moment',
     lineOnly: true,
-    en: 'instead of rules, remove all data from before this time, revision, named backup or latest, at once',
+    en: 'ignore the rules, and immediately delete all data from before this time, revision, named backup or latest',
     zh: '不按规则，立即删除该时间、revision、已命名的备份或 latest 之前的全部数据',
   }),
   includeOffsite: boolean({
     notInFile: true,
     conflicts: ['keep-offsite', 'destination'],
-    en: 'with --before: also remove it from the off-site copy, which --yes alone does not',
+    en: 'with --before: also delete from the off-site copy; --yes alone does not do that',
     zh: '与 --before 同用：一并从异地副本中删除；只给出 --yes 不会这样做',
   }),
   keepOffsite: boolean({
@@ -25,7 +25,7 @@ export const gcFlags = {
     zh: '与 --before 同用：不改动异地副本',
   }),
   tempDir: directory({
-    en: 'with --before: scratch space of twice the size of the database',
+    en: 'with --before: temporary directory; needs twice the database size',
     zh: '与 --before 同用：临时目录，需要两倍数据库大小的空间',
   }),
   ...repositoryFlags,
@@ -35,7 +35,7 @@ export const gcFlags = {
   ...retentionZoneFlag,
   acceptLosses: boolean({
     section: 'retention',
-    en: 'with apply: stop reporting the revisions that are lost now',
+    en: 'with apply: stop reporting the revisions that are currently lost',
     zh: '用于 apply：不再报告目前已丢失的 revision',
     notInFile: true,
   }),

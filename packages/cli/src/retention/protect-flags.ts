@@ -10,11 +10,11 @@ import { repositoryFlags } from '../options/repository-options.ts';
 export const protectFlags = {
   until: time({
     direction: 'future',
-    // `pin` has a flag of this name, and a lock cannot be shortened.
+    // A lock cannot be shortened, so the setting `until`, which may be meant for `pin`, is accepted only on the command line.
     lineOnly: true,
-    defaultText: { en: "the bucket's default time, from now", zh: '从现在起 bucket 的默认锁定时长' },
-    en: 'end of the locks, such as 90d or 2027-06-30; without a point, for the newest state',
-    zh: '锁定的截止时间，如 90d 或 2027-06-30；不指定恢复点时针对最新状态',
+    defaultText: { en: "the bucket's default lock period, from now", zh: '从现在起 bucket 的默认锁定时长' },
+    en: 'when the locks expire, such as 90d or 2027-06-30; without a point in time, applies to the newest state',
+    zh: '锁定的截止时间，如 90d 或 2027-06-30；不指定时间点时针对最新状态',
   }),
   timeline: count({ value: 'number', en: 'timeline to use', zh: '选择时间线' }),
   lockMode: choice(['compliance', 'governance'], {

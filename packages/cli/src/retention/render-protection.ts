@@ -32,11 +32,11 @@ export function protectionLines(protection: Protection): string[] {
   ];
   const notes = [
     protection.isLiftable && {
-      en: 'A special permission lifts these locks (governance mode).',
+      en: 'Users with a special permission can remove these locks (governance mode).',
       zh: '拥有特殊权限者可解除这些锁定（governance 模式）。',
     },
     protection.ranges.some(endsEarly) && {
-      en: `Some revisions lose their protection early, with the lock of their full: ${TERMINAL.command('protect')} extends it.`,
+      en: `Some revisions lose their protection early, when the lock on their full snapshot expires. ${TERMINAL.command('protect')} extends that lock.`,
       zh: `部分 revision 会随其全量备份的锁定到期而提前失去保护：可用 ${TERMINAL.command('protect')} 延长。`,
     },
   ];

@@ -32,7 +32,7 @@ interface GcContext {
   before?: { heading: string; lines: string[]; document: object };
 }
 
-/** Garbage collection first marks a backup, and removes it after a grace period. These are the labels of the stages on that way. */
+/** The labels of the stages of a deletion. Garbage collection first marks a backup, and deletes it after a grace period. */
 const STAGES: Readonly<Record<StagedDecision['stage'], LocalizedText>> = {
   mark: { en: 'not marked', zh: '未标记' },
   remove: { en: 'due', zh: '已到期' },
@@ -83,12 +83,12 @@ export function emitPlan(collection: Collection, { settings, output, before }: G
     [
       before?.heading ?? describePolicy(settings),
       '',
-      ...section(ownText({ en: 'Goes', zh: '将删除' }), removedTable(collection)),
-      ...section(ownText({ en: 'Stays', zh: '将保留' }), keptTable(plan.keep)),
+      ...section(ownText({ en: 'To be removed', zh: '将删除' }), removedTable(collection)),
+      ...section(ownText({ en: 'To be kept', zh: '将保留' }), keptTable(plan.keep)),
       ...section(ownText({ en: 'Becomes unrestorable', zh: '将不再可恢复' }), rangeTable(losses.lost)),
       ...section(ownText({ en: 'Stays restorable', zh: '仍可恢复' }), rangeTable(losses.left)),
       ownText({
-        en: `${countObjects(plan.remove).en} to remove; ${withVerb(plan.keep, 'stays', 'stay')}.`,
+        en: `${countObjects(plan.remove).en} to remove; ${countObjects(plan.keep).en} to keep.`,
         zh: `删除：${countObjects(plan.remove).zh}；保留：${countObjects(plan.keep).zh}。`,
       }),
       ...(before?.lines ?? []),
@@ -146,7 +146,7 @@ export function emitApplied(
     waiting.length === 0
       ? undefined
       : ownText({
-          en: `Marked before, and not due yet: ${countObjects(waiting).en}.`,
+          en: `Marked earlier, and still in the grace period: ${countObjects(waiting).en}.`,
           zh: `此前已标记，尚未到期：${countObjects(waiting).zh}。`,
         }),
     ...stage.held.map(({ decision, hold }) =>
@@ -157,7 +157,7 @@ export function emitApplied(
     ),
     ...stage.refused.map(({ decision, retryMs }) =>
       ownText({
-        en: `Refused by the store before: ${decision.keys.at(-1)!}; tried again from ${formatTime(new Date(retryMs).toISOString())} on.`,
+        en: `The store refused to delete ${decision.keys.at(-1)!} earlier. The next attempt is after ${formatTime(new Date(retryMs).toISOString())}.`,
         zh: `存储此前拒绝删除：${decision.keys.at(-1)!}；${formatTime(iso(retryMs))} 起重试。`,
       }),
     ),
@@ -165,12 +165,15 @@ export function emitApplied(
       ownText({ en: `Refused by the store: ${key}: ${problem}`, zh: `存储拒绝删除 ${key}：${problem}` }),
     ),
     report.pinnedMeanwhile
-      ? ownText({ en: 'A pin was created meanwhile: run the command again.', zh: '其间有新的固定：请重新运行该命令。' })
+      ? ownText({
+          en: 'A pin was created while this command ran. Run the command again.',
+          zh: '其间有新的固定：请重新运行该命令。',
+        })
       : undefined,
     report.swept === 0
       ? undefined
       : ownText({
-          en: `Left behind by writers that died, and removed: ${formatCount(report.swept)} files or uploads.`,
+          en: `Removed ${formatCount(report.swept)} files or uploads that interrupted writes had left behind.`,
           zh: `已删除中断的写入留下的 ${formatCount(report.swept)} 个文件或上传。`,
         }),
   ].filter((line) => line !== undefined);
@@ -191,13 +194,13 @@ export function describeRemoval({ stage, losses }: Collection, { graceMs }: { gr
     now.length === 0
       ? undefined
       : {
-          en: `${withVerb(now, 'is', 'are')} removed.`,
+          en: `${countObjects(now).en} will be removed.`,
           zh: `将删除 ${countObjects(now).zh}。`,
         },
     later.length === 0
       ? undefined
       : {
-          en: `${withVerb(later, 'is', 'are')} marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
+          en: `${countObjects(later).en} will be marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
           zh: `将标记 ${countObjects(later).zh}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
         },
     lost.length === 0
@@ -206,7 +209,7 @@ export function describeRemoval({ stage, losses }: Collection, { graceMs }: { gr
           zh: '现在可恢复的 revision 都仍可恢复。',
         }
       : {
-          en: `Then these revisions cannot be restored any more: ${losses.lost.length > 3 ? `${losses.lost.length - 3} older ranges, ` : ''}${lost.map(({ en }) => en).join(', ')}.`,
+          en: `These revisions will no longer be restorable: ${losses.lost.length > 3 ? `${losses.lost.length - 3} older ranges, ` : ''}${lost.map(({ en }) => en).join(', ')}.`,
           zh: `此后以下 revision 将无法恢复：${losses.lost.length > 3 ? `${losses.lost.length - 3} 个更早的范围、` : ''}${lost.map(({ zh }) => zh).join('、')}。`,
         },
   ].filter((sentence) => sentence !== undefined);
@@ -216,7 +219,7 @@ export function describeRemoval({ stage, losses }: Collection, { graceMs }: { gr
 interface StagedDecision {
   decision: RetentionDecision;
   stage: 'mark' | 'waiting' | 'held' | 'refused' | 'remove';
-  /** Earliest time at which a run may remove it. */
+  /** The earliest time at which garbage collection may delete the backup. */
   due?: string;
   heldBy?: string;
 }
@@ -253,7 +256,7 @@ function removedTable(collection: Collection): string[] {
     ...(staged.length > rows.length
       ? [
           ownText({
-            en: `and ${formatCount(staged.length - rows.length)} more; -o json names them all`,
+            en: `and ${formatCount(staged.length - rows.length)} more; -o json lists them all`,
             zh: `另有 ${formatCount(staged.length - rows.length)} 个；-o json 会全部列出`,
           }),
         ]
@@ -261,7 +264,7 @@ function removedTable(collection: Collection): string[] {
   ];
 }
 
-/** Lists each full, and groups deltas by reason. */
+/** Renders the kept backups: one row for each full snapshot, and the other objects grouped by reason. */
 function keptTable(kept: readonly RetentionDecision[]): string[] {
   const fulls = kept.filter(({ kind }) => kind === 'full');
   const others = Map.groupBy(
@@ -284,7 +287,7 @@ function keptTable(kept: readonly RetentionDecision[]): string[] {
     ...(older > 0
       ? [
           ownText({
-            en: `and ${formatCount(older)} older fulls; -o json names them all`,
+            en: `and ${formatCount(older)} older full snapshots; -o json lists them all`,
             zh: `另有 ${formatCount(older)} 个更早的全量备份；-o json 会全部列出`,
           }),
         ]
@@ -370,7 +373,7 @@ function totalOf(decisions: readonly RetentionDecision[]): { things: number; obj
   return { things: decisions.length, objects, bytes: totalBytes(decisions) };
 }
 
-/** Returns a text such as `3 fulls and 12 deltas (1.2 GB)`. */
+/** Returns a text such as `3 full snapshots and 12 deltas (1.2 GB)`. */
 export function countObjects(decisions: readonly RetentionDecision[]): LocalizedText {
   const kinds = Map.groupBy(decisions, ({ kind }) => kind);
   const counts = [...kinds].map(([kind, group]) => countOfKind(group.length, kind));
@@ -379,11 +382,6 @@ export function countObjects(decisions: readonly RetentionDecision[]): Localized
     en: `${new Intl.ListFormat('en-GB').format(counts.map(({ en }) => en))} (${formatBytes(totalBytes(decisions))})`,
     zh: `${counts.map(({ zh }) => zh).join('、')}（${formatBytes(totalBytes(decisions))}）`,
   };
-}
-
-/** Returns a text such as `1 full (2 MB) is`, `3 deltas (1 MB) are` or `nothing is`. */
-function withVerb(decisions: readonly RetentionDecision[], singular: string, plural: string): string {
-  return `${countObjects(decisions).en} ${decisions.length > 1 ? plural : singular}`;
 }
 
 function iso(timeMs: number): string {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 const decision = z.object({
-  kind: z.string().describe('full, delta, leases, summary, orphan (half of a full) or damaged'),
+  kind: z.string().describe('full, delta, leases, summary, orphan (an incomplete full snapshot) or damaged'),
   keys: z.array(z.string()),
   timeline: z.int().optional(),
   revision: z.int().optional(),
@@ -28,7 +28,7 @@ const holder = z.object({
     .describe(
       'pin, locked, unreadable, left, unstored, displaced, versions, destination, pause, etcd, free-pages, host-files, foreign, state or hosts',
     ),
-  isBackup: z.boolean().describe('true: apply ends with exit code 9'),
+  isBackup: z.boolean().describe('true: apply exits with code 9'),
   message: z.string(),
 });
 const losses = {
@@ -38,19 +38,26 @@ const losses = {
       revision: z.int(),
       rewritten: z.object({ fulls: z.int(), deltas: z.int() }),
       heldBy: z.array(holder),
-      uncertainTo: z.int().describe('the later revisions up to this one may be as old as the time').optional(),
+      uncertainTo: z
+        .int()
+        .describe('the revisions up to this one were captured late, and may be older than the given time')
+        .optional(),
       includesOffsite: z.boolean().describe('true: the removal also applies to the off-site copy'),
-      warnings: z.array(z.string()).describe('those of a restore to the moment'),
+      warnings: z.array(z.string()).describe('the warnings that a restore to this point in time would print'),
     })
-    .describe('with --before: the oldest state that stays, and what may still hold older data')
+    .describe('with --before: the oldest state that is kept, and what may still contain older data')
     .optional(),
-  unrestorable: z.array(rangeSchema).describe('lost once all of it is removed'),
+  unrestorable: z
+    .array(rangeSchema)
+    .describe('the revisions that cannot be restored once all planned deletions are done'),
   restorable: z.array(rangeSchema),
 };
 
 export const shownRetentionSchema = z
   .record(z.string(), z.unknown())
-  .describe("the rules in force, as in a cluster's settings; heldUntil is when shorter ones replace them");
+  .describe(
+    "the rules in effect, as in a cluster's settings; heldUntil is when a pending shorter retention replaces them",
+  );
 
 export const listedPinSchema = z.object({
   id: z.string(),
@@ -91,8 +98,8 @@ export const gcPlanSchema = z.object({
           .describe(
             'mark: next apply marks it; waiting: marked, not due; remove: due; held: in use by a reader; refused: the store would not delete it',
           ),
-        due: z.string().describe('of waiting and refused: earliest removal').optional(),
-        heldBy: z.string().describe('of held: the reader').optional(),
+        due: z.string().describe('for waiting and refused: the earliest time of deletion').optional(),
+        heldBy: z.string().describe('for held: the process that is reading the backup').optional(),
       })
       .describe('in order of removal'),
   ),
@@ -104,14 +111,14 @@ export const gcPlanSchema = z.object({
 /** Describes the output of `gc apply -o json`. */
 export const gcAppliedSchema = z.object({
   cluster: z.string(),
-  marked: total.extend({ keys: z.array(z.string()) }).describe('now, to be removed by a later run'),
+  marked: total.extend({ keys: z.array(z.string()) }).describe('marked by this run, to be deleted by a later run'),
   removed: total.extend({ keys: z.array(z.string()) }),
-  waiting: total.describe('marked, not due'),
+  waiting: total.describe('marked earlier, and still in the grace period'),
   held: total.describe('due, but in use by a reader'),
   refused: z.array(z.object({ key: z.string(), problem: z.string() })),
-  untried: z.int().describe('skipped because the store refused one after another'),
+  untried: z.int().describe('skipped because the store refused several deletions in a row'),
   pinnedMeanwhile: z.boolean().describe('true: a pin was made during the run; the next run does the rest'),
-  swept: z.int().describe('leftovers of crashed writers'),
+  swept: z.int().describe('the number of deleted leftovers of interrupted writes'),
   graceMs: z.number(),
   ...losses,
 });
@@ -136,6 +143,6 @@ const removedPinSchema = z.object({ timeline: z.int().optional(), revision: z.in
 export const unpinSchema = removedPinSchema.extend({
   pins: z
     .array(removedPinSchema)
-    .describe('each pin, if several were named; the other fields are of the first')
+    .describe('all pins, if several were given; the other fields describe the first pin')
     .optional(),
 });

@@ -51,8 +51,9 @@ type Offsite = { spec: DestinationSpec; store: ObjectStore; planned: CutoffColle
 const SETTINGS = { policy: 'KeepAlways', maxBackups: 1, graceMs: 0 } as const;
 
 /**
- * Runs `etcd-ops gc plan|apply --before`: removes all data from before a moment, and then looks what still holds it.
- * @throws EtcdOpsError REMOVAL_INCOMPLETE after the report, if any backup still does; as `resolveCutoff` and `applyCutoff`.
+ * Runs `etcd-ops gc plan|apply --before`: deletes all data from before a point in time, and then reports where such data remains.
+ * @throws EtcdOpsError REMOVAL_INCOMPLETE after the report, if any backup still has such data; the errors of `resolveCutoff` and
+ * `applyCutoff`.
  */
 export async function runGcBefore(options: BeforeOptions, moment: string, action: 'plan' | 'apply'): Promise<void> {
   using cancel = cancelOnSignal();
@@ -60,7 +61,7 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   const { clusterName: cluster, output } = options;
   const target = await resolvePoint(moment, options);
   const store = await openChosenStore(options);
-  // All is flushed, because older changes that still wait in NATS would be stored after the removal.
+  // The whole backlog is uploaded first, because older changes that are still in NATS would otherwise be uploaded after the deletion.
   const backups = await listBackups(growingBackups(store, options, signal));
   const { inventory, identities } = backups;
   const isFlushed = backups.unstored === undefined;
@@ -114,10 +115,10 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   if (failure !== undefined || holders.some(({ isBackup }) => isBackup)) {
     const again = ['--before', fixedMoment(cutoff), ...scope];
     throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
-      message: `Not all backups of ${cluster} from before the moment are known to be gone`,
+      message: `Some backups of ${cluster} from before that point in time may still exist`,
       cause: failure,
       remedy: (say) => ({
-        en: `Resolve what the report names, and run ${say.command('gc', 'apply', ...again)}.`,
+        en: `Resolve the items in the report, and run ${say.command('gc', 'apply', ...again)}.`,
         zh: `请处理报告中列出的各项，再执行 ${say.command('gc', 'apply', ...again)}。`,
       }),
     });
@@ -131,8 +132,8 @@ function scopeFlags({ destination, keepOffsite, includeOffsite }: GcOptions): st
 }
 
 /**
- * Plans the removal in the off-site copy if there is an order for it: the flag, or a question that names the copy. `--yes` is none, because
- * it meant only the first store in 0.7. A copy that cannot be read now is left out, and reported afterwards.
+ * Plans the deletion in the off-site copy if the user requests it, with --include-offsite or at a prompt that mentions the copy. `--yes` is
+ * not enough, because it applied only to the primary store in version 0.7. An unreadable copy is skipped, and reported afterwards.
  */
 async function planOffsite(
   context: Removal & { options: BeforeOptions },
@@ -148,11 +149,14 @@ async function planOffsite(
     return planned && { spec, store, planned };
   });
   if (found === undefined || found instanceof EtcdOpsError) return undefined;
-  // The question names the copy only if that loses something.
+  // The prompt mentions the copy only if something would be deleted from it.
   return includeOffsite || found.planned.plan.remove.length > 0 ? found : undefined;
 }
 
-/** The copy comes first: it brings the state that stays, and refuses a store that follows another source. */
+/**
+ * Deletes from the off-site store. It copies first, so that the store has the state to keep, and so that a copy of a different source is
+ * rejected.
+ */
 async function removeOffsite({ spec, store }: Offsite, removing: Removing): Promise<void> {
   const { store: source, cluster, signal } = removing;
   const policy = retentionPolicyOf(spec.retention);
@@ -184,8 +188,8 @@ function describeCutoff(
   const [state, count] = [revisionOfTimeline(revision, timeline), fullsAndDeltas(rebuild.length, trim.length)];
   const isRewriting = rebuild.length + trim.length > 0;
   return {
-    en: `The moment is revision ${state.en}. It stays, with all values that it has.${isRewriting ? ` Written again without older data: ${count.en}.` : ''}${copied ? `\nThe off-site copy loses its older backups, too: ${copied.en}.` : ''}`,
-    zh: `该时刻为 revision ${state.zh}，其状态及其中的所有值都会保留。${isRewriting ? `去除更早的数据后重写：${count.zh}。` : ''}${copied ? `\n异地副本中更早的备份也一并删除：${copied.zh}。` : ''}`,
+    en: `The oldest state that is kept is revision ${state.en}, with all its values.${isRewriting ? ` Rewritten without older data: ${count.en}.` : ''}${copied ? `\nOlder backups are also deleted from the off-site copy: ${copied.en}.` : ''}`,
+    zh: `保留的最早状态为 revision ${state.zh}，其中的所有值都会保留。${isRewriting ? `去除更早的数据后重写：${count.zh}。` : ''}${copied ? `\n异地副本中更早的备份也一并删除：${copied.zh}。` : ''}`,
   };
 }
 
@@ -193,7 +197,9 @@ async function isCapturing({ capturedBy: { nats, stateDir } = {} }: BeforeOption
   return (nats ?? (stateDir && (await localDaemon(stateDir).catch(() => undefined)))) !== undefined;
 }
 
-/** The newest backup would stand in for a later time, although it may have the very value that was deleted since. */
+/**
+ * Rejects a time after the end of the backups. The newest backup would be kept instead, and may contain the value that should be erased.
+ */
 function requireReached(inventory: Inventory, target: RestoreTarget, isCurrent: boolean): void {
   const endMs = isCurrent ? Date.now() : (restorableRanges(inventory).at(-1)?.toTimeMs ?? 0);
   if (target.kind !== 'time' || target.timeMs <= endMs) return;
@@ -203,13 +209,16 @@ function requireReached(inventory: Inventory, target: RestoreTarget, isCurrent: 
       zh: `备份止于 ${formatReached(endMs)}，删除后将不剩任何备份`,
     },
     remedy: (say) => ({
-      en: `Give --before latest to keep only the newest state. If that still has what must go, run ${say.command('backup')} first.`,
+      en: `To keep only the newest state, pass --before latest. If that state still contains the data to erase, run ${say.command('backup')} first.`,
       zh: `若只保留最新状态，请给出 --before latest。若其中仍有必须删除的内容，请先执行 ${say.command('backup')}。`,
     }),
   });
 }
 
-/** A rewritten full no longer shows that etcd came back empty, so the alarm would end unnoticed. */
+/**
+ * Rejects the deletion during a data-loss alarm. A rewritten snapshot no longer shows that etcd restarted empty, which would clear the
+ * alarm.
+ */
 function refuseDuringLoss(inventory: Inventory): void {
   const [loss] = openLosses(inventory);
   if (loss === undefined) return;
@@ -219,7 +228,7 @@ function refuseDuringLoss(inventory: Inventory): void {
       zh: `etcd 已丢失时间线 ${loss.before.timeline} 的数据，因此不删除任何内容`,
     },
     remedy: (say) => ({
-      en: `Restore it or accept the loss first, as ${say.command('status')} shows.`,
+      en: `Restore the data or accept the loss first, as ${say.command('status')} shows.`,
       zh: `请先按 ${say.command('status')} 的提示恢复数据或接受该丢失。`,
     }),
   });

@@ -21,13 +21,13 @@ import { retentionZone } from './retention-zone.ts';
 import type { GcOptions } from './gc-flags.ts';
 import { flagOfField } from '../options/spec-fields.ts';
 
-/** Minimum age of an incomplete backup before it is removed, because its upload may still be running. The service uses the same. */
+/** The minimum age at which an incomplete backup is deleted, because its upload may still be running. The service uses the same value. */
 export const ORPHAN_GRACE_MS = 86_400_000;
 
 /**
- * Shows what the policy of the flags would remove from a repository, or removes it.
- * @throws EtcdOpsError NO_BACKUP for a repository without a full; STORE_FAILED when the store refused a deletion, after all others were
- * done; CANCELLED when the answer was no.
+ * Shows which backups the retention flags would delete from a repository, or deletes them.
+ * @throws EtcdOpsError NO_BACKUP if the repository has no full snapshot; STORE_FAILED if the store refused a deletion, after all other
+ * deletions are done; CANCELLED if the user declines.
  */
 export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promise<void> {
   using cancel = cancelOnSignal();
@@ -53,11 +53,11 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
     await confirm({ what: describeRemoval(collection, retention), yes: options.yes });
   }
   const report = await applyCollection(collection, collecting);
-  // A full store refuses the record. `status` then goes on showing the held retention.
+  // A store without free space rejects this record. `status` then continues to show the pending retention change.
   if (mark.length + remove.length > 0) await orError(() => confirmApplied(store, retention, options));
   emitApplied(collection, report, { settings, output: options.output });
   const refusals = [...report.refused, ...report.recordsRefused];
-  // Also remove the records about removed backups, as the service does. Their deletion summaries contain the names of keys.
+  // The records about deleted backups are deleted too, as the service does, because their deletion summaries contain key names.
   await removeObsoleteEvidence(store, collection.inventory, { signal: cancel.signal }).catch((error: unknown) => {
     if (refusals.length === 0) throw error;
   });
@@ -70,7 +70,7 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
         zh: `存储拒绝删除 ${refused.key}${others === 0 ? '' : ` 及另外 ${others} 个对象`}`,
       },
       remedy: {
-        en: 'Everything else was done. Give the credentials the right to delete, or wait until a lock ends; later runs try it again.',
+        en: 'All other deletions succeeded. Grant the credentials permission to delete, or wait until the object lock expires. Later runs retry the deletion.',
         zh: '其余均已完成。请授予凭证删除权限，或等待锁定到期；之后的运行会再次尝试。',
       },
     });
@@ -86,13 +86,16 @@ export function checkedRetention(options: RetentionFlagOptions): ClusterSpec['re
   if (parsed.success) return parsed.data;
   const said = issueTexts(parsed.error.issues, (path) => flagOfField(retentionFlags, ['retention', ...path].join('.')));
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `The policy cannot be used: ${joinTexts(said).en}`, zh: `保留策略无法使用：${joinTexts(said).zh}` },
+    message: {
+      en: `The retention policy is invalid: ${joinTexts(said).en}`,
+      zh: `保留策略无法使用：${joinTexts(said).zh}`,
+    },
   });
 }
 
 function requireBackup({ inventory }: Collection, { store, cluster }: CollectionOptions): void {
   if (inventory.timelines.some(({ fulls }) => fulls.length > 0)) return;
   throw new EtcdOpsError('NO_BACKUP', {
-    message: `${store.description} holds no full snapshot of the cluster ${cluster}: there is nothing to keep and nothing is removed`,
+    message: `${store.description} contains no full snapshot of the cluster ${cluster}, so nothing is removed`,
   });
 }

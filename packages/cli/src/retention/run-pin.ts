@@ -47,12 +47,12 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
     ['pin', name === undefined ? record.id : `${name} (${record.id})`],
     ['revision', revisionOfTimeline(record.revision, record.timeline)],
     [
-      { en: 'kept by', zh: '保留的对象' },
+      { en: 'keeps', zh: '保留的对象' },
       { en: `${plan.full.key} and ${deltas.en}, ${size}`, zh: `${plan.full.key} 及 ${deltas.zh}，${size}` },
     ],
     [
       { en: 'until', zh: '期限' },
-      record.until === undefined ? { en: 'unpin releases it', zh: '直到用 unpin 解除' } : formatTime(record.until),
+      record.until === undefined ? { en: 'you run unpin', zh: '直到用 unpin 解除' } : formatTime(record.until),
     ],
     [{ en: 'reason', zh: '原因' }, record.reason],
     ...noteRows(warnings),
@@ -94,16 +94,18 @@ async function reportRemoval(
   if (claimant === undefined) return;
   emitText(
     ownText({
-      en: `The daemon of the displaced ${claimant.host} takes over within about three minutes. Until then, a restore still asks.`,
-      zh: `被取代的 ${claimant.host} 上的守护进程约三分钟内接管。在此之前，恢复时仍会要求选择。`,
+      en: `The daemon on ${claimant.host}, whose history diverged, becomes active within about three minutes. Until then, a restore still asks you to choose a history.`,
+      zh: `历史已分叉的 ${claimant.host} 上的守护进程约三分钟内接管。在此之前，恢复时仍会要求选择。`,
     }),
   );
 }
 
-/** Tells the name of a full snapshot from a time: it has a timeline folder, the word `full`, an extension or a 20-digit revision. */
+/**
+ * Matches the name of a full snapshot, as opposed to a time: a timeline directory, the word `full`, an extension or a 20-digit revision.
+ */
 const NAME_OF_FULL = /(?:^|\/)t\d{8}|full|\.[a-z]{2,4}$|\d{20}/i;
 
-/** Reads the argument of `pin` and `protect`, and the moment of `gc --before`. */
+/** Parses the point in time that is passed to `pin`, `protect` or `gc --before`. */
 export async function resolvePoint(
   point: string,
   options: ChosenStoreOptions & { timeline?: number },
@@ -120,6 +122,6 @@ export async function resolvePoint(
       en: 'Only backups can be pinned, protected or removed, not the live cluster',
       zh: '只能固定、保护或删除备份，而不是运行中的集群',
     },
-    remedy: { en: 'Write latest for the newest state that is backed up.', zh: '最新已备份的状态请写 latest。' },
+    remedy: { en: 'To select the newest backed-up state, use latest.', zh: '最新已备份的状态请写 latest。' },
   });
 }

@@ -52,7 +52,7 @@ function question({ changes }: ProtectPlan): LocalizedText {
   const until = formatTime(new Date(changes.reduce((most, one) => Math.max(most, one.retainUntilMs), 0)).toISOString());
   const isFinal = changes.some(({ mode }) => mode === 'compliance');
   return {
-    en: `${formatNumberOf(changes.length, 'object')} will be locked, at most until ${until}.${isFinal ? ' Nobody can undo that, and their storage is paid until then.' : ''}`,
+    en: `${formatNumberOf(changes.length, 'object')} will be locked, at most until ${until}.${isFinal ? ' This cannot be undone, and you pay for their storage until then.' : ''}`,
     zh: `将锁定 ${formatCount(changes.length)} 个对象，最晚至 ${until}。${isFinal ? '任何人都无法撤销，到期前须一直支付其存储费用。' : ''}`,
   };
 }
@@ -66,7 +66,7 @@ function summary({ result: { plan, point, locks, sufficient } }: Protected): Loc
     .at(-1);
   const until = latest === undefined ? undefined : formatTime(latest);
   return {
-    en: `${plan ? 'Locks to extend' : 'Locks extended'}${place ? ` for revision ${place.en}` : ''}: ${count}${until ? `, at most until ${until}` : ''}. Long enough already: ${enough}.`,
+    en: `${plan ? 'Locks to extend' : 'Locks extended'}${place ? ` for revision ${place.en}` : ''}: ${count}${until ? `, at most until ${until}` : ''}. Already locked long enough: ${enough}.`,
     zh: `${place ? `revision ${place.zh}：` : ''}${plan ? '将延长' : '已延长'} ${count} 个对象的锁定${until ? `，最晚至 ${until}` : ''}。无需延长的有 ${enough} 个。`,
   };
 }

@@ -12,14 +12,14 @@ export const unpinCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'remove a pin', zh: '取消固定' },
   description: {
-    en: 'Removes pins, so that retention decides about their backups again. No command deletes one backup alone, because the deltas around it hold the same data. `gc apply --before` removes all before a moment.',
-    zh: '取消一个或多个 pin：此后其所保留的备份仅由保留策略决定。没有命令可以单独删除某一个备份，因为它前后的增量备份含有相同的数据。`gc apply --before` 可删除某时刻之前的全部备份。',
+    en: 'Removes pins, so that the retention policy applies to their backups again. There is no command that deletes a single backup, because the deltas around it contain the same data. To delete all backups before a point in time, use `gc apply --before`.',
+    zh: '取消一个或多个 pin：此后其所保留的备份仅由保留策略决定。没有命令可以单独删除某一个备份，因为它前后的增量备份含有相同的数据。`gc apply --before` 可删除某时间点之前的全部备份。',
   },
   argument: {
     name: 'id',
     required: true,
     more: 1000,
-    en: 'the name or id of each pin as `list` shows it, or the last eight letters of the id',
+    en: 'the name or id of each pin as `list` shows it, or the last eight characters of the id',
     zh: 'list 显示的 pin 名称或 id，或 id 的最后八位',
   },
   flags: { ...repositoryFlags, ...findingFlags, ...destinationFlags, ...outputFlags },
@@ -29,7 +29,11 @@ export const unpinCommand = defineCommand({
   },
   examples: [
     { command: 'etcd-ops unpin before-upgrade', en: 'by its name', zh: '按名称取消' },
-    { command: 'etcd-ops unpin 0123abcd 4567cdef', en: 'two, by the ends of their ids', zh: '按 id 的末尾取消两个' },
+    {
+      command: 'etcd-ops unpin 0123abcd 4567cdef',
+      en: 'remove two pins, by the last characters of their ids',
+      zh: '按 id 的末尾取消两个',
+    },
     {
       command: 'etcd-ops unpin 0123abcd --bucket /var/backups/etcd --cluster-name prod',
       en: 'without a daemon',

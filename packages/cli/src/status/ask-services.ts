@@ -20,7 +20,7 @@ export interface ServicesAnswer {
   status: StatusAnswer;
   /** The specs of up to `SPECS_MAX` clusters of this host's daemon. For a fleet the list is empty. */
   specs: ClusterSpec[];
-  /** The restorer services' reports by cluster name, with what they have read in the stores. Undefined if they gave none. */
+  /** The restorer services' reports on the stores, by cluster name. Undefined if no restorer responded. */
   lines?: Map<string, ClusterReport> | undefined;
   degradedNodes?: FleetAnswer['degradedNodes'];
   lastApply?: FleetAnswer['lastApply'];
@@ -29,13 +29,13 @@ export interface ServicesAnswer {
 export interface ServicesPlace {
   nats: NatsAccess | undefined;
   stateDir: string;
-  /** Asks for this cluster alone. */
+  /** Requests the status of only this cluster. */
   cluster?: string;
   /** The cluster that the user named. All clusters are still requested. */
   named?: string;
 }
 
-/** The maximum number of clusters whose settings are read, in order to ask their members. */
+/** The maximum number of clusters whose settings are read in order to query their etcd members. */
 const SPECS_MAX = 20;
 
 /** Requests the status of a fleet, or else of the daemon of a state directory. A failure is returned instead of thrown. */
@@ -60,9 +60,9 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
 }
 
 /**
- * Merges the status of one cluster with the restorers' report on it. An alarm about a mass deletion pins the backup from before it, and
- * ends when that pin is removed. Only the repository shows the pins.
- * @param pins The ids of the pins, if the repository was read. Otherwise the restorers, which read it, say which alarms are open.
+ * Merges the status of one cluster with the restorers' report on it. A deletion alarm pins the backup from before the mass deletion, and is
+ * cleared when that pin is removed. The pins are stored only in the repository.
+ * @param pins The ids of the pins, if the repository was read. Otherwise the open alarms are taken from the restorers' report.
  */
 export function reportOf(
   cluster: StatusAnswer['clusters'][number],

@@ -75,5 +75,5 @@ export function withPinsLeft(
 }
 
 function remedyOf(code: string): string {
-  return Object.hasOwn(ERROR_CODES, code) ? generalRemedy(code as ErrorCode) : 'The log of the daemon has the details.';
+  return Object.hasOwn(ERROR_CODES, code) ? generalRemedy(code as ErrorCode) : 'See the log of the daemon for details.';
 }

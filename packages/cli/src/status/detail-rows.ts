@@ -6,12 +6,12 @@ import { STATUS_TEXTS, type StatusTexts } from './status-texts.ts';
 
 export type Row = [name: string, value: string];
 
-/** Older alarms are only counted. */
+/** The maximum number of deletion alarms that are listed. Older alarms are only counted. */
 const ALARMS_MAX = 5;
 
 /**
- * Builds the rows of `status --verbose` for one cluster. They follow a change on its way: a watcher captures it from etcd, it waits in a
- * NATS stream, and it is durable once it is in the backup store. The rows only state facts; problems are reported elsewhere.
+ * Builds the rows of `status --verbose` for one cluster. The rows follow the path of a change: a watcher captures it from etcd, it waits in
+ * a NATS stream, and it is durable once it is uploaded to the store. The rows only state facts, and problems are reported separately.
  */
 export class DetailRows {
   readonly #cluster: ClusterStatus;
@@ -57,7 +57,7 @@ export class DetailRows {
     return [...this.#lastStored(), ...this.#repository()];
   }
 
-  /** Returns a row for each destination and mirror. */
+  /** Returns a row for each secondary store and each mirror. */
   copies(): Row[] {
     const { destinations = [], mirrors = [] } = this.#cluster;
     const texts = this.#texts;
@@ -95,7 +95,7 @@ export class DetailRows {
     return [state, [captured, texts.captured({ revision, timeline, behind, ago })]];
   }
 
-  /** Describes the backlog of the event stream. Its size alone would mislead, because it keeps its last message after that is stored. */
+  /** Describes the backlog in the event stream. The stream's size alone would mislead, because the last message stays after its upload. */
   #waiting(): string {
     const { backlog, events } = this.#cluster;
     if (backlog === undefined || backlog.messages === 0) return this.#texts.nothing;
@@ -103,8 +103,8 @@ export class DetailRows {
   }
 
   /**
-   * Counts the leases whose TTL is not in the backups yet: still requested from etcd (`ttlsAsked`), or in the stream (`ttlsWaiting`). The
-   * second count is some seconds old, so it is ignored when the stream is empty.
+   * Counts the leases whose TTL is not in the backups yet, because it is still being requested from etcd (`ttlsAsked`) or is in the stream
+   * (`ttlsWaiting`). The second count is a few seconds old, so it is ignored when the stream is empty.
    */
   #ttls(): Row[] {
     const { owner, backlog } = this.#cluster;
@@ -113,7 +113,7 @@ export class DetailRows {
     return ttlsAsked + inStream === 0 ? [] : [[this.#texts.rows.ttls, this.#texts.ttls(ttlsAsked, inStream)]];
   }
 
-  /** Prefers the repository to the results of the last tasks, because it shows what exists now. */
+  /** Describes the last full snapshot and delta. The repository takes precedence over task results, because it shows what exists now. */
   #lastStored(): Row[] {
     const { repository } = this.#cluster;
     const texts = this.#texts;
@@ -174,7 +174,7 @@ export class DetailRows {
   }
 }
 
-/** Returns undefined for a delta task that had nothing to store. */
+/** Returns the backup that a task uploaded, or undefined for a delta task that had nothing to upload. */
 function storedBy({ summary, finishedAt }: LastDone): { revision: number; bytes: number; time: string } | undefined {
   const { revision, bytes } = summary;
   if (typeof revision !== 'number' || revision === 0) return undefined;

@@ -13,15 +13,15 @@ type Remembered = Pick<ClusterSpec, 'name' | 'store'>;
 const STORES_MAX = 5;
 
 /**
- * Returns whether NATS answers but has no streams, as after the loss of its data. The services cannot report that, because they do not
- * start without their streams.
+ * Returns whether NATS responds but has no streams, as happens after it loses its data. The services cannot report this, because they do
+ * not start without their streams.
  */
 export async function isNatsEmpty(options: NatsOptions): Promise<boolean> {
   try {
     await using bus = await connectFleet({ ...options, storageProvider: 'Local', bucket: '.' });
     return (await (await bus.slowJsm()).streams.names().next()).length === 0;
   } catch {
-    // This user may not list streams, or NATS is away. The caller reports what the services have answered.
+    // This user has no permission to list streams, or NATS is unreachable. The caller then reports the services' response.
     return false;
   }
 }

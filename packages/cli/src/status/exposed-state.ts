@@ -4,13 +4,16 @@ import type { StoreSpec } from '@etcd-ops/core';
 import { isInStore, stateDirectory } from '@etcd-ops/daemon';
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** Returns a note for each state directory in a folder of encrypted backups: this host's, or the default one of any host. */
+/**
+ * Returns a warning for each state directory inside a directory of encrypted backups. It checks this host's and the default state
+ * directory.
+ */
 export function exposedStateNotes(clusterName: string, store: StoreSpec, stateDir: string): LocalizedText[] {
   if (store.provider !== 'Local') return [];
   return [...new Set([stateDir, stateDirectory({ storageProvider: 'Local', bucket: store.bucket, clusterName })])]
     .filter((path) => existsSync(join(path, 'nats')) && isInStore(path, store))
     .map((path) => ({
-      en: `The state directory ${path} holds etcd's data in plain text, beside the encrypted backups. Run \`etcd-ops init\` again on its host, or see docs/operations/encryption.md#the-state-directory.`,
+      en: `The state directory ${path} contains etcd's data in plain text, next to the encrypted backups. Run \`etcd-ops init\` again on its host, or see docs/operations/encryption.md#the-state-directory.`,
       zh: `状态目录 ${path} 以明文保存着 etcd 的数据，且位于加密备份旁。请在其主机上再次运行 \`etcd-ops init\`，或参见 docs/zh/operations/encryption.md#the-state-directory。`,
     }));
 }

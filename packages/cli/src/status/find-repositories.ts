@@ -6,20 +6,21 @@ import { DEFAULT_BUCKET, DEFAULT_CLUSTER, type RepositoryOptions } from '../opti
 import { severalStored, storedClusters } from '../store/stored-clusters.ts';
 import { hasBackups, readRepository, type RepositoryReading } from './repository-status.ts';
 
-/** Each repository costs a listing, and a request for each full. */
+/** The maximum number of repositories to read. Each needs a listing, and one request per full snapshot. */
 const REPOSITORIES_MAX = 20;
 
 export interface FoundRepositories {
   readings: RepositoryReading[];
-  /** It is true if the repositories were taken from the daemon or fleet, and not named by the user. */
+  /** True if the repositories were taken from the daemon or fleet, and not specified by the user. */
   isImplied: boolean;
   /** A note that lists the bucket's clusters. It is set if only some were read, or if the given name matches none. */
   others?: LocalizedText | undefined;
 }
 
 /**
- * Reads the repositories that `status` is about: the named one, all of a named bucket, or else those of the daemon.
- * @param known.reported The clusters that a daemon or fleet has reported. One of them may have no backup yet.
+ * Reads the repositories that `status` reports on: the specified repository, all repositories in the specified bucket, or else the
+ * daemon's.
+ * @param known.reported The clusters that a daemon or fleet has reported, which may include clusters without a backup.
  */
 export async function findRepositories(
   options: RepositoryOptions & AsOfOptions,

@@ -9,10 +9,10 @@ import { specsOfStateDir } from '../store/daemon-specs.ts';
 import type { RepositoryReading } from './repository-status.ts';
 
 /**
- * Returns the problems that `status` can find on a host whose backup daemon stands by or is down. `localSpec` is that daemon's
- * configuration. There are three kinds:
- * - The daemon is fenced, which means that it has stopped writing to the repository. This hides the other two.
- * - It would not encrypt to all public keys (recipients) that the backups use.
+ * Returns the problems that `status` can find on a host whose daemon is a standby or is down. `localSpec` is that daemon's configuration.
+ * There are three kinds of problem:
+ * - The daemon is fenced, which means that it has stopped writing to the repository. In this case the other two are not reported.
+ * - The daemon would not encrypt to all public keys (recipients) that the backups use.
  * - The backup of this host's files, such as certificates, has a problem.
  */
 export async function findHostProblems(
@@ -31,8 +31,8 @@ export async function findHostProblems(
 }
 
 /**
- * Returns a problem if this host's daemon, which answers without the cluster, was started with it. Its record in the
- * repository stays valid for some minutes, so only that of another host shows that the backups go on.
+ * Returns a problem if this host's daemon was started with the cluster, but no longer reports it. The daemon's record in the repository
+ * stays valid for a few minutes, so only another host's record shows that the backups continue.
  */
 export async function findRemovedCluster(
   { cluster, status }: Pick<RepositoryReading, 'cluster' | 'status'>,
@@ -44,15 +44,15 @@ export async function findRemovedCluster(
   return fenced.length > 0 ? [] : [{ id: 'no-daemon', facts: { state: 'removed' } }];
 }
 
-/** Returns the problem of a cluster that nobody backs up, if the daemon of this host runs as its standby. */
+/** Returns the problem for a cluster without an active daemon, if this host's daemon is running as its standby. */
 export function findWaitingStandby(stateDir: string): HealthProblem[] | undefined {
   if (readDaemonRecord(stateDir)?.isLiveStandby !== true) return undefined;
   return [{ id: 'no-daemon', facts: { state: 'standing-by' } }];
 }
 
-/** Returns a problem if the standby of this host has ended, while another host backs the cluster up. */
+/** Returns a problem if this host's standby has exited, while another host backs up the cluster. */
 export function findStandbyProblems({ cluster, backups }: RepositoryReading, stateDir: string): HealthProblem[] {
-  // The repository shows it too, some minutes later.
+  // After a few minutes the repository reports this problem too, and it must not be listed twice.
   if (!(backups instanceof EtcdOpsError) && backups.deadStandbys?.includes(hostname()) === true) return [];
   const isDown =
     readDaemonRecord(stateDir)?.isDeadStandby === true &&

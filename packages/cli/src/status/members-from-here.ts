@@ -12,7 +12,7 @@ import type { RepositoryReading } from './repository-status.ts';
 
 export type EtcdReach = Pick<Partial<EtcdOptions>, 'endpoints' | 'cacert' | 'cert' | 'key'>;
 
-/** Maximum time since a working daemon last reached etcd. In a large fleet, it asks only every one to two minutes. */
+/** The maximum time since a working daemon last reached etcd. In a large fleet, etcd is polled only every one to two minutes. */
 const UNSEEN_MS_MAX = 180_000;
 
 /** Returns whether a daemon or fleet has renewed its record in the repository, and reached etcd shortly before. */
@@ -21,9 +21,9 @@ export function isBackedUp({ etcdSilentMs = Infinity }: RepositoryReading): bool
 }
 
 /**
- * Queries the etcd members directly for `status`, when no daemon reports on the cluster, and compares the backups with them. Facts that
- * cannot be determined are left out.
- * @param own The settings of this host's daemon, which stands by or is down.
+ * Queries the etcd members directly when no daemon reports on the cluster, and compares the backups with the members. Facts that cannot be
+ * determined are omitted.
+ * @param own The settings of this host's daemon, which is a standby or is down.
  */
 export async function membersFromHere(
   reading: RepositoryReading,
@@ -57,11 +57,12 @@ export async function membersFromHere(
       (await askMembers([{ ...spec, endpoints: ours.map(({ endpoint }) => endpoint) }])).get(name),
     );
   }
-  // Variables may name the etcd of another cluster.
+  // The environment variables may point to the etcd of a different cluster.
   if (members !== undefined && answers.length > 0) {
     return members.facts.clusterId.toString(16) === recorded.clusterId ? await withBackupComparison(spec, members) : {};
   }
-  // No member answered. If a daemon elsewhere still reaches them, assume a firewall, unless the user has named one of their endpoints.
+  // No member responded. If a daemon on another host still reaches them, a firewall is assumed, unless the user specified one of their
+  // endpoints.
   const isOutage = endpoints === undefined ? !isBackedUp(reading) : sharesAddress(endpoints, recorded.endpoints);
   return isOutage ? { members } : {};
 }

@@ -11,9 +11,9 @@ const CONTROL_PLANE_PATHS = [
 ];
 
 /**
- * Returns a note for each Kubernetes cluster whose backups lack the control plane's certificates and keys. This raises no alert, because
- * the user may keep those files elsewhere. `status` reads no etcd keys, so it assumes Kubernetes if the cluster is backed up by this host
- * and a control plane is installed here, or if it has the name `kubernetes`, which `init` gives by default.
+ * Returns a note for each Kubernetes cluster whose backups do not include the control plane's certificates and keys. This is not an alert,
+ * because the user may keep those files elsewhere. `status` reads no etcd keys, so it assumes Kubernetes in two cases: this host backs up
+ * the cluster and has a control plane installed, or the cluster is named `kubernetes`, which is the default of `init`.
  */
 export function missingFilesNotes(
   readings: readonly RepositoryReading[],
@@ -27,7 +27,7 @@ export function missingFilesNotes(
         hasBackups(reading) && reading.hasHostFiles === false && ['kubernetes', ...own].includes(reading.cluster),
     )
     .map(({ cluster }) => ({
-      en: `The backups of ${cluster} lack the certificates and encryption keys of Kubernetes. Where init has set them up, add these with \`sudo etcd-ops init --control-plane-files\` on each host.`,
+      en: `The backups of ${cluster} do not include the certificates and encryption keys of Kubernetes. If the backups were set up with init, run \`sudo etcd-ops init --control-plane-files\` on each host to add these files.`,
       zh: `${cluster} 的备份缺少 Kubernetes 的证书与加密密钥。若备份由 init 设置，可在每台主机上用 \`sudo etcd-ops init --control-plane-files\` 添加。`,
     }));
 }

@@ -24,7 +24,7 @@ interface FleetOptions {
   screen: Screen;
 }
 
-/** Returns whether a text leaves a row for the prompt. */
+/** Returns whether a text fits on the screen, with one row left for the shell prompt. */
 export function fitsScreen(text: string, { rows, columns }: Screen): boolean {
   return text.split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(displayWidth(line) / columns)), 0) < rows;
 }
@@ -91,7 +91,7 @@ function causeInOneLine(cause: readonly FleetProblem[], { language, screen }: Fl
   const all = describeClusters(clusters, { store: group?.store, language, lengthMax: screen.columns / 4 });
   const name = clusters.length > 1 ? all : cluster;
   const head = `${severityWord(problem.severity, language)} ${name}${COLON[language]}`;
-  // Behind long names, the sentence gets a further row.
+  // If the cluster names are long, the message may use an additional row.
   const rows = Math.ceil((displayWidth(head) + SENTENCE_WIDTH_MIN) / screen.columns);
   const [start, ...rest] = wrap(problem.message, rows * screen.columns - displayWidth(head) - '...'.length);
   return `${head}${start}${rest.length === 0 ? '' : '...'}`;

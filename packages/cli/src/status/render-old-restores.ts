@@ -3,13 +3,13 @@ import { formatBytes, shellLine, type Language } from '@etcd-ops/texts';
 
 const SHOWN_MAX = 3;
 
-/** Names the restores that were left on a restorer's disk. They endanger no backup, so they are not a problem. */
+/** Lists the restored data that was left on a restorer's disk. It does not endanger any backup, so it is not reported as a problem. */
 export function renderOldRestores(
   { host, count, bytes, largest }: NonNullable<StatusAnswer['oldRestores']>,
   { language, verbose }: { language: Language; verbose: boolean },
 ): string {
   const head = {
-    en: `Old restores on ${host}: ${count}, with ${formatBytes(bytes)} of unencrypted data. To remove them there:`,
+    en: `Old restores on ${host}: ${count}, with ${formatBytes(bytes)} of unencrypted data. To remove them, run on that host:`,
     zh: `${host} 上有 ${count} 份旧的恢复结果，含 ${formatBytes(bytes)} 未加密数据。可在该主机上删除：`,
   };
   const used = {

@@ -61,7 +61,7 @@ export function renderStatus(
   const only = clusters.length === 1 ? clusters[0] : clusters.find(({ status }) => status.cluster === options.named);
   const troubled = clusters.filter((cluster) => cluster !== only && cluster.status.problems.length > 0);
   if (only !== undefined) {
-    // An etcd outage comes first, because the other problems cannot be fixed before it, except for a full disk.
+    // An etcd outage and a full disk come first, because the other problems cannot be fixed until these are resolved.
     const comesFirst = ({ id }: DescribedProblem): number =>
       Number(['disk-full', 'etcd-unreachable', 'no-quorum'].includes(id));
     const problems = bySeverity(
@@ -72,7 +72,7 @@ export function renderStatus(
   }
   const { screen = DEFAULT_SCREEN, named } = options;
   const wrongName = named === undefined || clusters.length === 0 ? '' : texts.notAmong(named);
-  // Without their services, clusters are not called free of problems.
+  // If the services are down, the clusters' health is unknown, so no verdict is shown.
   const isUnjudged = ofServices.length > 0 && clusters.every(({ facts }) => facts.report === undefined);
   const verdict = isUnjudged ? '' : texts.fleetVerdict(troubled.length, clusters.length);
   const whole = joinParts([
@@ -98,7 +98,7 @@ export function renderStatus(
   return renderFleet(causes, summary, { ...options, screen });
 }
 
-/** The clusters with problems come first. Without `verbose`, each other one takes a line. */
+/** Renders each cluster, those with problems first. Without `verbose`, a cluster without problems gets a single line. */
 function renderEach(clusters: readonly ShownCluster[], lacksServices: boolean, options: RenderOptions): string[] {
   const isCritical = ({ status }: ShownCluster): number => Number(status.problems[0]?.severity === 'critical');
   const { fine = [], troubled = [] } = Object.groupBy(clusters, ({ status }) =>
@@ -131,7 +131,7 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   const { status, facts } = cluster;
   const details = new DetailRows(status, options);
   const { restorable, others } = summarize(cluster, options);
-  // A critical problem is the reason for most of what is unknown, and must stay on the screen.
+  // A critical problem explains most unknown checks and must stay on the screen, so the unknown checks are then omitted.
   const namesUnchecked = !options.verbose && problems[0]?.severity !== 'critical';
   const unchecked = namesUnchecked ? invariantRows(status.invariants, options.language, { only: 'unknown' }) : [];
   const rows = [restorable, ...others, ...details.copies(), ...unchecked];
@@ -166,14 +166,17 @@ function verdictOf({ status, facts }: ShownCluster, { nowMs, language }: RenderO
   return ahead > 0 ? texts.unstored(cluster, ahead) : texts.unchecked(cluster);
 }
 
-/** The report of a daemon is newer than its record: it is not silent, and may have caught up. */
+/**
+ * Returns the warning on changes missing from the backups. It comes from the daemon's record, so a live report of the daemon overrides it.
+ */
 function missingOf({ status: { repository, invariants }, facts }: ShownCluster): Warning | undefined {
   const isOutdated = facts.report !== undefined && (repository?.missing?.id === 'writerSilent' || isWell(invariants));
   return isOutdated ? undefined : repository?.missing;
 }
 
-/** Answers what a reader asks first: until when can I restore, when was that proven, and how long does it take? */
-function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): { restorable: Row; others: Row[] } {
+/** Returns the summary rows: the newest restorable point in time, the last test restore, and how long a recovery takes. */
+function summarize(cluster: ShownCluster, options: RenderOptions): { restorable: Row; others: Row[] } {
+  const { nowMs, language, verbose } = options;
   const texts = STATUS_TEXTS[language];
   const at = (time: string): string => texts.at(time, nowMs);
   const { repository, retention } = cluster.status;
@@ -184,7 +187,9 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
   const proven =
     stored ?? (reported?.revision === undefined ? undefined : { at: reported.at, revision: reported.revision });
   const writer = report === undefined ? repository?.writer : undefined;
-  const missing = missingOf(cluster);
+  const warning = missingOf(cluster);
+  // While the daemon's record is still valid, a late renewal needs no advice. The row of the daemon shows the age of its last report.
+  const missing = warning?.id === 'writerSilent' && writer !== undefined && !verbose ? undefined : warning;
   // The other warnings only say that the daemon has not confirmed the end of the backups.
   const missingLabel = missing?.id === 'changesNotStored' ? texts.rows.missing : texts.rows.maybeMissing;
   const notProven = isUnknown
@@ -209,15 +214,18 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
   };
 }
 
-/** This command's own reading of the store counts, because that of the services may be minutes old. */
+/**
+ * Returns whether the verification results are unreadable. This command's own read takes precedence, because the services' may be minutes
+ * old.
+ */
 function hasUnreadProofs({ backups, report }: HealthFacts): boolean {
   if (backups === undefined) return isProofUnknown(report);
   return backups instanceof Error || backups.hasUnreadableProof === true;
 }
 
 /**
- * Describes up to when the cluster is restorable. The repository decides what exists, and the services add that an idle cluster has not
- * changed since.
+ * Describes the newest restorable point in time. The repository determines which revisions exist. For an idle cluster, the services supply
+ * the later time at which etcd was still unchanged.
  */
 function describeRestorable({ status, facts }: ShownCluster, texts: StatusTexts, at: (time: string) => string): string {
   const { report, backups } = facts;

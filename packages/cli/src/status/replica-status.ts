@@ -9,7 +9,9 @@ export interface ReplicaStatus {
   problems: HealthProblem[];
 }
 
-/** Reads the lag of the replicas from their receipts in the first store. That needs neither a daemon nor their credentials. */
+/**
+ * Reads the lag of the secondary stores from their copy receipts in the primary store. This needs neither a daemon nor their credentials.
+ */
 export async function readReplicas(
   store: ObjectStore,
   { cluster, timelines }: Inventory,
@@ -43,7 +45,7 @@ export async function readReplicas(
   return status;
 }
 
-/** Commands copy, too, so a receipt may be newer than the last copy that the daemon reports. */
+/** Updates the daemon's report with the copy receipts. Commands also make copies, so a receipt may be newer than the daemon's last copy. */
 export function withReceipts(reported: Destinations, stored: ReplicaStatus | undefined): Destinations {
   return reported.map((one) => {
     const { last, behindMs = 0 } = stored?.destinations.find(({ name }) => name === one.name) ?? {};

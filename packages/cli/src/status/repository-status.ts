@@ -37,7 +37,7 @@ export interface NewestObject {
   timeline: number;
   revision: number;
   bytes: number;
-  /** RFC 3339. For a full, when the cluster was in that state; for a delta, when its last revision was captured. */
+  /** An RFC 3339 time. For a full snapshot, when the cluster was in that state; for a delta, when its last revision was captured. */
   time?: string;
 }
 
@@ -45,9 +45,9 @@ export interface NewestObject {
 export interface RepositoryStatus {
   store: string;
   restorable?: { timeline: number; from: number; to: number; toTime?: string };
-  /** The daemon or fleet that backs up here. `seenAt` is when etcd last answered it. */
+  /** The active daemon or fleet. `seenAt` is when etcd last responded to it. */
   writer?: { host: string; renewedAt: string; seenAt: string };
-  /** What the backups lack at their end, or may lack. In JSON it is its English text. */
+  /** A warning that the newest changes are or may be missing from the backups. In JSON, this is the English text of the warning. */
   missing?: Warning;
   fulls: number;
   deltas: number;
@@ -57,21 +57,21 @@ export interface RepositoryStatus {
   gaps: number;
   incomplete: number;
   damaged: number;
-  /** Sudden data losses that the backups show: most keys vanished, or another cluster answered. Unset if there are none. */
+  /** Sudden data losses that the backups show: most keys disappeared, or a different cluster responded. Unset if there are none. */
   lost?: LostState[];
-  /** The newest chain that was restored in scratch space and compared; `to`: last revision that was proven against the cluster. */
+  /** The newest test restore that passed. `to` is the last revision that was verified against the cluster. */
   proven?: { timeline: number; from: number; to: number; provedAt: string };
-  /** Duration of the newest such restore. */
+  /** The duration of the newest test restore. */
   restoreMs?: number;
-  /** Time from the start of a test restore until an etcd on it took a write. */
+  /** The time from the start of a test restore until a temporary etcd accepted a write. */
   recovery?: NonNullable<Proofs['recovery']>;
-  /** The newest failed proof of each full. */
+  /** The newest failed test restore of each full snapshot. */
   failedProofs: { full: string; provedAt: string; problem: string }[];
 }
 
 export interface RepositoryAnswer {
   repository?: RepositoryStatus;
-  /** Why it cannot be read. */
+  /** Why the repository cannot be read. */
   repositoryError?: { code: string; message: string };
 }
 
@@ -80,17 +80,17 @@ export interface RepositoryReading {
   /** The location of the store, if it could be read. */
   place?: StoreSpec;
   isEncrypted?: boolean;
-  /** The fingerprints of the keys that open the newest full. */
+  /** The fingerprints of the keys that can decrypt the newest full snapshot. */
   recipients?: readonly string[] | undefined;
   hasHostFiles?: boolean;
-  /** For how long etcd had not answered any running writer. It is infinite if there is none. */
+  /** How long etcd had not responded to any active daemon. It is infinite if no daemon is active. */
   etcdSilentMs?: number;
   status: RepositoryAnswer;
   backups: BackupFacts | EtcdOpsError;
   /** What the active daemon has recorded in the repository, so that `status` on other hosts can show it. */
   remote?: Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>;
   replicas?: ReplicaStatus | undefined;
-  /** The ids of its pins, if it holds backups. */
+  /** The ids of the repository's pins, if it contains backups. */
   pins?: string[] | undefined;
 }
 
@@ -101,7 +101,7 @@ export function hasBackups({ status }: RepositoryReading): boolean {
 /** Reads the status of a repository. An unreadable store is reported in the result, because the daemon's status is still useful. */
 export async function readRepository(
   options: ChosenStoreOptions & Pick<StatusOptions, 'stateDir' | 'daemonStateDir' | 'identityFile'>,
-  /** Takes the place of the store that the options name. */
+  /** The store to read instead of the store in the options. */
   spec?: StoreSpec,
 ): Promise<RepositoryReading> {
   const { clusterName: cluster } = options;
@@ -119,7 +119,7 @@ export async function readRepository(
     return { cluster, status: { repositoryError: { code: read.code, message: describeError(read) } }, backups: read };
   }
   const { place, store, inventory, proofs, standbys } = read;
-  // The store dates the records, so by a fast clock that of a running daemon would seem expired.
+  // Records have the store's timestamps. If this host's clock is ahead, a running daemon's record would otherwise seem expired.
   const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
   const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + aheadMs }));
   const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
@@ -131,7 +131,7 @@ export async function readRepository(
     ...writerOf(running),
     ...(missing && { missing }),
   };
-  // A status needs no key, so it neither calls a key service nor fails for a file that it may not read.
+  // `status` works without a key, so it neither calls a key service nor fails if a key file is unreadable.
   const naming = {
     identities: () => identitiesOf({ identityFile: options.identityFile ?? [] }).catch(() => undefined),
   };
@@ -141,7 +141,7 @@ export async function readRepository(
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
   const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
   const record = backups instanceof EtcdOpsError ? undefined : backups.record;
-  // A copy has the record of its source, but no writer.
+  // A copy has the same cluster record as its source, but no daemon record. The recorded destinations do not apply to a copy.
   const recorded =
     typeof record === 'object' && writers.length > 0 ? parseRecordedSpec(record.spec)?.destinations : undefined;
   const destinations = options.offsite === undefined ? recorded : [options.offsite];

@@ -1,11 +1,12 @@
 /**
- * `etcd-ops status` joins three sources, of which each machine has only some:
+ * `etcd-ops status` combines three sources of information. A given machine may have access to only some of them:
  *
- * - The repository says what can be restored, and which host backs up. It has the last word on both (`find-repositories.ts`).
- * - The daemon of this host, or a fleet, reports the capture, the tasks and the open alarms (`ask-services.ts`).
- * - The members are asked with the daemon's settings, or else by the record in the repository (`members-from-here.ts`).
+ * - The repository shows what can be restored and which host is active, and takes precedence on both (`find-repositories.ts`).
+ * - This host's daemon, or a fleet, reports on the capture, the tasks and the open alarms (`ask-services.ts`).
+ * - The etcd members are queried with the daemon's settings, or else with those recorded in the repository (`members-from-here.ts`).
  *
- * `judgeCluster` turns them into invariants and problems. A source that is out of reach leaves its part unknown, and a cluster that no source names is not shown.
+ * `judgeCluster` derives the health checks (invariants) and problems from these sources. If a source is unreachable, its facts are shown as
+ * unknown. A cluster that appears in no source is not shown.
  */
 import { askMembers, databaseBytes, describeEtcd, describeMembers } from '@etcd-ops/health/members';
 import {
@@ -66,13 +67,13 @@ import { outdatedKeyNotes } from '../failure/outdated-key.ts';
 import { describeCopy } from '../failure/offsite-failure.ts';
 import type { StatusOptions } from './status-flags.ts';
 
-/** What this host and its user can reach. */
+/** The sources that `status` could access on this host. */
 interface StatusContext extends FoundRepositories {
   options: StatusOptions;
   language: Language;
   stateDir: string;
   isFleet: boolean;
-  /** The fleet's NATS has lost its data, so its reports say nothing. */
+  /** The fleet's NATS has lost its data, so the fleet's reports are not usable. */
   isEmpty: boolean;
   hasAnswer: boolean;
   /** The clusters of this host's daemon. */
@@ -82,8 +83,8 @@ interface StatusContext extends FoundRepositories {
 }
 
 /**
- * Prints the status, also before it throws.
- * @throws EtcdOpsError BUS_UNREACHABLE when the fleet or the daemon of this host does not answer, or no daemon backs up anywhere.
+ * Runs `etcd-ops status`. The status is printed even if the function then throws.
+ * @throws EtcdOpsError BUS_UNREACHABLE if the fleet or this host's daemon does not respond, or if no daemon is active on any host.
  */
 export async function runStatus(options: StatusOptions): Promise<void> {
   const stateDir = options.stateDir ?? stateDirectory(options);
@@ -173,7 +174,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
       const ofHost = options.stateDir ?? options.daemonStateDir;
       if (ofHost !== undefined || stored.length === 1) throw stoppedDaemon(status.clusters, ofHost);
     }
-    // The default state directory means something only for the cluster of that name.
+    // The default state directory is relevant only if the selected cluster has backups.
     const isMeant = options.stateDir !== undefined || stored.some(({ cluster }) => cluster === options.clusterName);
     if (isFleet || isMeant) throw asked;
     throw noDaemon(stored.filter((one) => !isBackedUp(one)).map(({ cluster }) => cluster));
@@ -188,11 +189,11 @@ async function judgeAbsence({
   isFleet,
   disk,
 }: StatusContext): Promise<{ problems: HealthProblem[]; isFailure: boolean; isStandingBy?: true }> {
-  // A question about the past of a bucket is answered without a daemon, which is usually stopped by then.
+  // --store-as-of reads a past state of the bucket, which needs no daemon. The daemon has usually been stopped in that situation.
   if (options.storeAsOf !== undefined && readings.some(hasBackups)) return { problems: [], isFailure: false };
-  // The record of a daemon that hangs stays valid for some minutes.
+  // A daemon that hangs still has a valid record for a few minutes, so the record alone does not show that it works.
   const hangs = isFleet || (await readConnectionFile(stateDir)) !== undefined;
-  // The clusters name a full disk as the cause, and their daemon needs no start.
+  // A full disk is already reported as each cluster's problem, and the advice to start the daemon would be wrong.
   if (hangs && disk !== undefined && isCriticallyFull(disk)) return { problems: [], isFailure: true };
   if (!hangs && !readings.some(isBackedUp)) {
     const waiting = findWaitingStandby(options.stateDir ?? options.daemonStateDir ?? stateDir);
@@ -204,11 +205,11 @@ async function judgeAbsence({
 
 function notTakenOver(): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
-    message: { en: 'The standby of this host has not taken over', zh: '本机的待命守护进程尚未接管' },
-    cause: new Error('It waits until the store takes writes and etcd answers.'),
+    message: { en: 'The standby on this host has not become active', zh: '本机的备用守护进程尚未成为活动守护进程' },
+    cause: new Error('It is waiting until the store accepts writes and etcd responds.'),
     facts: { whyZh: '它在等待存储可以写入且 etcd 有响应。' },
     remedy: (surface) => ({
-      en: `Test both with ${surface.command('check')}. The log of the daemon names what it waits for.`,
+      en: `Test the store and etcd with ${surface.command('check')}. The daemon's log shows what it is waiting for.`,
       zh: `请用 ${surface.command('check')} 检查两者。守护进程的日志会说明它在等待什么。`,
     }),
   });
@@ -216,16 +217,16 @@ function notTakenOver(): EtcdOpsError {
 
 function notAnswering(stateDir: string, cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError(cause.code, {
-    message: { en: `The daemon of ${stateDir} does not answer`, zh: `${stateDir} 的守护进程没有响应` },
+    message: { en: `The daemon of ${stateDir} does not respond`, zh: `${stateDir} 的守护进程没有响应` },
     cause,
     remedy: {
-      en: 'Ask again. If it still does not answer, read its log and restart it.',
+      en: 'Run the command again. If the daemon still does not respond, check its log and restart it.',
       zh: '请重新查询。若仍无响应，请查看其日志并重启它。',
     },
   });
 }
 
-/** These are the last lines on the screen, so they repeat the command for the most urgent problem. */
+/** Returns the error for a stopped daemon. It is printed last, so it repeats the command for the most urgent problem. */
 function stoppedDaemon(clusters: readonly ClusterStatus[], stateDir: string | undefined): EtcdOpsError {
   const names = clusters.map(({ cluster }) => cluster).join(', ');
   const urgent = clusters.flatMap(({ problems }) => problems).find(({ severity }) => severity === 'critical');
@@ -233,10 +234,10 @@ function stoppedDaemon(clusters: readonly ClusterStatus[], stateDir: string | un
   const place = stateDir === undefined ? '' : ` (${stateDir})`;
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: { en: `No daemon runs for ${names} on this host${place}`, zh: `本机没有守护进程在备份 ${names}${place}` },
-    cause: new Error('It has stopped, or was never started here. A restore does not need it.'),
+    cause: new Error('The daemon has stopped, or was never started on this host. You can restore without it.'),
     facts: { whyZh: '它已停止，或从未在本机启动。恢复并不需要它。' },
     remedy: {
-      en: `${first ? `Begin with the critical problem above: ${first}. ` : ''}To continue the backups, start \`etcd-ops snapshot\` or its service. If it runs, name it with --state-dir.`,
+      en: `${first ? `Begin with the critical problem above: ${first}. ` : ''}To continue the backups, start \`etcd-ops snapshot\` or its service. If the daemon is already running, pass its --state-dir.`,
       zh: `${first ? `请先处理上面的严重问题：${first}。` : ''}要继续备份，请启动 \`etcd-ops snapshot\` 或其服务；若它已在运行，请用 --state-dir 指定。`,
     },
   });
@@ -248,10 +249,10 @@ function noDaemon(clusters: readonly string[]): EtcdOpsError {
       clusters.length > 0
         ? { en: `No daemon runs for ${clusters.join(', ')}`, zh: `没有守护进程在备份 ${clusters.join('、')}` }
         : { en: 'No daemon runs here, and no backups were found', zh: '此处没有守护进程在运行，也没有找到备份' },
-    cause: new Error('None is registered for this user, and no repository has the record of one.'),
+    cause: new Error('No daemon is registered for this user, and no repository has a record of an active daemon.'),
     facts: { whyZh: '当前用户没有登记的守护进程，仓库中也没有其记录。' },
     remedy: {
-      en: 'Name the backups with --bucket, a daemon with --state-dir, or a fleet with --nats. `etcd-ops snapshot` starts a daemon.',
+      en: 'Specify the backups with --bucket, a daemon with --state-dir, or a fleet with --nats. `etcd-ops snapshot` starts a daemon.',
       zh: '请用 --bucket 指定备份，用 --state-dir 指定守护进程，或用 --nats 指定多集群服务。`etcd-ops snapshot` 可启动守护进程。',
     },
   });
@@ -308,7 +309,10 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   return { status, facts, groups, title: isPlaceholderName ? describeStore({ ...options }) : undefined };
 }
 
-/** A daemon that has lost the cluster is not found by its name, so the one in the file of `init` is asked, too. */
+/**
+ * Checks whether the cluster was removed from this host's daemon. Such a daemon is not found by cluster name, so the daemon in the
+ * configuration file is queried too.
+ */
 async function askWhetherRemoved(reading: RepositoryReading, context: StatusContext): Promise<HealthProblem[]> {
   if (context.hasAnswer) return await findRemovedCluster(reading, context.stateDir);
   const stateDir = context.options.daemonStateDir;
@@ -370,7 +374,10 @@ async function reportedCluster(
   return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
 }
 
-/** A disk that cannot be measured is only a note, because some hosts cannot mend that. */
+/**
+ * Returns the problems of the etcd members' disks. A disk that cannot be measured is only a note, because that cannot be fixed on some
+ * hosts.
+ */
 async function findMemberDiskProblems(
   spec: ClusterSpec | undefined,
   members: HealthFacts['members'],
@@ -382,7 +389,9 @@ async function findMemberDiskProblems(
   return problems;
 }
 
-/** The spec of a running daemon comes first, because the record follows only with its next task. */
+/**
+ * Returns the retention policy. A running daemon's settings take precedence, because the record is only updated by the daemon's next task.
+ */
 function retentionOf(reading: RepositoryReading | undefined, spec?: ClusterSpec): Pick<ClusterStatus, 'retention'> {
   const record = reading?.backups instanceof EtcdOpsError ? undefined : reading?.backups.record;
   const retention = findRetention(typeof record === 'object' ? record : undefined, { spec, place: reading?.place });

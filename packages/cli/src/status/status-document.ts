@@ -16,11 +16,13 @@ export const statusSchema = z.object({
   daemon: z.object({
     running: z
       .boolean()
-      .describe('false: no daemon or fleet answered here; clusters[].repository.writer shows one elsewhere'),
+      .describe(
+        'false: no daemon or fleet responded here; clusters[].repository.writer shows an active daemon on another host',
+      ),
     stateDir: z.string().optional(),
   }),
   services: z.record(z.string(), z.unknown()).optional(),
-  problems: z.array(describedProblemSchema).describe('of the daemon or fleet as a whole'),
+  problems: z.array(describedProblemSchema).describe('the problems of the daemon or fleet as a whole'),
   oldRestores: oldRestoresSchema.describe('restores that are older than a day').optional(),
   clusters: z.array(
     z.object({
@@ -42,9 +44,14 @@ export const statusSchema = z.object({
                 summary: z.record(z.string(), z.unknown()),
                 tick: z.string().optional(),
               })
-              .describe('last copy; its tick is that of the last good one: everything stored earlier is copied')
+              .describe(
+                'the last copy; tick is the time of the last successful copy, which includes everything uploaded before then',
+              )
               .optional(),
-            behindMs: z.number().describe("from that tick to the newest object in the cluster's own store").optional(),
+            behindMs: z
+              .number()
+              .describe('the time from that tick to the newest object in the primary store')
+              .optional(),
           }),
         )
         .optional(),
@@ -61,17 +68,17 @@ export const statusSchema = z.object({
               timeline: z.int().optional(),
               revision: z.int().describe('in NATS or already in the repository').optional(),
               headRevision: z.int().optional(),
-              seen: z.object({ revision: z.int(), at: z.string() }).describe("etcd's last answer").optional(),
+              seen: z.object({ revision: z.int(), at: z.string() }).describe('the last response from etcd').optional(),
               lagMs: z.number().optional(),
               ttlsAsked: z.int().optional(),
-              ttlsWaiting: z.int().describe('not yet durable').optional(),
+              ttlsWaiting: z.int().describe('the lease TTLs that are not uploaded yet').optional(),
               etcd: z.record(z.string(), z.unknown()).optional(),
               written: z
                 .array(z.int().nullable().describe('in each of the last 24 hours; null: not watched'))
                 .optional(),
               idle: z
                 .object({ revision: z.int(), until: z.string() })
-                .describe('the last long time without a change')
+                .describe('the last long period without a change')
                 .optional(),
               failingSince: z.string().optional(),
               repositoryGoneSince: z.string().optional(),
@@ -94,7 +101,11 @@ export const statusSchema = z.object({
         .describe('where the next delta begins')
         .optional(),
       durable: z
-        .object({ timeline: z.int(), revision: z.int(), at: z.string().describe('every earlier change is stored') })
+        .object({
+          timeline: z.int(),
+          revision: z.int(),
+          at: z.string().describe('every change before this time is uploaded'),
+        })
         .describe('newest state in the repository')
         .optional(),
       events: z
@@ -147,7 +158,7 @@ export const statusSchema = z.object({
           ...verdictResultSchema.shape,
           notes: z.array(z.string()).describe('the advice as sentences, except on alarms and space'),
         })
-        .describe('where this command asks the members')
+        .describe('present if this command queried the etcd members')
         .optional(),
       failures: z.array(
         z
@@ -156,7 +167,7 @@ export const statusSchema = z.object({
             message: z.string(),
             of: z.string().describe('capture, or a kind of task'),
             at: z.string(),
-            since: z.string().describe('the first failure in a row').optional(),
+            since: z.string().describe('the first of the consecutive failures').optional(),
             remedy: z.string(),
             facts: z.record(z.string(), z.unknown()).describe('the values of the message').optional(),
             attempts: z.int().optional(),
@@ -173,11 +184,14 @@ export const statusSchema = z.object({
             .object({
               host: z.string(),
               renewedAt: z.string(),
-              seenAt: z.string().describe('when etcd last answered it'),
+              seenAt: z.string().describe('when etcd last responded to the daemon'),
             })
-            .describe('the daemon or fleet that backs up here, by its record')
+            .describe('the active daemon or fleet, according to its record in the repository')
             .optional(),
-          missing: z.string().describe('what the backups lack at their end, or may lack').optional(),
+          missing: z
+            .string()
+            .describe('a warning that the newest changes are or may be missing from the backups')
+            .optional(),
           fulls: z.int(),
           deltas: z.int(),
           bytes: z.int(),
@@ -189,29 +203,38 @@ export const statusSchema = z.object({
           lost: z
             .array(
               z.object({
-                what: z.string().describe('keys: more than half disappeared at once; cluster: another cluster answers'),
-                before: z.record(z.string(), z.unknown().describe('the fulls before and after the loss')),
-                now: z.record(z.string(), z.unknown().describe('the fulls before and after the loss')),
+                what: z
+                  .string()
+                  .describe(
+                    'keys: more than half of the keys disappeared at once; cluster: a different cluster responded',
+                  ),
+                before: z.record(z.string(), z.unknown().describe('the full snapshot before the loss')),
+                now: z.record(z.string(), z.unknown().describe('the full snapshot after the loss')),
                 isOpen: z
                   .boolean()
-                  .describe('etcd came back without that state, so a restore needs --timeline')
+                  .describe('etcd restarted without that state, so a restore needs --timeline')
                   .optional(),
-                pin: z.string().describe('keeps the state before; unpin ends the alarm').optional(),
+                pin: z
+                  .string()
+                  .describe('the pin that keeps the state before the loss; unpin clears the alarm')
+                  .optional(),
               }),
             )
             .optional(),
           proven: z
             .object({ timeline: z.int(), from: z.int(), to: z.int(), provedAt: z.string() })
-            .describe('newest proven chain; to: last revision confirmed by the cluster')
+            .describe(
+              'the newest test restore that passed; to: the last revision that was verified against the cluster',
+            )
             .optional(),
           restoreMs: z.number().optional(),
           recovery: z
             .object({ recoveryMs: z.number(), measuredAt: z.string() })
-            .describe('from the start of the newest test restore until an etcd on it took a write')
+            .describe('the time from the start of the newest test restore until a temporary etcd accepted a write')
             .optional(),
           failedProofs: z.array(z.object({ full: z.string(), provedAt: z.string(), problem: z.string() })),
         })
-        .describe('where this command reads the store')
+        .describe('present if this command read the store')
         .optional(),
       repositoryError: z.record(z.string(), z.unknown()).optional(),
     }),

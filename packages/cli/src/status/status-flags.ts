@@ -20,7 +20,10 @@ export const statusFlags = {
   ...asOfFlags,
   endpoints: {
     ...endpoints,
-    defaultText: { en: 'those of the daemon, or the recorded members', zh: '守护进程的 endpoints，或记录中的成员' },
+    defaultText: {
+      en: "the daemon's endpoints, or the members recorded in the store",
+      zh: '守护进程的 endpoints，或记录中的成员',
+    },
   },
   cacert,
   cert,

@@ -18,13 +18,13 @@ function percent(bytes: number, quotaBytes: number): number {
 
 const EN = {
   allWell: (cluster: string) => `${cluster}: all is well`,
-  backupsWell: (cluster: string) => `${cluster}: the backups are well, and the state of etcd is unknown`,
-  quotaUnknown: (cluster: string) => `${cluster}: the backups are well, and etcd does not report its quota`,
-  unchecked: (cluster: string) => `${cluster}: no problem is known, but the backups are not confirmed yet`,
-  lacksNewest: (cluster: string) => `${cluster}: the backups lack the newest changes`,
+  backupsWell: (cluster: string) => `${cluster}: the backups are healthy, but the state of etcd is unknown`,
+  quotaUnknown: (cluster: string) => `${cluster}: the backups are healthy, but etcd does not report its quota`,
+  unchecked: (cluster: string) => `${cluster}: no problem is known, but the backups have not been fully checked yet`,
+  lacksNewest: (cluster: string) => `${cluster}: the newest changes are missing from the backups`,
   unstored: (cluster: string, revisions: number) =>
-    `${cluster}: etcd is ${formatNumberOf(revisions, 'revision')} ahead of the backups; if that lasts, ask on the host that backs up`,
-  writer: (host: string, at: string) => `the host ${host}, as of ${at}`,
+    `${cluster}: etcd is ${formatNumberOf(revisions, 'revision')} ahead of the backups; if this persists, run status on the active host`,
+  writer: (host: string, at: string) => `on ${host}, last reported ${at}`,
   services: 'The services',
   fleetVerdict: (troubled: number, all: number) =>
     all === 0
@@ -40,29 +40,34 @@ const EN = {
   moreCauses: (count: number, critical: number) =>
     `Not shown: ${formatNumberOf(count, 'more problem')}, ${critical === 0 ? 'none' : formatCount(critical)} critical.`,
   unconfirmed: (count: number) =>
-    `For ${formatCount(count)} without a problem, the state of etcd or of the newest changes is unknown.`,
+    `For ${formatNumberOf(count, 'cluster')} without known problems, the state of etcd or of the newest changes is unknown.`,
   moreOfFleet: 'Add --cluster-name NAME for one cluster, or --verbose for all.',
-  moreWithVerbose: 'Add --verbose for the capture, the tasks and the store.',
+  moreWithVerbose: 'Add --verbose for details on the capture, the tasks and the store.',
   rows: {
     restorable: 'restorable',
-    missing: 'not stored',
-    maybeMissing: 'unconfirmed',
-    writer: 'written by',
-    proven: 'proven',
+    missing: 'not uploaded',
+    maybeMissing: 'may be missing',
+    writer: 'daemon',
+    proven: 'test restore',
     recovery: 'recovery',
     database: 'database',
     retention: 'retention',
     capture: 'capture',
     captured: 'captured',
     durable: 'in the store',
-    waiting: 'not yet stored',
+    waiting: 'not yet uploaded',
     ttls: 'lease TTLs',
     error: 'ERROR',
     deleted: 'deleted',
     range: 'newest range',
     stored: 'stored',
   },
-  kinds: { gc: 'clean-up', witness: 'hashes', verify: 'proof' } as Record<string, string>,
+  kinds: {
+    full: 'full snapshot',
+    gc: 'garbage collection',
+    witness: 'member hashes',
+    verify: 'test restore',
+  } as Record<string, string>,
   at: (time: string, nowMs: number) => `${formatTime(time)} (${formatAgo(time, nowMs, 'en')})`,
   ahead: (time: string, nowMs: number) => `${formatTime(time)} (${formatAhead(time, nowMs, 'en')})`,
   unknown: 'unknown',
@@ -70,9 +75,10 @@ const EN = {
   nothingRestorable: 'NOTHING',
   restorableUntil: (at: string, revision: number | undefined) =>
     `until ${at}${revision === undefined ? '' : `, revision ${formatCount(revision)}`}`,
-  provenTo: (at: string, revision: number) => `${at}, by a test restore up to revision ${formatCount(revision)}`,
-  notProvable: 'nothing: give the daemon --identity-file, or run `verify --prove --newest --record` where the key is',
-  notProven: 'not yet by a test restore',
+  provenTo: (at: string, revision: number) => `passed ${at}, up to revision ${formatCount(revision)}`,
+  notProvable:
+    'not possible without a key: pass --identity-file to the daemon, or run `verify --prove --newest --record` on a machine that has the key',
+  notProven: 'none has passed yet',
   recoveryTakes: (ms: number) => `takes ${formatDuration(ms)} from the start of a restore to the first write`,
   restoreTakes: (ms: number) => `a restore takes ${formatDuration(ms)}`,
   notMeasured: 'not measured yet',
@@ -102,7 +108,7 @@ const EN = {
       ...(asked === 0 ? [] : [`${formatCount(asked)} still to be read from etcd`]),
       ...(waiting === 0 ? [] : [`${formatCount(waiting)} waiting in NATS`]),
     ];
-    return `${formatCount(asked + waiting)} not stored yet: ${parts.join(', ')}`;
+    return `${formatCount(asked + waiting)} not uploaded yet: ${parts.join(', ')}`;
   },
   seeList: 'see `etcd-ops list`',
   failedBefore: (at: string) => `FAILED ${at}; before that: `,
@@ -111,12 +117,12 @@ const EN = {
   delta: (revision: number, bytes: number, at: string) =>
     `to revision ${formatCount(revision)}, ${formatBytes(bytes)}, ${at}`,
   outcome: (isOk: boolean, at: string) => `${isOk ? 'done' : 'FAILED'} ${at}`,
-  destinationName: (name: string) => `destination ${name}`,
+  destinationName: (name: string) => `copy to ${name}`,
   nothingCopied: 'no copy is recorded',
   copied: (outcome: string, behindMs: number) =>
-    `copy ${outcome}${behindMs === 0 ? '' : `; ${formatDuration(behindMs)} behind the store`}`,
+    `${outcome}${behindMs === 0 ? '' : `; ${formatDuration(behindMs)} behind the primary store`}`,
   mirrorName: (name: string) => `mirror ${name}`,
-  /** `silentMs` is the time since its last report, when that should have been followed by others. */
+  /** `silentMs` is the time since the mirror's last report. It is set only if the next report is overdue. */
   mirror: ({ state, target, behindRevisions, lagMs, delayMs = 0 }: MirrorReport, silentMs: number | undefined) => {
     const behind = [
       ...(behindRevisions === undefined ? [] : [formatNumberOf(behindRevisions, 'revision')]),
@@ -128,15 +134,15 @@ const EN = {
   },
   failure: ({ kind, at, attempts, cause }: { kind: string; at: string; attempts: number; cause: string }) =>
     `${kind}, ${at}${attempts === 1 ? '' : `, ${attempts} attempts`}: ${cause}`,
-  back: (what: string, at: string) => `${what}, ${at}; it is back`,
+  back: (what: string, at: string) => `${what}, ${at}; the data has been restored`,
   gone: (what: string, at: string, until: string | undefined) =>
-    `${what}, ${at}; the state before is ${until === undefined ? 'NOT pinned' : `pinned until ${until}`}`,
+    `${what}, ${at}; the state before the deletion is ${until === undefined ? 'NOT pinned' : `pinned until ${until}`}`,
   moreDeletions: (count: number) => `${count} more within a day: see ${TERMINAL.command('deleted')}`,
   range: ({ from, to, timeline }: { from: number; to: number; timeline: number }) =>
     `revisions ${formatCount(from)} to ${formatCount(to)} of timeline ${timeline}`,
   stored: ({ fulls, deltas, bytes, store }: { fulls: number; deltas: number; bytes: number; store: string }) =>
-    `${formatNumberOf(fulls, 'full')}, ${formatNumberOf(deltas, 'delta')}, ${formatBytes(bytes)} in ${store}`,
-  incompleteFulls: (count: number) => `; ${formatNumberOf(count, 'incomplete full')}`,
+    `${formatNumberOf(fulls, 'full snapshot')}, ${formatNumberOf(deltas, 'delta')}, ${formatBytes(bytes)} in ${store}`,
+  incompleteFulls: (count: number) => `; ${formatNumberOf(count, 'incomplete full snapshot')}`,
 };
 
 export type StatusTexts = typeof EN;
@@ -147,11 +153,11 @@ const ZH: StatusTexts = {
   allWell: (cluster) => `${cluster}：一切正常`,
   backupsWell: (cluster) => `${cluster}：备份正常，etcd 的状态未知`,
   quotaUnknown: (cluster) => `${cluster}：备份正常，etcd 未报告其配额`,
-  unchecked: (cluster) => `${cluster}：未发现问题，但备份尚未得到确认`,
+  unchecked: (cluster) => `${cluster}：未发现问题，但备份尚未得到完整检查`,
   lacksNewest: (cluster) => `${cluster}：备份缺少最新的变更`,
   unstored: (cluster, revisions) =>
     `${cluster}：etcd 比备份多 ${formatCount(revisions)} 个 revision；若一直如此，请到负责备份的主机上查询`,
-  writer: (host, at) => `主机 ${host}，截至 ${at}`,
+  writer: (host, at) => `位于 ${host}，最近一次报告于 ${at}`,
   services: '服务',
   fleetVerdict: (troubled, all) =>
     all === 0
@@ -169,17 +175,17 @@ const ZH: StatusTexts = {
   moreWithVerbose: '加上 --verbose 可查看捕获、任务与存储的详情。',
   rows: {
     restorable: '可恢复',
-    missing: '尚未保存',
-    maybeMissing: '未确认',
-    writer: '写入方',
-    proven: '已验证',
+    missing: '尚未上传',
+    maybeMissing: '可能缺少',
+    writer: '守护进程',
+    proven: '恢复测试',
     recovery: '恢复耗时',
     database: '数据库',
     retention: '保留策略',
     capture: '捕获',
     captured: '已捕获',
     durable: '已写入存储',
-    waiting: '待写入',
+    waiting: '待上传',
     ttls: '租约 TTL',
     error: '错误',
     deleted: '删除',
@@ -189,10 +195,10 @@ const ZH: StatusTexts = {
   kinds: {
     full: '全量备份',
     delta: '增量备份',
-    gc: '备份清理',
+    gc: '垃圾回收',
     'host files': '主机文件',
     defrag: '碎片整理',
-    verify: '验证',
+    verify: '恢复测试',
     merge: '合并',
     witness: '成员哈希',
     copy: '复制',
@@ -205,9 +211,10 @@ const ZH: StatusTexts = {
   unknownTime: '未知的时间',
   nothingRestorable: '没有可恢复的内容',
   restorableUntil: (at, revision) => `至 ${at}${revision === undefined ? '' : `，revision ${formatCount(revision)}`}`,
-  provenTo: (at, revision) => `${at}，试恢复至 revision ${formatCount(revision)}`,
-  notProvable: '无：请为守护进程给出 --identity-file，或在持有私钥的主机上运行 `verify --prove --newest --record`',
-  notProven: '尚未通过试恢复验证',
+  provenTo: (at, revision) => `通过于 ${at}，验证至 revision ${formatCount(revision)}`,
+  notProvable:
+    '没有私钥，无法进行：请为守护进程给出 --identity-file，或在持有私钥的主机上运行 `verify --prove --newest --record`',
+  notProven: '尚未通过',
   recoveryTakes: (ms) => `从开始恢复到首次写入需要 ${formatDuration(ms)}`,
   restoreTakes: (ms) => `一次恢复需要 ${formatDuration(ms)}`,
   notMeasured: '尚未测量',
@@ -236,7 +243,7 @@ const ZH: StatusTexts = {
       ...(asked === 0 ? [] : [`${formatCount(asked)} 个待从 etcd 读取`]),
       ...(waiting === 0 ? [] : [`${formatCount(waiting)} 个在 NATS 中等待`]),
     ];
-    return `${formatCount(asked + waiting)} 个尚未写入存储：${parts.join('，')}`;
+    return `${formatCount(asked + waiting)} 个尚未上传：${parts.join('，')}`;
   },
   seeList: '见 `etcd-ops list`',
   failedBefore: (at) => `失败于 ${at}；此前：`,

@@ -1,7 +1,10 @@
 import type { SavedOptions } from '../options/saved-options.ts';
 import type { Options } from '../store/places.ts';
 
-/** Returns whether `ui` is asked for something that a daemon cannot serve. A key that `init` saved is the daemon's own key. */
+/**
+ * Returns whether the options of `ui` require reading the store directly instead of through a daemon. A key that `init` saved does not,
+ * because it is the daemon's own key.
+ */
 export function bypassesDaemon(options: Options): boolean {
   const { savedByInit = [] } = options as SavedOptions;
   const keys = ['identityFile', 'identityCommand'].filter((key) => !savedByInit.includes(key));

@@ -3,7 +3,10 @@ import type { NatsOptions, OpsOptions } from '@etcd-ops/daemon';
 import type { NatsReach } from '@etcd-ops/gateway';
 import { withAbsolutePaths } from '../options/connection-flags.ts';
 
-/** Returns how another program reaches the same fleet. Where NATS has two accounts, requests go to OPS. */
+/**
+ * Returns the connection settings with which another program reaches the same fleet. If NATS has two accounts, requests use the account
+ * OPS.
+ */
 export function natsReachOf(options: NatsOptions & OpsOptions): NatsReach {
   const given = withAbsolutePaths(options) as typeof options;
   const { natsOpsUser: user, natsOpsPasswordFile: passwordFile, natsOpsNkey: nkey, natsOpsCreds: creds } = given;

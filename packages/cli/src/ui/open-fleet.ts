@@ -47,7 +47,7 @@ export interface OpenedFleet {
   fleet: FleetConnection;
   /** The address of NATS, or the state directory. */
   place: string;
-  /** It is a daemon on this machine, which only its own user can ask. */
+  /** True for a daemon on this machine, which only its own user can query. */
   isDaemon: boolean;
 }
 
@@ -60,7 +60,7 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
   const asked = requestOptions(options);
   const named = natsAccess(asked);
   const stateDir = named === undefined && !bypassesDaemon({ ...options }) ? await daemonDirectory(options) : undefined;
-  // A daemon that was named must answer. Without one in the default place, the console shows the backups alone.
+  // A daemon that the user specified must respond. If there is no daemon in the default location, the console shows only the backups.
   const isExpected =
     options.stateDir !== undefined || (stateDir !== undefined && (await readConnectionFile(stateDir)) !== undefined);
   if (named === undefined && !isExpected) return undefined;
@@ -74,7 +74,7 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
     : connectBus({ ...named, name, ...prefix }));
   opened.defer(async () => await bus.close());
   const lines = new FleetLines(bus);
-  // A fleet that does not answer is reported in the terminal, where it was named.
+  // The first read happens before serving, so that a fleet that does not respond is reported in the terminal.
   const { clusters } = await lines.read();
   refuseUnknownClusters(
     options.writeClusters,
@@ -105,7 +105,7 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
   return new DaemonClusters({
     bus,
     ...clusterAccess(writing, { identityFiles, cache: momentCacheOf(options) }),
-    // A console for other people shows a running cluster only if its own flags say so.
+    // A console that other users sign in to shows a running cluster only if its flags explicitly allow that.
     reaches: (cluster) => accessFile === undefined || writeClusters?.includes(cluster) !== false,
     specOf: async (cluster) => {
       try {

@@ -25,7 +25,10 @@ export async function openKubeTarget(
     throw new UsageError([
       {
         message: { en: '--context needs --kubeconfig', zh: '--context 需要 --kubeconfig' },
-        remedy: { en: 'Name the file that has this context.', zh: '请指定包含该 context 的文件。' },
+        remedy: {
+          en: 'Pass the file that contains this context with --kubeconfig.',
+          zh: '请指定包含该 context 的文件。',
+        },
       },
     ]);
   }

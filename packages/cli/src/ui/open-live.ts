@@ -21,8 +21,9 @@ export interface OpenedLive {
 }
 
 /**
- * Opens the running cluster that --endpoints names.
- * @param context `flags`: added to the commands that the pages show. `place`: the flags with which a repair finds the backups.
+ * Connects to the running cluster at --endpoints.
+ * @param context `flags` are added to the commands that the console shows. `place` has the flags with which a repair command finds the
+ * backups.
  * @returns undefined without --endpoints.
  */
 export async function openLive(

@@ -18,7 +18,7 @@ export async function reachFleet(
   // A daemon's clusters are reached with the daemon's settings, unless the flags name other endpoints, certificates or a user.
   const hasOwnAccess = [options.cacert, options.cert, options.etcdUsername].some((given) => given !== undefined);
   if (options.endpoints === undefined && (!mayWrite(options) || (isDaemon && !hasOwnAccess))) return undefined;
-  // Any service of a fleet could forge an address on NATS, so no password is sent to one from there.
+  // Any service of a fleet could forge an etcd address on NATS, so a password is never sent to an address that came from NATS.
   if (options.endpoints === undefined && !isDaemon) {
     if (options.writeUsername !== undefined) say(USER_WITHOUT_ENDPOINTS);
     else if (await mayOrderWrites(fleet.bus)) fleet.writer = fleet.bus;
@@ -37,7 +37,7 @@ export async function reachFleet(
     name,
     ...(isDaemon ? connectionFlags('repository', { ...options, clusterName: undefined }) : fleet.flags),
   ];
-  // `undelete --nats` has the restorers write, and takes no address of etcd.
+  // With `undelete --nats`, the restorers write to etcd, so that command accepts no etcd address.
   const live = await openLive(reached, {
     ...context,
     flags: isDaemon ? connectionFlags('writer', reached) : [],
@@ -46,7 +46,9 @@ export async function reachFleet(
   return { name, live: live! };
 }
 
-/** Returns the cluster of --cluster-name, or without that flag the only one. The flags have the credentials of one cluster. */
+/**
+ * Returns the cluster of --cluster-name, or the only cluster if that flag is not given. The flags contain credentials for one cluster only.
+ */
 export function meantCluster(names: readonly string[], clusterName: string): string | undefined {
   if (names.includes(clusterName)) return clusterName;
   return clusterName === repositoryFlags.clusterName.defaultValue && names.length === 1 ? names[0] : undefined;
@@ -57,7 +59,7 @@ async function readEndpoints(bus: Bus, cluster: string): Promise<string[]> {
   return settings.find(({ name }) => name === 'endpoints')!.value.split(', ');
 }
 
-/** Tests whether this NATS user may request writes. It sends an empty request, which restorers refuse as invalid if NATS lets it pass. */
+/** Tests whether this NATS user may request writes. It sends an empty request, which the restorers reject as invalid if NATS permits it. */
 async function mayOrderWrites(bus: Bus): Promise<boolean> {
   try {
     await callApi(bus, 'live', {}, { answer: viewAnswerSchema });
@@ -68,14 +70,14 @@ async function mayOrderWrites(bus: Bus): Promise<boolean> {
 }
 
 const NAME_NEEDED = {
-  en: 'the pages show only backups: name one of the clusters with --cluster-name to reach it',
+  en: 'the console shows only backups: to connect to a running cluster, select it with --cluster-name',
   zh: '页面仅显示备份：请用 --cluster-name 指定要访问的集群',
 };
 const USER_WITHOUT_ENDPOINTS = {
-  en: 'the pages show only backups: with --nats, --write-username needs --endpoints',
+  en: 'the console shows only backups: with --nats, --write-username needs --endpoints',
   zh: '页面仅显示备份：与 --nats 同用时，--write-username 需要 --endpoints',
 };
 const WRITES_NOT_PERMITTED = {
-  en: 'the pages show only backups: this NATS user may not order writes; use operator-ops, or give --endpoints',
+  en: 'the console shows only backups: this NATS user has no permission to request writes; use operator-ops, or pass --endpoints',
   zh: '页面仅显示备份：该 NATS 用户无权请求写入；请改用 operator-ops，或指定 --endpoints',
 };

@@ -15,7 +15,7 @@ export async function runDemoConsole(options: { etcdVersion?: string; seed: numb
     ...options,
     signal,
     serve: async (daemon, { stateDir, root, spec }) => {
-      // The commands that the console offers find the demo in this way.
+      // The demo's daemon is registered so that the commands that the console suggests can find it.
       registerDaemon({ stateDir, clusters: [spec] }, processEnvironment());
       const cache = momentCacheOf({
         cacheDir: join(root, 'cache'),

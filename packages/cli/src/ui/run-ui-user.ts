@@ -15,7 +15,7 @@ import { promptHidden } from '../output/ask-hidden.ts';
 import { emitText } from '../output/emit.ts';
 import type { UiUserOptions } from './ui-user-flags.ts';
 
-/** NIST SP 800-63B asks for at least 8, and for 15 where the password is the only factor. */
+/** The minimum password length. NIST SP 800-63B requires 8 characters, and 15 if the password is the only factor. */
 const PASSWORD_LENGTH_MIN = 12;
 
 export type UiUserAction = 'add' | 'role' | 'password' | 'remove' | 'list';
@@ -37,7 +37,7 @@ export async function runUiUser(
   if (action === 'add') {
     if (known !== undefined) {
       throw usage(
-        { en: `The user ${name} exists already`, zh: `用户 ${name} 已存在` },
+        { en: `The user ${name} already exists`, zh: `用户 ${name} 已存在` },
         {
           en: 'Change it with `ui-user role` or `ui-user password`.',
           zh: '请用 `ui-user role` 或 `ui-user password` 修改。',
@@ -45,12 +45,12 @@ export async function runUiUser(
       );
     }
     await users.save(name, { ...(await newPassword(name)), grants: [grantOf(options)] });
-    return emitText(ownText({ en: `${name} may sign in.`, zh: `${name} 已可以登录。` }));
+    return emitText(ownText({ en: `${name} can now sign in.`, zh: `${name} 已可以登录。` }));
   }
   if (known === undefined) {
     throw usage(
       { en: `There is no user ${name}`, zh: `没有用户 ${name}` },
-      { en: '`etcd-ops ui-user list` shows all of them.', zh: '`etcd-ops ui-user list` 可列出所有用户。' },
+      { en: '`etcd-ops ui-user list` shows all users.', zh: '`etcd-ops ui-user list` 可列出所有用户。' },
     );
   }
   await change(users, action, { name, known, options });
@@ -77,7 +77,7 @@ async function change(
 ): Promise<void> {
   if (action === 'remove') {
     await users.remove(name);
-    return emitText(ownText({ en: `${name} may no longer sign in.`, zh: `${name} 已不能再登录。` }));
+    return emitText(ownText({ en: `${name} can no longer sign in.`, zh: `${name} 已不能再登录。` }));
   }
   await users.save(name, {
     ...known,
@@ -85,7 +85,7 @@ async function change(
   });
   emitText(
     action === 'role'
-      ? ownText({ en: `${name} has another role.`, zh: `${name} 的角色已更改。` })
+      ? ownText({ en: `The role of ${name} was changed.`, zh: `${name} 的角色已更改。` })
       : ownText({ en: `${name} has a new password.`, zh: `${name} 的密码已更改。` }),
   );
 }
@@ -95,7 +95,10 @@ function parseUserName(written: string | undefined, action: UiUserAction): strin
   if (error === undefined) return data;
   throw usage(
     { en: `etcd-ops ui-user ${action} needs the name of a user`, zh: `etcd-ops ui-user ${action} 需要用户名` },
-    { en: `Write it behind: etcd-ops ui-user ${action} ada`, zh: `写在其后：etcd-ops ui-user ${action} ada` },
+    {
+      en: `Add the name after the action: etcd-ops ui-user ${action} ada`,
+      zh: `写在其后：etcd-ops ui-user ${action} ada`,
+    },
   );
 }
 
@@ -138,8 +141,8 @@ function usage(message: LocalizedText, remedy: LocalizedText): UsageError {
 }
 
 /**
- * Asks twice on a terminal, without showing the letters; otherwise reads standard input.
- * @throws UsageError for a short password, or if the two differ.
+ * Prompts twice on a terminal, without echo. Without a terminal, it reads standard input.
+ * @throws UsageError if the password is too short, or if the two entries differ.
  */
 async function askPassword(user: string): Promise<string> {
   const { stdin } = process;
@@ -156,7 +159,7 @@ async function askPassword(user: string): Promise<string> {
         en: `The password has fewer than ${PASSWORD_LENGTH_MIN} characters`,
         zh: `密码少于 ${PASSWORD_LENGTH_MIN} 个字符`,
       },
-      remedy: { en: 'Use a longer one, such as four random words.', zh: '请使用更长的密码，例如四个随机单词。' },
+      remedy: { en: 'Use a longer password, such as four random words.', zh: '请使用更长的密码，例如四个随机单词。' },
     },
   ]);
 }

@@ -29,7 +29,7 @@ import type { UiOptions } from './ui-flags.ts';
 import { flushCaptured } from '../store/flush-captured.ts';
 
 const HOW: LocalizedText = {
-  en: 'Open this link in a browser on this machine. It works once: Enter prints another one, Ctrl+C ends.',
+  en: 'Open this link in a browser on this machine. The link works once. Press Enter for a new link, or Ctrl+C to stop.',
   zh: '请在本机浏览器中打开此链接。链接仅可使用一次：按回车键输出新链接，按 Ctrl+C 结束。',
 };
 
@@ -118,12 +118,13 @@ function isMissing(error: unknown): boolean {
 
 async function openRepositorySource(options: UiOptions, { signal, opened }: Context): Promise<ClusterSource> {
   const { clusterName: name } = options;
-  // The pages continue this listing.
-  const layout = await readLayout(options, signal, async (store) =>
+  // The store stays open while the console is served. The console shows progress in the browser, so none is printed in the terminal.
+  const quiet = { ...options, progress: 'none' } as const;
+  // The listing is cached, so that the console's pages can update it instead of listing the store again.
+  const layout = await readLayout(quiet, signal, async (store) =>
     readInventory(await listingCacheOf(store, name).view({ others: 0 }, signal), name, { signal }),
   );
-  // The pages show their own progress.
-  const repository = opened.use(await openRepository({ ...options, progress: 'none' }, signal, layout));
+  const repository = opened.use(await openRepository(quiet, signal, layout));
   const { store, inventory, identities, isTranslated } = repository;
   // Reports a misspelt cluster name in the terminal, where it was typed.
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);

@@ -12,14 +12,14 @@ export const uiCommand = defineCommand({
   task: 'look',
   summary: { en: 'open the console in a browser', zh: '在浏览器中打开控制台' },
   description: {
-    en: 'Serves pages on this machine only, and prints a link that works once. They show a timeline of backups, writes and deletes, the keys and values of any moment, the history of each key, and the `undelete` command that restores it. With --nats, or beside a running daemon, they show all its clusters. Beside a daemon or with --endpoints, they also show the running cluster, and write to it only with --allow-writes or --write-username.',
-    zh: '仅在本机提供页面，并输出一个一次性链接。可查看备份、写入与删除的时间线，任意时刻的 key 与 value，单个 key 的历史，以及用于恢复的 `undelete` 命令。指定 --nats 或旁边有守护进程运行时，显示其全部集群。旁边有守护进程或指定 --endpoints 时还可查看运行中的集群；仅在指定 --allow-writes 或 --write-username 时才会写入。',
+    en: 'Serves the web console on this machine only, and prints a one-time link. The console shows a timeline of backups, writes and deletions, the keys and values at any point in time, the history of each key, and the `undelete` command that restores a key. With --nats, or on a host with a running daemon, it shows all clusters of that fleet or daemon. With a daemon or --endpoints, it also shows the running cluster. It writes to the cluster only with --allow-writes or --write-username.',
+    zh: '仅在本机提供页面，并输出一个一次性链接。可查看备份、写入与删除的时间线，任意时间点的 key 与 value，单个 key 的历史，以及用于恢复的 `undelete` 命令。指定 --nats 或旁边有守护进程运行时，显示其全部集群。旁边有守护进程或指定 --endpoints 时还可查看运行中的集群；仅在指定 --allow-writes 或 --write-username 时才会写入。',
   },
   flags: uiFlags,
   help: {
     about: {
-      en: 'Serves the console on this machine, and prints a link to it. The console shows the health of your clusters, what was deleted, and the keys of any moment. It changes nothing unless you allow that.',
-      zh: '在本机提供控制台并输出链接。控制台显示集群的健康状况、被删除的内容以及任意时刻的 key。未经允许不做任何改动。',
+      en: 'Serves the console on this machine, and prints a link to it. The console shows the health of your clusters, what was deleted, and the keys at any point in time. It changes nothing unless you allow that.',
+      zh: '在本机提供控制台并输出链接。控制台显示集群的健康状况、被删除的内容以及任意时间点的 key。未经允许不做任何改动。',
     },
     flags: ['allowWrites', 'port', 'fromFile', 'accessFile'],
     instead: [
@@ -27,7 +27,7 @@ export const uiCommand = defineCommand({
     ],
   },
   examples: [
-    { command: 'etcd-ops ui', en: 'beside the daemon', zh: '在守护进程所在的主机上' },
+    { command: 'etcd-ops ui', en: 'on the host where the daemon runs', zh: '在守护进程所在的主机上' },
     {
       command: 'etcd-ops ui --allow-writes',
       en: 'also undelete, roll back and edit keys',
@@ -35,12 +35,12 @@ export const uiCommand = defineCommand({
     },
     {
       command: 'etcd-ops ui --bucket /var/backups/etcd --cluster-name prod',
-      en: 'the backups alone',
+      en: 'show only the backups',
       zh: '只查看备份',
     },
     {
       command: 'etcd-ops ui --from-file snapshot.db',
-      en: 'a file of `etcdctl snapshot save`',
+      en: 'browse a file from `etcdctl snapshot save`',
       zh: '查看 etcdctl snapshot save 的文件',
     },
     {
@@ -54,7 +54,7 @@ export const uiCommand = defineCommand({
       zh: '查看运行中的集群并编辑其 key',
     },
   ],
-  // The console fails on a state directory whose daemon is stopped, where it could show the backups.
+  // With the state directory of a stopped daemon the console would fail, although it can show the backups without a daemon.
   uses: ({ options }) => ({ ...sourceUses(options), needsRunningDaemon: true }),
   flagScopes: [KUBE_CONTEXT_SCOPE],
   strayWords: [valueFor('path', '--bucket')],
@@ -67,7 +67,7 @@ export const uiCommand = defineCommand({
 
 function sourceUses(options: OptionsOf<typeof uiFlags> & SavedOptions): Uses {
   if (isOn(options, 'nats')) return { fleet: 'all-clusters' };
-  // A console for other people shows a running cluster only if its own flags say so.
+  // A console that other users sign in to shows a running cluster only if its flags explicitly allow that.
   const etcd = when(!isOn(options, 'accessFile'), 'if-named');
   if (isOn(options, 'fromFile', 'dataDir')) return { etcd };
   return { repository: 'finds', flushes: true, etcd, fleet: when(!bypassesDaemon(options), 'all-clusters') };

@@ -15,9 +15,9 @@ import { writerFlags } from '../options/writer-options.ts';
 
 const accessFlags = {
   accessFile: file({
-    en: 'YAML file: users sign in, also from other machines; docs/operations/console.md describes it',
+    en: 'YAML file that lets users sign in, including from other machines; see docs/operations/console.md',
     zh: 'YAML 文件：用户需登录，可从其他机器访问；说明见 docs/zh/operations/console.md',
-    defaultText: { en: 'only this machine, by a link', zh: '仅限本机，通过链接访问' },
+    defaultText: { en: 'only this machine, with a one-time link', zh: '仅限本机，通过链接访问' },
   }),
 };
 
@@ -25,19 +25,19 @@ export const uiFlags = {
   port: count({
     value: 'port',
     default: 0,
-    defaultText: { en: 'any free one', zh: '任意空闲端口' },
+    defaultText: { en: 'any free port', zh: '任意空闲端口' },
     en: 'port on 127.0.0.1',
     zh: '127.0.0.1 上的端口',
   }),
   ...accessFlags,
   allowWrites: boolean({
-    en: 'let the pages change the running cluster, with the rights of --etcd-username; with --nats and no --endpoints, through the restorers',
+    en: 'let the console change the running cluster, with the permissions of --etcd-username; with --nats and no --endpoints, the restorers write',
     zh: '允许页面以 --etcd-username 的权限修改运行中的集群；指定 --nats 而无 --endpoints 时由 restorer 写入',
   }),
   ...writeClustersFlag,
   ...kubeconfigFlags({
     conflicts: ['nats'],
-    en: 'let the undelete page also restore through the API server of this kubeconfig; it writes with --allow-writes',
+    en: 'let the undelete page also restore through the API server of this kubeconfig; writing needs --allow-writes',
     zh: '让找回页面也能通过该 kubeconfig 的 API server 恢复；指定 --allow-writes 时才会写入',
   }),
   ...fileSourceFlags,
@@ -51,13 +51,13 @@ export const uiFlags = {
     section: 'source',
     en: 'state directory of a running daemon: shows all its clusters',
     zh: '正在运行的守护进程的状态目录：显示其全部集群',
-    defaultText: { en: 'a daemon that runs beside --bucket', zh: '在 --bucket 旁运行的守护进程' },
+    defaultText: { en: 'the daemon that backs up to --bucket', zh: '在 --bucket 旁运行的守护进程' },
   }),
   ...remoteReadFlags,
   nats: {
     ...remoteReadFlags.nats,
     defaultText: { en: 'a daemon, or else the repository', zh: '守护进程，否则为仓库' },
-    en: 'show all clusters of the fleet on this NATS, as nats://host:4222; the user gateway has the rights for it',
+    en: 'show all clusters of the fleet on this NATS, as nats://host:4222; the user gateway has the required permissions',
     zh: '显示该 NATS 上的全部集群，如 nats://host:4222；用户 gateway 拥有所需权限',
   },
   ...liveFlags,

@@ -8,7 +8,7 @@ export const uiUserCommand = defineCommand({
   task: 'fleet',
   summary: { en: 'manage who may sign in to `ui` with a password', zh: '管理可用密码登录 `ui` 的用户' },
   description: {
-    en: 'Manages the users of a console that runs with --access-file. Changes apply at once: a new password or a removal ends the sessions of the user. The password is asked for on the terminal, or read from standard input. A viewer sees no values, a reader sees them, an operator also starts tasks and writes keys, an admin may do everything.',
+    en: "Manages the users of a console that runs with --access-file. Changes apply immediately: changing a password or removing a user ends that user's sessions. The password is entered at a prompt, or read from standard input. The role viewer cannot see values, reader can see values, operator can also start tasks and write keys, and admin can do everything.",
     zh: '管理以 --access-file 运行的控制台的用户，修改立即生效：更换密码或移除用户会结束其会话。密码在终端输入，或从标准输入读取。viewer 看不到 value，reader 可以查看，operator 还可执行任务和写入 key，admin 拥有全部权限。',
   },
   argument: {
@@ -16,7 +16,7 @@ export const uiUserCommand = defineCommand({
     required: true,
     choices: ['add', 'role', 'password', 'remove', 'list'],
     more: 1,
-    en: 'what is done: add, role, password, remove or list; then the name of the user',
+    en: 'the action (add, role, password, remove or list), followed by the user name',
     zh: '操作：add、role、password、remove 或 list；其后为用户名',
   },
   flags: uiUserFlags,
@@ -31,7 +31,7 @@ export const uiUserCommand = defineCommand({
         argument: '<name>',
         summary: { en: 'add a user', zh: '添加用户' },
         about: {
-          en: 'Adds a user, and asks for the password. A viewer sees no values, a reader sees them, an operator also starts tasks and writes keys, and an admin may do everything.',
+          en: 'Adds a user, and prompts for the password. The role viewer cannot see values, reader can see values, operator can also start tasks and write keys, and admin can do everything.',
           zh: '添加用户并询问密码。viewer 看不到 value，reader 可以查看，operator 还可执行任务和写入 key，admin 拥有全部权限。',
         },
         flags: ['role', 'label', 'secrets', 'usersFile'],
@@ -40,7 +40,7 @@ export const uiUserCommand = defineCommand({
         argument: '<name>',
         summary: { en: 'change what a user may do', zh: '更改用户的权限' },
         about: {
-          en: 'Gives a user another role, for all clusters or those with a label.',
+          en: 'Changes the role of a user, for all clusters or for the clusters with a label.',
           zh: '更改用户的角色，可针对全部集群或带有某个标签的集群。',
         },
         flags: ['role', 'label', 'secrets', 'usersFile'],
@@ -71,12 +71,12 @@ export const uiUserCommand = defineCommand({
     { command: 'etcd-ops ui-user add ada --role admin', en: 'the first user', zh: '第一个用户' },
     {
       command: 'etcd-ops ui-user role lin --role operator --label env=staging',
-      en: 'another role, for some clusters',
+      en: 'change the role, for some clusters only',
       zh: '更改角色，仅限部分集群',
     },
     { command: 'etcd-ops ui-user list', en: 'all users', zh: '全部用户' },
     { command: 'etcd-ops ui-user password ada', en: 'a new password', zh: '设置新密码' },
-    { command: 'etcd-ops ui-user remove lin', en: 'end the access of a user', zh: '取消某个用户的访问权限' },
+    { command: 'etcd-ops ui-user remove lin', en: "revoke a user's access", zh: '取消某个用户的访问权限' },
   ],
   uses: ({ options, words: [action] }) => ({
     writes: when(action !== 'list', isOn(options, 'nats') ? 'fleet' : { options: ['usersFile'] }),

@@ -5,7 +5,7 @@ import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 export const uiUserFlags = {
   usersFile: file({
     default: 'users.json',
-    en: 'file of the users, which only its owner can read',
+    en: 'file that stores the users; only its owner can read it',
     zh: '保存用户的文件，仅所有者可读',
   }),
   role: choice(['viewer', 'reader', 'operator', 'admin'], {
@@ -28,7 +28,7 @@ export const uiUserFlags = {
   ...natsFlags,
   nats: {
     ...natsFlags.nats,
-    en: 'NATS of the fleet that has the users, with the user operator-ops',
+    en: 'NATS of the fleet that stores the users; connect as the NATS user operator-ops',
     zh: '保存用户的集群所用的 NATS，需使用用户 operator-ops',
     defaultText: { en: '--users-file', zh: '--users-file' },
   },

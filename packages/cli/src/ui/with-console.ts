@@ -7,7 +7,7 @@ import type { ConsoleOptions } from '../options/console-options.ts';
 import type { Beside } from '@etcd-ops/daemon';
 import { serveBesideDaemon } from '@etcd-ops/daemon/console';
 
-/** Serves the console of `--ui` while a daemon runs. A console that cannot start ends the daemon, which first stores its last delta. */
+/** Serves the console of `--ui` while a daemon runs. If the console cannot start, the daemon uploads its last delta and stops. */
 export function withConsole(options: ConsoleOptions): Beside {
   return async (daemon, place, run) => {
     const ended = new AbortController();

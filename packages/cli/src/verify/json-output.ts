@@ -9,13 +9,16 @@ const verifySchema = z.object({
   verdict: z
     .string()
     .describe(
-      'sound; partial: not all can be restored, or read here; failed: two things that must be equal differ, or a test restore did not pass; damaged',
+      'sound; partial: some revisions cannot be restored, or cannot be read here; failed: data that must match differs, or a test restore failed; damaged',
     ),
   fulls: z.int(),
   deltas: z.int(),
   bytesRead: z.int(),
   proofs: z.array(
-    z.record(z.string(), z.unknown().describe('with --prove, one for each chain: a proof record, see FORMAT.md')),
+    z.record(
+      z.string(),
+      z.unknown().describe('with --prove, the result of the test restore of each chain; see FORMAT.md'),
+    ),
   ),
   findings: z.array(
     z.object({

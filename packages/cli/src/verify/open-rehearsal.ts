@@ -17,7 +17,10 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   const etcds = findEtcds(options.etcdBinary);
   if (etcds.length === 0) {
     throw new EtcdOpsError('BINARY_MISSING', {
-      message: { en: '--boot starts an etcd, and there is none on PATH', zh: '--boot 需要启动 etcd，但 PATH 中没有' },
+      message: {
+        en: '--boot needs to start etcd, but no etcd binary is in PATH',
+        zh: '--boot 需要启动 etcd，但 PATH 中没有',
+      },
       remedy: waysToEtcd(),
     });
   }
@@ -29,7 +32,7 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   return rehearseRecovery({
     etcds,
     isRequired: true,
-    // The record may be forged, so a user's key alone shows that the data is secret.
+    // The record may be forged, so the data is treated as secret whenever the user provides a key.
     isOpen:
       (options.identityFile ?? options.identityCommand) === undefined &&
       stored?.spec !== undefined &&
@@ -38,7 +41,7 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   });
 }
 
-/** Whether the cluster uses no TLS, password or backup encryption. Only then may the test etcd serve its data unprotected. */
+/** Returns whether the cluster uses no TLS, password or backup encryption. Only then may the temporary etcd serve the data unprotected. */
 function isOpen({ endpoints, tls, auth, maintenanceAuth, encryption }: ClusterSpec): boolean {
   const hasSecrets = [tls, auth, maintenanceAuth, encryption].some((setting) => setting !== undefined);
   return !hasSecrets && !endpoints.some((endpoint) => endpoint.startsWith('https:'));

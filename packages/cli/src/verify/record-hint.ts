@@ -2,7 +2,7 @@ import { shellLine, type LocalizedText } from '@etcd-ops/texts';
 import { givenFlags } from '../output/reach-flags.ts';
 import type { VerifyOptions } from './verify-flags.ts';
 
-/** Says how to repeat this call so that its result is stored. Only a test restore can be recorded. */
+/** Returns the hint on how to repeat this command so that its result is saved. Only a test restore can be recorded. */
 export function recordHint({ prove, newest, snapshot, revision, timeline }: VerifyOptions): LocalizedText {
   const isScoped = newest || (snapshot ?? revision ?? timeline) !== undefined;
   const added = ['--record', ...(prove ? [] : ['--prove']), ...(prove || isScoped ? [] : ['--newest'])];
@@ -10,6 +10,6 @@ export function recordHint({ prove, newest, snapshot, revision, timeline }: Veri
   const line = shellLine(['etcd-ops', 'verify', ...added, ...kept]);
   return {
     en: `This result is not recorded. To run a test restore that \`list\` and \`status\` show:\n  ${line}`,
-    zh: `本次结果未记录。若要执行一次会显示在 \`list\` 和 \`status\` 中的试恢复：\n  ${line}`,
+    zh: `本次结果未记录。若要执行一次会显示在 \`list\` 和 \`status\` 中的恢复测试：\n  ${line}`,
   };
 }

@@ -58,7 +58,8 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   await using _hold = isHeld
     ? await holdObjects(store, { cluster: options.clusterName, purpose: 'verify' })
     : undefined;
-  // Objects may have been marked for removal before the hold. If one is gone when it is read, the verification lists again.
+  // Objects may have been marked for deletion before the hold was written. If such an object is gone, the verification lists the store
+  // again.
   const { inventory } = isHeld
     ? {
         inventory: { ...read.inventory, retention: await readRetentionRecords(store, options.clusterName, { signal }) },
@@ -93,7 +94,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   }
 }
 
-/** Sets the options that --boot and --then imply. By default only the newest chain is proven, because proving all takes long. */
+/** Sets the options that --boot and --then imply. By default only the newest chain is restored, because restoring all chains is slow. */
 function withImplied(options: VerifyOptions): VerifyOptions {
   if (!options.boot && options.then === undefined) return options;
   if (options.then?.trim() === '') {
@@ -111,7 +112,7 @@ function depthOf({ quick, prove, againstCluster, record }: VerifyOptions): Verif
   if (againstCluster || record) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `--${againstCluster ? 'against-cluster' : 'record'} needs --prove: give both`,
+        en: `--${againstCluster ? 'against-cluster' : 'record'} needs --prove: pass both`,
         zh: `--${againstCluster ? 'against-cluster' : 'record'} 需要与 --prove 一同给出`,
       },
     });
@@ -129,7 +130,7 @@ async function adoptedFor(
   if (options.record) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Proofs of backups of another tool cannot be recorded beside them',
+        en: "Test restores of another tool's backups cannot be recorded in that tool's repository",
         zh: '无法在其他工具的备份旁记录验证结果',
       },
       remedy: {
@@ -152,7 +153,8 @@ async function adoptedFor(
 function withDamage(report: VerifyReport, damaged: readonly { key: string; problem: string }[]): VerifyReport {
   if (damaged.length === 0) return report;
   const findings = damaged.map(({ key, problem }): Finding => {
-    const remedy = 'Restores avoid it where another chain allows; take a full snapshot to begin a new chain.';
+    const remedy =
+      'Restores avoid this object if another chain can be used. Take a full snapshot to start a new chain.';
     return { id: 'damaged', kind: 'damaged', what: key, why: problem, remedy };
   });
   return { ...report, verdict: 'damaged', findings: [...findings, ...report.findings] };
@@ -170,17 +172,20 @@ async function recordProof(store: ObjectStore, record: ProofRecord, signal: Abor
   if (full?.kind === 'full') await writeProof(store, record, full, { signal });
 }
 
-/** Error code, and thereby exit code, for each verdict. */
+/** The error code for each verdict, which also determines the exit code. */
 const FAILURES = {
   partial: {
     code: 'REVISION_NOT_RESTORABLE',
-    what: { en: 'is sound, but not all of it can be restored, or read here', zh: '完好，但并非全部都能恢复或在此读取' },
+    what: {
+      en: 'is intact, but some revisions cannot be restored, or cannot be read here',
+      zh: '完好，但并非全部都能恢复或在此读取',
+    },
   },
   failed: {
     code: 'PROOF_FAILED',
-    what: { en: 'holds things that must be equal but differ', zh: '中应当一致的内容不一致' },
+    what: { en: 'contains backups that do not match each other or etcd', zh: '中应当一致的内容不一致' },
   },
-  damaged: { code: 'OBJECT_DAMAGED', what: { en: 'holds damaged objects', zh: '中有损坏的对象' } },
+  damaged: { code: 'OBJECT_DAMAGED', what: { en: 'contains damaged objects', zh: '中有损坏的对象' } },
 } as const;
 
 function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
@@ -209,12 +214,12 @@ function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
   const { code, what } = FAILURES[verdict];
   const count = findings.filter(({ kind }) => kind !== 'note').length;
   if (verdict === 'partial' && findings.every(({ kind, id }) => kind === 'note' || id === 'unreadable')) {
-    // Programs know this failure by its code, whose general cause is another one.
+    // Scripts rely on this error code, but its default explanation does not fit a missing key, so the cause is set here.
     throw new EtcdOpsError(code, {
       message: { en: `The backups of ${cluster} cannot be read here`, zh: `在此处无法读取 ${cluster} 的备份` },
-      cause: new Error('They are encrypted, and no given key opens them.'),
+      cause: new Error('They are encrypted, and none of the given keys can decrypt them.'),
       facts: { whyZh: '备份已加密，而给出的密钥都无法解密。' },
-      remedy: { en: 'Name the private key with --identity-file.', zh: '请用 --identity-file 指定私钥。' },
+      remedy: { en: 'Pass the private key with --identity-file.', zh: '请用 --identity-file 指定私钥。' },
     });
   }
   throw new EtcdOpsError(code, {
@@ -255,7 +260,7 @@ function requireSameCluster({ clusterId }: EtcdCluster, inventory: Inventory, ti
   if (found === undefined || found.manifest.clusterId === clusterId.toString(16)) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `The cluster has the id ${clusterId.toString(16)}, the newest backup is of ${found.manifest.clusterId}`,
+      en: `The cluster has the id ${clusterId.toString(16)}, but the newest backup belongs to the cluster ${found.manifest.clusterId}`,
       zh: `集群的 ID 是 ${clusterId.toString(16)}，而最新的备份属于 ${found.manifest.clusterId}`,
     },
     remedy: { en: 'Check --endpoints and --cluster-name.', zh: '请检查 --endpoints 与 --cluster-name。' },

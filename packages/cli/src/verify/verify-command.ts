@@ -4,19 +4,19 @@ import { READ_BACKUPS } from '../options/inherited-flags.ts';
 import { needlessWord, valueFor } from '../options/near-misses.ts';
 import { verifyFlags } from './verify-flags.ts';
 
-/** `etcd-ops verify`: checks that the stored backups are intact, complete, and equal to what the cluster held. */
+/** `etcd-ops verify`: checks that the backups are intact and complete, and that they match the cluster's data. */
 export const verifyCommand = defineCommand({
   name: 'verify',
   task: 'monitor',
-  summary: { en: 'check that backups are sound, and prove what they restore', zh: '校验备份是否完好，并验证其可恢复' },
+  summary: { en: 'check that backups are intact, and run test restores', zh: '校验备份是否完好，并进行恢复测试' },
   description: {
-    en: 'Reads every byte: checksums, the structure of fulls and deltas, and that neighbours hold the same rows. --quick reads only the listing and manifests. --prove also restores chains in scratch space and compares their HashKV with the next full and with witnesses: hashes that members of the cluster reported. It fails, too, if the restored database would not fit the quota. --boot also starts an etcd on the result and writes to it. Needs only the store. Exit codes: 0 sound, 4 damaged, 11 a proof failed, 5 not everything can be restored, or read here.',
-    zh: '默认读取全部字节：校验和、全量备份的结构、每个增量备份，以及相邻备份的行是否一致。--quick 只看列表和清单。--prove 像恢复一样在临时目录重建，并将 HashKV 与下一个全量备份以及集群给出的成员哈希（witness）比较。恢复出的数据库超出配额时验证同样失败。--boot 还会在恢复结果上启动 etcd 并写入。只需要存储。每个问题一行：对象、原因、处理方法。退出码：0 完好，4 损坏，11 验证失败，5 完好但不能全部恢复（或在此处无法读取）。',
+    en: 'Reads every byte of the backups. It verifies the checksums and the structure of full snapshots and deltas, and that overlapping backups contain the same changes. --quick reads only the listing and the manifests. --prove also runs test restores: it restores each chain into a temporary directory, and compares its HashKV with the next full snapshot and with hashes recorded from the etcd members. A test restore also fails if the restored database exceeds the quota. --boot also starts a temporary etcd on the restored data and writes to it. It needs only the store. Exit codes: 0 intact, 4 damaged, 11 verification failed, 5 some revisions cannot be restored or cannot be read here.',
+    zh: '默认读取全部字节：校验和、全量备份的结构、每个增量备份，以及相互重叠的备份所含变更是否一致。--quick 只看列表和清单。--prove 还会进行恢复测试：在临时目录中恢复每条链，并将 HashKV 与下一个全量备份以及从 etcd 成员记录的哈希比较。恢复出的数据库超出配额时验证同样失败。--boot 还会在恢复结果上启动 etcd 并写入。只需要存储。每个问题一行：对象、原因、处理方法。退出码：0 完好，4 损坏，11 验证失败，5 完好但不能全部恢复（或在此处无法读取）。',
   },
   flags: verifyFlags,
   help: {
     about: {
-      en: 'Reads every byte of the backups and checks it. With --prove it also restores them in scratch space, and compares the result with what the cluster held. Needs only the store.',
+      en: 'Reads and verifies every byte of the backups. With --prove, it also runs a test restore in a temporary directory, and compares the result with data from the cluster. It needs only the store.',
       zh: '读取并校验备份的每个字节。使用 --prove 时还会在临时目录中恢复，并与集群当时的内容比较。只需要存储。',
     },
     flags: ['quick', 'prove', 'boot', 'newest', 'record'],
@@ -27,7 +27,11 @@ export const verifyCommand = defineCommand({
   },
   examples: [
     { command: 'etcd-ops verify --quick', en: 'check for missing objects', zh: '检查是否缺少内容' },
-    { command: 'etcd-ops verify --prove --newest', en: 'test a restore of the newest state', zh: '试做最新状态的恢复' },
+    {
+      command: 'etcd-ops verify --prove --newest',
+      en: 'test a restore of the newest state',
+      zh: '对最新状态进行恢复测试',
+    },
     {
       command: 'etcd-ops verify --boot --bucket /var/backups/etcd --cluster-name prod',
       en: 'also start an etcd on the result, and measure the time',
@@ -36,13 +40,13 @@ export const verifyCommand = defineCommand({
     {
       command:
         "etcd-ops verify --boot --then 'etcdctl get /config | grep -q .' --bucket /var/backups/etcd --cluster-name prod",
-      en: 'measure the time until a restored cluster takes writes, and check its content',
+      en: 'measure the time until a restored cluster accepts writes, and check its content',
       zh: '测量恢复出的集群多久可以写入，并检查其内容',
     },
     {
       command: 'etcd-ops verify --prove --revision 123456 --bucket /var/backups/etcd --cluster-name prod',
       en: 'test a restore to one revision',
-      zh: '恢复到某个 revision 之前',
+      zh: '对某个 revision 进行恢复测试',
     },
   ],
   uses: ({ options }) => ({

@@ -17,28 +17,28 @@ export const verifyFlags = {
   }),
   prove: boolean({
     conflicts: ['quick'],
-    en: 'also rebuild every chain and compare it with what the cluster held; needs space for the largest database',
-    zh: '同时重建每条链并与集群当时的内容比较；需要容纳最大数据库的空间',
+    en: 'also run a test restore of every chain, and compare it with data from the cluster; needs disk space for the largest database',
+    zh: '同时对每条链进行恢复测试，并与集群当时的内容比较；需要容纳最大数据库的空间',
   }),
   boot: boolean({
     conflicts: ['quick'],
-    en: "also restore the last state, start an etcd on it with the cluster's quota, read, write, and report the time until that write; without --prove, proves only the newest chains",
+    en: "also start a temporary etcd on the last restored state, with the cluster's quota, and report the time until its first write; without --prove, only the newest chains are tested",
     zh: '同时恢复最后的状态，以集群的配额在其上启动 etcd，读取并写入，报告到该次写入为止的耗时；不带 --prove 时只验证最新的链',
   }),
   // oxlint-disable-next-line unicorn/no-thenable -- the name of the flag; its value is no function
   then: text({
     value: 'command',
     conflicts: ['quick'],
-    en: 'as --boot, and run this shell command while that etcd runs; ETCDCTL_ENDPOINTS and related variables lead to it, and an exit code other than 0 fails the proof',
+    en: 'like --boot, and also run this shell command against the temporary etcd (ETCDCTL_ENDPOINTS and related environment variables are set); the test fails unless it exits with code 0',
     zh: '同 --boot，并在该 etcd 运行期间执行此 shell 命令；ETCDCTL_ENDPOINTS 等环境变量指向它，退出码非 0 则验证失败',
   }),
   etcdBinary: text({
     value: 'program',
     defaultText: {
-      en: 'the installed one nearest to the version of the backup',
+      en: 'the installed etcd that is closest to the version of the backup',
       zh: '已安装且与备份版本最接近的 etcd',
     },
-    en: 'the etcd that --boot starts',
+    en: 'the etcd binary that --boot starts',
     zh: '--boot 启动的 etcd 程序',
   }),
   quotaBackendBytes: bytes({
@@ -51,7 +51,7 @@ export const verifyFlags = {
     section: 'point',
     value: 'key',
     conflicts: ['revision', 'newest'],
-    en: 'only this full, or that of this pin, and the deltas after it',
+    en: 'only this full snapshot, or the full snapshot of this pin, and the deltas after it',
     zh: '只校验该全量备份（或该固定点的全量备份）及其后的增量备份',
   }),
   revision: revision({
@@ -69,7 +69,7 @@ export const verifyFlags = {
   }),
   timeline: count({ section: 'point', value: 'number', en: 'only this timeline', zh: '只校验该时间线' }),
   againstCluster: boolean({
-    en: 'with --prove: also compare with HashKV of the running cluster; the member stops serving while it computes it',
+    en: 'with --prove: also compare with the HashKV of the running cluster; one member stops serving requests while it computes the hash',
     zh: '与 --prove 一起使用：同时向运行中的集群请求备份末端的 HashKV；计算期间该成员不提供服务',
   }),
   record: boolean({
@@ -79,13 +79,13 @@ export const verifyFlags = {
   witnesses: count({
     value: 'count',
     default: 3,
-    en: 'stored witnesses to compare each chain with, newest first',
+    en: 'number of hashes recorded from etcd to compare each chain with, newest first',
     zh: '每条链与多少个已保存的成员哈希比较（从最新的开始）',
   }),
   tempDir: directory({
     defaultText: { en: "the system's", zh: '系统临时目录' },
-    en: 'where to rebuild chains and decompress fulls; emptied afterwards',
-    zh: '重建链、解压备份的目录；用后清空',
+    en: 'temporary directory for test restores and decompressed snapshots; emptied afterwards',
+    zh: '用于恢复测试和解压备份的临时目录；用后清空',
   }),
   ...identityFlags,
   ...repositoryFlags,

@@ -31,18 +31,18 @@ export interface VerifyTexts {
 }
 
 const DEPTHS = {
-  en: { quick: 'listing and manifests', read: 'every byte', prove: 'every byte, and rebuilt' },
-  zh: { quick: '列表与清单', read: '全部字节', prove: '全部字节，并已重建' },
+  en: { quick: 'listing and manifests', read: 'every byte', prove: 'every byte, with a test restore' },
+  zh: { quick: '列表与清单', read: '全部字节', prove: '全部字节，并进行了恢复测试' },
 } as const;
 
 const KINDS_ZH = { damaged: '损坏', failed: '失败', partial: '不完整', note: '提示' } as const;
 
-/** What each finding means and what to do; the particulars follow in English. */
+/** The Chinese explanation and advice for each finding. The details of a finding follow in English. */
 const FINDINGS_ZH: Readonly<Record<Finding['id'], string>> = {
   unusable: '该对象无法使用，恢复会避开它。查明原因之前请保留它。',
   'full-gone': '清单所指的全量备份已不存在。etcd-ops 不会先于清单删除数据，请查明是谁删除的。',
   'no-manifest': '该全量备份没有清单：上传正在进行或已中断。时间足够久后垃圾回收会删除它。',
-  'in-doubt': '验证失败使该对象存疑，恢复会尽量避开它。见 docs/zh/operations/proofs.md 的“验证失败”。',
+  'in-doubt': '该对象未通过验证，恢复会尽量避开它。见 docs/zh/operations/proofs.md 的“验证失败”。',
   gap: '这些 revision 已被删除或从未被捕获。请从副本找回，或参阅 docs/zh/operations/retention.md 的“备份丢失”。',
   'no-full': '该时间线还没有全量备份。受管集群会自动补上，否则请手动做一次。',
   foreign: '这些文件不是 etcd-ops 写入的，不会被改动。',
@@ -53,7 +53,7 @@ const FINDINGS_ZH: Readonly<Record<Finding['id'], string>> = {
   unreadable: '在此处无法读取：备份已加密，请用 --identity-file 提供密钥。',
   left: '避开损坏的对象后，仍可恢复的内容如下。',
   differs: '应当一致的内容不一致，不要只依赖这条链。见 docs/zh/operations/proofs.md 的“验证失败”。',
-  unproven: '这条链尚未得到验证；集群的下一个全量备份或成员哈希会验证它。',
+  unproven: '这条链已恢复，但尚未与 etcd 核对；有了集群的下一个全量备份或成员哈希后即可核对。',
   'not-comparable': '它不能用来验证这条链，无需处理。',
   'not-rehearsed': '内存不足，因此没有启动测试用的 etcd。请给该进程更多内存，或在其他主机上验证。',
   'default-quota': '恢复出的数据库超过 etcd 的默认配额，而备份未记录集群的配额。启动时请调大 --quota-backend-bytes。',
@@ -70,7 +70,7 @@ export const VERIFY_TEXTS: Readonly<Record<Language, VerifyTexts>> = {
     rows: {
       cluster: 'cluster',
       verdict: 'verdict',
-      objects: 'looked at',
+      objects: 'checked',
       read: 'read',
       restorable: 'restorable',
       database: 'database',
@@ -79,13 +79,13 @@ export const VERIFY_TEXTS: Readonly<Record<Language, VerifyTexts>> = {
     },
     verdicts: {
       sound: 'sound',
-      partial: 'sound, but not all of it can be restored or read here',
-      failed: 'FAILED: things that must be equal differ',
-      unusable: 'FAILED: a restore does not give the working cluster that is expected',
+      partial: 'sound, but some revisions cannot be restored or read here',
+      failed: 'FAILED: the backups do not match each other or etcd',
+      unusable: 'FAILED: the restored cluster does not work as expected',
       damaged: 'DAMAGED',
     },
     objects: ({ fulls, deltas, depth }) =>
-      `${formatNumberOf(fulls, 'full')}, ${formatNumberOf(deltas, 'delta')}: ${DEPTHS.en[depth]}`,
+      `${formatNumberOf(fulls, 'full snapshot')}, ${formatNumberOf(deltas, 'delta')}: ${DEPTHS.en[depth]}`,
     read: (bytes, duration) => `${bytes} in ${duration}`,
     range: (from, to) => `${from} to ${to}`,
     ofTimeline: (range, timeline) => `${range} (timeline ${timeline})`,
@@ -98,13 +98,13 @@ export const VERIFY_TEXTS: Readonly<Record<Language, VerifyTexts>> = {
     recovery: ({ total, restore, version }) =>
       `${total} until the first write to etcd ${version}, of which ${restore} for the restore`,
     passed: 'passed',
-    chains: 'Chains that were rebuilt',
-    chainHeader: ['outcome', 'revisions', 'equal to', 'restore took', 'full'],
-    provenTo: (revision) => `proven to ${revision}`,
+    chains: 'Test restores',
+    chainHeader: ['outcome', 'revisions', 'equal to', 'restore took', 'full snapshot'],
+    provenTo: (revision) => `passed up to ${revision}`,
     failed: 'FAILED',
-    unproven: 'sound, unproven',
+    unproven: 'restored; not yet compared with etcd',
     equalTo: (other, revision) =>
-      `${{ full: 'full', witness: 'member hash', cluster: 'cluster' }[other]} at ${revision}`,
+      `${{ full: 'full snapshot', witness: 'member hash', cluster: 'cluster' }[other]} at ${revision}`,
     finding: ({ kind, what, why, remedy }) => `${kind}: ${what}: ${why}. ${remedy}`.replaceAll('..', '.'),
   },
   zh: {
@@ -142,11 +142,11 @@ export const VERIFY_TEXTS: Readonly<Record<Language, VerifyTexts>> = {
     },
     recovery: ({ total, restore, version }) => `到首次写入 etcd ${version} 用时 ${total}，其中恢复 ${restore}`,
     passed: '通过',
-    chains: '已重建的备份链',
+    chains: '恢复测试',
     chainHeader: ['结果', 'revision', '一致于', '恢复耗时', '全量备份'],
-    provenTo: (revision) => `已验证至 ${revision}`,
+    provenTo: (revision) => `通过，验证至 ${revision}`,
     failed: '失败',
-    unproven: '完好，未验证',
+    unproven: '已恢复，尚未与 etcd 核对',
     equalTo: (other, revision) => `${{ full: '全量备份', witness: '成员哈希', cluster: '集群' }[other]}（${revision}）`,
     finding: ({ id, kind, what, why }) => `${KINDS_ZH[kind]}：${FINDINGS_ZH[id]}（${what}: ${why}）`,
   },
