@@ -71,7 +71,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
   expect(told.clusters[0]!.failures.map(({ of }) => of)).toEqual(['copy far']);
   const table = await runCli(['status', '--nats', nats.url, '--cluster-name', 'prod']);
   expect(table.stdout).not.toContain('default.bak');
-  expect(table.stdout).toMatch(/destination near +copy done .*Local /);
+  expect(table.stdout).toMatch(/copy to near +done .*Local /);
   const missed = await fulls(stores.first);
 
   s3.server.faults.clear();

@@ -252,7 +252,7 @@ describe('the service gateway', skipFor(reason), () => {
       `--cluster-name prod --nats ${nats.url} --nats-user operator-ops`,
     );
     await using refused = await start('gateway');
-    await eventually(() => refused.errors().includes('this NATS user may not order writes'));
+    await eventually(() => refused.errors().includes('this NATS user has no permission to request writes'));
     expect(await refused.ask('clusters/prod/live')).toMatchObject({ state: 'none' });
   });
 

@@ -83,7 +83,7 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     const output = await succeed(site.shell(name), 'etcd-ops status');
     expect(output).toMatch(/^prod: all is well\n/);
     expect(output).toMatch(restorable());
-    expect(/^written by +the host /m.test(output)).toBe(name !== 'active');
+    expect(/^daemon +on /m.test(output)).toBe(name !== 'active');
   });
 
   test.each(['active', 'standby'] as const)('the %s pod needs no flag but the key', async (role) => {

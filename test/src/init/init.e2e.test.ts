@@ -101,10 +101,10 @@ describe('init', skipFor(missingProduction()), () => {
 
   test('lets no second host join that would notify nobody', async () => {
     const refused = await init(second, [...beside(1), '--yes']);
-    expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(/silent[^]*--identity-file/) });
+    expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(/no receiver[^]*--identity-file/) });
     expect(existsSync(configOf(second))).toBe(false);
     const keyless = await init(second, [...beside(1), '--notify-url', production.webhookUrl, '--plan']);
-    expect(keyless).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('This machine has no key') });
+    expect(keyless).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('This machine has no private key') });
   });
 
   test('gives a second host the same secrets for the recovery key, which it does not keep', async () => {

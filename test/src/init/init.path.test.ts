@@ -22,6 +22,8 @@ test('init ends with a proven backup, and writes only with consent', skipFor(mis
   const { exitCode, stdout, stderr } = await init('the-token', '--yes');
   expect(exitCode, stderr).toBe(0);
   expect(stdout).toContain('EQUAL');
+  expect(stdout).toMatch(/^retention +.*every revision of the last 7d$/m);
+  expect(stdout).toMatch(/^webhook +127\.0\.0\.1:\d+$/m);
   expect(webhook.calls.map(({ path }) => path)).toEqual(['/the-token']);
   const readable = stdout + stderr + readFileSync(configOf(shell), 'utf8');
   for (const secret of ['the-token', 'AGE-SECRET', s3.secret]) expect(readable).not.toContain(secret);

@@ -38,11 +38,13 @@ test('the off-site store and the recovery key alone bring a pin back', skipFor(m
   const copy = [...s3.flags, '--cluster-name', 'prod', ...key];
 
   await keys.put('version', 'old');
-  expect(await succeed(host, ...init(host), ...first.flags, ...offsite)).toContain('restored from the off-site copy');
+  expect(await succeed(host, ...init(host), ...first.flags, ...offsite)).toContain(
+    'from the off-site copy was also restored',
+  );
   await succeed(host, 'backup', '--name', 'before-upgrade');
   await keys.put('version', 'new');
   await succeed(host, 'snapshot', '--once');
-  expect((await host.run(['status'])).stdout).toMatch(/destination offsite-copy +copy done/);
+  expect((await host.run(['status'])).stdout).toMatch(/copy to offsite-copy +done/);
 
   const checkCopy = async () => {
     const { stdout } = await host.run(['check', '-o', 'json']);
@@ -73,7 +75,7 @@ test('the off-site store and the recovery key alone bring a pin back', skipFor(m
     encodeClusterRecord({ ...record, spec: { ...record.spec, destinations } }),
   );
   const joined = await succeed(other, ...init(other), ...first.flags, ...key, ...credentials, '--plan');
-  expect(joined).toMatch(/off site +s3:\/\/backups/);
+  expect(joined).toMatch(/off-site copy +s3:\/\/backups/);
   expect((await other.run(['list', ...first.flags, '--destination', 'offsite-copy'])).stderr).toContain('not trusted');
 
   // A rehearsal does not write to the copy.

@@ -77,7 +77,7 @@ describe('the service that init sets up behind a proxy', skipFor(missing), () =>
     const { host, init, offsite, hook, shell, first } = site;
     const printed = await succeed([...init, ...offsite, '--notify-url', hook].join(' '), shell);
     expect(printed).toMatch(/environment +HTTPS_PROXY, NO_PROXY, NODE_EXTRA_CA_CERTS -> \/etc\/etcd-ops\/snapshot.env/);
-    expect(printed).toContain('restored from the off-site copy');
+    expect(printed).toContain('from the off-site copy was also restored');
     for (const secret of [PASSWORD, first.secret]) expect(printed).not.toContain(secret);
     expect(statSync(host.file('etc', 'snapshot.env')).mode & 0o077).toBe(0);
     expect(savedVariables()).toContain('NODE_EXTRA_CA_CERTS=/etc/etcd-ops/config.secrets/');
@@ -162,7 +162,7 @@ test(
     const { host, init, shell } = await startSite(owned);
     writeFileSync(host.file('sandbox'), 'NODE_EXTRA_CA_CERTS=/dev/null\n');
     const { exitCode, stderr } = await host.run(init, shell);
-    expect(stderr).toMatch(/\d+ s: the service retries after an error/);
+    expect(stderr).toMatch(/\d+ s: the service is retrying after an error/);
     expect(stderr).toMatch(/cannot back up etcd: .*certificate is not trusted[^]*--store-cacert/);
     expect(stderr).not.toContain(PASSWORD);
     expect(exitCode).toBe(12);

@@ -37,7 +37,7 @@ test('init moves the state off a share, with a change that nothing else has', sk
   await daemon.printed('capture-resumed');
   expect(daemon.errors()).toContain('state-in-store');
   expect((await host.run(['status'])).stderr).toContain('plain text');
-  expect(await init()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('Restart it') });
+  expect(await init()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('Restart the daemon to move') });
 
   await keys.put('password', MARK);
   await eventually(() => expect(filesWithMark(backups.stateDir)).not.toEqual([]));
@@ -46,7 +46,7 @@ test('init moves the state off a share, with a change that nothing else has', sk
   await keys.compact(3);
   const moved = await init();
   expect(moved.exitCode, moved.stderr).toBe(0);
-  expect(moved.stdout).not.toMatch(/plain text|Restart it/);
+  expect(moved.stdout).not.toMatch(/plain text|Restart the daemon to move/);
   expect(readdirSync(backups.bucket)).toEqual(['prod']);
   expect(filesWithMark(backups.bucket)).toEqual([]);
   expect((await host.run(['get', 'password', '--revision', '2'])).stdout).toContain(MARK);
@@ -91,5 +91,7 @@ test('a changed record decides nothing about an extra full', skipFor(missingServ
   }
   expect(await takeFull(blank, { encryption: undefined })).toMatchObject({ exitCode: 2 });
   const login = [...backups.flags, '--user', 'root:secret'];
-  expect((await takeFull(blank, { tls: { insecureSkipVerify: true } }, login)).stderr).toContain('no password is sent');
+  expect((await takeFull(blank, { tls: { insecureSkipVerify: true } }, login)).stderr).toContain(
+    'The password was not sent',
+  );
 });

@@ -106,7 +106,11 @@ describe('etcd-ops copy', skipFor(reason), () => {
 
   test('contradictory options are refused', async () => {
     expectFailure(await copy(), { code: 'USAGE', exitCode: 2, remedy: /--to-bucket/ });
-    expectFailure(await copy('--to-bucket', scratch.file('bak')), { code: 'USAGE', exitCode: 2, says: /same place/ });
+    expectFailure(await copy('--to-bucket', scratch.file('bak')), {
+      code: 'USAGE',
+      exitCode: 2,
+      says: /same location/,
+    });
     const wrong = await copy(...toS3, '--to-store-endpoint', 'http://user@host/path');
     expectFailure(wrong, { code: 'CONFIG_INVALID', exitCode: 2, says: /--to-store-endpoint/ });
     const nothing = await runCli(['copy', '--bucket', scratch.file('empty'), '--to-bucket', scratch.file('none')]);

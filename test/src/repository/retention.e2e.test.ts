@@ -88,7 +88,9 @@ test('a plan names each decision and what becomes unrestorable; applying it mark
   // There is no terminal for a confirmation, so nothing is removed.
   const asked = await runCli(['gc', 'apply', ...RULES, ...repository]);
   expect(asked.exitCode).toBe(2);
-  expect(asked.stderr).toContain('are marked, and removed by a run in 15m or later. Then these revisions cannot');
+  expect(asked.stderr).toContain(
+    'will be marked, and removed by a run in 15m or later. These revisions will no longer',
+  );
   expect((await json('list'))['markedForRemoval']).toEqual([]);
 
   expect(await json('gc', 'apply', ...RULES, '--yes')).toMatchObject({

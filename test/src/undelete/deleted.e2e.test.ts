@@ -155,7 +155,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     const { id, pin } = received[0]!.deletion!;
     await succeed('unpin', pin!, ...repository);
     expect(await succeed('status', '--verbose', ...repository, ...remote.slice(0, 2))).toMatch(
-      /^prod: (all|the backups).*the state before is NOT pinned/s,
+      /^prod: (all|the backups).*the state before the deletion is NOT pinned/s,
     );
     const mistyped = id.replace(/.$/, (digit) => (digit === '0' ? '1' : '0'));
     expect((await run('undelete', '--deletion', mistyped, ...local, ...etcdFlags, '--yes')).exitCode).toBe(2);
@@ -164,7 +164,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     expect(found.map(({ value }) => value.toString())).toEqual(CONFIG.map(() => VALUE));
     await daemon.tasks.store((await keys.readTogether([])).revision);
     expect((await deleted(...remote)).deletions).toMatchObject([{ state: 'back' }]);
-    expect(await succeed('status', '--verbose', ...remote)).toContain('it is back');
+    expect(await succeed('status', '--verbose', ...remote)).toContain('the data has been restored');
   });
 
   test('is no longer offered or red in the console once its keys are back', skipFor(missingBrowser()), async () => {

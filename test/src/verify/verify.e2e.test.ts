@@ -148,7 +148,9 @@ describe('etcd-ops verify, merge and compact', skipFor(reason), () => {
     const proofs = await readProofs(new LocalStore(bucket), 'prod');
     expect(proofs.proven?.record.verdict).toBe('ok');
     const list = await runCli(['list', '--bucket', bucket, '--cluster-name', 'prod']);
-    expect(list.stdout).toMatch(/Restorable to revision [\d,]+, proven to [\d,]+ at .*, a restore takes /);
+    expect(list.stdout).toMatch(
+      /Restorable to revision [\d,]+, test restore passed up to [\d,]+ at .*, a restore takes /,
+    );
     const json = await runCli(['list', '--bucket', bucket, '--cluster-name', 'prod', '-o', 'json']);
     expect(undescribedPaths('list', JSON.parse(json.stdout))).toEqual([]);
   });

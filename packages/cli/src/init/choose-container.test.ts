@@ -28,7 +28,7 @@ test('one of several containers is chosen by an answer or by --endpoints', async
       TWO.map((one) => ({ ...one, address: 'guessed' })),
       { ask: LAST },
     ),
-  ).rejects.toThrow('No address');
+  ).rejects.toThrow('has no known address');
 });
 
 test("a single cluster needs no answer, and without one the host's own etcd comes first", async () => {

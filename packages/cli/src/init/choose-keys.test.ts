@@ -167,7 +167,9 @@ test('hosts that joined a record without MACs agree again once the first host ha
 
   const again = { ...withKey, overwrite: true };
   const upgraded = await withSharedSecrets({ ...BASE, ...old }, await join('first', again, recipientsOf(second), old));
-  await expect(join('second', withKey, real, upgraded)).rejects.toThrow(`would not encrypt to ${ESCROW}`);
+  await expect(join('second', withKey, real, upgraded)).rejects.toThrow(
+    `encrypts backups to ${ESCROW}, but this host would not`,
+  );
   const mended = await join('second', again, real, upgraded);
   expect(recipientsOf(mended)).toEqual(real);
   expect(mended.draft.readSecret('notifyUrlFile')).toBe(WEBHOOK);
@@ -214,8 +216,11 @@ test.for([
 });
 
 test.for([
-  [{ encryption: { recipientsFile: '/etc/recipients' } }, 'read their recipients from /etc/recipients'],
-  [undefined, 'does not say to which keys'],
+  [
+    { encryption: { recipientsFile: '/etc/recipients' } },
+    'read their public keys (recipients) from the file /etc/recipients',
+  ],
+  [undefined, 'does not record their public keys'],
 ] as const)('a host does not guess the recipients of the recorded settings %j', async ([spec, message]) => {
   const { store, plan, withKey } = await setUp();
   const chosen = { ...HOST, stored: { spec } } as ChosenCluster;
@@ -232,13 +237,13 @@ test('a key must open the newest backup, and the recovery key stays on a host on
     stored: { spec: { encryption: { recipients: [RECOVERY] } } },
   } as ChosenCluster;
   const obtain = (context: InitContext) => obtainKey(context, backups.repository.store, chosen);
-  await expect(plan('first', {}, obtain)).rejects.toThrow('does not open the newest');
+  await expect(plan('first', {}, obtain)).rejects.toThrow('cannot decrypt the newest');
   await expect(plan('second', { identityFile: [fileOf(intruder)] }, obtain)).rejects.toThrow(
-    'does not open the newest',
+    'cannot decrypt the newest',
   );
   const host = await plan('second', withKey, obtain);
   expect((await keyOf(host)).recipients).toContain(RECOVERY);
-  expect(JSON.stringify(host.warnings)).toContain('keeps the key that you gave');
+  expect(JSON.stringify(host.warnings)).toContain('the key that you provided is saved on this machine');
 });
 
 test('a rotation takes one unused key, may be repeated, and needs a host with recipients', async () => {
@@ -250,8 +255,8 @@ test('a rotation takes one unused key, may be repeated, and needs a host with re
   writeFileSync(`${path}.both`, `${next.keyFileText()}\n${intruder.keyFileText()}`);
   await expect(rotate(`${path}.both`)).rejects.toThrow('exactly one key');
   await expect(rotate(fileOf(recovery))).rejects.toThrow('not in use yet');
-  await expect(rotate(path, 'new')).rejects.toThrow('needs a host');
-  await expect(rotate(path, 'first', { name: 'prod' })).rejects.toThrow('needs a host');
+  await expect(rotate(path, 'new')).rejects.toThrow('only works on a host');
+  await expect(rotate(path, 'first', { name: 'prod' })).rejects.toThrow('only works on a host');
   const rotated = recipientsOf(await rotate(path));
   expect(rotated).toEqual([expect.any(String), ...next.recipients]);
   expect(rotated.filter((one) => real.includes(one))).toEqual([]);
@@ -276,7 +281,7 @@ test('a webhook that is set to none neither returns from the bucket nor is deman
 
   const removed = await join('first', { notifyUrl: 'none' }, real);
   expect(removed.draft.replaced()).toEqual(['notify-url-file']);
-  expect(removed.warnings.map(({ en }) => en)).toEqual([expect.stringContaining('Nobody is told')]);
+  expect(removed.warnings.map(({ en }) => en)).toEqual([expect.stringContaining('No alerts will be sent')]);
   const record = await withSharedSecrets({ ...BASE, hostsNotify: true }, removed);
   for (const host of [await join('first', {}, real, record), await join('second', withKey, real, record)]) {
     expect(host.draft.has('notifyUrlFile')).toBe(false);

@@ -123,7 +123,7 @@ test.for<[string, Scene]>([
   ['cannot write to backups', { shell: shellOf('reader') }],
   ['cannot write to backups', { shell: shellOf('reader'), of: 'offsite' }],
   ['cannot read gone', { settings: { offsiteBucket: 's3://gone' } }],
-  ['they expire', { shell: { ...shellOf('new'), AWS_SESSION_TOKEN: 'token' } }],
+  ['they are temporary', { shell: { ...shellOf('new'), AWS_SESSION_TOKEN: 'token' } }],
   ['another server', { shell: { ...shellOf('new'), AWS_ENDPOINT_URL: 'https://other.invalid' } }],
   ['snapshot.env', { serviceVariables: shellOf('new') }],
   ['write it into', { isOwnFile: true }],
@@ -131,7 +131,7 @@ test.for<[string, Scene]>([
 ])('the saved key stays, and init says "%s": %j', async ([reason, scene]) => {
   const { notes, file, ...plan } = await repeatInit(scene);
   expect(plan).toMatchObject({ key: fileOf('old'), replaced: [], failure: undefined });
-  expect(notes).toContain(`${file} stay in use. Those of AWS_ACCESS_KEY_ID differ`);
+  expect(notes).toContain(`${file} stay in use. The credentials from AWS_ACCESS_KEY_ID differ`);
   expect(notes).toContain(reason);
   expect(notes).not.toContain('secret-of');
 });
@@ -198,7 +198,7 @@ test("keys of another server's bucket of the same name do not replace those that
   writeModelStore(dir.file('full'), rowsOfHistory([[{ key: 'a' }]]));
   await new TestRepository(used.bucket).addFull(dir.file('full'));
   const trial = { cluster: 'test', mayWrite: false, signal };
-  expect((await findLostAccess(used, empty, trial))?.en).toBe('they do not lead to the backups of test');
+  expect((await findLostAccess(used, empty, trial))?.en).toBe('they give no access to the backups of test');
   expect(await findLostAccess(used, used, trial)).toBeUndefined();
 });
 

@@ -28,7 +28,7 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   const { proven, restoreMs } = proofs;
   const unproven = hasUnreadableProof(proofs.listed)
     ? { en: 'test restore unknown (its record cannot be read)', zh: '恢复测试结果未知（其记录无法读取）' }
-    : { en: 'no test restore has passed yet', zh: '尚无通过的恢复测试' };
+    : { en: 'no successful test restore yet', zh: '尚无通过的恢复测试' };
   const parts = [
     ownText({ en: `Restorable to revision ${formatCount(to)}`, zh: `可恢复到 revision ${formatCount(to)}` }),
     proven === undefined

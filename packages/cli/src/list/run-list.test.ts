@@ -56,12 +56,12 @@ test('lists ranges, stale fulls, the deltas of each full, forks, gaps and damage
   expect(text).toMatch(/^ +1 +100 +2026-11-20 06:01:40Z +2\.0 MB +1, 1\.5 kB +not tested +生产\/t00000001/m);
   expect(text).toMatch(/^ +1 +200 .*MB +1, 1\.5 kB +not tested +stale +生产/m);
   expect(text).toContain('3 full snapshots and 2 deltas, 6.0 MB');
-  expect(text).toMatch(/^Timeline 2: begun at revision 180, because the cluster did not continue/m);
+  expect(text).toMatch(/^Timeline 2: started at revision 180, because the cluster's history diverged/m);
   expect(text).toMatch(/^Gap: timeline 1, revisions 201 onwards/m);
   expect(text).toMatch(/^Gap: timeline 1, revisions 151 to 199 cannot be restored$/m);
   expect(text).toMatch(/^Incomplete: x\.db has no manifest$/m);
   expect(text).toMatch(/^Damaged: y\.json: it is no JSON$/m);
-  expect(text).toMatch(/not written by etcd-ops, left alone: 1$/m);
+  expect(text).toMatch(/not written by etcd-ops, ignored: 1$/m);
 });
 
 test('on a narrow terminal keys are not broken, but get separate lines', () => {
@@ -116,13 +116,13 @@ test('lists every proof, and calls a full passed only after a confirmed test res
   const list = (...more: string[]) => typeCommand(listCommand, ...backups.flags, ...more);
 
   const table = await list('-o', 'table');
-  expect(table.split('Proofs')[0]!.match(/passed|FAILED|not tested|unknown/g)).toEqual([
+  expect(table.split('Verification results')[0]!.match(/passed|FAILED|not tested|unknown/g)).toEqual([
     'passed',
     'FAILED',
     'not tested',
     'unknown',
   ]);
-  expect(table).toContain('Proofs (the newest 5 of 7');
+  expect(table).toContain('Verification results (the newest 5 of 7');
   expect((await list('-o', 'table', '--all')).match(/^2026-11-20/gm)).toHaveLength(7);
   const { all } = listSchema.parse(JSON.parse(await list('--all'))).proofs;
   expect(all.map(({ key }) => key)).toEqual(keys.toReversed());
@@ -147,12 +147,12 @@ test('a comparison without a key is no doubt, and a proof that cannot be read is
   expect(listSchema.parse(JSON.parse(await list())).proofs.all).toHaveLength(7);
 
   await write(7, { problem: 'A delta is damaged' });
-  expect((await list('-o', 'table')).match(/not yet compared|never proven/g)).toEqual([
+  expect((await list('-o', 'table')).match(/not yet compared|no successful test restore yet/g)).toEqual([
     'not yet compared',
-    'never proven',
+    'no successful test restore yet',
   ]);
   await store.put(await write(8, { proof: 'chain', verdict: 'ok' }), Buffer.from('{'));
-  expect(await list('-o', 'table')).toContain('proof unknown');
+  expect(await list('-o', 'table')).toContain('test restore unknown');
   const { printed } = await tryCommand(checkCommand, '--no-etcd', ...backups.flags, '-o', 'table');
   expect(printed).toMatch(/^WARN +test restore +unknown/m);
 });

@@ -196,7 +196,7 @@ test('--yes leaves the off-site copy, and names the flag with which one call cut
     '--keep-offsite',
   );
   expect((await applyWithOffsite('latest', '--include-offsite')).error?.message).toMatch(
-    /Confirmation needed.*off-site copy loses/s,
+    /Confirmation needed.*also deleted from the off-site copy/s,
   );
   expect(await keysIn(copy)).toEqual(untouched);
   expect((await applyWithOffsite('26@2', '--yes', '--include-offsite')).error).toBeUndefined();

@@ -72,18 +72,18 @@ test('when all is well, a few lines say until when, proven when, and how long a 
   expect(render([shown({ repository: WELL })]).split('\n')).toEqual([
     'prod: all is well',
     '',
-    'restorable  until 2026-11-20 11:59:59Z (1 s ago), revision 2,000',
-    'proven      2026-11-20 09:58:20Z (2 h ago), by a test restore up to revision 1,900',
-    'recovery    a restore takes 61.0 s',
-    'database    40 MB of 2.0 GB quota (2 %)',
+    'restorable    until 2026-11-20 11:59:59Z (1 s ago), revision 2,000',
+    'test restore  passed 2026-11-20 09:58:20Z (2 h ago), up to revision 1,900',
+    'recovery      a restore takes 61.0 s',
+    'database      40 MB of 2.0 GB quota (2 %)',
     '',
-    'Add --verbose for the capture, the tasks and the store.',
+    'Add --verbose for details on the capture, the tasks and the store.',
   ]);
 });
 
 test('a cluster whose members nobody has seen is not called well', () => {
   const { capture: _, ...unseen } = REPORT;
-  expect(render([shown({}, unseen)])).toMatch(/^prod: the backups are well, and the state of etcd is unknown\n/);
+  expect(render([shown({}, unseen)])).toMatch(/^prod: the backups are healthy, but the state of etcd is unknown\n/);
 });
 
 test('what was not checked is named, and an unknown quota is not taken for room', () => {
@@ -91,7 +91,7 @@ test('what was not checked is named, and an unknown quota is not taken for room'
   expect(render([shown({}, elsewhere)])).toMatch(/^prod: all is well\n[^]*\nnot checked +whether configured alerts/);
   const { quotaBytes: _quota, ...etcd } = ETCD;
   const text = render([shown({}, { ...REPORT, capture: { ...REPORT.capture!, etcd } })]);
-  expect(text).toMatch(/^prod: the backups are well, and etcd does not report its quota\n/);
+  expect(text).toMatch(/^prod: the backups are healthy, but etcd does not report its quota\n/);
 });
 
 test('what the repository holds counts, not what the services believe to have stored', () => {
@@ -200,7 +200,7 @@ test('a store is shown once with its clusters, and --verbose still has each clus
   const text = render([...fleet, shown({ cluster: 'unseen' }, { ...REPORT, capture: { at: iso(1), watching: true } })]);
   expect(text).toMatch(/^3 clusters with the store s3:\/\/eu \(c0, c1, c2\), for example c0:\nCRITICAL/);
   expect(text.match(/CRITICAL/g)).toHaveLength(1);
-  expect(text).toContain('3 of 31 clusters have problems.\nFor 1 without a problem, the state of etcd');
+  expect(text).toContain('3 of 31 clusters have problems.\nFor 1 cluster without known problems, the state of etcd');
   expect(render(fleet, { verbose: true }).match(/^c\d+:/gm)).toHaveLength(30);
 });
 
@@ -215,9 +215,11 @@ test('a named cluster of a fleet is shown alone, and a wrong name is not taken f
 test('the details have the range, the size and lasting errors', () => {
   const failure = { of: 'full', at: iso(30), code: 'ETCD_TIMEOUT', message: 'a: no\nanswer', remedy: '', attempts: 3 };
   const rows = rowsOf({ failures: [failure], repository: { ...WELL, incomplete: 1 } });
-  expect(rows.get('ERROR')).toBe('full, 2026-11-20 11:59:30Z (30 s ago), 3 attempts: a: no answer (ETCD_TIMEOUT)');
+  expect(rows.get('ERROR')).toBe(
+    'full snapshot, 2026-11-20 11:59:30Z (30 s ago), 3 attempts: a: no answer (ETCD_TIMEOUT)',
+  );
   expect(rows.get('newest range')).toBe('revisions 100 to 2,000 of timeline 1');
-  expect(rows.get('stored')).toBe('1 full, 2 deltas, 3.0 MB in Local /bak; 1 incomplete full');
+  expect(rows.get('stored')).toBe('1 full snapshot, 2 deltas, 3.0 MB in Local /bak; 1 incomplete full snapshot');
 });
 
 test('after deltas were turned off, the newest full is what is durable', () => {
@@ -232,9 +234,9 @@ test('reports TTLs until they are stored, because a restore would lack them', ()
   const owner = { version: 1, watcher: 'abcdefgh-1', since: iso(600), capture } as const;
   const said = (messages: number, facts: object = {}): string | undefined =>
     rowsOf({ owner: { ...owner, capture: { ...capture, ...facts } }, backlog: { messages } }).get('lease TTLs');
-  expect(said(3)).toBe('2,005 not stored yet: 5 still to be read from etcd, 2,000 waiting in NATS');
+  expect(said(3)).toBe('2,005 not uploaded yet: 5 still to be read from etcd, 2,000 waiting in NATS');
   // An empty stream is more recent information than the watcher's last report.
-  expect(said(0)).toBe('5 not stored yet: 5 still to be read from etcd');
+  expect(said(0)).toBe('5 not uploaded yet: 5 still to be read from etcd');
   expect(said(0, { ttlsAsked: 0 })).toBeUndefined();
 });
 
@@ -256,23 +258,36 @@ test('a failed task does not imply missing backups when the repository was not r
   const failed = { version: 1 as const, taskId: 'x', finishedAt: iso(9), ok: false, summary: {} };
   const rows = rowsOf({ last: { full: failed, delta: failed } });
   const said = 'FAILED 2026-11-20 11:59:51Z (9 s ago); before that: see `etcd-ops list`';
-  expect([rows.get('last full'), rows.get('last delta')]).toEqual([said, said]);
+  expect([rows.get('last full snapshot'), rows.get('last delta')]).toEqual([said, said]);
 });
 
 test('changes are called not stored only when that is known', () => {
   const end = { timeline: 1, revision: 2_000 };
   const labelOf = (missing: Warning): string | undefined => {
     const { status } = shown({ repository: { ...WELL, missing } });
-    return /^(not stored|unconfirmed) /m.exec(render([{ status, facts: { backups: BACKUPS } }]))?.[1];
+    return /^(not uploaded|may be missing) /m.exec(render([{ status, facts: { backups: BACKUPS } }]))?.[1];
   };
-  expect(labelOf(new Warning('writerSilent', { ...end, heard: { host: 'ops1', at: iso(63) } }))).toBe('unconfirmed');
-  expect(labelOf(new Warning('changesNotStored', { ...end, reason: 'a timeout' }))).toBe('not stored');
+  expect(labelOf(new Warning('writerSilent', { ...end, heard: { host: 'ops1', at: iso(63) } }))).toBe('may be missing');
+  expect(labelOf(new Warning('changesNotStored', { ...end, reason: 'a timeout' }))).toBe('not uploaded');
+});
+
+test('the advice on a daemon that reports late waits until its record has expired, or for --verbose', () => {
+  const missing = new Warning('writerSilent', { timeline: 1, revision: 2_000, heard: { host: 'ops1', at: iso(63) } });
+  const writer = { host: 'ops1', renewedAt: iso(63), seenAt: iso(63) };
+  const onWorkstation = (more: object, verbose = false): string => {
+    const { status } = shown({ repository: { ...WELL, missing, ...more } });
+    return render([{ status, facts: { backups: BACKUPS } }], { verbose });
+  };
+  expect(onWorkstation({ writer })).toMatch(/^daemon +on ops1, last reported .* \(63 s ago\)$/m);
+  expect(onWorkstation({ writer })).not.toContain('may be missing');
+  expect(onWorkstation({ writer }, true)).toContain('may be missing');
+  expect(onWorkstation({})).toContain('may be missing');
 });
 
 test('a failed full does not hide the previous one', () => {
   const failed = { version: 1 as const, taskId: 'x', finishedAt: iso(9), ok: false, summary: {} };
   const newestFull = { key: 'k', timeline: 1, revision: 7, bytes: 1_000, time: iso(100) };
-  expect(rowsOf({ last: { full: failed }, repository: { ...STORED, newestFull } }).get('last full')).toBe(
+  expect(rowsOf({ last: { full: failed }, repository: { ...STORED, newestFull } }).get('last full snapshot')).toBe(
     'FAILED 2026-11-20 11:59:51Z (9 s ago); before that: revision 7, 1.0 kB, 2026-11-20 11:58:20Z (100 s ago)',
   );
 });
@@ -310,7 +325,7 @@ test('speaks Chinese as well, with the remedy for the very cause of a failure', 
   );
   expect(text).toContain('手册：docs/zh/operations/monitoring.md#backups-stand-still');
   expect(text).toMatch(/上次全量备份 +revision 1,700，1\.0 kB，2026-11-20 11:58:20Z（100 秒前）/);
-  expect(text).toMatch(/下次备份清理 +2026-11-20 12:01:30Z（90 秒后）/);
+  expect(text).toMatch(/下次垃圾回收 +2026-11-20 12:01:30Z（90 秒后）/);
   expect(text).toMatch(/错误 +增量备份，.*，已尝试 3 次：/);
   expect(text).not.toMatch(/\b(last|next|ago|nothing|none|full|delta)\b/);
 });
@@ -318,8 +333,8 @@ test('speaks Chinese as well, with the remedy for the very cause of a failure', 
 const withReading = (more: object): ClusterReport => ({ ...REPORT, repository: { ...REPORT.repository!, ...more } });
 
 test.each([
-  ['the store has none', { backups: BACKUPS }, 'not yet'],
-  ['the services found none', { report: REPORT }, 'not yet'],
+  ['the store has none', { backups: BACKUPS }, 'none has passed yet'],
+  ['the services found none', { report: REPORT }, 'none has passed yet'],
   [
     'the store refuses',
     { report: REPORT, backups: new EtcdOpsError('STORE_DENIED', { message: 'refused' }) },
@@ -333,5 +348,5 @@ test.each([
     'unknown',
   ],
 ])('the row of the proof when %s', (_, facts, words) => {
-  expect(render([{ ...shown({}), facts }])).toMatch(new RegExp(`^proven +${words}`, 'm'));
+  expect(render([{ ...shown({}), facts }])).toMatch(new RegExp(`^test restore +${words}`, 'm'));
 });

@@ -39,6 +39,8 @@ test('status names the revisions that a stopped daemon has not stored', async ()
       verbose: false,
     });
   };
-  expect(await shown(1)).not.toMatch(/lack|not stored/);
-  expect(await shown(900)).toMatch(/lack the newest changes.*not stored .*had reached revision 900/s);
+  expect(await shown(1)).not.toMatch(/missing|not uploaded/);
+  expect(await shown(900)).toMatch(
+    /newest changes are missing from the backups.*not uploaded .*had reached revision 900/s,
+  );
 });

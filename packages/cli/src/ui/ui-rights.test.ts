@@ -22,7 +22,7 @@ test('ui-user gives exactly the named rights, and changes only the named user', 
     return await users.find('ada');
   };
 
-  await expect(run('add ada')).rejects.toThrow('exists already');
+  await expect(run('add ada')).rejects.toThrow('already exists');
   expect(await run('role ada --role reader --secrets')).toEqual({
     ...admin,
     grants: [{ role: 'reader', secrets: true }],

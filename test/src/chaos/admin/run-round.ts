@@ -57,7 +57,7 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
       await expectHealthy({ targets, run: (words) => active.run(words), justified });
     }
     // Another alarm may keep the heartbeat of a clone back, and then the oracle has no claim to refute.
-    if (/writes nothing to the repository|written by +the host clone/.test(transcript.at(-1)!)) {
+    if (/writes nothing to the repository|daemon +on clone/.test(transcript.at(-1)!)) {
       findings.push('a clone has displaced production');
     }
   } catch (error) {

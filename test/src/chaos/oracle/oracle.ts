@@ -68,9 +68,9 @@ export class Oracle implements AsyncDisposable {
     this.#deletedMs = Date.now();
   }
 
-  /** Takes the English output of a `status` for this cluster that has just ended. Returns whether it calls the backups well. */
+  /** Takes the English output of a `status` for this cluster that has just ended. Returns whether it calls the backups healthy. */
   noteStatus(output: string): boolean {
-    if (!/^\S+: (?:all is|the backups are) well/m.test(output)) return false;
+    if (!/^\S+: (?:all is well|the backups are healthy)/m.test(output)) return false;
     const until = /restorable +until (\S+ \S+Z)/.exec(output)?.[1];
     this.#noteClaim('status', until === undefined ? 0 : Date.parse(until) - this.#clockAheadMs - OBSERVATION_LAG_MS);
     return true;

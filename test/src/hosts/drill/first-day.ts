@@ -144,7 +144,7 @@ async function setUp({ name, layout, hosts, survivor, type }: Day, survivors: Su
   const ofDrill = `--role workstation --config ${home}/.config/etcd-ops/config.yaml`;
   const rehearsal = await type(`${printed} --identity-file ${keyFile} ${user} ${ofDrill}`, {
     env: s3.variables,
-    answers: { 'name an SSH login': 'ops@m1\r' },
+    answers: { 'enter an SSH login': 'ops@m1\r' },
   });
   for (const text of [output, rehearsal]) assert.equal(text.includes('v2 API (/old)'), layout.hasV2 === true);
   assert.match(await type('etcd-ops check --recovery'), /OK +recovery over ssh/);
