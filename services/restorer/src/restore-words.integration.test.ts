@@ -117,7 +117,7 @@ test('contradictory options are refused at once, by plan and restore alike', asy
     [{ bumpRevision: 5 }, 'bumpRevision needs markCompacted'],
     [{ bumpRevision: 5, markCompacted: true, safeBump: true }, 'contradict each other'],
     [{ leases: 'drop', leaseUnknownTtl: '60s' }, 'contradict each other'],
-    [{ leaseUnknownTtl: '1500ms' }, 'is not possible'],
+    [{ leaseUnknownTtl: '1500ms' }, 'is not valid'],
     [{ beforeDelete: 'a', revision: 3 }, 'Specify only one of'],
     [{ prefix: true }, 'prefix can be used only together with beforeDelete'],
     [{ destination: 'elsewhere' }, 'has no destination elsewhere'],

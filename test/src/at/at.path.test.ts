@@ -61,7 +61,7 @@ describe('etcd-ops at', skipFor(missingServers()), () => {
       at([String(history.moments.updated.revision)], [...etcdctl, 'get', '/config/colour']),
     );
     expect(stdout, stderr).toBe('/config/colour\ngreen\n');
-    expect(stderr).toContain('Writes to it are thrown away');
+    expect(stderr).toContain('Writes to it are discarded');
   });
 
   test.each(['undelete', 'rollback'])('%s refuses the etcd of the past', async (command) => {
@@ -71,7 +71,7 @@ describe('etcd-ops at', skipFor(missingServers()), () => {
     );
     const words = [command, '--prefix', '/jobs/', '--revision', '5', '--yes', ...history.repository.flags];
     const { exitCode, stderr } = await runCli(words, { env: Object.fromEntries(own) });
-    expect([exitCode, stderr]).toEqual([2, expect.stringContaining('Type exit first')]);
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining('Type exit to leave this shell')]);
   });
 
   test('a signal reaches the program', async () => {
@@ -82,7 +82,7 @@ describe('etcd-ops at', skipFor(missingServers()), () => {
 
   test('a flag that names another cluster is refused', async () => {
     const { exitCode, stderr } = await runCli(at(['latest'], ['kubectl', '--kubeconfig=/nonexistent', '-o', 'json']));
-    expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/^etcd-ops: --kubeconfig would lead/)]);
+    expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/^etcd-ops: --kubeconfig would connect/)]);
   });
 
   test('get prints a table only where no script reads its pairs', async () => {

@@ -82,11 +82,11 @@ test('two clusters with one name: the second waits, takes over from a killed dae
     runCli(['restore', '--plan', ...repository, '--data-dir', scratch.file('planned'), ...flags]);
   const unchosen = await planned();
   expect(unchosen.exitCode).toBe(5);
-  expect(unchosen.stderr).toMatch(/AFTER A LOSS.*`etcd-ops restore --plan .* --timeline 1`/s);
+  expect(unchosen.stderr).toMatch(/AFTER A DATA LOSS.*`etcd-ops restore --plan .* --timeline 1`/s);
   for (const timeline of ['1', '2']) expect((await planned('--timeline', timeline)).exitCode).toBe(0);
   const across = await runCli(['diff', '5@1', 'latest', ...repository]);
   expect(across.stdout).toMatch(/created.*first7 +\(only in timeline 1\)/);
-  expect(across.stderr).toContain('--timeline 1 compares within that timeline alone.');
+  expect(across.stderr).toContain('To compare within that timeline only, add --timeline 1.');
   expect((await runCli(['diff', '2', 'latest', '--timeline', '1', ...repository])).stdout).toMatch(/created.*first7/);
 
   const membersOf = (plan: typeof first): string[] => [

@@ -109,7 +109,7 @@ describe('selecting keys and objects', skipFor(missingServers()), () => {
   test.each([
     ['diff 2 latest deploy/wbe -n shop', /No key differs/, 'Did you mean deployments/web -n shop?'],
     ['get deploy api -n blog', /^$/, 'Did you mean deployments/api -n shop?'],
-    ['history cm -n shpo', /^No stored revision/, 'Did you mean -n shop?'],
+    ['history cm -n shpo', /^The backups contain no changes/, 'Did you mean -n shop?'],
     ['get /app/limist', /^$/, 'Did you mean /app/limits?'],
     ['get /registry/', /^$/, 'Did you mean --prefix /registry/?'],
     ['get --namespace never -o json', /"items": ?\[\s*\]/, 'The namespace never was not found'],

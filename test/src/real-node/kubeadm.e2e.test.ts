@@ -107,7 +107,7 @@ describe('a control plane of kubeadm', { ...skipFor(MISSING), timeout: NODE_TIME
     // The kubelet starts etcd again, without data, and the pod backs that up.
     await shell(`rm -rf /var/lib/etcd/* && crictl stop --timeout 0 ${await containersOf('etcd')}`);
     const warning = await shell(
-      `until { ${restoreCommand('--plan')} 2>&1 || true; } | grep -A 2 'AFTER A LOSS'; do sleep 3; done`,
+      `until { ${restoreCommand('--plan')} 2>&1 || true; } | grep -A 2 'AFTER A DATA LOSS'; do sleep 3; done`,
     );
     expect(warning).toContain('--timeline 1 restores');
     await followRunbook(`--timeline 1 --revision ${revision}`);

@@ -320,7 +320,7 @@ describe('undelete through the command, NATS and HTTP', skipFor(reason), () => {
     const undelete = ['undelete', '/locks/one', '--yes'];
     expect(summarizePlan(await plansOf(['/locks/one']))).toMatchObject({ guessedTtl: { keys: 1, seconds: 60 } });
     const { exitCode, stdout } = await run([...undelete, ...sources.command]);
-    expect([exitCode, stdout]).toEqual([8, expect.stringContaining('60 s is a guess')]);
+    expect([exitCode, stdout]).toEqual([8, expect.stringContaining('so 60 s is assumed')]);
     await write(['/locks/one']);
     await succeed([...undelete, '--lease-unknown-ttl', '900s', ...sources.command]);
     // Its lease has the guessed TTL of the one before, and its end would add a revision during a later test.

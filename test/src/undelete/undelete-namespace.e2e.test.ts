@@ -78,7 +78,7 @@ test('a deleted namespace comes back under live controllers', async (context) =>
     '--progress',
     'plain',
   ]);
-  await undeleting.printed('configmaps/recipe -n shop holds it with the finalizer');
+  await undeleting.printed('configmaps/recipe -n shop blocks the deletion with the finalizer');
   const held = await call('GET', `${SHOP}/configmaps/recipe`);
   await call('PUT', `${SHOP}/configmaps/recipe`, { ...held, metadata: { ...held.metadata, finalizers: [] } });
   const { exitCode, stdout, stderr } = await undeleting.result;

@@ -13,34 +13,35 @@ import {
 import { readBackupWriters } from '../restore/backup-origin.ts';
 import type { ListedBackups } from './listed-backups.ts';
 
-/** Versions up to 0.8 do not record their period of deltas, so its default is assumed. */
+/** Versions up to 0.8 do not record how often they upload a delta, so the default interval is assumed for them. */
 const DELTA_PERIOD_MS = 10_000;
 
-/** What the daemons of a cluster have recorded in its repository. A copy has none of it. */
+/** The status records that the daemons of a cluster have written to its repository. A copy of the repository has no such records. */
 export interface DaemonRecords {
   writers: readonly WriterEntry[];
   standbys: readonly StandbyRecord[];
 }
 
-/** What those records show of the time after the end of the backups. */
+/** What the daemons' records reveal about changes that were made after the newest backup. */
 export interface AfterEnd {
-  /** A revision that the backups lack, and that is not just on its way. */
+  /** A revision that etcd reached, but that is missing from the backups and is not simply waiting for the next regular upload. */
   reached?: SeenRevision | undefined;
-  /** The hosts in whose state directories changes may wait. */
+  /** The hosts whose state directories may contain changes that have not been uploaded. */
   hosts: string[];
-  /** The writer that heard etcd last. */
+  /** The active daemon that most recently received a response from etcd. */
   last?: { state: WriterState; heard: { host: string; at: string }; seen: SeenRevision };
 }
 
 /**
- * - `running`: its next renewal is not yet overdue, although it may have failed a moment ago.
- * - `restarted`: it has not reached etcd since its start.
- * - `silent`: it has died, has lost the store, or was stopped without the store.
- * - `ended`: it has recorded the last revision that it knew, and captures no more.
+ * The state of an active daemon, according to its record:
+ * - `running`: the next renewal of the record is not overdue yet, although the daemon may have failed just now.
+ * - `restarted`: the daemon has not reached etcd since it started.
+ * - `silent`: the daemon has crashed, cannot reach the store, or was stopped while the store was unreachable.
+ * - `ended`: the daemon has recorded the last revision that it knew, and has stopped capturing.
  */
 type WriterState = 'running' | 'restarted' | 'silent' | 'ended';
 
-/** Reads the records in one round trip. Those that cannot be read are left out, because a restore works without them. */
+/** Reads the daemons' records in one round trip. Unreadable records are skipped, because a restore does not need them. */
 export async function readDaemonRecords(
   { store, inventory }: Pick<ListedBackups, 'store' | 'inventory'>,
   signal?: AbortSignal,
@@ -56,8 +57,8 @@ export async function readDaemonRecords(
 }
 
 /**
- * Compares the records with the end of the backups. The writer that heard etcd last decides. The highest revision would
- * not do, because a cluster that was restored to the end of its backups continues their timeline.
+ * Compares the daemons' records with the end of the backups, using the daemon that most recently received a response from etcd. Using the
+ * highest recorded revision would be wrong, because a cluster that was restored to the end of its backups continues the same timeline.
  */
 export function compareWithEnd({ writers, standbys }: DaemonRecords, end: RestorableRange, nowMs: number): AfterEnd {
   const ofTimeline = writersOfTimeline(writers, end.timeline);
@@ -80,20 +81,20 @@ export function compareWithEnd({ writers, standbys }: DaemonRecords, end: Restor
         one.seen.revision > end.to ||
         (stateOf(one, nowMs) === 'silent' && one.heardMs + one.record.ttlMs > (end.toTimeMs ?? 0)),
     )
-    // Only a daemon with a private NATS counts its renewals.
+    // Only a daemon with its own embedded NATS server counts the renewals of its record.
     .flatMap((one) => (one.record.renewal === undefined ? [] : one.record.host));
   return { reached, hosts: [...new Set(hosts)], last: { state, heard, seen } };
 }
 
-/** Returns the last response of etcd that a daemon has recorded for a timeline. A renewal of a record is no such response. */
+/** Returns the last response from etcd that any daemon has recorded for a timeline. Renewing a record does not count as a response. */
 export function findLastSeen({ writers, standbys }: DaemonRecords, timeline: number): SeenRevision | undefined {
   const [last] = writersOfTimeline(writers, timeline);
-  // A standby does not know the timeline of what it sees, so it counts only for the newest one.
+  // A standby does not know which timeline its revisions belong to, so its record is used only for the newest timeline.
   const isNewest = writers.every(({ record }) => record.timeline <= timeline);
   return last && (seenAfter(last, isNewest ? standbys : [])[0] ?? last.seen);
 }
 
-/** Returns the writers of a timeline, beginning with the one to which etcd responded last. */
+/** Returns the daemons that have written a timeline, sorted so that the daemon with the most recent response from etcd comes first. */
 function writersOfTimeline(writers: readonly WriterEntry[], timeline: number): Writer[] {
   return writers
     .map((entry) => asOfTimeline(entry, timeline))
@@ -102,7 +103,7 @@ function writersOfTimeline(writers: readonly WriterEntry[], timeline: number): W
     .toSorted((left, right) => right.seenMs - left.seenMs);
 }
 
-/** Returns what standbys have seen of the same cluster later than a writer, newest first. */
+/** Returns the revisions of the same cluster that standbys saw after the active daemon's last response from etcd, newest first. */
 function seenAfter({ record, seenMs }: Writer, standbys: readonly StandbyRecord[]): SeenRevision[] {
   return standbys
     .flatMap((standby) => standby.seen ?? [])
@@ -111,7 +112,7 @@ function seenAfter({ record, seenMs }: Writer, standbys: readonly StandbyRecord[
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 
-/** Presents a writer that has gone on to another timeline as one that has ended on this one. */
+/** If a daemon has moved on to another timeline, returns its record as if the daemon had stopped at the end of the given timeline. */
 function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
   const { former, due: _, ...record } = entry.record;
   if (former?.timeline !== timeline) return entry;
@@ -123,13 +124,13 @@ function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
 
 type Writer = NonNullable<ReturnType<typeof describeWriter>>;
 
-/** Returns undefined for a writer that records no revision, as one without deltas. */
+/** Returns undefined if the daemon records no revision, for example because it takes no deltas. */
 function describeWriter(entry: WriterEntry) {
   const { record } = entry;
   const seen = record.headRevision === undefined ? record.due : { revision: record.headRevision, at: record.seenAt };
   if (seen === undefined) return undefined;
   const aheadMs = record.skew?.isOver === false ? record.skew.aheadSeconds * 1_000 : 0;
-  // Services keep their listings, so the listed time may be that of an earlier renewal.
+  // Services cache their listings, so the modification time in a listing may belong to an earlier renewal of the record.
   const heardMs = Math.max(entry.modifiedAtMs, Date.parse(seen.at) + (record.silentMs ?? 0));
   return {
     entry: { ...entry, modifiedAtMs: heardMs },

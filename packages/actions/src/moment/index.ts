@@ -1,11 +1,12 @@
 /**
- * The one way from a time, a revision, a name or "the newest" to a state of the backups.
+ * Resolves a point in time (a time, a revision, a backup name or "the newest") to a state in the backups. All commands and services use
+ * this code for that purpose. In identifiers, a point in time is called a "moment".
  *
- * 1. `listBackups` has the waiting changes stored, and then lists the repository.
- * 2. `resolveMoment` chooses the timeline and the revision. It does the first step itself, unless several moments of
- *    one request share a listing.
- * 3. `momentDoubts` finds the reasons why that state may not be the intended one. They are warnings of the plan.
- *    `unstoredWarnings` has those about the end of the backups, which it compares with the records of the daemons.
+ * 1. `listBackups` asks the daemon to upload its backlog, and then lists the repository.
+ * 2. `resolveMoment` chooses the timeline and the revision. It calls `listBackups` itself, unless several points in time of one request
+ *    share a listing.
+ * 3. `momentDoubts` returns warnings if the chosen state may not be the state that the user intended. `unstoredWarnings` compares the end
+ *    of the backups with the daemons' records, and warns if recent changes are missing.
  */
 export { unstoredWarnings } from './unstored-changes.ts';
 export { isMomentDoubt } from './moment-doubts.ts';

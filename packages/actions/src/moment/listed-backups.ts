@@ -1,10 +1,10 @@
 import type { Identities, Inventory, ObjectStore, UnstoredChanges } from '@etcd-ops/core';
 
-/** One listing of a repository, in which moments are resolved. */
+/** One listing of a repository, against which points in time are resolved. */
 export interface ListedBackups {
   store: ObjectStore;
   inventory: Inventory;
   identities?: Identities | undefined;
-  /** What the flush before the listing has left in NATS. */
+  /** The changes that were still in NATS, and not uploaded, after the flush that preceded the listing. */
   unstored?: UnstoredChanges | undefined;
 }

@@ -29,14 +29,14 @@ export function isMomentDoubt({ id }: Warning): boolean {
   return DOUBTS.includes(id);
 }
 
-/** Returns the reasons why the state that was `found` for a moment may not be the one that the user means. */
+/** Returns warnings if the state that was `found` for a point in time may not be the state that the user intended. */
 export async function momentDoubts(
   backups: ListedBackups,
   to: WantedMoment,
   found: State,
   { records: given, nowMs = Date.now(), signal }: DoubtOptions = {},
 ): Promise<Warning[]> {
-  // A revision or a name says exactly which state is meant, also after an accident.
+  // A revision or a backup name identifies the state exactly, so no warning is needed, even after an accidental deletion.
   if (to.kind === 'revision' || to.kind === 'snapshot') return [];
   const { inventory } = backups;
   const records = given ?? (await readDaemonRecords(backups, signal));
@@ -56,15 +56,15 @@ export async function momentDoubts(
   return doubts;
 }
 
-/** Returns the last time at which etcd is known to have been in a state. */
+/** Returns the latest time at which etcd is known to have still been at the given revision. */
 function unchangedUntilMs({ timeline, revision, latestObservedMs = 0 }: State, { writers }: DaemonRecords): number {
   const inState = writers.filter(({ record }) => record.timeline === timeline && record.headRevision === revision);
   return Math.max(latestObservedMs, ...inState.map(({ record }) => Date.parse(record.seenAt)));
 }
 
 /**
- * Names the first deletion before a state whose alarm is open. The age of an alarm is counted up to that state, because
- * a cluster that stopped right after its accident may be restored days later.
+ * Warns about the first deletion that precedes the restored state and still has an open alarm. The age of an alarm is measured up to the
+ * time of that state, because a cluster that stopped right after the deletion may be restored days later.
  */
 function deletionWarnings({ retention }: Inventory, found: State, nowMs: number): Warning[] {
   const pins = retention?.pins ?? [];

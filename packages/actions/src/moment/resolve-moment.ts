@@ -16,20 +16,20 @@ import { explainByUnstored, unstoredWarnings } from './unstored-changes.ts';
 /** Timeout of the flush before a read or a preview. It is short, because `nats req` waits 5 s by default. */
 export const READ_FLUSH_MS = 3_000;
 
-/** Backups whose newest changes may still wait in a daemon or fleet. */
+/** Backups whose newest changes may still be in the backlog of a daemon or fleet. */
 export interface GrowingBackups<Listed extends ListedBackups = ListedBackups> {
-  /** Has the changes up to a moment stored, or else all of them, and returns what is still missing. */
+  /** Requests the upload of the changes up to a point in time, or of all changes, and returns those that are still not uploaded. */
   flush: (upTo: WantedMoment | undefined) => Promise<UnstoredChanges | undefined> | undefined;
   list: () => Promise<Listed>;
 }
 
 export interface ResolvedMoment extends SettledMoment {
-  /** Its warnings begin with the doubts about the moment. */
+  /** The plan's warnings begin with those about the choice of the point in time. */
   plan: RestorePlan;
   backups: ListedBackups;
 }
 
-/** Lists the backups once they have the captured changes `upTo` a moment, or once the flush has failed. */
+/** Lists the backups after the captured changes `upTo` a point in time have been uploaded, or after that upload has failed. */
 export async function listBackups<Listed extends ListedBackups>(
   { flush, list }: GrowingBackups<Listed>,
   upTo?: WantedMoment,
@@ -39,7 +39,7 @@ export async function listBackups<Listed extends ListedBackups>(
 }
 
 /**
- * Resolves a moment to a revision of a timeline, with the objects that restore it and all doubts about it.
+ * Resolves a point in time to a revision of a timeline. The result includes the objects needed to restore that revision, and all warnings.
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, STORE_...
  */
 export async function resolveMoment(
@@ -50,7 +50,7 @@ export async function resolveMoment(
   const backups = 'list' in source ? await listBackups(source, to) : source;
   const { store, inventory, identities } = backups;
   const { signal, allowOlder } = options;
-  // The records are read beside the plan, which often takes a round trip, too.
+  // The records are read in parallel with the planning, which often needs a round trip to the store as well.
   const readRecords = lazily(async () => options.records ?? (await readDaemonRecords(backups, signal)));
   const reading = to.kind === 'revision' || to.kind === 'snapshot' ? undefined : readRecords();
   reading?.catch(() => undefined);
@@ -62,7 +62,7 @@ export async function resolveMoment(
   } catch (error) {
     if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
     const end = restorableRanges(inventory).at(-1);
-    // What the backups lack at their end explains no revision before it.
+    // Changes that are missing after the newest backup cannot be the reason why an earlier revision is not restorable.
     const isEarlier = to.kind === 'revision' && to.revision <= (end?.to ?? 0);
     const records = isEarlier ? undefined : await readRecords();
     throw explainByUnstored(error, unstoredWarnings(backups, records, options.nowMs));

@@ -10,7 +10,7 @@ import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { KeysRequest } from '../selection/select-keys.ts';
 import type { WantedMoment } from '../restore/restore-request.ts';
 
-/** The requested moment, once the deletion that it refers to is found. */
+/** The requested point in time, after any deletion that it refers to has been found. */
 export interface SettledMoment {
   restoreTo: CoreTarget;
   beforeDelete?: BeforeDelete;
@@ -38,7 +38,9 @@ export function isBeforeDelete(
   return target.kind.startsWith('before-delete');
 }
 
-/** Returns a filter for the deleted objects that a request names. `labelled` holds the keys that its label selector has matched. */
+/**
+ * Returns a filter for the deleted objects that a request selects. `labelled` contains the keys that match the request's label selector.
+ */
 export function deletedObjectsOf(
   request: KeysRequest & { labelled?: ReadonlySet<string> | undefined },
 ): Partial<SelectionWords> {

@@ -14,9 +14,9 @@ import type { ListedBackups } from './listed-backups.ts';
 type Lack = Warning<'changesNotStored' | 'writerUnreachable' | 'writerSilent' | 'writerWithoutEtcd'>;
 
 /**
- * Warns of changes that are known or likely to be missing at the end of the backups, by the result of the flush and the
- * records of the daemons. Nothing is missing after a failed flush if the delta has arrived since, if a full snapshot has
- * the changes, or if only TTLs of leases were waiting.
+ * Warns about changes that are known or likely to be missing at the end of the backups, based on the result of the flush and on the
+ * daemons' records. A failed flush causes no warning if the delta has been uploaded since, if a full snapshot contains the changes, or if
+ * the backlog contained only lease TTLs.
  */
 export function unstoredWarnings(
   { inventory, unstored }: Pick<ListedBackups, 'inventory' | 'unstored'>,
@@ -32,7 +32,7 @@ export function unstoredWarnings(
   const flush = isOutdated ? undefined : unstored;
   const { reached: reported, unreachable: place, captured, isPaused = false, reason = '' } = flush ?? {};
   const isCapturedAhead = captured !== undefined && (captured.timeline - timeline || captured.revision - revision) > 0;
-  // What was captured says more than an older answer of etcd.
+  // The captured revision is more recent evidence than an earlier response from etcd.
   const knownTo = !isCapturedAhead ? revision : captured.timeline === timeline ? captured.revision - 1 : Infinity;
   const reached = [reported, recorded].find((one) => one !== undefined && one.revision > knownTo);
   const hasFailed = flush !== undefined && place === undefined && captured === undefined;
@@ -52,7 +52,7 @@ export function unstoredWarnings(
   return [];
 }
 
-/** Says what the end of an earlier timeline lacks. That is the state to restore after etcd has come back empty. */
+/** Warns about changes that are missing at the end of an earlier timeline. Users restore that state after etcd has restarted empty. */
 export function formerEndWarnings(
   inventory: Inventory,
   timeline: number,
@@ -62,7 +62,7 @@ export function formerEndWarnings(
   const ranges = restorableRanges(inventory);
   const range = ranges.findLast((one) => one.timeline === timeline);
   if (range === undefined || range === ranges.at(-1)) return [];
-  // A standby does not know the timeline of what it sees.
+  // Standbys are ignored, because they do not know which timeline their revisions belong to.
   const { reached, hosts } = compareWithEnd({ writers, standbys: [] }, range, nowMs);
   return reached === undefined
     ? []
@@ -73,7 +73,7 @@ function describeEnd({ timeline, to: revision, toTimeMs }: RestorableRange) {
   return { timeline, revision, ...(toTimeMs !== undefined && { endAt: new Date(toTimeMs).toISOString() }) };
 }
 
-/** Gives the refusal of a moment beyond the backups the remedy that gets the missing changes. */
+/** If a requested revision lies after the newest backup, replaces the error's remedy with advice on how to upload the missing changes. */
 export function explainByUnstored(error: unknown, warnings: readonly Warning[]): unknown {
   const warning = warnings.find(({ id }) => id !== 'writerWithoutEtcd');
   if (warning === undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) return error;
@@ -83,7 +83,7 @@ export function explainByUnstored(error: unknown, warnings: readonly Warning[]):
 
 type State = { timeline: number; revision: number };
 
-/** Whether changes after the `end` of the backups could have led to another state than the one that was `found`. */
+/** Returns whether changes after the `end` of the backups could have made the request resolve to a different state than `found`. */
 export function dependsOnLater({ kind }: WantedMoment, found: State, end: State): boolean {
   if (kind === 'revision' || kind === 'snapshot') return false;
   return kind.startsWith('before-delete') || (found.timeline === end.timeline && found.revision === end.revision);

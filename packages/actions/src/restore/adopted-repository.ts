@@ -12,13 +12,13 @@ import {
 import type { RestoreContext } from './restore-request.ts';
 
 export interface AdoptedRepository extends Adopted, AsyncDisposable {
-  /** A native repository in scratch space, removed with the scope. */
+  /** A repository in the format of etcd-ops. It is in a temporary directory, which is deleted on disposal. */
   store: ObjectStore;
 }
 
 /**
- * Converts backups that another tool wrote into a temporary repository in our format, so that the usual restore can read them. `scope`
- * selects the part to convert. The id of their cluster is unknown, which is recorded as 0.
+ * Converts another tool's backups into a temporary etcd-ops repository, so that the normal restore code can read them. `scope` selects the
+ * part to convert. The cluster ID of such backups is unknown, and is recorded as 0.
  */
 export async function adoptRepository(
   source: ObjectStore,

@@ -13,7 +13,7 @@ import type { RestoreContext } from './restore-request.ts';
 import { giveMembersTo, missingParents, type Owner } from './owner.ts';
 import { runEngine, type RunOptions } from './run-engine.ts';
 
-/** The data directories to write, and the options that depend on where they are written. The plan is the same for all of them. */
+/** The data directories to write, and the options that depend on their location. The same plan applies to all directories. */
 export type RestorePlace = Pick<
   RunOptions,
   'dataDirs' | 'initialCluster' | 'token' | 'membership' | 'raftTerm' | 'receipt' | 'lastKeys' | 'sha256' | 'isDurable'
@@ -27,8 +27,8 @@ type ApplyContext = Pick<RestoreContext, 'signal' | 'onProgress'>;
 const FILE_MEMBER = { name: 'default', peerUrls: ['http://localhost:2380'] };
 
 /**
- * Writes the data directories of a planned restore. They appear whole or not at all. The report has the warnings of the plan, too.
- * It waits through an outage of the store, and reports that as a phase.
+ * Writes the data directories of a planned restore. The directories are created completely or not at all. The report includes the warnings
+ * of the plan. If the store is unreachable, the restore waits for it, and reports the wait as a progress phase.
  * @throws EtcdOpsError as `restorePlanned`.
  */
 export async function applyClusterRestore(

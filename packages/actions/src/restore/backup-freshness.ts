@@ -11,8 +11,8 @@ import { findLastSeen, type DaemonRecords } from '../moment/daemon-records.ts';
 import type { ListedBackups } from '../moment/listed-backups.ts';
 
 /**
- * Returns how current the backups of the restored timeline are. It states facts and judges nothing, because a daemon that cannot reach a running etcd
- * leaves the same records as one whose etcd has stopped.
+ * Returns how up to date the backups of the restored timeline are. The result contains only facts and no verdict, because the records look
+ * the same whether etcd has stopped or the daemon merely cannot reach it.
  */
 export function measureFreshness(inventory: Inventory, plan: RestorePlan, records?: DaemonRecords): BackupFreshness {
   const { timeline } = plan;
@@ -28,7 +28,9 @@ export function measureFreshness(inventory: Inventory, plan: RestorePlan, record
   };
 }
 
-/** The records are renewed only once a minute, so the end of the backups may be a later observation of etcd. */
+/**
+ * Returns the later of two observations of etcd. The daemons' records are renewed only once a minute, so the newest backup may be later.
+ */
 function laterOf(seen: SeenRevision | undefined, { revision, at }: BackupFreshness['backupsEnd']): SeenRevision | null {
   if (at === null) return seen ?? null;
   const isOutdated = seen === undefined || (seen.revision <= revision && Date.parse(seen.at) < Date.parse(at));
@@ -36,8 +38,9 @@ function laterOf(seen: SeenRevision | undefined, { revision, at }: BackupFreshne
 }
 
 /**
- * Returns when a copy of the backups was made, or undefined if the repository is no copy. Only a replica has a receipt. Other copies are
- * recognized by having no record of a writer, and are dated by the last backup that they received.
+ * Returns when a copy of the backups was made, or undefined if the repository is not a copy. Only a secondary store that the daemon
+ * maintains has a receipt with that time. Other copies are recognized by having no daemon record, and are dated by the last backup that
+ * they received.
  */
 export async function readCopyTime(
   { store, inventory }: Pick<ListedBackups, 'store' | 'inventory'>,
@@ -45,14 +48,14 @@ export async function readCopyTime(
 ): Promise<string | undefined> {
   if (inventory.writers !== undefined) return undefined;
   if (inventory.receivedAtMs !== undefined) {
-    // A restore works without the receipt.
+    // Errors are ignored, because a restore does not need the receipt.
     const receipt = await orError(() => readReplicaReceipt(store, inventory.cluster, signal));
     if (receipt !== undefined && !(receipt instanceof Error)) return receipt.startedAt;
   }
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   if (fulls.every(({ manifest }) => manifest.cause === 'import')) return undefined;
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
-  // A compaction may have run in the copy, long after it was made.
+  // Full snapshots made by `compact` are ignored, because `compact` may have run in the copy long after the copy was made.
   const received = [...fulls.filter(({ manifest }) => manifest.cause !== 'compact'), ...deltas];
   const lastMs = (received.length > 0 ? received : fulls).reduce((last, one) => Math.max(last, one.modifiedAtMs), 0);
   return new Date(lastMs).toISOString();

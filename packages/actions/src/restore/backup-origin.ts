@@ -14,17 +14,17 @@ export interface BackupOrigin {
   /** Names of the members; absent when not recorded. */
   members?: string[];
   endpoints?: string[];
-  /** Host of the daemon that stored it. */
+  /** Host of the daemon that uploaded the backup. */
   host?: string;
   /** Time of the cluster's last response; absent when not recorded. */
   lastSeen?: string;
-  /** Says that the restored members are not these. Only the JSON of a restore has it. */
+  /** A note that the restored members differ from the recorded members. It appears only in the JSON output of a restore. */
   otherMembers?: string;
 }
 
 /**
- * Reads the writer records, in which each backup daemon notes its host and the cluster that it backs up. Returns none if they cannot be
- * read, because a restore does not need them.
+ * Reads the records in which each active daemon stores its host and the cluster that it backs up. Returns an empty list if the records
+ * cannot be read, because a restore does not need them.
  */
 export async function readBackupWriters(
   store: ObjectStore,
@@ -39,7 +39,7 @@ export async function readBackupWriters(
   }
 }
 
-/** Returns the most recently active writer of a timeline. */
+/** Returns the record of the daemon that wrote to a timeline most recently. */
 export function writerOf(writers: readonly WriterEntry[], timeline: number): WriterEntry | undefined {
   return writers
     .filter(({ record }) => record.timeline === timeline)
@@ -65,7 +65,7 @@ export function describeOrigin(
   { clusterId, members = [], host, lastSeen }: BackupOrigin,
   language: Language = 'en',
 ): string {
-  // An import has the id 0 if its cluster is not known.
+  // An imported backup has the cluster ID 0 if its cluster is unknown.
   const parts = [
     clusterId === '0'
       ? { en: 'an unknown cluster', zh: '未知集群' }

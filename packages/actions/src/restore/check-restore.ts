@@ -3,20 +3,20 @@ import type { MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 
 export interface RestoreChecks {
-  /** Checks that the target directories are free. It is set if they are on this host. */
+  /** Whether to check that the target directories are unused. It is set if the directories are on this host. */
   directories: boolean;
-  /** Checks that a key decrypts the backups. A plan that is only shown needs no key. */
+  /** Whether to check that a key can decrypt the backups. Showing a plan requires no key. */
   identity: boolean;
   /**
-   * Refuses `--safe-bump` unless all members are restored together, because separate runs would choose different revisions. A plan that is
-   * only shown skips this check, so that the user can pass its number to every member.
+   * Whether to refuse `--safe-bump` unless all members are restored together, because separate runs would choose different revisions.
+   * `--plan` skips this check, so that the user can read the size of the bump there, and pass it to the restore of every member.
    */
   bump: boolean;
 }
 
 /**
- * Refuses what `applyClusterRestore` would refuse, with the engine's own checks, but writes nothing.
- * @throws EtcdOpsError MEMBER_ALONE, USAGE, TARGET_OCCUPIED, IDENTITY_MISSING, and what the store throws.
+ * Runs the restore engine's own checks without writing anything, and throws the errors that `applyClusterRestore` would throw.
+ * @throws EtcdOpsError MEMBER_ALONE, USAGE, TARGET_OCCUPIED, IDENTITY_MISSING, and errors of the store.
  */
 export async function checkRestore(
   { safeBump, bumped, wanted, checkOptions, checkIdentity }: PlannedRestore,

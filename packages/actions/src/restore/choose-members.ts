@@ -8,7 +8,7 @@ import {
 import type { PlannedRestore } from './plan-restore.ts';
 
 export interface WantedMembers extends MemberOptions {
-  /** These two are absent where `initialCluster` and `initialClusterToken` have their defaults. */
+  /** The values of `initialCluster` and `initialClusterToken` if the user gave them. They are absent if the defaults apply. */
   givenCluster?: string | undefined;
   givenToken?: string | undefined;
   /** The name of the mirror whose target is restored. */
@@ -17,20 +17,20 @@ export interface WantedMembers extends MemberOptions {
 
 export interface ChosenMembers {
   members: MemberPlan;
-  /** The client URLs that the backups record, if the members were taken from there. */
+  /** The client URLs that are recorded in the backups. It is set only if the members were also taken from the backups. */
   recordedClientUrls?: string | undefined;
 }
 
 /**
- * Chooses the members and the token of a restore. A restore of all members that names none gets those of the backups and a new token, as a
- * request over NATS does.
+ * Chooses the members and the cluster token of a restore. If all members are restored but none are specified, the members recorded in the
+ * backups are used with a new token, just as for a request over NATS.
  * @throws EtcdOpsError USAGE
  */
 export function chooseMembers(
   { recordedMembers = [] }: Pick<PlannedRestore, 'recordedMembers'>,
   wanted: WantedMembers,
 ): ChosenMembers {
-  // The target of a mirror runs beside the recorded members, so it must never get their addresses.
+  // The target of a mirror runs at the same time as the recorded members, so it must never get their addresses.
   const usesRecorded = wanted.allMembers === true && (wanted.givenCluster ?? wanted.forMirror) === undefined;
   if (!usesRecorded || recordedMembers.length === 0) return { members: planMemberDirectories(wanted) };
   const { initialCluster, clientUrls } = recordedMemberOptions(recordedMembers);

@@ -38,7 +38,7 @@ export function describeRestorePlan(planned: ForecastRestore, members: MemberPla
   };
 }
 
-/** Returns the report for JSON, with ids in hex. Without the plan, the document lacks what only the plan knows. */
+/** Converts a restore report to JSON, with IDs in hexadecimal. If no plan is given, the fields that come from the plan are omitted. */
 export function describeRestore(
   report: BuiltReport & Partial<RestoreAroundReport>,
   planned?: Pick<PlannedRestore, 'origin' | 'freshness' | 'beforeDelete' | 'changes'>,
@@ -59,7 +59,9 @@ export function describeRestore(
   };
 }
 
-/** These accompany restores with which nothing is wrong, and programs may take any entry of `warnings` for a failure. */
+/**
+ * The warnings that are reported as notes. They also occur in healthy restores, and scripts may treat any entry of `warnings` as a failure.
+ */
 const NOTES: readonly WarningId[] = [
   'raftTermFalls',
   'writerUnreachable',

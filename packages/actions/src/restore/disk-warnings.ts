@@ -3,8 +3,9 @@ import { dirname, resolve } from 'node:path';
 import { readFreeSpace, Warning, type DatabaseOutcome } from '@etcd-ops/core';
 
 /**
- * Warns of each disk that lacks space for the data directories to be restored on it. Each directory needs `bytes`. The disk of the first
- * one also holds the decompressed snapshot (`unpackedBytes`), which is deleted before the other directories are written.
+ * Warns about each disk that does not have enough free space for the data directories to be restored on it. Each directory needs `bytes`.
+ * The disk of the first directory also needs `unpackedBytes` for the decompressed snapshot, which is deleted before the other directories
+ * are written.
  */
 export async function diskWarnings(
   { bytes, unpackedBytes = 0 }: Pick<DatabaseOutcome, 'bytes' | 'unpackedBytes'>,

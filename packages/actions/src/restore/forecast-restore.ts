@@ -7,16 +7,16 @@ export interface ForecastRestore extends Pick<
   PlannedRestore,
   'plan' | 'origin' | 'freshness' | 'beforeDelete' | 'bumped' | 'safeBump'
 > {
-  /** Absent when the backups could not be read for it; a warning then says why. */
+  /** The estimate for the database. It is absent if the backups could not be read, in which case a warning gives the reason. */
   database: DatabaseOutcome | undefined;
 }
 
 interface ForecastRestoreOptions {
   isExact?: boolean;
-  /** An earlier state of Kubernetes is searched for retired keys, however large it is. The default is `isExact`. */
+  /** Whether to search an earlier Kubernetes state for retired encryption keys regardless of its size. The default is `isExact`. */
   isThorough?: boolean | undefined;
   tempDir?: string | undefined;
-  /** The disks of these members, whose data this host would write, are checked for free space. */
+  /** The members whose data this host would write. Their disks are checked for free space. */
   members?: readonly { dataDir: string }[] | undefined;
   signal?: AbortSignal | undefined;
 }

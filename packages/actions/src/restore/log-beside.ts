@@ -16,13 +16,13 @@ import {
 export interface LogBeside {
   walDir: string;
   delta: ReplayedLog['delta'];
-  /** What was done with the log, or what is missing. */
+  /** Notes that say how the WAL was used, or which writes are missing. */
   notes: Warning[];
 }
 
 /**
- * Reads the log that belongs to a `member/snap/db`. etcd acknowledges a write when it is in the log, and writes the database up to 100 ms
- * later: without the log, the last writes before etcd was killed are missing. A missing or unusable log is reported, and is not an error.
+ * Reads the WAL that belongs to a `member/snap/db` file. etcd acknowledges a write once it is in the WAL, and updates the database up to
+ * 100 ms later. Without the WAL, the last writes before a crash would be missing. A missing or unusable WAL produces a note, not an error.
  */
 export async function readLogBeside(
   databasePath: string,

@@ -62,7 +62,7 @@ describe('what is refused', () => {
     [
       'peer URLs of all members',
       { allMembers: true, initialAdvertisePeerUrls: ['http://10.0.0.2:2380'] },
-      /to one member/,
+      /to a single member/,
     ],
   ])('%s', (_, more, said) => {
     expect(() => planMemberDirectories(options(more))).toThrow(said);

@@ -46,16 +46,16 @@ export function planMemberDirectories(options: MemberOptions): MemberPlan {
   if (options.initialAdvertisePeerUrls !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: '--initial-advertise-peer-urls belongs to one member, but --all-members restores all of them',
+        en: '--initial-advertise-peer-urls applies to a single member, but --all-members restores all members',
         zh: '--initial-advertise-peer-urls 只适用于单个成员，而 --all-members 会恢复所有成员',
       },
-      remedy: { en: 'Omit it.', zh: '请去掉 --initial-advertise-peer-urls。' },
+      remedy: { en: 'Omit --initial-advertise-peer-urls.', zh: '请去掉 --initial-advertise-peer-urls。' },
     });
   }
   if (initialCluster.length > ALL_MEMBERS_MAX) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `--initial-cluster names ${initialCluster.length} members, and --all-members makes at most ${ALL_MEMBERS_MAX}`,
+        en: `--initial-cluster lists ${initialCluster.length} members, but --all-members restores at most ${ALL_MEMBERS_MAX}`,
         zh: `--initial-cluster 列出了 ${initialCluster.length} 个成员，而 --all-members 最多恢复 ${ALL_MEMBERS_MAX} 个`,
       },
       remedy: { en: 'Restore the members one by one with --name.', zh: '请用 --name 逐个恢复成员。' },
@@ -66,7 +66,7 @@ export function planMemberDirectories(options: MemberOptions): MemberPlan {
   return { initialCluster, token, members };
 }
 
-/** Writes members in the syntax of etcd's --initial-cluster, in an order that does not depend on the given one. */
+/** Formats members in the syntax of etcd's --initial-cluster. The members are sorted, so the result does not depend on their order. */
 export function memberList(members: readonly { name: string; peerUrls: readonly string[] }[]): string {
   return members
     .flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`))
@@ -74,13 +74,13 @@ export function memberList(members: readonly { name: string; peerUrls: readonly 
     .join(',');
 }
 
-/** Returns the options that restore the members which the backups record. */
+/** Returns the options for restoring the members that are recorded in the backups. */
 export function recordedMemberOptions(recorded: readonly RecordedMember[]): {
   initialCluster: string;
   clientUrls?: string;
 } {
   const initialCluster = memberList(recorded);
-  // Records of 0.4 have no client URLs, and members may all advertise localhost.
+  // Records written by version 0.4 have no client URLs. It is also possible that all members advertise localhost.
   const urls = recorded.flatMap(({ clientUrls }) => clientUrls);
   const areUsable = recorded.every(({ clientUrls }) => clientUrls.length > 0) && new Set(urls).size === urls.length;
   if (!areUsable) return { initialCluster };
@@ -121,25 +121,28 @@ function memberAt(
   };
 }
 
-/** Returns the directory of a member by replacing `{name}` in the path. Without it, each of `several` members gets `<path>-<name>`. */
+/**
+ * Returns the directory of a member by replacing `{name}` in the path. If the path has no `{name}` and there are `several` members, returns
+ * `<path>-<name>`.
+ */
 export function placeFor(path: string, name: string, several: boolean): string {
   const file = fileName(name);
   if (path.includes(NAME_PLACE)) return path.replaceAll(NAME_PLACE, file);
   return several ? `${path.replace(/(?<!\/)\/+$/, '')}-${file}` : path;
 }
 
-/** Applies etcdctl's rule: the URLs that a member advertises must be those of its name in the initial cluster. */
+/** Finds this member in the initial cluster. As in etcdctl, its advertised peer URLs must match the URLs listed there for its name. */
 function ownMember(initialCluster: readonly MemberSpec[], options: MemberOptions): MemberSpec {
   const own = initialCluster.find((member) => member.name === options.name);
   if (own === undefined) {
     const names = initialCluster.map(({ name }) => name).join(', ');
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `The member '${options.name}' is not in --initial-cluster, which names ${names}`,
+        en: `The member '${options.name}' is not in --initial-cluster, which lists ${names}`,
         zh: `--initial-cluster 中没有成员 '${options.name}'，只有 ${names}`,
       },
       remedy: {
-        en: 'Give --name and --initial-cluster that fit together: --name m1 --initial-cluster m1=http://10.0.0.1:2380',
+        en: 'Make --name match an entry of --initial-cluster, for example: --name m1 --initial-cluster m1=http://10.0.0.1:2380',
         zh: '请让 --name 与 --initial-cluster 一致：--name m1 --initial-cluster m1=http://10.0.0.1:2380',
       },
     });
@@ -149,9 +152,9 @@ function ownMember(initialCluster: readonly MemberSpec[], options: MemberOptions
   if (own.peerUrls.join() === advertised!.peerUrls.join()) return own;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `--initial-cluster names ${own.peerUrls.join(' ')} for ${own.name}, but --initial-advertise-peer-urls says ${advertised!.peerUrls.join(' ')}`,
+      en: `--initial-cluster lists ${own.peerUrls.join(' ')} for ${own.name}, but --initial-advertise-peer-urls is ${advertised!.peerUrls.join(' ')}`,
       zh: `--initial-cluster 中 ${own.name} 的地址是 ${own.peerUrls.join(' ')}，而 --initial-advertise-peer-urls 是 ${advertised!.peerUrls.join(' ')}`,
     },
-    remedy: { en: 'Give the same URLs in both.', zh: '请在两处填写相同的 URL。' },
+    remedy: { en: 'Use the same URLs in both flags.', zh: '请在两处填写相同的 URL。' },
   });
 }

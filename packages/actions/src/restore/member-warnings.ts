@@ -4,14 +4,14 @@ import { memberList, type MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 import { pickChanges } from './restore-changes.ts';
 
-/** Writes options as the caller types them: `--revision 5`, or `"revision":5`. */
+/** Formats options in the caller's syntax: `--revision 5`, or `"revision":5`. */
 export type FormatOptions = (options: Record<string, string | number | boolean | string[] | undefined>) => string;
 
 export const asFlags: FormatOptions = (options) => shellLine(restoreFlagWords(options));
 
 /**
- * Warns of a restore whose members are not those of the cluster. The defaults stay those of etcdctl, because a restored member that has the
- * real peer URLs calls the real hosts as soon as it starts.
+ * Warns if the restored members differ from the members of the backed-up cluster. The defaults remain those of etcdctl, because a restored
+ * member with the real peer URLs would contact the real hosts as soon as it starts.
  */
 export function otherMembersWarnings(
   { recordedMembers: recorded = [] }: Pick<PlannedRestore, 'recordedMembers'>,
@@ -50,6 +50,6 @@ export function sameRevisionWarnings(
   const changes = { ...others, leases: leases === 'renew' ? undefined : leases };
   const ask = format({ ...(file ? { ...file, revision } : { revision, timeline }), ...changes, target });
   if (file !== undefined) return [new Warning('sameFileForOthers', { hasLog: deltas.length > 0, ask })];
-  // Backups grow meanwhile, so only a request that names its state can be repeated as it is.
+  // New backups may arrive between the restores, so a request can be repeated unchanged only if it specifies a revision or a backup name.
   return to.kind === 'revision' || to.kind === 'snapshot' ? [] : [new Warning('sameRevisionForOthers', { ask })];
 }

@@ -7,13 +7,13 @@ export function nextStep(
 ): LocalizedText {
   if (hasStartFiles) {
     return {
-      en: 'Next: put the data directory and the start files of each member on its host, and start etcd.',
+      en: "Next: copy each member's data directory and start files to its host, and start etcd.",
       zh: '下一步：把每个成员的数据目录和启动文件放到其主机上，然后启动 etcd。',
     };
   }
   if (members.length > 1) {
     return {
-      en: 'Next: put each data directory on the host of its member, and start etcd on it.',
+      en: "Next: copy each member's data directory to its host, and start etcd with that directory.",
       zh: '下一步：把每个数据目录放到对应成员的主机上，并在其上启动 etcd。',
     };
   }

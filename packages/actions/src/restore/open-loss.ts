@@ -10,9 +10,9 @@ import {
 import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 
 /**
- * Refuses to restore "the newest state" after a data loss that is not resolved yet (an open loss). For example, a supervisor restarts an
- * etcd that has lost its disk, and the empty etcd is backed up as a new timeline. Neither timeline is a safe default: the new one lacks the
- * old data, and the old one lacks all that was written since.
+ * Refuses to restore "the newest state" after a data loss that has not been resolved yet (an open loss). For example, a supervisor restarts
+ * an etcd that has lost its disk, and the empty etcd is backed up as a new timeline. Neither timeline is a safe default: the new timeline
+ * is missing the old data, and the old timeline is missing everything that was written since.
  * @throws EtcdOpsError LOSS_OPEN
  */
 export function refuseOpenLoss(inventory: Inventory): void {
@@ -23,13 +23,13 @@ export function refuseOpenLoss(inventory: Inventory): void {
   const choices = (say: Surface): LocalizedText[] => losses.map((loss) => describeChoice(loss, say));
   throw new EtcdOpsError('LOSS_OPEN', {
     message: {
-      en: `The newest backup of ${inventory.cluster} is the state AFTER A LOSS, so a timeline must be chosen`,
+      en: `The newest backup of ${inventory.cluster} was taken AFTER A DATA LOSS, so you must choose which timeline to restore`,
       zh: `${inventory.cluster} 最新的备份是数据丢失之后的状态，因此必须选择时间线`,
     },
     remedy: (say) => ({
       en: `${choices(say)
         .map(({ en }) => en)
-        .join(' ')} ${say.option('timeline', now.timeline)} restores only what was written since.`,
+        .join(' ')} ${say.option('timeline', now.timeline)} restores only the data that was written after the loss.`,
       zh: `${choices(say)
         .map(({ zh }) => zh)
         .join('')}--timeline ${now.timeline} 只恢复此后写入的内容。`,
@@ -38,7 +38,10 @@ export function refuseOpenLoss(inventory: Inventory): void {
   });
 }
 
-/** The newest backups may be those of a clone, and only a person knows which etcd is the real one. */
+/**
+ * Refuses to restore "the newest state" if two hosts have diverged histories. The newest backups may come from a clone, and only the
+ * operator knows which etcd is the real one.
+ */
 function refuseOpenDispute(inventory: Inventory): void {
   const dispute = findDispute(inventory);
   if (dispute === undefined) return;
@@ -46,28 +49,28 @@ function refuseOpenDispute(inventory: Inventory): void {
   const { timeline, revision } = dispute.before;
   const [forHost, forRival] = [disputePin('rival', dispute.timeline), disputePin('host', dispute.timeline)];
   const settling = (say: Surface): LocalizedText => ({
-    en: ` To settle it, run ${say.command('unpin', forHost)} if the displaced host has the real cluster, or else ${say.command('unpin', forRival)}.`,
-    zh: `若被取代的主机才是真正的集群，请运行 ${say.command('unpin', forHost)} 来裁定，否则运行 ${say.command('unpin', forRival)}。`,
+    en: ` To resolve the conflict, run ${say.command('unpin', forHost)} if ${host} has the real cluster, or ${say.command('unpin', forRival)} if ${rival} has.`,
+    zh: `要解决此冲突：若 ${host} 上才是真正的集群，请运行 ${say.command('unpin', forHost)}，否则运行 ${say.command('unpin', forRival)}。`,
   });
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? timeline;
   throw new EtcdOpsError('LOSS_OPEN', {
     message: {
-      en: `The hosts ${host} and ${rival} have stored different etcds as ${inventory.cluster}, so a history must be chosen`,
-      zh: `主机 ${host} 与 ${rival} 把不同的 etcd 都保存为 ${inventory.cluster}，因此必须选择一段历史`,
+      en: `The hosts ${host} and ${rival} have backed up diverged histories under the name ${inventory.cluster}, so you must choose which one to restore`,
+      zh: `主机 ${host} 与 ${rival} 以同一名称 ${inventory.cluster} 备份了已分叉的历史，因此必须选择要恢复哪一个`,
     },
     remedy: (say) => ({
-      en: `${say.option('destination', `displaced-${dispute.timeline}`)} restores the newest state of the displaced ${host}, and ${say.option('timeline', timeline)} ${say.option('revision', revision)} its last one before that. ${say.option('timeline', newest)} restores the new writer ${rival}.${isSettled ? '' : settling(say).en}`,
-      zh: `--destination displaced-${dispute.timeline} 恢复被取代的 ${host} 的最新状态，--timeline ${timeline} --revision ${revision} 恢复它被取代前的状态。--timeline ${newest} 恢复新的写入者 ${rival}。${isSettled ? '' : settling(say).zh}`,
+      en: `${say.option('destination', `displaced-${dispute.timeline}`)} restores the newest state of ${host}, which is fenced. ${say.option('timeline', timeline)} ${say.option('revision', revision)} restores its last state before it was fenced. ${say.option('timeline', newest)} restores the state of ${rival}, which is now active.${isSettled ? '' : settling(say).en}`,
+      zh: `--destination displaced-${dispute.timeline} 恢复已被隔离的 ${host} 的最新状态，--timeline ${timeline} --revision ${revision} 恢复它被隔离前的最后状态。--timeline ${newest} 恢复当前活动的 ${rival} 的状态。${isSettled ? '' : settling(say).zh}`,
     }),
-    cause: new Error('One of them is a copy, and the newest backup may be its own.'),
-    facts: { timeline, revision, newest, rival, whyZh: '其中一个是副本，最新的备份可能来自它。' },
+    cause: new Error('One of the two hosts is a clone, and the newest backup may come from the clone.'),
+    facts: { timeline, revision, newest, rival, whyZh: '其中一台主机是克隆出来的，最新的备份可能来自克隆主机。' },
   });
 }
 
 function describeChoice({ before: { timeline, revision, time } }: LostState, say: Surface): LocalizedText {
   const [count, at] = [formatCount(revision), formatTime(time)];
   return {
-    en: `${say.option('timeline', timeline)} restores the lost state, revision ${count} of ${at}.`,
-    zh: `--timeline ${timeline} 恢复丢失的状态，即 ${at} 的 revision ${count}。`,
+    en: `${say.option('timeline', timeline)} restores the state before the loss (revision ${count}, from ${at}).`,
+    zh: `--timeline ${timeline} 恢复数据丢失之前的状态，即 ${at} 的 revision ${count}。`,
   };
 }

@@ -25,7 +25,7 @@ export function parseOwner(text: string, files: AccountFiles = ACCOUNT_FILES): O
   const [user = '', group, ...rest] = text.split(':');
   if (user === '' || rest.length > 0) {
     throw usage({
-      en: `--owner ${text} is not user or user:group`,
+      en: `--owner ${text} is not in the format user or user:group`,
       zh: `--owner ${text} 不是 user 或 user:group 的形式`,
     });
   }
@@ -39,7 +39,7 @@ export function parseOwner(text: string, files: AccountFiles = ACCOUNT_FILES): O
     throw usage(
       group === undefined || group === ''
         ? {
-            en: `--owner ${text}: the user ${user} has no group here`,
+            en: `--owner ${text}: the user ${user} has no group on this host`,
             zh: `--owner ${text}：用户 ${user} 在本机没有所属的用户组`,
           }
         : { en: `--owner: this host has no group '${group}'`, zh: `--owner：本机没有用户组 '${group}'` },
@@ -123,11 +123,11 @@ function requireRights({ uid, gid }: Owner, text: string): void {
   if (ownUid === 0 || (ownUid === uid && ownGid === gid)) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `--owner ${text}: only root can give files to another user, and this process runs as ${ownUid}:${ownGid}`,
+      en: `--owner ${text}: only root can change the owner of files, and this process runs as ${ownUid}:${ownGid}`,
       zh: `--owner ${text}：只有 root 才能把文件属主改为其他用户，而当前进程以 ${ownUid}:${ownGid} 运行`,
     },
     remedy: {
-      en: `Run it with sudo, or omit --owner and run afterwards: sudo chown -R ${uid}:${gid} <data-dir>`,
+      en: `Run the command with sudo. Alternatively, omit --owner and afterwards run: sudo chown -R ${uid}:${gid} <data-dir>`,
       zh: `请用 sudo 运行；或去掉 --owner，之后再执行：sudo chown -R ${uid}:${gid} <data-dir>`,
     },
   });
@@ -137,7 +137,7 @@ function usage(message: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message,
     remedy: {
-      en: 'Give names that exist on this host, or numbers: --owner 998:996',
+      en: 'Use names that exist on this host, or numeric IDs: --owner 998:996',
       zh: '请使用本机已有的名称，或数字 ID：--owner 998:996',
     },
   });

@@ -12,7 +12,7 @@ import {
 } from '@etcd-ops/core';
 import { readPassword, type EtcdAuth } from '@etcd-ops/etcd-client';
 
-/** Returns the field `passwordHashes` of a restore, which then needs no password in the clear. */
+/** Returns the field `passwordHashes` of a restore, so that the request does not have to contain plaintext passwords. */
 export async function hashPasswords(users: readonly EtcdAuth[]): Promise<Record<string, string>> {
   const hashes = new Map<string, string>();
   for (const user of users) {
@@ -28,7 +28,10 @@ export async function hashPasswords(users: readonly EtcdAuth[]): Promise<Record<
   return Object.fromEntries(hashes);
 }
 
-/** Compares passwords with those that a restore from this full gives. Returns undefined if authentication is off in it. */
+/**
+ * Compares passwords with the passwords that a restore of this full snapshot would have. Returns undefined if authentication is disabled in
+ * the snapshot.
+ */
 export async function comparePasswords(
   { store, full, identities }: { store: ObjectStore; full: FullEntry; identities?: Identities | undefined },
   users: readonly EtcdAuth[],

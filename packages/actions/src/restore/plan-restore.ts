@@ -45,17 +45,17 @@ interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisp
   origin?: BackupOrigin;
   /** How current the backups of the restored timeline are; absent for a file. */
   freshness?: BackupFreshness;
-  /** The voters that the cluster had last in the restored timeline, or else has now. */
+  /** The last recorded voting members in the restored timeline, or else the cluster's current voting members. */
   recordedMembers?: RecordedMember[] | undefined;
   /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */
   readSettings?: () => Promise<MemberSettings>;
   /** Estimates the size of the restored database. Absent for a preview of another tool's backups, which reads only their names. */
   forecast?(options: Omit<ForecastOptions, 'store' | 'plan'>): Promise<DatabaseForecast>;
-  /** Where the objects of the plan are read; absent where `forecast` is. */
+  /** The store and the keys for reading the objects of the plan. It is absent whenever `forecast` is absent. */
   objects?: Pick<RestoreOptions, 'store' | 'identities'>;
   /** Refuses the options that the engine would refuse; absent for a file and for backups of other tools. */
   checkOptions?: (options: Omit<RunOptions, 'receipt'>) => void;
-  /** Refuses backups that no available key decrypts. It is absent if nothing is encrypted. */
+  /** Throws if none of the available keys can decrypt the backups. It is absent if nothing is encrypted. */
   checkIdentity?: () => Promise<void>;
 }
 
@@ -65,8 +65,8 @@ export interface PlannedRestore extends RestoreSource, EngineJob {
   changes: StateChanges;
   bumped: { by: number; revision: number } | undefined;
   /**
-   * What shows the present encryption keys of Kubernetes better than the newest backup: the configuration of the API servers, or the
-   * database that is replaced. With `none`, the keys are not checked.
+   * A more reliable source than the newest backup for the encryption keys that Kubernetes currently uses: either the configuration of the
+   * API servers, or the database that is being replaced. With `none`, the keys are not checked.
    */
   keyEvidence?:
     | { kind: 'configuration'; reads: (form: string) => boolean }
@@ -76,9 +76,9 @@ export interface PlannedRestore extends RestoreSource, EngineJob {
 }
 
 /**
- * Resolves the wanted moment to a revision, chooses the objects and computes the bump. `applyClusterRestore` takes all three from the
- * result. Writes nothing but converted backups of other tools.
- * @throws EtcdOpsError USAGE, NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, LOSS_OPEN, and what reading throws.
+ * Plans a restore: resolves the requested point in time to a revision, chooses the objects to read, and computes the revision bump.
+ * `applyClusterRestore` takes all three from the result. Nothing is written, except for converted backups of other tools.
+ * @throws EtcdOpsError USAGE, NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, LOSS_OPEN, and read errors.
  */
 export async function planClusterRestore(wanted: WantedRestore, context: RestoreContext): Promise<PlannedRestore> {
   const changes = settleChanges(wanted);
@@ -107,7 +107,7 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
   };
 }
 
-/** Returns a planned restore or its forecast with further warnings. */
+/** Returns a copy of a planned restore or forecast, with additional warnings. */
 export function withWarnings<Planned extends { plan: RestorePlan }>(
   planned: Planned,
   warnings: readonly Warning[],
@@ -155,13 +155,16 @@ async function planFromRepository(
   };
 }
 
-/** Converts the needed part first, so that revisions, times and deletions inside its deltas can be selected as in ours. */
+/**
+ * Plans a restore from another tool's backups. The required part is converted first, so that revisions, times and deletions inside its
+ * deltas can be selected in the usual way.
+ */
 async function planFromForeign(
   { to, allowOlder, safeBump = false }: WantedRestore,
   { store: source, repository, tempDir }: Backups<'foreign'>,
   { signal, onProgress, isPreview }: RestoreContext,
 ): Promise<RestoreSource> {
-  // The names of all backups show what was captured, not only the converted ones.
+  // The captured range is derived from the names of all backups, not only from the converted ones.
   const captured = repository.inventory;
   if (isPreview === true && !isBeforeDelete(to) && !safeBump) {
     const plan = planRestore(captured, to, { allowOlder });
@@ -206,11 +209,11 @@ async function planFromFile(
   if (to.kind === 'time' || to.kind === 'snapshot' || to.timeline !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'A file has neither times nor timelines nor other snapshots in it',
+        en: 'A snapshot file contains no timestamps, timelines or other backups to choose from',
         zh: '单个文件中没有时间、时间线，也没有其他快照',
       },
       remedy: {
-        en: 'With --from-file, --revision and --before-delete choose a moment; omit --time, --snapshot and --timeline.',
+        en: 'With --from-file, select the point in time with --revision or --before-delete. Omit --time, --snapshot and --timeline.',
         zh: '使用 --from-file 时，请用 --revision 或 --before-delete 选择恢复点，并去掉 --time、--snapshot 和 --timeline。',
       },
     });
@@ -218,11 +221,11 @@ async function planFromFile(
   if (wanted.safeBump === true) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'A file does not show how far its cluster has advanced since, so no safe bump can be computed',
+        en: 'A safe revision bump cannot be computed for a snapshot file, because the file does not show which revision the cluster reached afterwards',
         zh: '无法从文件得知集群此后又写入了多少，因此算不出安全的 revision 提升量',
       },
       remedy: {
-        en: 'Name one that is large enough: --bump-revision 1000000000 --mark-compacted.',
+        en: 'Specify a bump that is large enough, for example: --bump-revision 1000000000 --mark-compacted.',
         zh: '请指定一个足够大的值：--bump-revision 1000000000 --mark-compacted。',
       },
     });

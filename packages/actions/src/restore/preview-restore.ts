@@ -7,19 +7,22 @@ import type { MemberPlan } from './member-directories.ts';
 import { withWarnings, type PlannedRestore } from './plan-restore.ts';
 
 export interface PreviewOptions {
-  /** The user has given a key, so it is checked. A preview needs none. */
+  /** Whether the user has given a decryption key. A preview does not need a key, but a key that is given is checked. */
   hasKey: boolean;
   tempDir?: string | undefined;
   signal?: AbortSignal | undefined;
 }
 
-/** Forecasts a restore into new directories. What would refuse it is a warning, because a preview must work while the old data is in use. */
+/**
+ * Previews a restore into new directories. Errors that would stop the restore become warnings, because a preview must work while the old
+ * data is in use.
+ */
 export async function previewRestore(
   planned: PlannedRestore,
   members: MemberPlan,
   options: PreviewOptions,
 ): Promise<ForecastRestore> {
-  // A directory that this user cannot read is no obstacle to a plan.
+  // A plan is shown even if this user cannot read a target directory.
   const refusal = await checkRestore(planned, members, { directories: true, identity: false, bump: false }).catch(
     (error: unknown) => error,
   );
@@ -27,7 +30,7 @@ export async function previewRestore(
   return withWarnings(forecast, planTerm(planned, { ...members, dataDirs: members.members }).warnings);
 }
 
-/** Forecasts a restore in place, with a warning if etcd still runs. */
+/** Previews an in-place restore, and warns if etcd is still running. */
 export async function previewInPlace(
   { restore, directories, old }: InPlacePlan,
   options: PreviewOptions,

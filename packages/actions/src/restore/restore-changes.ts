@@ -3,12 +3,15 @@ import { DEFAULT_QUOTA_BYTES, durationMs, EtcdOpsError, keyBytes, type RestoreOp
 import { localize, ValueError } from '@etcd-ops/texts';
 import { parseHistory } from '@etcd-ops/texts/parse';
 
-/** `leaseUnknownTtl` is `leaseUnknownTtlSeconds` in the syntax of the flag, as requests over NATS may have it. */
+/**
+ * The requested changes to the restored data. Requests over NATS may use `leaseUnknownTtl`, which is `leaseUnknownTtlSeconds` in the syntax
+ * of the flag.
+ */
 export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Name] | undefined } & {
   leaseUnknownTtl?: string | undefined;
 };
 
-/** The same changes as options of the engine. */
+/** The requested changes, converted to options of the restore engine. */
 export type StateChanges = Pick<RestoreOptions, keyof RestoreChanges & keyof RestoreOptions> & { safeBump: boolean };
 
 /** Formats an option as the caller writes it: `--bump-revision 5`, or `"bumpRevision":5`. */
@@ -19,7 +22,7 @@ const REMOVE_ONE = { en: 'Remove one of them.', zh: '请去掉其中一个。' }
 const asField: SayChange = (name, value) =>
   value === undefined ? name : `${JSON.stringify(name)}:${JSON.stringify(value)}`;
 
-/** Every option has an entry, so that a new one cannot be accepted and then dropped. */
+/** The conversion of each option. The type requires an entry for every option, so that a new option cannot be accepted and then ignored. */
 const CONVERSIONS: Record<keyof RestoreChanges, (wanted: WantedChanges, say: SayChange) => Partial<StateChanges>> = {
   leases: ({ leases = 'renew' }) => ({ leases }),
   leaseUnknownTtlSeconds: unknownTtl,
@@ -33,7 +36,7 @@ const CONVERSIONS: Record<keyof RestoreChanges, (wanted: WantedChanges, say: Say
   quotaBackendBytes: quota,
 };
 
-/** Takes the changes out of flags or a request as one value, so that the layers between need not name them. */
+/** Collects the changes from flags or a request into one value, so that intermediate layers do not have to list them. */
 export function pickChanges(source: Omit<WantedChanges, 'leaseUnknownTtl'>): WantedChanges {
   const names = Object.keys(CONVERSIONS) as (keyof RestoreChanges)[];
   return Object.fromEntries(names.map((name) => [name, source[name]]));
@@ -51,7 +54,7 @@ function bump(
   { bumpRevision, safeBump = false, markCompacted = false }: WantedChanges,
   say: SayChange,
 ): number | undefined {
-  // 0 means none, as in etcdutl.
+  // As in etcdutl, 0 means no bump.
   const by = bumpRevision === 0 ? undefined : bumpRevision;
   if (by !== undefined && safeBump) {
     throw new EtcdOpsError('USAGE', {
@@ -62,7 +65,7 @@ function bump(
       remedy: REMOVE_ONE,
     });
   }
-  // etcdutl also requires both: with a bump alone, watchers would continue in a history that is not theirs.
+  // etcdutl also requires both flags. With a bump alone, watchers would resume in a history that differs from the one they have seen.
   if (by !== undefined && !markCompacted) {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -70,7 +73,7 @@ function bump(
         zh: `${say('bumpRevision')} 必须与 ${say('markCompacted')} 一起使用`,
       },
       remedy: {
-        en: `Write ${say('bumpRevision', by)} and ${say('markCompacted')}, or let ${say('safeBump')} choose.`,
+        en: `Use ${say('bumpRevision', by)} together with ${say('markCompacted')}, or use ${say('safeBump')} to compute the bump automatically.`,
         zh: `请同时指定 ${say('bumpRevision', by)} 和 ${say('markCompacted')}，或改用 ${say('safeBump')} 自动计算。`,
       },
     });
@@ -78,11 +81,11 @@ function bump(
   if (markCompacted && by === undefined && !safeBump) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${say('markCompacted')} has no effect without a raised revision`,
+        en: `${say('markCompacted')} has no effect without a revision bump`,
         zh: `不提升 revision 时，${say('markCompacted')} 不起作用`,
       },
       remedy: {
-        en: `Add ${say('bumpRevision')}, or let ${say('safeBump')} choose it.`,
+        en: `Add ${say('bumpRevision')}, or use ${say('safeBump')} to compute the bump automatically.`,
         zh: `请加上 ${say('bumpRevision')}，或用 ${say('safeBump')} 自动计算。`,
       },
     });
@@ -95,7 +98,7 @@ function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, '
   if (leaseUnknownTtl !== undefined && leaseUnknownTtlSeconds !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'leaseUnknownTtl and leaseUnknownTtlSeconds are the same',
+        en: 'leaseUnknownTtl and leaseUnknownTtlSeconds are the same setting',
         zh: 'leaseUnknownTtl 与 leaseUnknownTtlSeconds 是同一项设置',
       },
       remedy: REMOVE_ONE,
@@ -115,10 +118,13 @@ function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, '
   if (seconds < 1 || !Number.isInteger(seconds)) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${say('leaseUnknownTtl', `${seconds}s`)} is not possible`,
+        en: `${say('leaseUnknownTtl', `${seconds}s`)} is not valid`,
         zh: `${say('leaseUnknownTtl', `${seconds}s`)} 无效`,
       },
-      remedy: { en: 'etcd counts TTLs in whole seconds, from 1s on.', zh: 'etcd 的 TTL 必须是整数秒，最小为 1s。' },
+      remedy: {
+        en: 'An etcd TTL must be a whole number of seconds, and at least 1s.',
+        zh: 'etcd 的 TTL 必须是整数秒，最小为 1s。',
+      },
     });
   }
   return { leaseUnknownTtlSeconds: seconds };
@@ -132,7 +138,7 @@ function history({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChan
     if (!(error instanceof ValueError)) throw error;
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${say('keepHistory', keepHistory)} is not possible`,
+        en: `${say('keepHistory', keepHistory)} is not valid`,
         zh: `${say('keepHistory', keepHistory)} 无效`,
       },
       remedy: { en: error.message, zh: localize(error.said, 'zh') },
@@ -149,7 +155,7 @@ function prefixes(
     throw new EtcdOpsError('USAGE', {
       message: { en: `${say('onlyPrefix')} is empty`, zh: `${say('onlyPrefix')} 为空` },
       remedy: {
-        en: 'Name a prefix, or leave it out to restore all keys.',
+        en: 'Specify a prefix, or omit the option to restore all keys.',
         zh: '请指定前缀；若要恢复全部 key，请去掉该参数。',
       },
     });
@@ -161,7 +167,7 @@ function prefixes(
         zh: `${say('onlyPrefix')} 与 ${say('keepHistory', keepHistory)} 不能同时使用`,
       },
       remedy: {
-        en: 'A part of the keys is restored without history; remove one of them.',
+        en: 'A partial restore cannot keep the revision history. Remove one of the two options.',
         zh: '只恢复部分 key 时不保留历史；请去掉其中一个。',
       },
     });

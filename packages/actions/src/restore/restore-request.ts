@@ -11,7 +11,9 @@ export type WantedMoment =
   | RestoreTask['to']
   | { kind: 'before-delete-objects'; objects: Partial<SelectionWords>; timeline?: number };
 
-/** What to restore, and what to change in it. The fields are those of `restoreTaskSchema`, which is the one schema of a restore. */
+/**
+ * What to restore, and what to change in the restored data. The fields come from `restoreTaskSchema`, which all restore interfaces share.
+ */
 export type WantedRestore = { to: WantedMoment } & {
   [Name in keyof Options]?: Options[Name] | undefined;
 } & WantedChanges;
@@ -25,13 +27,13 @@ export type RestoreBackups =
   | {
       kind: 'file';
       path: string;
-      /** What plans, reports and messages call a temporary file. */
+      /** The name to show in plans, reports and messages instead of the path of a temporary file. */
       name?: string | undefined;
       /** Where a compressed file or an archive is unpacked. */
       tempDir?: string | undefined;
-      /** The etcd that wrote the log beside the file, such as `3.5.16`. */
+      /** The version of the etcd that wrote the WAL next to the file, such as `3.5.16`. */
       etcdVersion?: string | undefined;
-      /** The settings of its cluster, which no file records. */
+      /** The settings of the file's cluster, which a snapshot file does not record. */
       settings?: MemberSettings | undefined;
     };
 
@@ -41,7 +43,7 @@ export interface RestoreContext {
   backups: RestoreBackups;
   signal?: AbortSignal | undefined;
   onProgress?: OnRestoreProgress | undefined;
-  /** The plan is only shown. Backups of other tools are then not converted, if their names tell enough. */
+  /** Whether the plan is only shown. In that case, another tool's backups are not converted if their names provide enough information. */
   isPreview?: boolean | undefined;
   nowMs?: number | undefined;
 }

@@ -10,7 +10,7 @@ const origin = z.object({
   lastSeen: z.string().optional(),
   otherMembers: z
     .string()
-    .describe('says that the restored members are not these, with the flags for these')
+    .describe('a note that the restored members differ from the recorded ones, with the flags that restore those')
     .optional(),
 });
 
@@ -33,18 +33,18 @@ const safeBump = z.object({
   highestCaptured: z.int(),
   highestCapturedTime: z.string().optional(),
   ratePerSecond: z.number(),
-  rateIsAssumed: z.boolean().describe('true: the minimum, because nothing captured was faster'),
-  lagMs: z.number().describe('time that the old cluster may have run uncaptured'),
+  rateIsAssumed: z.boolean().describe('true: the minimum rate was used, because no captured rate was higher'),
+  lagMs: z.number().describe('how long the old cluster may have run without its changes being captured'),
   explanation: z.string(),
 });
 
 export const warningsShape = {
   warnings: z.array(z.string()),
-  notes: z.array(z.string()).optional().describe('what some clients need, and what was not checked'),
+  notes: z.array(z.string()).optional().describe('advice for some clients, and checks that were skipped'),
   warningFacts: z
     .array(z.object({ id: z.string(), facts: z.record(z.string(), z.unknown()) }))
     .optional()
-    .describe('each warning and then each note, as data'),
+    .describe('each warning and then each note, as structured data'),
 };
 
 const stateShape = {
@@ -67,7 +67,7 @@ const stateShape = {
   staleWatches: z
     .string()
     .optional()
-    .describe('says that the revision goes back for watching clients, with the flags against it'),
+    .describe('a note that watching clients will see the revision decrease, with the flags that prevent it'),
   ...warningsShape,
 };
 
@@ -75,7 +75,7 @@ const stateShape = {
 export const restorePlanSchema = z.object({
   ...stateShape,
   full: z.string(),
-  cutFull: z.boolean().describe('true: without its rows above the revision'),
+  cutFull: z.boolean().describe('true: changes in the full snapshot after the revision are removed'),
   deltas: z.array(z.string()),
   bytesToFetch: z.int(),
   expectedDbBytes: z.int(),
@@ -93,7 +93,7 @@ export const restoreResultSchema = z.object({
   full: z.object({
     key: z.string(),
     method: z.string().describe('cloned by the file system, copied, or streamed through decompression'),
-    cut: z.boolean().describe('true: without the rows above the revision'),
+    cut: z.boolean().describe('true: changes after the revision were removed'),
   }),
   deltas: z.int(),
   rowsAppended: z.int(),
@@ -113,7 +113,7 @@ export const restoreResultSchema = z.object({
     .object({ path: z.string(), bytes: z.int(), sha256: z.string() })
     .optional()
     .describe('with --to-file, in place of members and clusterId'),
-  movedTo: z.array(z.string()).optional().describe('with --replace: the folders that keep the old data'),
+  movedTo: z.array(z.string()).optional().describe('with --replace: the folders to which the old data was moved'),
   startFiles: z.array(z.object({ name: z.string(), directory: z.string(), files: z.array(z.string()) })).optional(),
 });
 export type RestoreResultDocument = z.infer<typeof restoreResultSchema>;

@@ -15,15 +15,15 @@ import {
 } from '@etcd-ops/core';
 import type { AdoptedRepository } from './adopted-repository.ts';
 
-/** Options of the engine that the plan leaves open. */
+/** The options of the restore engine that the plan does not determine. */
 export type RunOptions = Omit<RestoreOptions, 'store' | 'plan' | 'receipt'> & Pick<RestorePlannedOptions, 'receipt'>;
 
-/** What the engine reads: the plan as it was resolved, without the estimates and warnings that are added for people. */
+/** The input of the restore engine: the resolved plan, without the estimates and warnings that are added for users. */
 export type EngineInput = RepositoryInput | FileInput;
 
 interface RepositoryInput extends Pick<RestorePlannedOptions, 'store' | 'inventory' | 'identities' | 'plan'> {
   kind: 'repository';
-  /** How the user has named the state. */
+  /** How the user selected the state, for example by time or by revision. */
   chosenBy: RestoreTarget['kind'];
   /** It is set if the repository was converted from the backups of another tool. */
   adopted?: Pick<AdoptedRepository, 'damaged' | 'foreignKeyOf'>;
@@ -33,7 +33,7 @@ interface FileInput {
   kind: 'file';
   store: ObjectStore;
   plan: RestorePlan;
-  /** The version of etcd to restore for, unless the user names one. */
+  /** The version of etcd to restore for, unless the user specifies a version. */
   target: EtcdTarget | undefined;
 }
 
@@ -41,14 +41,14 @@ interface FileInput {
 export interface EngineJob {
   /** It is absent for a preview of another tool's backups, which reads only their names. */
   input?: EngineInput;
-  /** All that was captured; it shows how far the cluster went. Absent for a file. */
+  /** All captured backups, which show the highest revision that the cluster reached. It is absent for a snapshot file. */
   captured?: Inventory;
   /** The safe bump, if one is wanted. It covers the writes of the old cluster until `plannedAtMs`. */
   safeBump: SafeBump | undefined;
   plannedAtMs: number;
 }
 
-/** A safe bump allows for twice the writes of at least a minute, so it still covers this much more time. */
+/** How long a computed safe bump stays valid. The bump allows for twice the writes of at least one minute, which also covers this delay. */
 const BUMP_VALID_MS = 5_000;
 
 /** Writes the data directories from the objects that were planned. It does not resolve the target again. */
@@ -76,8 +76,8 @@ export async function runEngine(job: EngineJob, options: RunOptions): Promise<Re
 }
 
 /**
- * Returns the planned bump. As a fallback, it computes a new one if the plan has waited, such as for a confirmation or through an outage of
- * the store, because the old cluster may have taken writes meanwhile.
+ * Returns the planned bump, or computes a new bump if the plan is too old, because the old cluster may have accepted writes in the
+ * meantime. That happens when the restore waits for a confirmation or for an unreachable store.
  */
 function validSafeBump(
   { safeBump, captured, plannedAtMs }: EngineJob,
@@ -88,7 +88,10 @@ function validSafeBump(
   return nowMs - plannedAtMs <= BUMP_VALID_MS ? safeBump : planSafeBump(captured, { revision, nowMs });
 }
 
-/** A file has no other objects to fall back on, and no retention to hold off. */
+/**
+ * Restores a snapshot file. Unlike a repository, a file has no other objects to fall back on, and needs no protection from garbage
+ * collection.
+ */
 async function restoreFile(
   { store, plan, target }: FileInput,
   { receipt, ...options }: RunOptions,

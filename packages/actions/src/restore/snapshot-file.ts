@@ -24,7 +24,7 @@ import { readLogBeside, type LogBeside } from './log-beside.ts';
 import type { RestoreContext } from './restore-request.ts';
 
 const TRAILER_BYTES = 32;
-/** Replaces the cluster name in plans and reports. */
+/** The name that plans and reports show instead of a cluster name when a file is restored. */
 export const FILE_CLUSTER = 'file';
 const UNKNOWN_SHA256 = '0'.repeat(64);
 
@@ -36,8 +36,8 @@ export interface SnapshotFile {
 }
 
 /**
- * Opens a file of `etcdctl snapshot save` as a store, with the plan to restore it. With `skipHashCheck`, also a copied `member/snap/db`,
- * including writes that only its log holds.
+ * Opens a file from `etcdctl snapshot save` as a store, and plans its restore. With `skipHashCheck`, a copied `member/snap/db` is accepted
+ * too, and the writes that are only in its WAL are included.
  * @throws EtcdOpsError STORE_NOT_FOUND, SNAPSHOT_HASH_MISMATCH, BOLT_DAMAGED, MVCC_DAMAGED, REVISION_NOT_RESTORABLE.
  */
 export async function planSnapshotFile(
@@ -64,13 +64,13 @@ export async function planSnapshotFile(
         zh: `${file} 末尾没有 \`snapshot save\` 附加的 SHA-256`,
       },
       remedy: {
-        en: 'If it is a db file copied out of a data directory, say so with --skip-hash-check; its content cannot be checked then.',
+        en: 'If the file is a db file copied from a data directory, add --skip-hash-check. Its content then cannot be verified against a checksum.',
         zh: '若它是从数据目录复制出的 db 文件，请加上 --skip-hash-check；此时无法校验其内容。',
       },
     });
   }
   const info = readStoreInfoAt(path);
-  // A snapshot needs no log: etcd commits its database before it sends one.
+  // A snapshot needs no WAL, because etcd commits its database before it sends a snapshot.
   const log =
     bytes % 512 === TRAILER_BYTES ? undefined : await readLogBeside(path, options.signal, options.etcdVersion);
   const newest = log?.delta?.facts.lastRevision ?? info.revision;
@@ -79,10 +79,10 @@ export async function planSnapshotFile(
   if (revision > newest || revision < lowest) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
       message: {
-        en: `${file} holds the revisions ${lowest} to ${newest}, not ${revision}`,
+        en: `${file} contains revisions ${lowest} to ${newest}, but not revision ${revision}`,
         zh: `${file} 包含 revision ${lowest} 至 ${newest}，没有 ${revision}`,
       },
-      remedy: { en: 'Omit --revision for its newest state.', zh: '去掉 --revision 即为其最新状态。' },
+      remedy: { en: 'Omit --revision to use the newest state in the file.', zh: '去掉 --revision 即为其最新状态。' },
     });
   }
   const full = { ...entryOf(path, { bytes, info }), key: resolve(file) };
@@ -103,7 +103,7 @@ export async function planSnapshotFile(
   return { store: fileStore({ path, key: full.key }, log), plan, target: targetOfStore(info) };
 }
 
-/** Treats a file as a repository with one full, and the writes that only the log next to it holds as deltas. */
+/** Presents a file as a repository with one full snapshot. Writes that are only in the WAL next to the file appear as deltas. */
 export async function fileAsRepository(
   path: string,
   options: { skipHashCheck: boolean; signal: AbortSignal | undefined },
@@ -113,7 +113,7 @@ export async function fileAsRepository(
   return { store, inventory: { cluster: plan.cluster, timelines, foreign: [], incomplete: [], damaged: [] } };
 }
 
-/** Represents the writes that only the log holds as a delta named after the log's directory. */
+/** Represents the writes that are only in the WAL as a delta, which is named after the WAL directory. */
 function deltasOf(log: LogBeside | undefined): DeltaEntry[] {
   if (log?.delta === undefined) return [];
   const { timeline, firstRevision, lastRevision, lastObservedMs, bytes } = log.delta.facts;
@@ -121,7 +121,7 @@ function deltasOf(log: LogBeside | undefined): DeltaEntry[] {
   return [{ key: log.walDir, timeline, ...range, bytes, modifiedAtMs: 0 }];
 }
 
-/** Returns a temporary copy of the snapshot in a compressed file or an archive, and undefined for any other file. */
+/** If the file is compressed or is an archive, unpacks the snapshot to a temporary file. Returns undefined for any other file. */
 export async function unpackIfPacked(
   path: string,
   options: Pick<RestoreContext, 'signal' | 'onProgress'> & { tempDir: string | undefined },
@@ -134,11 +134,11 @@ function refuseEncrypted(file: string, path: string): void {
   if (recogniseFile(path).encryption === undefined) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `${file} is encrypted, and --from-file reads a plain snapshot`,
+      en: `${file} is encrypted, but --from-file can only read unencrypted snapshots`,
       zh: `${file} 已加密，而 --from-file 只能读取未加密的快照`,
     },
     remedy: {
-      en: 'Decrypt it first with `age --decrypt -i key.txt`, or restore from its repository by --snapshot.',
+      en: 'Decrypt the file first with `age --decrypt -i key.txt`, or restore it from its repository with --snapshot.',
       zh: '请先用 `age --decrypt -i key.txt` 解密，或用 --snapshot 从其备份仓库恢复。',
     },
   });
@@ -153,7 +153,7 @@ function sizeOf(path: string): number {
         ? { en: `There is no file ${path}`, zh: `文件 ${path} 不存在` }
         : { en: `${path} is not a file`, zh: `${path} 不是文件` },
     remedy: {
-      en: 'Name the file that `etcdctl snapshot save` wrote.',
+      en: 'Specify a file that `etcdctl snapshot save` wrote.',
       zh: '请指定 `etcdctl snapshot save` 生成的文件。',
     },
   });
@@ -194,10 +194,10 @@ function entryOf(path: string, { bytes, info }: { bytes: number; info: StoreInfo
   };
 }
 
-/** Provides read access to one file and the delta from its log; never writes. */
+/** Returns a read-only store that contains one file and the delta built from its WAL. */
 function fileStore({ path, key: fullKey }: { path: string; key: string }, log: LogBeside | undefined): ObjectStore {
   const refuse = (): Promise<never> =>
-    Promise.reject(new EtcdOpsError('STORE_FAILED', { message: `${path} is only read` }));
+    Promise.reject(new EtcdOpsError('STORE_FAILED', { message: `${path} is opened read-only` }));
   return {
     description: path,
     capabilities: { conditionalPut: false, multipart: false, objectLock: false },

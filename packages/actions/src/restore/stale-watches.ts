@@ -2,12 +2,15 @@ import { type Inventory, type RestorePlan, Warning } from '@etcd-ops/core';
 import type { FormatOptions } from './member-warnings.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 
-/** A file does not show how far its cluster went, so it gets a bump that 1,000 writes a second need 11 days to reach. */
+/**
+ * The revision bump for a snapshot file, which does not show which revision its cluster reached later. At 1,000 writes per second, a
+ * cluster needs 11 days for this many revisions.
+ */
 export const FILE_BUMP = 1_000_000_000;
 
 /**
- * Warns of a restore into the past that keeps its revision. A client resumes its watch at the revision that it saw last, and etcd
- * waits for a future revision without an error.
+ * Warns when an earlier state is restored without a revision bump. A client resumes its watch at the last revision that it saw, and etcd
+ * waits for that future revision without returning an error.
  */
 export function staleWatchesWarning(
   { plan, captured, bumped }: PlannedRestore,

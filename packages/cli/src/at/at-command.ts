@@ -15,7 +15,7 @@ const atFlags = {
   etcdBinary: text({
     value: 'program',
     defaultText: {
-      en: 'the installed one nearest to the version of the backup',
+      en: 'the installed etcd closest to the version of the backup',
       zh: '已安装且与备份版本最接近的 etcd',
     },
     en: 'the etcd that is started for etcdctl',
@@ -28,16 +28,16 @@ const atFlags = {
   ...progressFlags,
 };
 
-/** `etcd-ops at`: runs the usual clients of Kubernetes and etcd against a moment of the backups. */
+/** `etcd-ops at`: runs the usual Kubernetes and etcd clients against a point in time in the backups. */
 export const atCommand = defineCommand({
   name: 'at',
   task: 'look',
   summary: {
-    en: 'run kubectl, Helm, k9s or etcdctl at any past moment',
-    zh: '在过去的任意时刻运行 kubectl、Helm、k9s 或 etcdctl',
+    en: 'run kubectl, Helm, k9s or etcdctl against a past state',
+    zh: '针对过去的状态运行 kubectl、Helm、k9s 或 etcdctl',
   },
   description: {
-    en: 'Runs a program against the cluster as it was, and ends with its exit code. Without a program, it opens a shell. kubectl, Helm and k9s get a read-only Kubernetes API over the backups, which needs neither an API server nor the cluster. etcdctl gets an installed etcd on a restore, whose writes are thrown away. The variables that lead these programs to the running cluster are replaced.',
+    en: "Runs a program against the cluster as it was at a point in time, and exits with the program's exit code. Without a program, it opens a shell. kubectl, Helm and k9s connect to a read-only Kubernetes API that is served from the backups, so neither an API server nor the cluster is needed. etcdctl connects to a temporary etcd that is started on a restored copy; writes to that copy are discarded. Environment variables that point these programs to the running cluster are overridden.",
     zh: '针对集群过去的状态运行一个程序，并以该程序的退出码结束。未给出程序时打开一个 shell。kubectl、Helm 与 k9s 连接到基于备份的只读 Kubernetes API，无需 API server，也无需集群。etcdctl 连接到在恢复结果上启动的本机 etcd，对它的写入会被丢弃。使这些程序指向运行中集群的环境变量都会被替换。',
   },
   argument: {
@@ -50,36 +50,40 @@ export const atCommand = defineCommand({
   flags: atFlags,
   help: {
     about: {
-      en: 'Runs kubectl, Helm, k9s, etcdctl or a shell against the cluster as it was. Needs only the backups, and changes nothing.',
+      en: 'Runs kubectl, Helm, k9s, etcdctl or a shell against a past state of the cluster. Needs only the backups, and changes nothing.',
       zh: '针对集群过去的状态运行 kubectl、Helm、k9s、etcdctl 或 shell。只需要备份，不做任何修改。',
     },
     flags: ['beforeDeleteNamespace', 'encryptionConfig', 'fromFile'],
     instead: [
-      { command: 'diff', en: 'to see what has changed since', zh: '想查看此后有哪些变更' },
-      { command: 'undelete', en: 'to write deleted objects back', zh: '要把被删除的对象写回集群' },
+      { command: 'diff', en: 'to see what has changed since then', zh: '想查看此后有哪些变更' },
+      { command: 'undelete', en: 'to restore deleted objects', zh: '要把被删除的对象写回集群' },
     ],
   },
   examples: [
     {
       command: 'etcd-ops at "yesterday 14:00" -- kubectl get pods -n shop -o wide',
-      en: 'the pods as they were',
+      en: 'list the pods as they were yesterday',
       zh: '当时的 Pod',
     },
     {
       command: 'etcd-ops at --before-delete-namespace shop -- k9s',
-      en: 'the cluster just before a namespace was deleted',
+      en: 'browse the cluster just before a namespace was deleted',
       zh: '命名空间被删除之前的集群',
     },
-    { command: 'etcd-ops at 10m', en: 'a shell ten minutes ago', zh: '打开十分钟前的 shell' },
+    {
+      command: 'etcd-ops at 10m',
+      en: 'open a shell on the state of ten minutes ago',
+      zh: '打开 shell，访问十分钟前的状态',
+    },
     {
       command: 'etcd-ops at 1h -- helm get values shop -n shop',
-      en: 'the values of a release an hour ago',
+      en: 'show the values that a Helm release had an hour ago',
       zh: '某个 release 一小时前的 values',
     },
     {
       command: 'etcd-ops at 10m -- etcdctl get /config/ --prefix',
-      en: 'the keys of any etcd',
-      zh: '任意 etcd 的 key',
+      en: 'read keys with etcdctl, also without Kubernetes',
+      zh: '用 etcdctl 读取 key，也适用于非 Kubernetes 的 etcd',
     },
   ],
   uses: ({ options }) => ({ ...readsMoments(options), findsApiServerKeys: true }),

@@ -28,7 +28,7 @@ test.for([
   '7@2 --from-file a',
   '2026-11-20T06:00:00Z --data-dir a',
 ])('`at %s` names no single moment of the backups, and is refused', async (line) => {
-  await expect(momentOf(line)).rejects.toThrow(/cannot be given together|only moments of the backups/);
+  await expect(momentOf(line)).rejects.toThrow(/cannot be given together|only states that are in the backups/);
 });
 
 test.for([

@@ -20,7 +20,7 @@ const MOMENT_FLAGS = [
 ] as const;
 
 /**
- * Parses the moment argument of `etcd-ops at`, such as a time or a revision, and merges it into the options.
+ * Parses the argument of `etcd-ops at` that selects the point in time, such as a time or a revision, and merges it into the options.
  * @throws UsageError
  */
 export async function withMomentWord(options: AtOptions, typed: string | undefined): Promise<AtOptions> {
@@ -31,9 +31,9 @@ export async function withMomentWord(options: AtOptions, typed: string | undefin
   if (word.kind === 'latest') return options;
   if (word.kind === 'snapshot') return { ...options, snapshot: word.key };
   if (word.kind === 'live') {
-    const message = { en: '`at` shows only moments of the backups', zh: '`at` 只显示备份中的时刻' };
+    const message = { en: '`at` shows only states that are in the backups', zh: '`at` 只显示备份中的状态' };
     const remedy = {
-      en: 'Write latest for the newest backup, or run the program without etcd-ops.',
+      en: 'Use latest for the newest backup. To access the running cluster, run the program without etcd-ops.',
       zh: '最新的备份请写 latest；要访问运行中的集群，请直接运行该程序。',
     };
     throw new UsageError([{ message, remedy }]);
@@ -52,10 +52,13 @@ function contradiction(typed: string, flag: string): UsageError {
   return new UsageError([
     {
       message: {
-        en: `The moment "${typed}" and ${flag} cannot be given together`,
-        zh: `时刻 "${typed}" 与 ${flag} 不能同时使用`,
+        en: `The point in time "${typed}" and ${flag} cannot be given together`,
+        zh: `时间点 "${typed}" 与 ${flag} 不能同时使用`,
       },
-      remedy: { en: 'Remove one of them, and put -- before a program.', zh: '请去掉其中一个，并在程序之前写 --。' },
+      remedy: {
+        en: 'Remove one of them, and put -- before the name of the program.',
+        zh: '请去掉其中一个，并在程序之前写 --。',
+      },
     },
   ]);
 }

@@ -16,9 +16,9 @@ interface Boot extends Pick<BootOptions, 'directory' | 'tls' | 'signal'> {
 }
 
 /**
- * Starts a temporary etcd for `etcd-ops at`, so that etcdctl can query a moment (the backed-up state at one revision). It restores the
- * revision in `facts` into `directory` first.
- * @throws UsageError; EtcdOpsError BINARY_MISSING, and what a restore throws.
+ * Restores the revision in `facts` into `directory`, and starts a temporary etcd on it, so that etcdctl can query that state in `etcd-ops
+ * at`.
+ * @throws UsageError; EtcdOpsError BINARY_MISSING, and the errors of a restore.
  */
 export async function bootMoment(
   options: AtOptions,
@@ -26,11 +26,11 @@ export async function bootMoment(
 ): ReturnType<typeof bootRestore> {
   if ('restorers' in context) {
     const message = {
-      en: 'etcdctl needs a restore on this host, and with --nats only the restorers read the backups',
+      en: 'etcdctl needs a restored copy on this host, but with --nats only the restorer services can read the backups',
       zh: 'etcdctl 需要在本机恢复，而使用 --nats 时只有 restorer 读取备份',
     };
     const remedy = {
-      en: 'Give the flags of the store instead of --nats, or read keys with etcd-ops get.',
+      en: 'Specify the backup store instead of --nats, or read the keys with etcd-ops get.',
       zh: '请给出存储的参数而不是 --nats，或用 etcd-ops get 读取 key。',
     };
     throw new UsageError([{ message, remedy }]);
@@ -39,9 +39,12 @@ export async function bootMoment(
   if (etcds.length === 0) {
     const { en, zh } = waysToEtcd();
     throw new EtcdOpsError('BINARY_MISSING', {
-      message: { en: 'etcdctl needs an etcd, and there is none on PATH', zh: 'etcdctl 需要 etcd，但 PATH 中没有' },
+      message: {
+        en: 'etcdctl needs a temporary etcd, but no etcd binary is on PATH',
+        zh: 'etcdctl 需要一个临时 etcd，但 PATH 中没有 etcd 程序',
+      },
       remedy: {
-        en: `${en} etcd-ops get reads keys without one.`,
+        en: `${en} etcd-ops get can read keys without an etcd binary.`,
         zh: `${zh}etcd-ops get 无需 etcd 即可读取 key。`,
       },
     });
@@ -53,15 +56,16 @@ export async function bootMoment(
     bootRestore(planned, { ...boot, etcds, onProgress }),
   );
   say({
-    en: `etcd ${etcd.version} runs on a copy of that moment. Writes to it are thrown away.`,
-    zh: `etcd ${etcd.version} 运行在该时刻的副本上。对它的写入会被丢弃。`,
+    en: `etcd ${etcd.version} is running on a temporary copy of that point in time. Writes to it are discarded.`,
+    zh: `etcd ${etcd.version} 运行在该时间点的副本上。对它的写入会被丢弃。`,
   });
   return etcd;
 }
 
 /**
- * Plans the restore of exactly the revision that the command has already opened. The flags are not resolved again, because a time or a
- * deletion could mean another revision by now. `fileOf` returns the database's path if the source is a file or a data directory.
+ * Plans the restore of exactly the revision that the command has already opened. The flags are not resolved again, because a relative time
+ * or a deletion could resolve to a different revision by now. `fileOf` returns the path of the database if the source is a file or a data
+ * directory.
  */
 export async function planOpenMoment(
   options: AtOptions,

@@ -13,7 +13,7 @@ interface Client {
 
 const KUBECTL: Client = { api: 'kubernetes', addressFlags: ['--kubeconfig', '--server', '-s'] };
 
-/** The programs whose API is known, with their flags that would outrank the environment. */
+/** The known client programs, each with the API that it uses and the flags that would override its environment variables. */
 export const CLIENTS: ReadonlyMap<string, Client> = new Map<string, Client>([
   ['kubectl', KUBECTL],
   ['oc', KUBECTL],
@@ -23,14 +23,14 @@ export const CLIENTS: ReadonlyMap<string, Client> = new Map<string, Client>([
 ]);
 
 /**
- * Variables that name a cluster, its credentials or its releases. In a pod, client-go falls back on KUBERNETES_SERVICE_HOST. Sources:
- * k8s.io/client-go/tools/clientcmd, and `helm help`.
+ * Matches the environment variables that select a cluster, its credentials or its Helm releases. In a pod, client-go falls back on
+ * KUBERNETES_SERVICE_HOST. Sources: k8s.io/client-go/tools/clientcmd, and `helm help`.
  */
 const KUBERNETES_VARIABLES = /^(?:KUBERNETES_(?:MASTER$|SERVICE_|PORT)|HELM_KUBE|HELM_DRIVER_SQL|ETCD_OPS_KUBE)/;
 
 /**
- * Returns the API that a program uses; undefined for shells, scripts and other programs, which may use both.
- * @throws UsageError for a flag that names another cluster, as a command that was copied from a runbook may have.
+ * Returns the API that a program uses. Returns undefined for shells, scripts and other programs, which may use both APIs.
+ * @throws UsageError for a flag that selects another cluster, which can happen when a command is copied from a runbook.
  */
 export function apiOfProgram([program = '', ...args]: readonly string[]): Client['api'] | undefined {
   const client = CLIENTS.get(basename(program));
@@ -40,24 +40,26 @@ export function apiOfProgram([program = '', ...args]: readonly string[]): Client
   throw new UsageError([
     {
       message: {
-        en: `${flag} would lead ${program} to another cluster instead of the past`,
-        zh: `${flag} 会使 ${program} 访问另一个集群，而不是过去的时刻`,
+        en: `${flag} would connect ${program} to another cluster instead of the backed-up state`,
+        zh: `${flag} 会使 ${program} 访问另一个集群，而不是备份中的状态`,
       },
       remedy: {
-        en: `Omit ${flag} and the flags of its certificates: etcd-ops gives the program the address.`,
+        en: `Omit ${flag} and the related certificate flags. etcd-ops passes the right address to the program.`,
         zh: `请去掉 ${flag} 及其证书参数：etcd-ops 会把地址告知该程序。`,
       },
     },
   ]);
 }
 
-/** How to reach the temporary servers on which `etcd-ops at` serves a moment, which is a past state of the cluster. */
+/** The addresses of the temporary servers on which `etcd-ops at` serves a past state of the cluster. */
 export interface MomentAddresses {
   kubeconfig: string;
-  /** kubectl keeps what it has discovered there, by address. Another moment may get the same port later. */
+  /**
+   * A private discovery cache for kubectl. kubectl caches by address, and a later `etcd-ops at` may serve another state on the same port.
+   */
   cacheDirectory: string;
   etcd: Parameters<typeof pointedAtEtcd>[1];
-  /** Set where etcd starts only when its first client connects. */
+  /** The timeout for etcdctl. It is set if etcd is started only when its first client connects. */
   etcdTimeout: string | undefined;
 }
 
@@ -73,7 +75,7 @@ export function clientEnvironment(inherited: Environment, addresses: MomentAddre
     [PAST_VARIABLES.kubeconfig]: kubeconfig,
     KUBECONFIG: kubeconfig,
     KUBECACHEDIR: cacheDirectory,
-    // The user's preferences can give kubectl default flags, also --server.
+    // The user's kuberc file can set default flags for kubectl, including --server.
     KUBERC: 'off',
   };
 }
@@ -81,11 +83,14 @@ export function clientEnvironment(inherited: Environment, addresses: MomentAddre
 /** Matches the names that `clientEnvironment` removes, in the syntax of `sed -E`. */
 export const REMOVED_NAMES = 'KUBERNETES_MASTER|KUBERNETES_SERVICE_|HELM_KUBE|HELM_DRIVER_SQL|ETCDCTL_|ETCD_OPS_KUBE';
 
-/** Matches the text of an alias or function that names a cluster itself. It is valid for JavaScript, awk, zsh and fish. */
+/** Matches the text of a shell alias or function that selects a cluster. The pattern is valid in JavaScript, awk, zsh and fish. */
 export const NAMES_CLUSTER =
   '--(kubeconfig|kube-apiserver|server|endpoints|discovery-srv)[= ]|(KUBECONFIG|ETCDCTL_ENDPOINTS)=';
 
-/** Detects an exported bash function that wraps a client or names a cluster. bash passes such functions in `BASH_FUNC_*` variables. */
+/**
+ * Detects an exported bash function that wraps a client or selects a cluster. bash exports functions as `BASH_FUNC_*` environment
+ * variables.
+ */
 function isClientFunction(variable: string, body = ''): boolean {
   const name = /^BASH_FUNC_(.+)%%$/.exec(variable)?.[1];
   return name !== undefined && (CLIENTS.has(name) || new RegExp(NAMES_CLUSTER).test(body));

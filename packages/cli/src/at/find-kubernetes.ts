@@ -9,8 +9,9 @@ export interface NoKubernetes {
 }
 
 /**
- * Finds the key prefix (registry) of the Kubernetes objects in a backed-up state. It returns the first of `prefixes` that has namespaces.
- * If only the default `/registry` was given, and the data has exactly one other, it returns that one. Otherwise it returns an error text.
+ * Finds the key prefix (registry) of the Kubernetes objects in a backed-up state. Returns the first of `prefixes` that contains namespaces.
+ * If only the default `/registry` was given and the data uses exactly one other prefix, returns that prefix. Otherwise returns an error
+ * text.
  */
 export async function findKubernetes(
   moment: ReadableMoment,
@@ -25,21 +26,24 @@ export async function findKubernetes(
   const [first] = found;
   if (first === undefined) {
     return {
-      message: { en: 'This etcd had no Kubernetes cluster at that moment', zh: '该时刻此 etcd 中没有 Kubernetes 集群' },
+      message: {
+        en: 'This etcd contained no Kubernetes data at that point in time',
+        zh: '该时间点此 etcd 中没有 Kubernetes 数据',
+      },
       remedy: {
-        en: 'Check --cluster-name and the moment. etcdctl and etcd-ops get read plain keys.',
-        zh: '请检查 --cluster-name 与时刻。普通的 key 可用 etcdctl 或 etcd-ops get 读取。',
+        en: 'Check --cluster-name and the point in time. To read plain keys, use etcdctl or etcd-ops get.',
+        zh: '请检查 --cluster-name 与时间点。普通的 key 可用 etcdctl 或 etcd-ops get 读取。',
       },
     };
   }
   if (found.length === 1 && given.join() === REGISTRY_PREFIX) return first;
   return {
     message: {
-      en: `Kubernetes keeps its objects below ${found.join(', ')} here`,
+      en: `In this etcd, Kubernetes stores its objects under ${found.join(', ')}`,
       zh: `这里的 Kubernetes 对象位于 ${found.join('、')} 之下`,
     },
     remedy: {
-      en: `Name the cluster, such as --registry-prefix ${shellWord(first)}.`,
+      en: `Select the prefix, for example with --registry-prefix ${shellWord(first)}.`,
       zh: `请指定集群，如 --registry-prefix ${shellWord(first)}。`,
     },
   };

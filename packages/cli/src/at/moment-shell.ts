@@ -11,14 +11,17 @@ export interface Launch {
 export interface ShellOptions {
   /** A private directory for the start-up files. */
   directory: string;
-  /** Goes before the prompt. It has no character that a prompt expands. */
+  /** The text to show in front of the prompt. It contains no characters that a shell expands in a prompt. */
   label: string;
   environment: Environment;
 }
 
 const OWN_VARIABLES = /^(?:KUBE(?:CONFIG|CACHEDIR|RC)$|ETCDCTL_|ETCD_OPS_(?:ENDPOINTS|CACERT|CERT|KEY)$)/;
 const LIST_REMOVED = `env | sed -nE '/^ETCDCTL_(API|WRITE_OUT)=/d; s/^((${REMOVED_NAMES})[A-Z_]*)=.*/\\1/p'`;
-/** These print the aliases and functions that name a cluster. Those that begin with an underscore only complete such flags. */
+/**
+ * Shell commands that list the aliases and functions that select a cluster. Names that begin with an underscore are skipped, because they
+ * are completion functions.
+ */
 const LIST_ALIASES = `alias | awk '/${NAMES_CLUSTER}/ { sub(/^alias /, ""); sub(/=.*/, ""); print }'`;
 const LIST_FUNCTIONS = `typeset -f 2>/dev/null | awk '/^[^ \\t]+ \\(\\)/ { name = $1 } name !~ /^_/ && /${NAMES_CLUSTER}/ { print name }'`;
 
@@ -57,7 +60,7 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
   }
   const each = (list: string, command: string): string =>
     `for __etcd_ops_name in ${list}; do ${command} "$__etcd_ops_name" 2>/dev/null; done`;
-  // Themes build the prompt anew before each command, so the guard comes after them.
+  // Shell themes rebuild the prompt before each command, so the guard function must run after them.
   const bashHook = String.raw`case $PROMPT_COMMAND in *__etcd_ops_guard*) ;; *) PROMPT_COMMAND=$PROMPT_COMMAND$'\n'__etcd_ops_guard ;; esac`;
   const reset = [
     '__etcd_ops_guard() {',
@@ -77,7 +80,7 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
   };
   const source = (path: string): string => `[ ! -r ${path} ] || . ${path}`;
   if (basename(shell) === 'bash') {
-    // This runs after each `source`, whose file may replace PROMPT_COMMAND.
+    // This trap runs after each `source` command, because the sourced file may replace PROMPT_COMMAND.
     const hook = 'trap __etcd_ops_guard RETURN';
     return { words: [shell, '--rcfile', await write('bashrc', [source('~/.bashrc'), ...reset, hook])], environment };
   }
@@ -89,9 +92,10 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
     await write('.zshrc', ['ZDOTDIR=$__etcd_ops_home', source('"$ZDOTDIR/.zshrc"'), ...reset, hook]);
     return { words: [shell], environment: { ...environment, ZDOTDIR: directory } };
   }
-  // Other shells run nothing before a prompt, and dash cannot list its functions. So they read no start-up file, not even on request.
+  // Other shells have no hook before the prompt, and dash cannot list its functions. These shells therefore read no start-up files, and the
+  // `.` command is blocked.
   const refusal = ownText({
-    en: 'etcd-ops: a file could lead this shell to the running cluster. Use bash, zsh or fish, or insist with: command . FILE',
+    en: 'etcd-ops: sourcing a file could connect this shell to the running cluster. Use bash, zsh or fish, or force it with: command . FILE',
     zh: 'etcd-ops: 文件可能使此 shell 访问运行中的集群。请改用 bash、zsh 或 fish；若仍要读取，请执行：command . FILE',
   });
   const lock = [

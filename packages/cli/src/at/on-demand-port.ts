@@ -6,8 +6,8 @@ export interface OnDemandPort extends AsyncDisposable {
 }
 
 /**
- * Listens on 127.0.0.1, and joins each connection to the port that `start` returns. The bytes pass unchanged, so TLS ends at the server
- * behind. A connection is closed if `start` fails.
+ * Listens on 127.0.0.1, and forwards each connection to the port that `start` returns. The bytes are forwarded unchanged, so TLS terminates
+ * at the upstream server. The connection is closed if `start` fails.
  */
 export async function listenOnDemand(start: () => Promise<number>): Promise<OnDemandPort> {
   const sockets = new Set<Socket>();

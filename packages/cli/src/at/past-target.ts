@@ -1,7 +1,10 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 
-/** `at` exports the addresses of its servers in these variables. They are not settings, so they lack the prefix `ETCD_OPS_`. */
+/**
+ * The environment variables in which `at` exports the addresses of its servers. They are not settings, so they do not have the prefix
+ * `ETCD_OPS_`.
+ */
 export const PAST_VARIABLES = { endpoint: 'ETCDOPS_PAST_ENDPOINT', kubeconfig: 'ETCDOPS_PAST_KUBECONFIG' } as const;
 
 /**
@@ -20,9 +23,12 @@ export function refusePastTarget(
   if (!isPast) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `Inside \`etcd-ops at\`, ${command} would reach a copy of the past instead of the running cluster; nothing was written`,
-      zh: `在 \`etcd-ops at\` 中，${command} 访问的是过去时刻的副本，而不是运行中的集群；未写入任何内容`,
+      en: `Inside \`etcd-ops at\`, ${command} would write to a temporary copy instead of the running cluster; nothing was written`,
+      zh: `在 \`etcd-ops at\` 中，${command} 写入的将是临时副本，而不是运行中的集群；未写入任何内容`,
     },
-    remedy: { en: 'Type exit first, and run the command again.', zh: '请先输入 exit 退出，再重新执行本命令。' },
+    remedy: {
+      en: 'Type exit to leave this shell, and run the command again.',
+      zh: '请先输入 exit 退出，再重新执行本命令。',
+    },
   });
 }

@@ -3,7 +3,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { shellWord } from '@etcd-ops/texts';
 import type { Environment } from './clients.ts';
 
-/** etcdctl waits this long for an etcd that is restored while it connects. */
+/** How long etcdctl waits while the temporary etcd is being restored and started. */
 export const BOOT_TIMEOUT = '30m';
 const SCRIPT_BYTES_MAX = 256 * 1024;
 
@@ -23,7 +23,8 @@ export async function withPatientEtcdctl(environment: Environment, directory: st
       ...['DIAL', 'COMMAND'].map(
         (name) => `[ "$ETCDCTL_${name}_TIMEOUT" != ${BOOT_TIMEOUT} ] || unset ETCDCTL_${name}_TIMEOUT`,
       ),
-      // The first connection starts etcd. If this call does not connect, as with a wrong variable, there is nothing to wait for.
+      // The first connection starts etcd. If this call does not connect, for example because of a wrong environment variable, there is
+      // nothing to wait for.
       `[ -e ${booted} ] || ${program} endpoint status </dev/null >/dev/null 2>&1`,
       `while [ -e ${booting} ]; do sleep 1; done`,
       `exec ${program} "$@"`,

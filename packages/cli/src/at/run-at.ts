@@ -20,15 +20,15 @@ import { BOOT_TIMEOUT, mentionsEtcdctl, whileBooting, withPatientEtcdctl } from 
 import { runChild } from './run-child.ts';
 
 /**
- * Runs `etcd-ops at`: serves a past state from the backups (a moment) through a temporary Kubernetes API and etcd, and runs a program or a
- * shell against them. `word` is the time or revision that the user typed. Returns the program's exit code.
+ * Runs `etcd-ops at`: serves a past state from the backups through a temporary Kubernetes API and etcd, and runs a program or a shell
+ * against them. `word` is the time or revision that the user typed. Returns the program's exit code.
  */
 export async function runAt(flags: AtOptions, word: string | undefined, program: readonly string[]): Promise<number> {
   const api = apiOfProgram(program);
   const options = await withMomentWord(flags, word);
   const encryption = await openApiServerKeys(options);
 
-  // A signal cancels only the preparation. After that it is for the program, and the servers stay until the program has ended.
+  // A signal cancels only the preparation. Later signals are passed to the program, and the servers keep running until the program exits.
   using preparing = new DisposableStack();
   const stop = new AbortController();
   const { signal } = stop;
@@ -65,7 +65,7 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
   await writeFile(kubeconfig, kubeconfigOf(server, { name, caFile: tls.caFile }), { mode: 0o600 });
   warnOfPast(moment, name, isShell(program));
 
-  // Most shells and scripts never call etcdctl, so for them the restore waits for its first connection.
+  // Most shells and scripts never call etcdctl, so the restore is delayed until etcdctl first connects.
   let booting: Promise<AsyncDisposable & { port: number }> | undefined;
   const boot = async (): Promise<AsyncDisposable & { port: number }> => {
     const { bootMoment } = await import('./boot-moment.ts');
@@ -77,7 +77,7 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
   });
   const bootOnce = async (): Promise<number> =>
     (await (booting ??= reportingFailure(whileBooting(directory, boot), signal))).port;
-  // The failure is reported, and the rest of the script may still work.
+  // `bootOnce` reports a failure itself. The script is run anyway, because its other commands may still work.
   if (api === undefined && (await mentionsEtcdctl(program))) await bootOnce().catch(() => undefined);
   const { port } = api === 'etcd' ? await (booting = boot()) : opened.use(await listenOnDemand(bootOnce));
 
@@ -100,7 +100,10 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
   return exitCode;
 }
 
-/** Returns the name of the context and of the prompt: `prod@2026-11-20T06:00:00Z`. Prompts and k9s would interpret other characters. */
+/**
+ * Returns the name for the kubectl context and the prompt, such as `prod@2026-11-20T06:00:00Z`. Other characters are avoided, because
+ * prompts and k9s would interpret them.
+ */
 function momentLabel({ facts }: ReadableMoment, timeMs: number | undefined): string {
   const when = timeMs === undefined ? `revision-${facts.revision}` : `${new Date(timeMs).toISOString().slice(0, 19)}Z`;
   return `${(facts.cluster ?? 'file').replaceAll(/[^\w.-]/g, '-')}@${when}`;
@@ -108,8 +111,8 @@ function momentLabel({ facts }: ReadableMoment, timeMs: number | undefined): str
 
 function warnOfPast({ facts: { revision } }: ReadableMoment, name: string, isInShell: boolean): void {
   say({
-    en: `This is the past, not the running cluster: ${name}, revision ${revision}.${isInShell ? ' Leave it with exit.' : ''}`,
-    zh: `这是过去的时刻，不是运行中的集群：${name}，revision ${revision}。${isInShell ? '输入 exit 退出。' : ''}`,
+    en: `You are viewing a past state, not the running cluster: ${name}, revision ${revision}.${isInShell ? ' Type exit to leave.' : ''}`,
+    zh: `你正在查看过去的状态，而不是运行中的集群：${name}，revision ${revision}。${isInShell ? '输入 exit 退出。' : ''}`,
   });
 }
 
@@ -124,7 +127,7 @@ function kubeconfigOf({ url, token }: ApiServer, { name, caFile }: { name: strin
   });
 }
 
-/** The client sees only a closed connection, so the reason goes to the terminal. */
+/** Prints the reason for a failure to the terminal, because the client sees only a closed connection. */
 async function reportingFailure<Value>(work: Promise<Value>, signal: AbortSignal): Promise<Value> {
   try {
     return await work;

@@ -10,8 +10,8 @@ export const deletedCommand = defineCommand({
   task: 'recover',
   summary: { en: 'list what was deleted, newest first', zh: '列出被删除的内容，最新的在前' },
   description: {
-    en: 'Lists each deletion with its time, what went, whether it is back, and an id for `etcd-ops undelete --deletion`. A selection lists the deletions that removed any of its keys. Reads the summaries beside the backups, and deltas where there is none; it needs neither a full snapshot nor the cluster.',
-    zh: '列出每次删除的时间、内容、是否已恢复，以及供 `etcd-ops undelete --deletion` 使用的 ID。指定 key 或对象时，只列出涉及它们的删除。读取与备份一同保存的摘要，没有摘要时读取增量备份；既不需要全量快照，也不访问集群。',
+    en: 'Lists each deletion with its time, what was deleted, whether the keys exist again, and an ID for `etcd-ops undelete --deletion`. If you select keys or objects, only deletions that removed at least one of them are listed. The command reads the deletion summaries that are stored with the backups, and reads deltas that have no summary. It needs neither a full snapshot nor the cluster.',
+    zh: '列出每次删除的时间、内容、是否已恢复，以及供 `etcd-ops undelete --deletion` 使用的 ID。指定 key 或对象时，只列出涉及它们的删除。读取与备份一同保存的摘要，没有摘要时读取增量备份；既不需要全量备份，也不访问集群。',
   },
   argument: {
     name: 'key',
@@ -23,12 +23,12 @@ export const deletedCommand = defineCommand({
   flags: deletedFlags,
   help: {
     about: {
-      en: 'Lists each deletion with its time, what went, whether it is back, and the id that undoes it. Needs only the backups.',
+      en: 'Lists each deletion with its time, what was deleted, whether the keys exist again, and the ID for undoing it. Needs only the backups.',
       zh: '列出每次删除的时间、内容、是否已找回，以及用于撤销的 ID。只需要备份。',
     },
     flags: ['since', 'prefix', 'namespace', 'limit', 'routine'],
     instead: [
-      { command: 'undelete', en: 'to bring the keys back', zh: '要找回这些 key' },
+      { command: 'undelete', en: 'to restore the deleted keys', zh: '要找回这些 key' },
       {
         command: 'history',
         en: 'to see all changes of a key, not only its deletion',
@@ -40,12 +40,12 @@ export const deletedCommand = defineCommand({
     { command: 'etcd-ops deleted', en: 'the deletions of the last day', zh: '最近一天的删除' },
     {
       command: 'etcd-ops deleted -n shop --since 7d',
-      en: 'those of a week in one namespace',
+      en: 'the deletions of the last week in one namespace',
       zh: '某个命名空间一周内的删除',
     },
     {
       command: 'etcd-ops deleted --prefix /config/ --bucket /var/backups/etcd --cluster-name prod',
-      en: 'those below a prefix, without a daemon',
+      en: 'the deletions under a prefix, without a daemon',
       zh: '某个前缀下的删除，无需守护进程',
     },
   ],

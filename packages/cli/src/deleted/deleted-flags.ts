@@ -7,20 +7,24 @@ import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-op
 import { remoteReadFlags } from '../options/nats-options.ts';
 
 export const deletedFlags = {
-  showAll: boolean({ en: 'list every part of an accident', zh: '列出事故的每一个组成部分' }),
+  showAll: boolean({ en: 'list every deletion in a group of related deletions', zh: '列出一组相关删除中的每一次删除' }),
   routine: boolean({
     aliases: ['all'],
-    en: 'also list expired leases, events, and pods that controllers replace; this reads every delta of the time',
+    en: 'also list expired leases, events, and pods that controllers replace; this reads every delta in the time range',
     zh: '同时列出租约过期、事件以及由控制器替换的 Pod；需要读取该时段的全部增量备份',
   }),
-  limit: count({ default: 50, en: 'list at most this many; 0: all', zh: '最多列出的条数；0 表示全部' }),
+  limit: count({
+    default: 50,
+    en: 'maximum number of deletions to list; 0 lists all',
+    zh: '最多列出的条数；0 表示全部',
+  }),
   ...keysFlags,
   ...kubernetesFlags,
   ...encryptionAtRestFlags,
   since: time({
     section: 'point',
     defaultText: { en: 'a day before the newest backup', zh: '最新备份之前一天' },
-    en: 'deletions from this time on',
+    en: 'list deletions after this time',
     zh: '只列出该时间之后的删除',
   }),
   timeline: count({

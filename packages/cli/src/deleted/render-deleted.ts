@@ -11,7 +11,10 @@ import {
 } from '@etcd-ops/texts';
 import { reachFlags } from '../output/reach-flags.ts';
 
-/** Maximum number of deletions listed below one accident. A loop over namespaces causes one deletion for each. */
+/**
+ * Maximum number of deletions listed under one accident (a group of related deletions). For example, a loop over namespaces causes one
+ * deletion for each namespace.
+ */
 const PARTS_MAX = 8;
 
 const EN = {
@@ -20,19 +23,19 @@ const EN = {
   partly: (back: string, of: string) => `${back} of ${of}`,
   routine: 'routine',
   expired: 'lease expired',
-  notRestorable: 'no backup has the state before',
+  notRestorable: 'the earlier state is not in the backups',
   pinned: 'pinned',
   withNotes: (what: string, notes: readonly string[]) => `${what} (${notes.join('; ')})`,
-  none: (since: string, until: string) => `No deletion was found from ${since} to the newest backup, of ${until}.`,
+  none: (since: string, until: string) => `No deletion was found between ${since} and the newest backup (${until}).`,
   span: (shown: number, total: number, since: string, until: string) =>
-    `${shown < total ? `${formatCount(shown)} of ` : ''}${formatCount(total)} ${total === 1 ? 'deletion' : 'deletions'} from ${since} to the newest backup, of ${until}.`,
+    `${shown < total ? `${formatCount(shown)} of ` : ''}${formatCount(total)} ${total === 1 ? 'deletion' : 'deletions'} between ${since} and the newest backup (${until}).`,
   moreParts: (count: number) => `... and ${formatCount(count)} more; --show-all lists all`,
   otherParts: (count: number) => `... and ${formatCount(count)} outside of this list`,
-  more: '--limit 0 lists all.',
-  hidden: '--since 7d looks further back; --routine adds expired leases, events and replaced pods.',
+  more: 'Use --limit 0 to list all deletions.',
+  hidden: 'Use --since 7d to look further back, or --routine to include expired leases, events and replaced pods.',
   gap: (first: string, last: string) =>
-    `UNKNOWN: what revisions ${first} to ${last} deleted, because no readable delta has them.`,
-  undo: (command: string) => `To undo one: ${command}`,
+    `UNKNOWN: deletions in revisions ${first} to ${last} cannot be listed, because no readable delta contains these revisions.`,
+  undo: (command: string) => `To undo a deletion: ${command}`,
 };
 
 const ZH: typeof EN = {
@@ -83,7 +86,7 @@ export function renderDeleted(
   ].join('\n');
 }
 
-/** Returns the row of a deletion, or that of an accident with its parts below it. */
+/** Returns the row of a single deletion, or the row of an accident followed by the rows of its deletions. */
 function rowsOf(
   parts: readonly ListedDeletionFacts[],
   { language, showAll }: { language: Language; showAll: boolean },

@@ -16,7 +16,7 @@ export const ensureFlags = {
     zh: '只检查：可启动返回 0，需要恢复返回 4',
   }),
   allowNew: boolean({
-    en: 'accept no data and no backup: etcd starts a new cluster',
+    en: 'if there is neither data nor a backup, let etcd start a new cluster',
     zh: '既无数据也无备份时允许 etcd 新建集群',
   }),
   allowOlder: boolean({
@@ -24,7 +24,7 @@ export const ensureFlags = {
     zh: '即使中间的备份缺失或损坏、较新的备份无法恢复，也恢复到仍可恢复的最新 revision',
   }),
   allMembersLost: boolean({
-    en: 'restore one of several members; only when all are lost and all are restored to the same --revision',
+    en: 'restore one member of a multi-member cluster; use this only if all members are lost, and restore all of them to the same --revision',
     zh: '恢复多成员集群中的这一个：所有成员的数据都已丢失，并都恢复到同一 --revision',
   }),
   allowOtherCluster: boolean({
@@ -36,17 +36,17 @@ export const ensureFlags = {
     value: 'revision',
     behindAt: 'timeline',
     defaultText: { en: 'the newest', zh: '最新' },
-    en: 'revision to restore if needed; the same for all members',
+    en: 'revision to restore if a restore is needed; must be the same for all members',
     zh: '需要恢复时使用的 revision：所有成员必须相同',
   }),
-  // A variable that was set for `restore` must not make an unattended start go back in time.
+  // An environment variable that was set for `restore` must not make an unattended start restore an older state.
   snapshot: { ...momentFlags.snapshot, conflicts: ['revision', 'timeline'], lineOnly: true },
   timeline: momentFlags.timeline,
   ...changeFlags,
   initialClusterState: choice(['new', 'existing'], {
     section: 'member',
     default: 'new',
-    en: 'like etcd; existing: keep an empty directory empty, for a new member of a running cluster',
+    en: 'as in etcd; existing leaves an empty directory empty, for a new member that joins a running cluster',
     zh: '与 etcd 的同名参数相同；existing：空目录保持为空，用于加入运行中集群的新成员',
   }),
   ...memberFlags,

@@ -8,14 +8,14 @@ import { changeRows, describeObserved, freshnessRows, originRows } from '../rest
 const ACTION_TEXTS: Readonly<Record<Ensured['action'], LocalizedText>> = {
   left: { en: 'intact; left unchanged', zh: '完好，未做改动' },
   restored: { en: 'restored from a backup', zh: '已从备份恢复' },
-  new: { en: 'empty, and no backup: etcd begins a new cluster', zh: '为空且没有备份：etcd 将创建新集群' },
+  new: { en: 'empty, and there is no backup: etcd will start a new cluster', zh: '为空且没有备份：etcd 将创建新集群' },
   joins: {
-    en: 'empty: etcd joins the running cluster and receives its data from there',
+    en: 'empty: etcd will join the running cluster and receive the data from the other members',
     zh: '为空：etcd 将加入运行中的集群，并从那里获得数据',
   },
 };
 
-const REBUILT = { en: 'rebuilt from what it still held', zh: '已用其中仍保留的数据重建' };
+const REBUILT = { en: 'rebuilt from the data that was still intact', zh: '已用其中仍完好的数据重建' };
 
 /** Prints the result of `etcd-ops ensure`: the state of the data directory, and what was done to it. */
 export function emitEnsured(ensured: Ensured, output: 'table' | 'json'): void {
@@ -23,8 +23,8 @@ export function emitEnsured(ensured: Ensured, output: 'table' | 'json'): void {
   const { action, dataDir, state, movedTo, warnings } = ensured;
   emitFacts({ en: 'found', zh: '结果' }, [
     [{ en: 'data directory', zh: '数据目录' }, dataDir],
-    [{ en: 'is', zh: '状态' }, isRebuilt(ensured) ? REBUILT : ACTION_TEXTS[action]],
-    ...(ensured.action === 'restored' ? [[{ en: 'because', zh: '原因' }, ensured.reason]] : []),
+    [{ en: 'state', zh: '状态' }, isRebuilt(ensured) ? REBUILT : ACTION_TEXTS[action]],
+    ...(ensured.action === 'restored' ? [[{ en: 'reason', zh: '原因' }, ensured.reason]] : []),
     ...(state.kind === 'healthy' ? [['revision', startRevision(state.facts)]] : []),
     ...restoredRows(ensured),
     ...movedTo.map((path) => [{ en: 'moved to', zh: '已移至' }, path]),
@@ -55,6 +55,6 @@ function restoredRows(ensured: Ensured): FactRow[] {
 function startRevision({ revision, startRevision: start }: DataDirFacts): string | LocalizedText {
   const least = formatCount(revision);
   return start === undefined
-    ? { en: `${least} or later: the log holds more`, zh: `${least} 或更新：日志中还有更多内容` }
+    ? { en: `${least} or later: the write-ahead log has newer entries`, zh: `${least} 或更新：WAL 中还有更新的条目` }
     : formatCount(start);
 }

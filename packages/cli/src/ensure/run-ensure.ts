@@ -12,19 +12,19 @@ import { wantedChangesOf } from '../restore/state-changes.ts';
 import { emitEnsured } from './report.ts';
 import type { EnsureOptions } from './ensure-flags.ts';
 
-/** The flags that matter only for a restore, such as --time. If none is needed, the user is told that they had no effect. */
+/** The flags that apply only to a restore, such as --time. If no restore is needed, a notice says that they had no effect. */
 const RESTORE_FLAGS: IdleFlags = {
   sections: ['point', 'change'],
   options: ['owner'],
   because: {
-    en: 'this directory needs no restore. `etcd-ops restore --replace` takes intact data back',
-    zh: '该目录无需恢复。要让完好的数据回到过去，请使用 `etcd-ops restore --replace`',
+    en: 'this directory needs no restore. To replace intact data with an earlier state, use `etcd-ops restore --replace`',
+    zh: '该目录无需恢复。要用较早的状态替换完好的数据，请使用 `etcd-ops restore --replace`',
   },
 };
 
 /**
- * Prepares a data directory before etcd starts: leaves an intact one unchanged, restores a missing or broken one, and refuses that of
- * another cluster.
+ * Prepares a data directory before etcd starts. An intact directory is left unchanged, a missing or broken directory is restored, and a
+ * directory of another cluster is refused.
  */
 export async function runEnsure(options: EnsureOptions): Promise<void> {
   const changes = wantedChangesOf(options);
@@ -49,7 +49,7 @@ export async function runEnsure(options: EnsureOptions): Promise<void> {
       });
     }
     const what = {
-      en: `${dataDir}: ${en}. It is moved aside, and restored.`,
+      en: `${dataDir}: ${en}. The directory will be moved aside and restored from the backups.`,
       zh: `${dataDir}：${zh}。将把它移开并恢复。`,
     };
     if (moveAside && !options.yes) sayWarnings(plan.warnings.filter((warning) => warning instanceof Warning));

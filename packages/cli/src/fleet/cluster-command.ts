@@ -13,26 +13,26 @@ export const clusterCommand = defineCommand({
     zh: '在服务运行时添加、编辑、移除、列出或查看集群',
   },
   description: {
-    en: 'Manages the clusters of a fleet (--nats) or of the daemon of --state-dir; running services follow within seconds. add takes the flags of `snapshot`, or a file of one or many clusters. edit changes the fields of --set and --unset, unless the configuration changed meanwhile. remove stops backups and keeps existing ones. Clusters of a file follow that file at the next apply; those added here stay.',
+    en: 'Manages the clusters that a fleet (--nats) or a daemon (--state-dir) backs up. Running services pick up changes within seconds. add takes the flags of `snapshot`, or a file with one or more clusters. edit changes the fields given with --set and --unset, and fails if the configuration was changed concurrently. remove stops the backups of a cluster, and keeps its existing backups. The next apply resets clusters that come from a file to the settings in that file; clusters that were added with this command are not affected.',
     zh: '修改要备份的集群：位于 --nats 指定的 NATS，或 --state-dir 的守护进程的内置 NATS。运行中的服务数秒内生效，无需重启。add 使用与 `snapshot` 相同的参数，或包含一个或多个集群的文件。edit 修改 --set、--unset 所指的字段；若他人已先修改则不做任何改动。remove 停止备份，已有备份保留。此处添加的集群不受 `up`、`apply` 读取的文件影响；文件中的集群在下次应用该文件时以文件为准。',
   },
   argument: {
     name: 'action',
     required: true,
     choices: ['add', 'edit', 'remove', 'list', 'show'],
-    en: 'what is done: add, edit, remove, list or show',
+    en: 'the action: add, edit, remove, list or show',
     zh: '操作：add、edit、remove、list 或 show',
   },
   flags: clusterFlags,
   help: {
     about: {
-      en: 'Manages which clusters a daemon or fleet backs up. Running services follow within seconds.',
+      en: 'Manages which clusters a daemon or fleet backs up. Running services pick up changes within seconds.',
       zh: '管理守护进程或多集群部署要备份哪些集群。运行中的服务数秒内生效。',
     },
     flags: ['clusterName', 'nats'],
     instead: [
-      { command: 'apply', en: 'to keep the clusters in a file', zh: '要用文件管理集群' },
-      { command: 'members', en: 'to change the members of an etcd', zh: '要更改 etcd 的成员' },
+      { command: 'apply', en: 'to manage the clusters in a file', zh: '要用文件管理集群' },
+      { command: 'members', en: 'to change the members of an etcd cluster', zh: '要更改 etcd 的成员' },
     ],
     actions: {
       add: {
@@ -44,17 +44,17 @@ export const clusterCommand = defineCommand({
         flags: ['clusterName', 'endpoints', 'bucket', 'preset', 'file', 'check', 'dryRun'],
       },
       edit: {
-        summary: { en: 'change its settings', zh: '修改其设置' },
+        summary: { en: 'change the settings of a cluster', zh: '修改集群的设置' },
         about: {
-          en: 'Changes the settings of a cluster. A cluster of a file follows that file again at the next apply.',
+          en: 'Changes the settings of a cluster. If the cluster comes from a file, the next apply resets it to the settings in that file.',
           zh: '修改集群的设置。来自文件的集群在下次应用该文件时仍以文件为准。',
         },
         flags: ['clusterName', 'set', 'unset', 'dryRun'],
       },
       remove: {
-        summary: { en: 'stop backing it up', zh: '停止备份' },
+        summary: { en: 'stop backing up a cluster', zh: '停止备份一个集群' },
         about: {
-          en: 'Stops the backups of a cluster. The existing ones stay. For a pause, see `etcd-ops help changes`.',
+          en: 'Stops backing up a cluster. Its existing backups are kept. To pause backups instead, see `etcd-ops help changes`.',
           zh: '停止备份某个集群，已有备份保留。如需暂停，见 `etcd-ops help changes`。',
         },
         flags: ['clusterName', 'dryRun', 'yes'],
@@ -65,7 +65,7 @@ export const clusterCommand = defineCommand({
         flags: ['label', 'output'],
       },
       show: {
-        summary: { en: 'print the settings of one', zh: '输出某个集群的设置' },
+        summary: { en: 'print the settings of a cluster', zh: '输出某个集群的设置' },
         about: { en: 'Prints the settings of a cluster.', zh: '输出某个集群的设置。' },
         flags: ['clusterName', 'output'],
       },
@@ -91,11 +91,11 @@ export const clusterCommand = defineCommand({
     },
     {
       command: 'etcd-ops cluster list --nats nats://nats:4222 --label env=production',
-      en: 'the clusters of one kind',
-      zh: '列出某一类集群',
+      en: 'list the clusters that have a label',
+      zh: '列出带有某个标签的集群',
     },
     { command: 'etcd-ops cluster show --cluster-name prod', en: 'the settings of one cluster', zh: '某个集群的设置' },
-    { command: 'etcd-ops cluster remove --cluster-name prod', en: 'stop its backups', zh: '停止其备份' },
+    { command: 'etcd-ops cluster remove --cluster-name prod', en: 'stop backing up a cluster', zh: '停止备份一个集群' },
   ],
   uses: ({ options, words: [action] }) => ({
     fleet: 'all-clusters',

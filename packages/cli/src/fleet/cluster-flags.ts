@@ -10,7 +10,7 @@ import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
 import { fieldWithDefault } from '../options/spec-fields.ts';
 
-// A password given here would have to be stored in NATS: specs name files, never secrets.
+// There is no password flag, because the password would have to be stored in NATS. Cluster specs contain file paths, never secrets.
 const { etcdPassword: _, ...reachFlags } = etcdFlags;
 
 /**
@@ -23,7 +23,7 @@ const fleetFlags = {
   schedule: text({
     ...scheduleFlags.schedule,
     default: '@daily',
-    en: `${scheduleFlags.schedule.en}; long chains get a full earlier`,
+    en: `${scheduleFlags.schedule.en}; a full snapshot is taken earlier if the backup chain gets long`,
     zh: `${scheduleFlags.schedule.zh}；备份链过长时会提前做全量备份`,
   }),
   defragSchedule: text({ ...scheduleFlags.defragSchedule, default: 'never' }),
@@ -33,13 +33,13 @@ const fleetFlags = {
 export const clusterFlags = {
   file: file({
     short: 'f',
-    en: 'add, edit: the cluster as YAML or JSON, in the format of `up`; - is standard input; add also accepts a file of many clusters',
+    en: 'add, edit: file with the cluster in YAML or JSON, in the format that `up` uses; - reads standard input; add also accepts a file with several clusters',
     zh: 'add、edit：YAML 或 JSON 格式的集群配置，写法与 `up` 的文件相同；- 为标准输入；add 也接受整个集群文件',
     notInFile: true,
   }),
   set: texts({
     value: 'path=value',
-    en: 'edit: new YAML value of a field, such as snapshots.schedule="0 * * * *"',
+    en: 'edit: set a field to a YAML value, such as snapshots.schedule="0 * * * *"',
     zh: 'edit：字段的新值，如 snapshots.schedule="0 * * * *"；值为 YAML',
     notInFile: true,
   }),
@@ -51,17 +51,17 @@ export const clusterFlags = {
   }),
   revision: count({
     value: 'revision',
-    en: 'edit, remove: only if the configuration still has this revision, as printed by show',
+    en: 'edit, remove: proceed only if the configuration still has this revision, which show prints',
     zh: 'edit、remove：仅当集群配置仍为该版本（见 show）时执行',
     notInFile: true,
   }),
   label: texts({
     value: 'key=value',
-    en: 'add: a label; list: only clusters with it',
+    en: 'add: set a label; list: list only clusters with this label',
     zh: 'add：标签；list：只列出带有该标签的集群',
   }),
   check: boolean({
-    en: 'add, edit: fail if etcd cannot be reached; by default that is a warning',
+    en: 'add, edit: fail if etcd is unreachable, instead of printing a warning',
     zh: 'add、edit：无法连接 etcd 时失败；否则仅警告',
     notInFile: true,
   }),
@@ -91,8 +91,8 @@ export const clusterFlags = {
     en: 'state directory of the daemon',
     zh: '守护进程的状态目录',
     defaultText: {
-      en: '<bucket>/.etcd-ops/up, else that of `snapshot`',
-      zh: '<bucket>/.etcd-ops/up，否则为 `snapshot` 的',
+      en: '<bucket>/.etcd-ops/up, or else the state directory of `snapshot`',
+      zh: '<bucket>/.etcd-ops/up，否则为 `snapshot` 的状态目录',
     },
   }),
   ...runningNatsFlags,

@@ -10,7 +10,7 @@ export const applySchema = z.object({
     z.object({
       kind: z.enum(['cluster', 'streams']),
       names: z.array(z.string()),
-      action: z.enum(['add', 'change', 'remove', 'keep']).describe('keep: not in the file, and still backed up'),
+      action: z.enum(['add', 'change', 'remove', 'keep']).describe('keep: not in the file, but still backed up'),
       fields: z.array(
         z.object({ path: z.array(z.string()), before: z.unknown().optional(), after: z.unknown().optional() }),
       ),
@@ -19,7 +19,7 @@ export const applySchema = z.object({
   ),
   unregistered: z
     .array(z.string())
-    .describe('clusters with backups in a store of the file, which the fleet does not know'),
+    .describe('clusters that have backups in one of the stores in the file, but are not registered in the fleet'),
   warnings: z.array(z.string()),
 });
 
@@ -28,7 +28,7 @@ export const clusterListSchema = z.object({
   clusters: z.array(
     z.object({
       name: z.string(),
-      revision: z.int().describe('of the configuration, for --revision').optional(),
+      revision: z.int().describe('revision of the configuration, for --revision').optional(),
       spec: z.record(z.string(), z.unknown().describe('see MESSAGES.md')).optional(),
       unknown: z.array(z.object({ path: z.array(z.union([z.string(), z.number()])), value: z.string() })).optional(),
       problem: z.string().optional(),
@@ -39,20 +39,20 @@ export const clusterListSchema = z.object({
 /** Describes the output of `cluster show -o json`. */
 export const clusterShownSchema = z.object({
   name: z.string(),
-  revision: z.int().describe('of the configuration, for --revision'),
+  revision: z.int().describe('revision of the configuration, for --revision'),
   spec: z.record(z.string(), z.unknown().describe('see MESSAGES.md')),
   unknown: z.array(z.object({ path: z.array(z.union([z.string(), z.number()])), value: z.string() })).optional(),
 });
 
-/** `cluster add|edit|remove -o json`. */
+/** Describes the output of `cluster add|edit|remove -o json`. */
 export const clusterChangesSchema = z.object({
   dryRun: z.boolean(),
   changes: z.array(
     z.object({
       cluster: z.string(),
       action: z.string(),
-      revision: z.int().describe('of the configuration, for --revision').optional(),
-      backups: z.string().describe('where they stay when the cluster is removed'),
+      revision: z.int().describe('revision of the configuration, for --revision').optional(),
+      backups: z.string().describe('location of the backups, which are kept when the cluster is removed'),
       warnings: z.array(z.string()),
     }),
   ),

@@ -11,12 +11,12 @@ const { clusterName: _, ...storeFlags } = repositoryFlags;
 export const fleetFlags = {
   fromStore: boolean({
     default: true,
-    en: 'read the records in the given store, the only source there is',
+    en: 'read the cluster configurations from the given store, which is the only supported source',
     zh: '读取参数所指存储中的记录；这是唯一的来源',
     notInFile: true,
   }),
   thisStore: boolean({
-    en: 'store backups where the records were found, not where they say',
+    en: 'upload new backups to the given store, instead of the store in each saved configuration',
     zh: '集群此后备份到找到记录的存储，而不是记录中所写的存储',
     notInFile: true,
   }),
@@ -24,14 +24,14 @@ export const fleetFlags = {
   encryptionRecipients: {
     ...packingFlags.encryptionRecipients,
     lineOnly: true,
-    en: 'your public keys: each cluster is encrypted to those that its record names, or else to all',
+    en: 'your public keys; each cluster is encrypted to those of them that its saved configuration lists, or to all if it lists none of them',
     zh: '你的公钥：每个集群加密给其记录中列出的那些；若均未列出，则加密给全部',
   },
   ...storeFlags,
   ...asOfFlags,
   replicas: count({
-    defaultText: { en: 'as the fleet has; 1 in a new one', zh: '保持现有数量；新建时为 1' },
-    en: 'copies of each new stream: 3 with three NATS nodes',
+    defaultText: { en: 'unchanged; 1 for a new fleet', zh: '保持现有数量；新建时为 1' },
+    en: 'replicas of each new NATS stream; use 3 with three NATS nodes',
     zh: '新建流的副本数：三节点 NATS 用 3',
   }),
   stateDir: directory({

@@ -8,7 +8,7 @@ import {
   rebuildSchema,
 } from './fleet-documents.ts';
 
-/** `apply --check -o json`. */
+/** Describes the output of `apply --check -o json`. */
 const fleetCheckSchema = z.object({
   clusters: z.array(z.object({ name: z.string(), endpoints: z.array(z.string()) })),
   warnings: z.array(z.string()),

@@ -5,9 +5,9 @@ import { boolean, bytes, choice, directory, file, list, text } from '../options/
 export const natsConfigCommand = defineCommand({
   name: 'nats-config',
   task: 'fleet',
-  summary: { en: 'write the NATS configuration for a fleet', zh: '生成大规模部署所用的 NATS 配置' },
+  summary: { en: 'write the NATS configuration for a fleet', zh: '生成多集群部署所用的 NATS 配置' },
   description: {
-    en: 'Writes the configuration for nats-server 2.9 or newer: two accounts, and for each service a user with minimal rights and a secret below users/. Existing secrets stay, so run it again after an update.',
+    en: 'Writes the configuration for nats-server 2.9 or newer. It defines two accounts, and one user with minimal permissions for each service. The secrets of the users are written to users/. Existing secrets are kept, so you can run the command again after an upgrade.',
     zh: '生成 nats-server 2.9 及更新版本的配置：两个账户，每个服务一个最小权限用户，密钥保存在 users/ 下。已有密钥保持不变，升级后可重复执行。',
   },
   flags: {
@@ -19,10 +19,10 @@ export const natsConfigCommand = defineCommand({
     }),
     secretsNamespace: text({
       value: 'namespace',
-      en: 'keep the secrets in this namespace of Kubernetes instead, as Secrets nats-<role>',
+      en: 'store the secrets in this Kubernetes namespace instead, as Secrets named nats-<role>',
       zh: '改为将密钥保存在 Kubernetes 的该命名空间中，Secret 名为 nats-<角色>',
     }),
-    auth: choice(['nkey', 'password'], { default: 'nkey', en: 'authentication of services', zh: '身份验证方式' }),
+    auth: choice(['nkey', 'password'], { default: 'nkey', en: 'how the services authenticate', zh: '身份验证方式' }),
     node: list({
       value: 'name=host',
       defaultText: { en: 'a single server', zh: '单个服务器' },
@@ -30,27 +30,30 @@ export const natsConfigCommand = defineCommand({
       zh: 'NATS 集群的节点，如 n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3',
     }),
     routePassword: boolean({
-      en: 'nodes need a password to join each other; change all nodes at once',
+      en: 'require a password for connections between nodes; change this on all nodes at the same time',
       zh: '节点之间互联需要密码；须同时更改所有节点',
     }),
     routePool: boolean({
       default: true,
-      en: 'several connections between two nodes; --no-route-pool is safer, and needs nats-server 2.10',
+      en: 'use several connections between each pair of nodes; --no-route-pool is safer, but needs nats-server 2.10',
       zh: '两个节点之间使用多个连接；--no-route-pool 更稳妥，但需要 nats-server 2.10',
     }),
     storeDir: directory({ default: '/data', en: 'data directory of nats-server', zh: 'nats-server 的数据目录' }),
     maxFileStore: bytes({
-      en: 'space that all streams together may reserve; each cluster reserves its eventBytesMax',
+      en: 'total disk space that the streams may reserve; each cluster reserves its eventBytesMax',
       zh: '所有流合计可预留的空间；每个集群预留其 eventBytesMax',
-      defaultText: { en: '75 % of the free disk', zh: '磁盘可用空间的 75%' },
+      defaultText: { en: '75 % of the free disk space', zh: '磁盘可用空间的 75%' },
     }),
     tlsCa: file({
-      en: 'path of the CA on the NATS hosts; {name} is the node',
+      en: 'path of the CA certificate on the NATS hosts; {name} stands for the node name',
       zh: 'NATS 主机上的 CA；{name} 为节点名',
     }),
-    tlsCert: file({ en: 'path of the certificate there', zh: 'NATS 主机上的证书' }),
-    tlsKey: file({ en: 'path of the key there', zh: 'NATS 主机上的私钥' }),
-    verifyClients: boolean({ en: 'require client certificates from that CA', zh: '客户端也必须持有该 CA 的证书' }),
+    tlsCert: file({ en: 'path of the server certificate on the NATS hosts', zh: 'NATS 主机上的证书' }),
+    tlsKey: file({ en: 'path of the private key on the NATS hosts', zh: 'NATS 主机上的私钥' }),
+    verifyClients: boolean({
+      en: 'require client certificates signed by the CA of --tls-ca',
+      zh: '客户端也必须持有该 CA 的证书',
+    }),
     rotate: list({ value: 'roles', en: 'create new secrets for these roles', zh: '为这些角色重新生成密钥' }),
   },
   help: { flags: ['dir', 'node', 'auth', 'tlsCa', 'tlsCert', 'tlsKey', 'rotate'] },

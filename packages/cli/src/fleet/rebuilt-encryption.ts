@@ -4,8 +4,9 @@ import { say } from '../output/say.ts';
 import { ignoredRecipients, recipientsInUse } from '../store/confirm-recipients.ts';
 
 /**
- * Limits the recipients of a record that `fleet rebuild` registers. With `named` keys, a cluster gets those that its record lists, or else
- * all of them. Without any, the record can only be compared with the newest full snapshot.
+ * Restricts the encryption recipients of a cluster that `fleet rebuild` registers. If the user has given public keys (`named`), the cluster
+ * gets those that its saved configuration lists, or else all of them. Otherwise the saved recipients can only be compared with those of the
+ * newest full snapshot.
  */
 export async function withCheckedRecipients(
   store: ObjectStore,
@@ -15,7 +16,7 @@ export async function withCheckedRecipients(
   const { cluster, spec } = stored;
   if (spec === undefined) return stored;
   const { recipients: listed = [], recipientsFile: path } = spec.encryption ?? {};
-  // The file may be only on the hosts of the services.
+  // Errors are ignored, because the file may exist only on the hosts of the services.
   const ofFile = (await readRecipients({ recipientsFile: path }).catch(() => undefined))?.texts ?? [];
   const recorded = [...listed, ...ofFile];
   const kept = named
@@ -25,7 +26,10 @@ export async function withCheckedRecipients(
   if (named === undefined && spec.encryption !== undefined && kept.length === recorded.length) return stored;
   const recipients = kept.length > 0 ? kept : named && [...named];
   if (recipients === undefined) {
-    return { cluster, problem: 'its record names no recipient of its backups; give --encryption-recipients' };
+    return {
+      cluster,
+      problem: 'its saved configuration lists none of the recipients of its backups; use --encryption-recipients',
+    };
   }
   for (const { en, zh } of ignoredRecipients(recorded, kept)) say({ en: `${cluster}: ${en}`, zh: `${cluster}：${zh}` });
   return { ...stored, spec: { ...spec, encryption: { recipients } } };

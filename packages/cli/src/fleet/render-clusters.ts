@@ -36,7 +36,7 @@ export function renderClusters(clusters: readonly ListedSpec[]): string {
   );
 }
 
-/** Returns the spec in the format of a file for `edit --file`. */
+/** Formats a cluster spec as YAML that `cluster edit --file` accepts. */
 export function renderSpec({ spec, revision }: StoredSpec): string {
   const { version: _, managedBy, ...fields } = spec;
   return `# revision ${revision}, managed by ${managedBy ?? 'a file'}\n${stringify(fields)}`.trimEnd();

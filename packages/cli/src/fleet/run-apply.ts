@@ -35,7 +35,7 @@ import { renderPlan } from './render-plan.ts';
 import type { ApplyOptions } from './apply-flags.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 
-/** A notification must stay short. */
+/** The maximum number of configuration errors to report, because a notification must be short. */
 const MISTAKES_MAX = 3;
 
 const CHECK_OR_PLAN = {
@@ -43,11 +43,14 @@ const CHECK_OR_PLAN = {
     en: '--check reads only the file, and --plan compares it with the fleet',
     zh: '--check 只读取文件，--plan 则与运行中的服务比较',
   },
-  remedy: { en: 'Give one of them. Neither changes anything.', zh: '请只指定其中一个；两者都不会做任何更改。' },
+  remedy: {
+    en: 'Use only one of the two flags. Neither of them changes anything.',
+    zh: '请只指定其中一个；两者都不会做任何更改。',
+  },
 };
 
 const NOTIFICATIONS_UNUSED = {
-  en: 'Only `up` reads `notifications` from this file. A scheduler of its own sends alerts only with ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
+  en: 'Only `up` reads `notifications` from this file. A scheduler that runs as a separate service sends alerts only if ETCD_OPS_SCHEDULER_NOTIFICATIONS is set.',
   zh: '只有 `up` 会读取该文件中的 `notifications`。独立运行的 scheduler 须设置 ETCD_OPS_SCHEDULER_NOTIFICATIONS 才会发出告警。',
 };
 
@@ -56,14 +59,15 @@ export async function runApply(options: ApplyOptions): Promise<void> {
   if (options.check && options.plan) throw new UsageError([CHECK_OR_PLAN]);
   try {
     const { config, prune, preset, unattended } = options;
-    // An empty list only creates the streams. With --prune it would end all backups, which is more likely a mistake.
+    // An empty list of clusters only creates the streams. With --prune it is refused, because it would stop all backups, which is probably
+    // a mistake.
     const read = () => readFleetFile(config, { mayBeEmpty: !prune, preset, refusesPlaceholder: unattended });
     if (options.check) await reportCheck(await read(), options.output);
     else if (options.whenEmpty && !options.plan) await applyWhenEmpty(options, read);
     else await applyFile(options, await read());
   } catch (error) {
     if (options.unattended && !options.check && !options.plan) {
-      // An unreachable NATS takes no record, which must not hide the first failure.
+      // Recording the failure fails too if NATS is unreachable. That second error must not hide the first one.
       await orError(() => recordApplyFailure(options, { file: options.config, message: describeMistakes(error) }));
     }
     throw error;
@@ -77,7 +81,10 @@ function describeMistakes(error: unknown): LocalizedText {
   return { en: texts.map(({ en }) => en).join('; '), zh: texts.map(({ zh }) => zh).join('；') };
 }
 
-/** Runs until a signal ends the process. The file is read anew for each loss, which may come months later. */
+/**
+ * Applies the file whenever NATS is empty, until a signal stops the process. The file is read again each time, because NATS may lose its
+ * data months later.
+ */
 async function applyWhenEmpty(options: ApplyOptions, read: () => Promise<Fleet>): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
@@ -95,12 +102,15 @@ async function applyWhenEmpty(options: ApplyOptions, read: () => Promise<Fleet>)
   const setUp = async (added: readonly ClusterSpec[]): Promise<void> => {
     const fleet = await read();
     const further = added.filter(({ name }) => !fleet.clusters.some((one) => one.name === name));
-    // `keepFleet` repeats a failure, and can be stopped in between.
+    // `keepFleet` retries after a failure, and can be stopped between attempts, so this call does not wait.
     await applyFile({ ...options, wait: 0 }, { ...fleet, clusters: [...fleet.clusters, ...further] });
-    say({ en: 'NATS had no data of this fleet, and is set up now.', zh: 'NATS 中没有这套服务的数据，现已完成设置。' });
+    say({
+      en: 'NATS had no data for this fleet, so the file was applied.',
+      zh: 'NATS 中没有此多集群部署的数据，现已应用该文件。',
+    });
     lastReason = '';
   };
-  say({ en: 'The file is applied whenever NATS is empty.', zh: '每当 NATS 为空时都会应用该文件。' });
+  say({ en: 'The file will be applied whenever NATS is empty.', zh: '每当 NATS 为空时都会应用该文件。' });
   await keepFleet(bus, { setUp, onFailure, signal });
 }
 
@@ -121,7 +131,7 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
       if (entries.size > 0) {
         emitText(
           ownText({
-            en: 'The fleet differs from that plan, which now goes on:',
+            en: 'The fleet has changed since the plan above was made. Continuing with these changes:',
             zh: '现状与上述计划不符，计划调整如下：',
           }),
         );
@@ -133,7 +143,7 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
     unregistered = plan.unregistered.flatMap(({ clusters }) => clusters);
   };
   let lastReason = '';
-  // Every step may be repeated, so one that a busy server did not answer in time starts all again.
+  // Every step is idempotent, so the whole sequence is retried if a busy server does not respond to one step in time.
   const changes = await retry(() => applyFleet(options, fleet, onPlan), {
     shouldRetry: (error) => isRetriable(error) && !(error instanceof NatsCapacityError),
     deadlineMs: options.wait,
@@ -192,8 +202,8 @@ function describeUnregistered(
     ...reach,
   ]);
   return {
-    en: `${place} also holds backups of ${clusters.join(', ')}, which this fleet does NOT back up. If it should, run:\n  ${command}`,
-    zh: `${place} 中还有 ${clusters.join('、')} 的备份，但这套服务并未备份这些集群。如需备份，请执行：\n  ${command}`,
+    en: `${place} also contains backups of ${clusters.join(', ')}, which this fleet does NOT back up. To back them up, run:\n  ${command}`,
+    zh: `${place} 中还有 ${clusters.join('、')} 的备份，但此多集群部署并未备份这些集群。如需备份，请执行：\n  ${command}`,
   };
 }
 
@@ -202,7 +212,7 @@ function describe(
   { clusters }: Fleet,
   entries: readonly PlanEntry[],
 ): string {
-  // New clusters imply new streams.
+  // The streams of new clusters are not counted, because every new cluster has new streams.
   const ofStreams = entries.filter(
     ({ kind, action }) => kind === 'streams' && (action === 'change' || added.length === 0),
   );

@@ -92,7 +92,7 @@ async function readClusters(path: string, preset?: PresetName): Promise<ClusterS
     bytesMax: FILE_BYTES_MAX,
     openInput: () => process.stdin,
     remedy: {
-      en: 'Name a file of one cluster, or of many as `up` has them, with --file; - is standard input.',
+      en: 'Use --file with a file that describes one cluster, or several clusters in the format that `up` uses. - reads standard input.',
       zh: '请用 --file 指定单个集群的文件，或 `up` 所用的多集群文件；- 表示标准输入。',
     },
   });
@@ -104,8 +104,8 @@ function requireClusterName({ clusterName }: ClusterCommandOptions, action: Clus
   if (clusterName !== undefined) return clusterName;
   throw new UsageError([
     {
-      message: { en: `etcd-ops cluster ${action} needs a cluster`, zh: `etcd-ops cluster ${action} 需要集群名称` },
-      remedy: { en: 'Name it with --cluster-name.', zh: '请用 --cluster-name 指定。' },
+      message: { en: `etcd-ops cluster ${action} needs a cluster name`, zh: `etcd-ops cluster ${action} 需要集群名称` },
+      remedy: { en: 'Specify the cluster with --cluster-name.', zh: '请用 --cluster-name 指定。' },
     },
   ]);
 }
@@ -115,8 +115,8 @@ async function edit(bus: Bus, name: string, options: ClusterCommandOptions): Pro
   if (file === undefined && set.length + unset.length === 0) {
     throw new UsageError([
       {
-        message: { en: 'No change is given', zh: '没有指定任何修改' },
-        remedy: { en: 'Give --set, --unset or --file.', zh: '请给出 --set、--unset 或 --file。' },
+        message: { en: 'No change was specified', zh: '没有指定任何修改' },
+        remedy: { en: 'Use --set, --unset or --file.', zh: '请给出 --set、--unset 或 --file。' },
       },
     ]);
   }
@@ -129,9 +129,9 @@ function clusterNamed(specs: readonly ClusterSpec[], name: string): ClusterSpec 
   if (found !== undefined) return found;
   throw new UsageError([
     {
-      message: { en: `The file holds no cluster ${name}`, zh: `文件中没有集群 ${name}` },
+      message: { en: `The file does not contain the cluster ${name}`, zh: `文件中没有集群 ${name}` },
       remedy: {
-        en: 'A cluster cannot be renamed: its name is also that of its repository.',
+        en: 'A cluster cannot be renamed, because its name is also the name of its repository.',
         zh: '集群不能改名：集群名称同时也是其备份仓库的名称。',
       },
     },
@@ -142,7 +142,7 @@ async function remove(bus: Bus, name: string, options: ClusterCommandOptions): P
   const ask = async (backups: string): Promise<void> => {
     await confirm({
       what: {
-        en: `The cluster ${name} is no longer backed up. Its backups stay in ${backups}.`,
+        en: `The cluster ${name} will no longer be backed up. Its existing backups are kept in ${backups}.`,
         zh: `将不再备份集群 ${name}。其备份仍保留在 ${backups}。`,
       },
       yes: options.yes,

@@ -13,13 +13,13 @@ export async function runNatsConfig(options: NatsConfigOptions): Promise<void> {
   );
   if (servers > 1 && existsSync(join(dir, 'nats-server.conf'))) {
     say({
-      en: 'These nodes do not take over the data of the single server in nats-server.conf. Before you stop it, save the output of `etcd-ops cluster list`. Then `apply --replicas 3` and `fleet rebuild` register the clusters again; see docs/operations/apply.md.',
+      en: 'These nodes will not inherit the data of the single server in nats-server.conf. Before you stop that server, save the output of `etcd-ops cluster list`. Then register the clusters again with `apply --replicas 3` and `fleet rebuild`; see docs/operations/apply.md.',
       zh: '这些节点不会接管 nats-server.conf 那台服务器的数据。停止它之前，请保存 `etcd-ops cluster list` 的输出。之后用 `apply --replicas 3` 和 `fleet rebuild` 重新登记集群；见 docs/zh/operations/apply.md。',
     });
   }
   if (options.tlsCert === undefined) {
     say({
-      en: "Without TLS, etcd's values reach NATS in plain text. For other machines, add --tls-ca, --tls-cert and --tls-key.",
+      en: "Without TLS, etcd's values are sent to NATS in plain text. If other machines connect, add --tls-ca, --tls-cert and --tls-key.",
       zh: '未启用 TLS 时，etcd 的值以明文传到 NATS。若有其他机器，请加上 --tls-ca、--tls-cert 和 --tls-key。',
     });
   }

@@ -19,8 +19,11 @@ import type { RebuildCommandOptions } from './fleet-flags.ts';
 export async function runRebuild(options: RebuildCommandOptions): Promise<void> {
   if (!options.fromStore) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: 'A fleet can be rebuilt from its store only', zh: '多集群服务只能从其存储重建' },
-      remedy: { en: 'Give --from-store and the flags of the store.', zh: '请给出 --from-store 以及存储的参数。' },
+      message: { en: 'A fleet can only be rebuilt from its store', zh: '多集群部署只能从其存储重建' },
+      remedy: {
+        en: 'Use --from-store, together with the flags that locate the store.',
+        zh: '请给出 --from-store 以及存储的参数。',
+      },
     });
   }
   const place = storeSpec({ ...options, clusterName: '' });
@@ -41,8 +44,8 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
           zh: `${describeStoreSpec(place)} 中没有备份仓库`,
         },
         remedy: {
-          en: 'Name the store of the fleet with --storage-provider, --bucket and --store-folder.',
-          zh: '请用 --storage-provider、--bucket 与 --store-folder 指定多集群服务的存储。',
+          en: "Specify the fleet's store with --storage-provider, --bucket and --store-folder.",
+          zh: '请用 --storage-provider、--bucket 与 --store-folder 指定多集群部署的存储。',
         },
       })
     );
@@ -54,7 +57,7 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
   if (!options.dryRun && toAdd.length > 0) {
     const names = toAdd.map(({ name }) => name).join(', ');
     await confirm({
-      what: { en: `${names}: managed from now on.`, zh: `${names}：从现在起纳入管理。` },
+      what: { en: `The fleet will back up ${names} from now on.`, zh: `多集群部署将从现在起备份 ${names}。` },
       yes: options.yes,
     });
     await registerClusters(bus, toAdd, options.replicas);
@@ -97,7 +100,7 @@ function render(steps: readonly RebuildStep[]): string {
   );
 }
 
-/** Lists what decides who gets data and passwords, for the user to confirm. */
+/** Lists the settings that determine where data and passwords are sent, so that the user can check them before confirming. */
 function sensitiveSettings({ encryption, destinations = [], auth, maintenanceAuth }: ClusterSpec): string[] {
   const keys = [encryption?.recipients ?? [], encryption?.recipientsFile ?? []].flat().join(', ');
   const places = destinations.map(({ store }) => describeStoreSpec(store));

@@ -5,7 +5,10 @@ import type { INSPECT_DOCUMENTS } from './inspect-documents.ts';
 type KeysOf<Schema> = Schema extends z.ZodObject<infer Shape, z.core.$ZodObjectConfig> ? keyof Shape : never;
 type InspectedFact = KeysOf<(typeof INSPECT_DOCUMENTS)[keyof typeof INSPECT_DOCUMENTS]>;
 
-/** Chinese labels of the fields that `inspect` and `info` print. English labels, and unlisted ones, are derived from the JSON name. */
+/**
+ * Chinese labels of the fields that `inspect` and `info` print. English labels, and the labels of unlisted fields, are derived from the
+ * JSON name.
+ */
 const LABELS_ZH: Record<Exclude<InspectedFact, 'kind' | 'warnings' | 'damages'>, string> & Record<string, string> = {
   path: '路径',
   sound: '完好',

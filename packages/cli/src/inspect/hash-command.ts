@@ -7,7 +7,7 @@ export const hashCommand = defineCommand({
   task: 'look',
   summary: { en: 'compute the HashKV of a file, as etcd does', zh: '按 etcd 的算法计算文件的 HashKV' },
   description: {
-    en: 'Computes the result of `etcdctl endpoint hashkv --rev` from a full, a copied db or a stopped data directory. Compare only hashes with the same revision and compact revision; --compact-revision sets the latter.',
+    en: 'Computes the same hash as `etcdctl endpoint hashkv --rev`, from a full snapshot, a copied db file or the data directory of a stopped etcd. Two hashes are comparable only if they have the same revision and the same compact revision. Use --compact-revision to set the compact revision.',
     zh: '从全量备份、拷贝的 db 或已停止的数据目录计算 `etcdctl endpoint hashkv --rev` 的结果。revision 与压缩 revision 都相同时才可比较；--compact-revision 按在该处压缩过的存储计算。只读。',
   },
   argument: {
@@ -33,7 +33,7 @@ export const hashCommand = defineCommand({
     { command: 'etcd-ops hash snapshot.db --revision 184467', en: 'at one revision', zh: '某个 revision' },
     {
       command: 'etcd-ops hash snapshot.db --revision 184467 --compact-revision 180000 -o json',
-      en: 'like a member compacted at 180000',
+      en: 'to compare with a member that was compacted at 180000',
       zh: '与在 180000 压缩过的成员比较',
     },
   ],

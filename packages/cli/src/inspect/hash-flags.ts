@@ -6,13 +6,13 @@ import { inspectFlags } from './inspect-flags.ts';
 
 export const hashFlags = {
   revision: revision({
-    defaultText: { en: 'the newest of the file', zh: '文件中的最新 revision' },
-    en: 'ignore later revisions',
+    defaultText: { en: 'the newest revision in the file', zh: '文件中的最新 revision' },
+    en: 'hash up to this revision',
     zh: '计算到该 revision',
   }),
   compactRevision: count({
     value: 'revision',
-    defaultText: { en: "the file's own", zh: '文件自身的压缩 revision' },
+    defaultText: { en: 'the compact revision of the file', zh: '文件自身的压缩 revision' },
     en: 'hash as if compacted at this revision',
     zh: '视为在该 revision 压缩过',
   }),

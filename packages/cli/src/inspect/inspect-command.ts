@@ -6,11 +6,11 @@ export const inspectCommand = defineCommand({
   name: 'inspect',
   task: 'look',
   summary: {
-    en: 'show the content of a file or data directory, and whether it is sound',
+    en: 'describe a file or data directory, and check it for damage',
     zh: '检查一个文件或数据目录：内容是什么，是否完好',
   },
   description: {
-    en: 'Describes and fully checks a full (also compressed, a file of `etcdctl snapshot save`, or a copied db), delta, manifest, write-ahead log, raft snapshot or data directory. Warns of data of the old v2 API, which no v3 backup includes. Exit code 4: not sound.',
+    en: 'Describes a file or directory, and checks all of its content for damage. Supported are full snapshots (including compressed ones, files from `etcdctl snapshot save` and copied db files), deltas, manifests, write-ahead logs, raft snapshots and data directories. It warns about data of the old v2 API, which v3 backups do not include. Exits with code 4 if it finds damage.',
     zh: '识别全量备份（包括压缩的、etcdctl snapshot save 的文件、拷贝的 db）、增量备份、清单、WAL、raft 快照或数据目录，说明其内容并完整校验。若含有 v3 备份不会包含的 v2 API 数据也会指出。不完好时退出码为 4。只读。',
   },
   argument: { name: 'file', required: true, completes: 'file', en: 'a file or a directory', zh: '文件或目录' },
@@ -25,17 +25,17 @@ export const inspectCommand = defineCommand({
   examples: [
     {
       command: 'etcd-ops inspect snapshot.db',
-      en: 'a file of `etcdctl snapshot save`',
+      en: 'a file from `etcdctl snapshot save`',
       zh: 'etcdctl snapshot save 的文件',
     },
     {
       command: 'etcd-ops inspect /var/lib/etcd',
-      en: 'the data directory of an etcd that is stopped',
+      en: 'the data directory of a stopped etcd',
       zh: '已停止的 etcd 的数据目录',
     },
     {
       command: 'etcd-ops inspect /var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal -o json',
-      en: 'one segment of a log, for programs',
+      en: 'one segment of a write-ahead log, as JSON',
       zh: '单个 WAL 文件，JSON 输出',
     },
   ],

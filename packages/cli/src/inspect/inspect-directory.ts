@@ -40,7 +40,7 @@ async function inspectLog(path: string, { signal }: InspectContext): Promise<Ins
 
 function describe({ state, store, wal, snapshot, damages }: InspectedMember, dataDir: string): Inspection {
   requireStoppedDataDir(state, dataDir);
-  // Each part reports its own damage; only contradictions between parts are added here.
+  // Each part of the directory reports its own damage. Only inconsistencies between the parts are added here.
   const contradictions =
     state.kind === 'broken' && !damages.some(({ code }) => code === state.damage)
       ? [new EtcdOpsError('DATA_DIR_BROKEN', { message: `${dataDir}: ${state.reason}` })]
@@ -63,7 +63,7 @@ function describe({ state, store, wal, snapshot, damages }: InspectedMember, dat
       ...(snapshot === undefined ? {} : { raftSnapshot: snapFacts(snapshot) }),
     },
     warnings: distinctWarnings([
-      // The log's own warnings already report its torn end.
+      // The warnings of the WAL itself already report an incomplete last record.
       ...(state.kind === 'healthy' ? state.warnings.filter(({ id }) => id !== 'logEndTorn') : []),
       ...(store === undefined ? [] : storeWarnings(store)),
       ...(wal === undefined ? [] : walWarnings(wal)),
@@ -85,7 +85,7 @@ function requireStoppedDataDir(state: InspectedMember['state'], dataDir: string)
     const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
       message: {
-        en: `${who} has ${state.path} open: data read from it now may be incomplete`,
+        en: `${who} has ${state.path} open, so the data may be incomplete if it is read now`,
         zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整`,
       },
       remedy: {
@@ -103,11 +103,11 @@ function requireStoppedDataDir(state: InspectedMember['state'], dataDir: string)
       },
       remedy: isRepository
         ? {
-            en: 'It is a repository: `etcd-ops list` and `etcd-ops info` show it.',
+            en: 'This directory is a backup repository. Use `etcd-ops list` or `etcd-ops info` to view it.',
             zh: '它是备份仓库：可用 `etcd-ops list` 与 `etcd-ops info` 查看。',
           }
         : {
-            en: 'Name a data directory (it holds `member`), or one file.',
+            en: 'Specify a data directory (which contains the folder `member`), or a single file.',
             zh: '请指定数据目录（其中有 `member`），或单个文件。',
           },
     });

@@ -19,7 +19,7 @@ const anything = z.object({
 const packing = z.object({
   encryption: z.object({
     format: z.string(),
-    recipients: z.array(z.string().describe('first letters of each public key')),
+    recipients: z.array(z.string().describe('the first characters of each public key')),
   }),
   codec: z.string(),
 });
@@ -66,7 +66,9 @@ const database = z.object({
 
 const full = z.object({
   trailingHash: z.string().describe('right: the SHA-256 appended by snapshot save matches; absent: a copied db'),
-  manifest: z.string().describe('fits, or absent when none is beside the file; all but trailingHash is from it'),
+  manifest: z
+    .string()
+    .describe('fits, or absent if there is no manifest next to the file; all fields except trailingHash come from it'),
   cluster: z.string(),
   timeline: z.int(),
   clusterId: z.string(),
@@ -93,7 +95,7 @@ const delta = z.object({
 
 const leaseObject = z.object({
   timeline: z.int(),
-  revision: z.int().describe('last captured revision when its records were learned'),
+  revision: z.int().describe('the last captured revision at the time when its lease records were read'),
   observed: z.string(),
   clusterId: z.string(),
   leases: z.int(),
@@ -102,7 +104,7 @@ const leaseObject = z.object({
 
 const record = z
   .object({
-    full: z.string().describe('of a manifest: its full is present, absent or of another size'),
+    full: z.string().describe('for a manifest, the state of its full snapshot: present, absent or of another size'),
   })
   .catchall(z.unknown().describe('its own fields, see FORMAT.md'));
 
@@ -111,7 +113,7 @@ const wal = z.object({
   clusterId: z.string(),
   segments: z.int(),
   logBytes: z.int(),
-  entries: z.int().describe('also overwritten ones'),
+  entries: z.int().describe('including overwritten entries'),
   firstIndex: z.int().describe('range of entries without a gap'),
   lastIndex: z.int().describe('range of entries without a gap'),
   term: z.int(),
@@ -136,15 +138,18 @@ const raftSnapshot = z.object({
     }),
   ),
   voters: z.array(z.string()),
-  v2Keys: z.int().describe('which no v3 backup includes'),
+  v2Keys: z.int().describe('keys of the v2 API, which v3 backups do not include'),
   v2Examples: z.array(z.string()),
 });
 
 const dataDirectory = z.object({
   memberId: z.string(),
   clusterId: z.string(),
-  entriesAhead: z.int().describe('of the log, not yet in the database'),
-  startRevision: z.int().describe('after etcd has applied them; absent where that cannot be computed').optional(),
+  entriesAhead: z.int().describe('WAL entries that are not yet in the database'),
+  startRevision: z
+    .int()
+    .describe('the revision after etcd has applied those entries; absent if it cannot be computed')
+    .optional(),
   wal,
   raftSnapshot,
 });

@@ -55,7 +55,9 @@ const RECORDS = {
 
 type Part = Partial<Pick<Inspection, 'kind' | 'facts' | 'warnings'>>;
 
-/** Detects the kind of a file for `etcd-ops inspect`, and checks all of it. Damage is part of the result; other failures are thrown. */
+/**
+ * Detects the type of a file for `etcd-ops inspect`, and checks the whole file. Damage is part of the result; other failures are thrown.
+ */
 export async function inspectFile(path: string, context: InspectContext): Promise<Inspection> {
   const recognised = recogniseFile(path);
   const base = { kind: KINDS[recognised.kind], warnings: [], damages: [] };
@@ -64,7 +66,7 @@ export async function inspectFile(path: string, context: InspectContext): Promis
     const part = await inspectAs(path, recognised, context);
     return { ...base, ...part, facts: { ...facts, ...part.facts } };
   } catch (error) {
-    // Exit code 4 means damaged data, and IDENTITY_MISSING that no key decrypts the file.
+    // Exit code 4 means damaged data. IDENTITY_MISSING means that no key can decrypt the file.
     const isFinding = isEtcdOpsError(error) && (error.exitCode === 4 || error.code === 'IDENTITY_MISSING');
     if (!isFinding) throw error;
     return { ...base, facts, damages: [error] };
@@ -129,7 +131,7 @@ async function inspectFull(path: string, recognised: RecognisedFile, context: In
   };
 }
 
-/** In a repository, the manifest is next to its full. */
+/** Reads the manifest of a full snapshot. In a repository, it is stored next to the snapshot. */
 function manifestBeside(path: string): FullManifest | undefined {
   const beside = `${path}.json`;
   if (!existsSync(beside)) return undefined;
@@ -143,7 +145,7 @@ async function checkSizeAndHash(
   { signal, onProgress }: InspectContext,
 ): Promise<void> {
   if (bytes !== manifest.storedBytes) {
-    throw damagedObject(`${path} has ${bytes} bytes, its manifest says ${manifest.storedBytes}`);
+    throw damagedObject(`${path} has ${bytes} bytes, but its manifest says ${manifest.storedBytes}`);
   }
   const hash = createHash('sha256');
   let done = 0;
@@ -233,7 +235,10 @@ function inspectDocument(path: string, bytes: number): Part {
   return { kind: 'manifest', facts: { ...manifest, full: state }, warnings: state === 'present' ? [] : [warning] };
 }
 
-/** Detects the kind by its fields, because files may be renamed; a document damaged beyond recognition counts as a manifest. */
+/**
+ * Detects the type of a JSON document by its fields, because files may have been renamed. An unrecognizable document is treated as a
+ * damaged manifest.
+ */
 function documentKind(content: Buffer): 'manifest' | 'cluster record' | 'timeline record' {
   const text = content.toString('utf8');
   if (/"kind":\s*"full"/.test(text)) return 'manifest';
@@ -242,7 +247,7 @@ function documentKind(content: Buffer): 'manifest' | 'cluster record' | 'timelin
 }
 
 function readBounded(path: string, bytes: number, bytesMax = DOCUMENT_BYTES_MAX): Buffer {
-  if (bytes > bytesMax) throw damagedObject(`${path} has ${bytes} bytes, more than the ${bytesMax} it may have`);
+  if (bytes > bytesMax) throw damagedObject(`${path} has ${bytes} bytes, which exceeds the limit of ${bytesMax}`);
   return readFileSync(path);
 }
 

@@ -5,12 +5,12 @@ import { identityFlags } from '../options/packing-options.ts';
 
 export const inspectFlags = {
   walDir: directory({
-    en: 'write-ahead log, if outside the data directory',
+    en: 'WAL directory, if it is outside the data directory',
     zh: 'WAL 目录（与数据目录分开时）',
   }),
   tempDir: directory({
-    defaultText: { en: "the system's", zh: '系统临时目录' },
-    en: 'where to decompress a full',
+    defaultText: { en: "the system's temporary directory", zh: '系统临时目录' },
+    en: 'directory in which a full snapshot is decompressed',
     zh: '临时解压压缩备份的目录',
   }),
   ...identityFlags,

@@ -5,7 +5,7 @@ export interface Inspection {
   kind: string;
   facts: Record<string, unknown>;
   warnings: Warning[];
-  /** Reasons why it is damaged or unreadable. */
+  /** The reasons why the file or directory is damaged or unreadable. */
   damages: EtcdOpsError[];
 }
 

@@ -49,10 +49,13 @@ async function hashOf(
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${path} is of the kind ${kind}: only a database has a HashKV`,
+        en: `${path} is a ${kind}, but a HashKV can only be computed for a database`,
         zh: `${path} 的类型是 ${kind}，只有数据库才有 HashKV`,
       },
-      remedy: { en: 'Name a full, a copied db or a data directory.', zh: '请指定全量备份、复制出的 db 或数据目录。' },
+      remedy: {
+        en: 'Specify a full snapshot, a copied db file or a data directory.',
+        zh: '请指定全量备份、复制出的 db 或数据目录。',
+      },
     });
   }
   await using plain = await plainDatabase(path, { ...packing, identities, tempDir, signal, onProgress });
@@ -62,13 +65,13 @@ async function hashOf(
   return await hashKV(database, { revision, compactRevision, signal });
 }
 
-/** The database of a data directory is read only while no etcd writes to it. */
+/** Returns the path of the database in a data directory. It refuses a directory that a running etcd is using. */
 async function findDatabase(path: string, signal: AbortSignal): Promise<string> {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return path;
   const database = join(path, 'member', 'snap', 'db');
   if (!existsSync(database)) {
     throw new EtcdOpsError('STORE_NOT_FOUND', {
-      message: { en: `${path} holds no database (member/snap/db)`, zh: `${path} 中没有数据库（member/snap/db）` },
+      message: { en: `${path} contains no database (member/snap/db)`, zh: `${path} 中没有数据库（member/snap/db）` },
       remedy: { en: 'Check the path.', zh: '请检查路径。' },
     });
   }
@@ -77,14 +80,14 @@ async function findDatabase(path: string, signal: AbortSignal): Promise<string> 
   throw new EtcdOpsError('DATA_DIR_IN_USE', {
     message: { en: `An etcd has ${state.path} open`, zh: `有 etcd 正在使用 ${state.path}` },
     remedy: {
-      en: 'Ask it (`etcdctl endpoint hashkv`), or stop it first.',
-      zh: '请直接询问它（`etcdctl endpoint hashkv`），或先停止它。',
+      en: 'Get the hash from that etcd with `etcdctl endpoint hashkv`, or stop it first.',
+      zh: '请用 `etcdctl endpoint hashkv` 从该 etcd 获取哈希，或先停止它。',
     },
   });
 }
 
 /**
- * Refuses ranges for which etcd would hash other rows, because such a hash would mislead.
+ * Refuses revision ranges for which etcd would hash different rows than the file contains, because the result would be misleading.
  * @throws EtcdOpsError USAGE for a compact revision that the file cannot reproduce, REVISION_NOT_RESTORABLE.
  */
 export function checkHashRange(
@@ -98,22 +101,25 @@ export function checkHashRange(
   if (revision < lowest || revision > info.revision) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
       message: {
-        en: `${path} holds the revisions ${lowest} to ${info.revision}, not ${revision}`,
+        en: `${path} contains revisions ${lowest} to ${info.revision}, but not revision ${revision}`,
         zh: `${path} 包含 revision ${lowest} 至 ${info.revision}，没有 ${revision}`,
       },
-      remedy: { en: 'Omit --revision for its newest one.', zh: '去掉 --revision 即为其最新的 revision。' },
+      remedy: {
+        en: 'Omit --revision to use the newest revision in the file.',
+        zh: '去掉 --revision 即为其最新的 revision。',
+      },
     });
   }
   const { compactRevision } = wanted;
   if (compactRevision === undefined || (compactRevision >= info.compactRevision && compactRevision <= revision)) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `--compact-revision ${compactRevision} is not between ${Math.max(info.compactRevision, 0)}, where ${path} is compacted, and the revision ${revision}`,
+      en: `--compact-revision ${compactRevision} is not between ${Math.max(info.compactRevision, 0)} (the compact revision of ${path}) and the hashed revision ${revision}`,
       zh: `--compact-revision ${compactRevision} 不在 ${path} 的压缩点 ${Math.max(info.compactRevision, 0)} 与 revision ${revision} 之间`,
     },
     remedy: {
-      en: 'Rows that compaction removed cannot be hashed; omit --compact-revision for the hash as the file is.',
-      zh: '已被压缩删除的行无法计算哈希；去掉 --compact-revision 即按文件现状计算。',
+      en: 'Key versions that a compaction has removed cannot be hashed. Omit --compact-revision to hash the file as it is.',
+      zh: '已被压缩删除的 key 版本无法计算哈希；去掉 --compact-revision 即按文件现状计算。',
     },
   });
 }

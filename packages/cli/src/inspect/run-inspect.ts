@@ -33,8 +33,8 @@ async function inspectWithProgress(path: string, options: InspectOptions): Promi
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
   if (!isDirectory && walDir !== undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: '--wal-dir is for a data directory', zh: '--wal-dir 只适用于数据目录' },
-      remedy: { en: 'Omit it for a file.', zh: '检查文件时请去掉该参数。' },
+      message: { en: '--wal-dir applies only to a data directory', zh: '--wal-dir 只适用于数据目录' },
+      remedy: { en: 'Omit --wal-dir when you inspect a file.', zh: '检查文件时请去掉该参数。' },
     });
   }
   using line = new ProgressLine(process.stderr, progress);

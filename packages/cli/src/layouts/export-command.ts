@@ -9,13 +9,13 @@ export const exportCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'write backups in the format of another tool', zh: '以其他工具的格式导出备份' },
   description: {
-    en: 'Writes the fulls and deltas of a timeline exactly like the Go etcd-ops or gardener etcd-backup-restore, so that their restore accepts them: a way back during a migration. Writes only what is missing, so it can run on a schedule, and removes nothing. Their restore, unlike ours, drops leases and replays through an etcd. Exit code 3: nothing new.',
+    en: 'Writes the full snapshots and deltas of a timeline in exactly the format of the Go etcd-ops or of gardener etcd-backup-restore, so that those tools can restore them. This gives you a fallback during a migration. The command writes only what is missing and deletes nothing, so it can run on a schedule. Unlike etcd-ops, those tools drop leases when they restore, and replay the deltas through an etcd. Exits with code 3 if there is nothing new to write.',
     zh: '将一个时间线的全量备份及其间、其后的所有增量 revision，按 Go 版 etcd-ops 或 gardener etcd-backup-restore 的格式写出：名称、JSON 与 SHA-256 逐字节一致，可由它们恢复。读取时校验，用 --identity-file 解密。目标已有的内容不会重写，因此可定时运行：迁移期间保留退路。不删除目标中的任何内容。没有新内容时退出码为 3。',
   },
   flags: exportFlags,
   help: {
     about: {
-      en: "Writes the backups in the format of the Go etcd-ops or of gardener's etcd-backup-restore, as a way back during a migration. It writes only what is missing, and removes nothing.",
+      en: "Writes the backups in the format of the Go etcd-ops or of gardener's etcd-backup-restore, as a fallback during a migration. It writes only what is missing, and deletes nothing.",
       zh: '按 Go 版 etcd-ops 或 gardener etcd-backup-restore 的格式写出备份，为迁移保留退路。只写出缺少的部分，不删除任何内容。',
     },
     flags: ['layout', 'toDir', 'toClusterName', 'newest', 'dryRun'],
@@ -25,7 +25,7 @@ export const exportCommand = defineCommand({
         en: 'for a file like that of `etcdctl snapshot save`',
         zh: '需要与 `etcdctl snapshot save` 相同的文件',
       },
-      { command: 'copy', en: 'to keep the format of this program', zh: '要保持本程序的格式' },
+      { command: 'copy', en: 'to copy the backups without converting them', zh: '要复制备份而不转换格式' },
     ],
   },
   examples: [

@@ -10,7 +10,7 @@ import { upToPinFlags } from '../options/pin-options.ts';
 
 export const exportFlags = {
   layout: choice(['seed', 'gardener'], {
-    en: 'format: seed is the Go etcd-ops (Backup-YYYYMMDD/), gardener has v2/',
+    en: 'output format: seed for the Go etcd-ops (Backup-YYYYMMDD/), or gardener (v2/)',
     zh: '导出格式：Go 版 etcd-ops（Backup-YYYYMMDD/）或 gardener（v2/）',
   }),
   toDir: directory({
@@ -20,14 +20,14 @@ export const exportFlags = {
   }),
   toBucket: place({
     value: 'bucket',
-    en: 'bucket of the other tool, with the store settings of --bucket',
+    en: 'bucket of the other tool, accessed with the same connection settings as --bucket',
     zh: '其他工具的 bucket，连接方式与 --bucket 相同',
   }),
   toClusterName: clusterName({
     value: 'name',
     aliases: ['to-prefix', 'to-store-prefix'],
     defaultText: { en: '--cluster-name', zh: '同 --cluster-name' },
-    en: 'its folder there: --cluster-name of the Go etcd-ops, --store-prefix of gardener',
+    en: "folder in the other tool's bucket: --cluster-name of the Go etcd-ops, or --store-prefix of gardener",
     zh: '其中的目录：Go 版 etcd-ops 的 --cluster-name，gardener 的 --store-prefix',
   }),
   ...upToPinFlags,
@@ -40,28 +40,28 @@ export const exportFlags = {
   }),
   newest: boolean({
     section: 'point',
-    en: 'only the newest full and its deltas',
+    en: 'write only the newest full snapshot and its deltas',
     zh: '只导出最新的全量备份及其后的增量',
   }),
   timeline: count({
     section: 'point',
     value: 'number',
     defaultText: { en: 'the newest', zh: '最新' },
-    en: 'timeline to write; the other tools know only one',
+    en: 'timeline to write; the other tools support only one timeline',
     zh: '导出哪个时间线：其他工具只支持单一历史',
   }),
   codec: choice(['none', 'gzip', 'zlib'], {
     value: 'codec',
     aliases: ['compression-policy'],
     default: 'gzip',
-    en: 'how it is compressed',
+    en: 'compression format',
     zh: '压缩方式',
   }),
   deltaBytes: bytes({
     aliases: ['delta-snapshot-memory-limit'],
     default: 10 * 1024 * 1024,
     defaultText: { en: '10Mi', zh: '10Mi' },
-    en: 'maximum JSON size of a delta, which the other tools hold in memory',
+    en: 'maximum size of the JSON in one delta; the other tools load a whole delta into memory',
     zh: '单个增量的 JSON 字节数上限：其他工具会将其整个载入内存',
   }),
   dryRun: boolean({ en: 'show what would be written', zh: '只显示将要写出的内容' }),

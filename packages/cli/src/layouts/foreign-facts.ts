@@ -34,7 +34,10 @@ export async function foreignFacts(
         en: `${store.description} has no object ${named} of ${repository.inventory.cluster}`,
         zh: `${store.description} 中没有 ${repository.inventory.cluster} 的对象 ${named}`,
       },
-      remedy: { en: '`etcd-ops list -o json` shows what there is.', zh: '`etcd-ops list -o json` 可列出已有的对象。' },
+      remedy: {
+        en: 'Run `etcd-ops list -o json` to see the existing objects.',
+        zh: '`etcd-ops list -o json` 可列出已有的对象。',
+      },
     });
   }
   return await objectFacts(store, object, tempDir);

@@ -8,19 +8,23 @@ export const importCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'import the backups of another tool', zh: '导入其他工具的备份' },
   description: {
-    en: 'Copies backups of the Go etcd-ops, gardener etcd-backup-restore, `etcdctl snapshot save` or k3s into a repository, with leases, and each history in its own timeline. Checks SHA-256, every page, and that no revision is missing; lists and skips damaged snapshots (exit code 4). Never changes the source, overwrites nothing, and continues after an interruption. The repository must be empty or contain only imports, so start capture afterwards. Exit code 3: already imported.',
+    en: 'Copies backups made by the Go etcd-ops, gardener etcd-backup-restore, `etcdctl snapshot save` or k3s into a repository. Leases are preserved, and each separate history gets its own timeline. The import verifies SHA-256 checksums and every database page, and checks that no revision is missing. Damaged snapshots are listed and skipped (exit code 4). The source is never changed, nothing is overwritten, and an interrupted import can be resumed. The repository must be empty or contain only imported backups, so start the daemon after the import. Exits with code 3 if everything is already imported.',
     zh: '将 Go 版 etcd-ops、gardener etcd-backup-restore、`etcdctl snapshot save` 或 k3s 的备份复制为本工具的仓库：全量备份带清单，增量备份为包含租约的完整行，每段历史为一个时间线。过程中全部校验：SHA-256、每一页、revision 连续性。损坏的备份会列出并跳过（退出码 4）。只读取来源，不覆盖任何内容，中断后可继续。只能导入空仓库或由导入生成的仓库：请在开始备份之前导入。全部已存在时退出码为 3。',
   },
   flags: importFlags,
   help: {
     about: {
-      en: 'Copies backups of the Go etcd-ops, gardener, `etcdctl snapshot save` or k3s into a new repository, and checks them. The source is never changed. Import before the daemon first starts.',
+      en: 'Copies backups made by the Go etcd-ops, gardener, `etcdctl snapshot save` or k3s into a new repository, and verifies them. The source is never changed. Import before you first start the daemon.',
       zh: '把 Go 版 etcd-ops、gardener、`etcdctl snapshot save` 或 k3s 的备份复制到新仓库并校验。不改动来源。请在守护进程首次启动前导入。',
     },
     flags: ['fromFiles', 'fromDir', 'fromClusterName', 'dryRun'],
     instead: [
-      { command: 'restore', en: 'to restore such a backup: it needs no import', zh: '要恢复这类备份：无需先导入' },
-      { command: 'copy', en: 'for backups of this program', zh: '备份来自本程序时' },
+      {
+        command: 'restore',
+        en: 'to restore such a backup directly, without an import',
+        zh: '要恢复这类备份：无需先导入',
+      },
+      { command: 'copy', en: 'for backups made by this program', zh: '备份来自本程序时' },
     ],
   },
   examples: [
@@ -38,13 +42,13 @@ export const importCommand = defineCommand({
     },
     {
       command: 'etcd-ops import --from-files snapshot.db --bucket /var/backups/etcd --cluster-name prod',
-      en: 'a file of `etcdctl snapshot save`',
+      en: 'a file from `etcdctl snapshot save`',
       zh: '导入 etcdctl snapshot save 的文件',
     },
     {
       command:
         'etcd-ops import --from-dir default.bak --from-cluster-name etcd.bak --bucket /var/backups/etcd --cluster-name prod --enable-compression --compression-policy zstd',
-      en: 'everything of the Go etcd-ops, compressed again',
+      en: 'all backups of the Go etcd-ops, recompressed with zstd',
       zh: '导入 Go 版 etcd-ops 的全部备份并重新压缩',
     },
   ],

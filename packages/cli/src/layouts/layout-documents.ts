@@ -8,10 +8,10 @@ export const exportSchema = z.object({
   bytes: z.int(),
   dryRun: z.boolean(),
   layout: z.string(),
-  revision: z.int().describe('last one that the other tool can now restore'),
+  revision: z.int().describe('the last revision that the other tool can now restore'),
 });
 
-/** `export --dry-run -o json`. */
+/** Describes the output of `export --dry-run -o json`. */
 export const exportPlanSchema = z.object({
   dryRun: z.boolean(),
   links: z.array(
@@ -20,12 +20,12 @@ export const exportPlanSchema = z.object({
       deltasTo: z.int().optional(),
       full: z.string(),
       revision: z.int(),
-      writesFull: z.boolean().describe('false: the other tool already has it'),
+      writesFull: z.boolean().describe('false: the target already has this full snapshot'),
     }),
   ),
 });
 
-/** `import --dry-run -o json`. */
+/** Describes the output of `import --dry-run -o json`. */
 export const importPlanSchema = z.object({
   dryRun: z.boolean(),
   steps: z.array(
@@ -34,7 +34,7 @@ export const importPlanSchema = z.object({
       key: z.string(),
       kind: z.string(),
       timeline: z.int(),
-      action: z.string().describe('import, or there: imported earlier'),
+      action: z.string().describe('import, or there if the snapshot was imported earlier'),
     }),
   ),
 });

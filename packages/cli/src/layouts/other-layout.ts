@@ -26,7 +26,7 @@ export interface OtherLayout {
   deltas: number;
   fromTime: string;
   toTime: string;
-  /** Command that restores the newest of them. */
+  /** The command that restores the newest of these backups. */
   command: string;
 }
 
@@ -39,7 +39,7 @@ export async function findForeign(
   try {
     return await readForeignRepository(store, folder, { signal });
   } catch (error) {
-    // The name cannot be a folder without encoding, so other tools have no backups under it.
+    // This cluster name is not a valid folder name without encoding, so other tools cannot have backups under it.
     if (isEtcdOpsError(error, 'STORE_KEY_INVALID')) return undefined;
     throw error;
   }
@@ -73,8 +73,8 @@ export function otherLayoutLine({ layout, fulls, deltas, fromTime, toTime, comma
 }
 
 /**
- * Runs `work`. If it fails because our backups lack the requested revision or time, and another tool has backups of the cluster in the same
- * store, the error's remedy gets the command that restores those.
+ * Runs `work`. If it fails because the etcd-ops backups do not contain the requested revision or time, and another tool has backups of the
+ * cluster in the same store, the command that restores those backups is added to the error's remedy.
  */
 export async function orOtherLayout<T>(
   work: () => Promise<T>,

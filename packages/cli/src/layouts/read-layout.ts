@@ -24,7 +24,7 @@ export interface ReadLayout {
   unstored?: UnstoredChanges | undefined;
 }
 
-/** A command that lists again later passes its own, which keeps the names. */
+/** Lists the backups. A command that lists them repeatedly passes its own function, which caches the object names. */
 type ListBackups = (store: ObjectStore) => Promise<Inventory>;
 
 /**
@@ -58,8 +58,8 @@ function hasObjects({ timelines, incomplete, damaged }: Inventory): boolean {
 }
 
 /**
- * A folder that was copied or renamed by hand has an unencoded name (`prod.old` instead of `prod=2Eold`), or the user gives its encoded
- * name (`etcd=2Ebak`). In both cases it is read under that name.
+ * Reads a repository whose folder name is used literally. A folder that was copied or renamed by hand has an unencoded name (`prod.old`
+ * instead of `prod=2Eold`), and a user may also type an encoded name (`etcd=2Ebak`).
  */
 async function readCopiedFolder(store: ObjectStore, name: string, list: ListBackups): Promise<ReadLayout | undefined> {
   const shown = clusterPrefix(name);
@@ -73,7 +73,7 @@ function noBackupsInLayout(layout: ForeignLayout, store: ObjectStore, folder: st
   const place = layout === 'seed' ? `${folder}/Backup-<date>/` : `${folder}/v2/`;
   return new EtcdOpsError('NO_BACKUP', {
     message: {
-      en: `${store.description} holds no Full-... or Incr-... in ${place}`,
+      en: `${store.description} contains no Full-... or Incr-... objects in ${place}`,
       zh: `${store.description} 的 ${place} 中没有 Full-... 或 Incr-...`,
     },
     remedy: {

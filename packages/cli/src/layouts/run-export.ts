@@ -30,7 +30,7 @@ export async function runExport(options: ExportOptions): Promise<void> {
   if (layout === undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'No target format is given: use --layout seed or --layout gardener',
+        en: 'No target format was specified: use --layout seed or --layout gardener',
         zh: '没有给出目标格式：请用 --layout seed 或 --layout gardener',
       },
     });
@@ -50,7 +50,7 @@ export async function runExport(options: ExportOptions): Promise<void> {
   if (work.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
       message: {
-        en: `${target.description} already has everything up to ${links.at(-1)!.to}`,
+        en: `${target.description} already has everything up to revision ${links.at(-1)!.to}`,
         zh: `${target.description} 已有直到 ${links.at(-1)!.to} 的全部内容`,
       },
     });
@@ -88,8 +88,8 @@ async function openTarget(options: ExportOptions): Promise<ObjectStore> {
   if (toDir !== undefined) return new LocalStore(toDir);
   if (toBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: toBucket }));
   throw new EtcdOpsError('USAGE', {
-    message: { en: 'No target is given', zh: '没有给出目标' },
-    remedy: { en: 'Give --to-dir or --to-bucket.', zh: '请给出 --to-dir 或 --to-bucket。' },
+    message: { en: 'No target was specified', zh: '没有给出目标' },
+    remedy: { en: 'Use --to-dir or --to-bucket.', zh: '请给出 --to-dir 或 --to-bucket。' },
   });
 }
 
@@ -101,17 +101,20 @@ function timelineOf(inventory: Inventory, wanted: number | undefined): TimelineI
   return found;
 }
 
-/** Other tools cannot restore to a revision inside a full: the first full must be at or below the requested revision. */
+/**
+ * Requires a full snapshot at or before the requested revision, because the other tools cannot restore an earlier revision from inside a
+ * full snapshot.
+ */
 function requireBase({ fulls, timeline }: TimelineInventory, upTo: number): void {
   const lowest = fulls[0]!.revision;
   if (lowest <= upTo) return;
   throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message: {
-      en: `The first full of timeline ${timeline} is at revision ${lowest}, above ${upTo}: the other tools cannot begin below it`,
+      en: `The first full snapshot of timeline ${timeline} is at revision ${lowest}, and the other tools cannot restore the earlier revision ${upTo} from it`,
       zh: `时间线 ${timeline} 的第一个全量备份位于 revision ${lowest}，高于 ${upTo}：其他工具无法从更早处开始`,
     },
     remedy: (say) => ({
-      en: `Ask for --revision ${lowest} or more; ${say.command('restore')} itself can restore older revisions.`,
+      en: `Use --revision ${lowest} or higher. To restore an older revision, use ${say.command('restore')}.`,
       zh: `请指定 --revision ${lowest} 或更大的值；${say.command('restore')} 本身可以恢复更早的 revision。`,
     }),
   });
@@ -125,7 +128,7 @@ function emitPlan(links: readonly ExportLink[], { output }: ExportOptions): void
   if (output === 'json') return emitJson({ dryRun: true, links: planned });
   const rows = planned.map(({ full, writesFull, deltasFrom, deltasTo }) => [
     full,
-    writesFull ? ownText({ en: 'would be written', zh: '将写入' }) : ownText({ en: 'is there', zh: '已存在' }),
+    writesFull ? ownText({ en: 'would be written', zh: '将写入' }) : ownText({ en: 'already exported', zh: '已存在' }),
     deltasFrom === undefined ? '' : ownText(revisionRange(deltasFrom, deltasTo)),
   ]);
   emitText(

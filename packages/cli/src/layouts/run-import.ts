@@ -26,7 +26,9 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import type { ImportOptions } from './import-flags.ts';
 
 const HEX_ID = /^(?:0x)?([0-9a-f]{1,16})$/i;
-/** An id as etcdctl prints it: more digits than a 64-bit number has in hex. */
+/**
+ * Matches a decimal cluster ID as etcdctl prints it. It has more digits than a 64-bit number in hexadecimal, so the two cannot be confused.
+ */
 const DECIMAL_ID = /^\d{17,20}$/;
 
 /**
@@ -50,7 +52,7 @@ export async function runImport(options: ImportOptions): Promise<void> {
   if (plan.every(({ action }) => action === 'there')) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
       message: {
-        en: `All ${plan.length} snapshots are in ${options.clusterName} already`,
+        en: `All ${plan.length} snapshots have already been imported into ${options.clusterName}`,
         zh: `${plan.length} 个快照都已在 ${options.clusterName} 中`,
       },
     });
@@ -79,11 +81,11 @@ async function prepareJob(options: ImportOptions, signal: AbortSignal): Promise<
   if (items.length > 0) return { source, items };
   throw new EtcdOpsError('NO_BACKUP', {
     message: {
-      en: `${source.description} holds no full snapshot of another tool in ${fromClusterName}/`,
+      en: `${source.description} contains no full snapshot from another tool in ${fromClusterName}/`,
       zh: `${source.description} 的 ${fromClusterName}/ 中没有其他工具的全量备份`,
     },
     remedy: {
-      en: 'Look for Backup-<date>/ or v2/: --from-cluster-name is the folder above it.',
+      en: 'Set --from-cluster-name to the folder that contains Backup-<date>/ or v2/.',
       zh: '请查找 Backup-<日期>/ 或 v2/：--from-cluster-name 是它的上一级目录。',
     },
   });
@@ -94,9 +96,9 @@ async function openSource(options: ImportOptions): Promise<ObjectStore> {
   if (fromDir !== undefined) return new LocalStore(fromDir);
   if (fromBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: fromBucket }), options);
   throw new EtcdOpsError('USAGE', {
-    message: { en: 'No source is given', zh: '没有给出来源' },
+    message: { en: 'No source was specified', zh: '没有给出来源' },
     remedy: {
-      en: 'Give --from-dir, --from-bucket or --from-files.',
+      en: 'Use --from-dir, --from-bucket or --from-files.',
       zh: '请给出 --from-dir、--from-bucket 或 --from-files。',
     },
   });
@@ -108,7 +110,7 @@ function clusterIdOf({ clusterId = '0' }: ImportOptions): bigint {
   if (id !== undefined && BigInt.asUintN(64, id) === id) return id;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `--cluster-id ${clusterId}: an id is up to 16 hex digits, or the 17 to 20 digits of etcdctl`,
+      en: `--cluster-id ${clusterId}: a cluster ID has up to 16 hex digits, or 17 to 20 decimal digits as etcdctl prints it`,
       zh: `--cluster-id ${clusterId}：ID 应为至多 16 位十六进制数，或 etcdctl 输出的 17 至 20 位十进制数`,
     },
   });
@@ -127,7 +129,9 @@ function emitPlan(plan: readonly ImportStep[], { output }: ImportOptions): void 
     String(timeline),
     kind,
     revision === undefined ? '' : formatCount(revision),
-    action === 'there' ? ownText({ en: 'is there', zh: '已存在' }) : ownText({ en: 'would be imported', zh: '将导入' }),
+    action === 'there'
+      ? ownText({ en: 'already imported', zh: '已存在' })
+      : ownText({ en: 'would be imported', zh: '将导入' }),
     key,
   ]);
   emitText(
@@ -152,7 +156,7 @@ function emitReport(report: ImportReport, { output, clusterName }: ImportOptions
     const was =
       there === 0
         ? ''
-        : ownText({ en: `, ${formatCount(there)} were there`, zh: `；另有 ${formatCount(there)} 个此前已导入` });
+        : ownText({ en: `; ${formatCount(there)} already imported`, zh: `；另有 ${formatCount(there)} 个此前已导入` });
     emitText(
       [
         ownText({
@@ -160,7 +164,10 @@ function emitReport(report: ImportReport, { output, clusterName }: ImportOptions
           zh: `已向 ${store.description} 的 ${clusterName} 导入 ${imported.zh}，共 ${formatCount(rows)} 行${was}`,
         }),
         ...damaged.map(({ key, problem }) =>
-          ownText({ en: `Left out, damaged: ${key}: ${problem}`, zh: `已损坏，未导入：${key}：${problem}` }),
+          ownText({
+            en: `Skipped because it is damaged: ${key}: ${problem}`,
+            zh: `已损坏，未导入：${key}：${problem}`,
+          }),
         ),
       ].join('\n'),
     );
@@ -171,9 +178,9 @@ function emitReport(report: ImportReport, { output, clusterName }: ImportOptions
       en: `${formatNumberOf(damaged.length, 'snapshot')} could not be imported`,
       zh: `有 ${damaged.length} 个快照未能导入`,
     },
-    cause: new Error('Damaged snapshots are left out; the report names each with its reason.'),
+    cause: new Error('Damaged snapshots are skipped. The report lists each of them with the reason.'),
     remedy: {
-      en: 'Every sound snapshot is imported. Keep the source until retention would have removed them; `list` shows which revisions are missing.',
+      en: 'All intact snapshots were imported. Keep the source until the retention policy would have deleted the skipped snapshots. `list` shows which revisions are missing.',
       zh: '所有完好的快照均已导入。在保留策略本应删除它们之前，请保留源；`list` 可显示缺少哪些 revision。',
     },
   });

@@ -4,12 +4,12 @@ import { EtcdOpsError, packingOfFile, unpackSnapshot, type ImportItem, type Impo
 
 /** k3s appends the Unix time of the snapshot to its name. */
 const K3S_NAME = /-(\d{10})(?:\.zip)?$/;
-/** Matches files that lie beside snapshots and are skipped. For example, k3s keeps its records in `.metadata`. */
+/** Matches other files that are commonly stored next to snapshots, and are skipped. For example, k3s keeps its records in `.metadata`. */
 const NO_SNAPSHOT = /^\.|\.(?:json|ya?ml|txt|md|sha256|sha256sum|rkestate|part|tmp)$/i;
 
 /**
- * Lists files of `etcdctl snapshot save` and of k3s as fulls of one timeline, ordered by the time in their names, or else by the file's
- * time.
+ * Lists snapshot files from `etcdctl snapshot save` or k3s as the full snapshots of one timeline. They are ordered by the time in their
+ * names, or else by their modification time.
  * @throws EtcdOpsError STORE_NOT_FOUND for a missing path.
  */
 export async function listSnapshotFiles(paths: readonly string[]): Promise<ImportItem[]> {
@@ -20,7 +20,7 @@ export async function listSnapshotFiles(paths: readonly string[]): Promise<Impor
       throw new EtcdOpsError('STORE_NOT_FOUND', {
         message: { en: `There is no file ${given}`, zh: `文件 ${given} 不存在` },
         remedy: {
-          en: 'Name files of `etcdctl snapshot save` or of k3s, or a directory of them.',
+          en: 'Specify snapshot files from `etcdctl snapshot save` or k3s, or a directory that contains them.',
           zh: '请指定 `etcdctl snapshot save` 或 k3s 生成的文件，或它们所在的目录。',
         },
         cause,

@@ -55,7 +55,7 @@ export function refuseExistingFiles(name: string, { startFiles }: StartMemberOpt
   throw new EtcdOpsError('TARGET_OCCUPIED', {
     message: { en: `--start-files: ${directory} already exists`, zh: `--start-files：${directory} 已存在` },
     remedy: {
-      en: 'Name another directory with --start-files; nothing is replaced.',
+      en: 'Choose another directory for --start-files. Existing files are never overwritten.',
       zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。',
     },
   });

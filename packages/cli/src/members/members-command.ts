@@ -12,7 +12,7 @@ export const membersCommand = defineCommand({
   task: 'monitor',
   summary: { en: 'show the members and their health; add or remove one', zh: '查看成员及其健康状况；添加或移除成员' },
   description: {
-    en: 'Shows every member, also those missing in --endpoints: role, version, space, quota, raft index, latency, alarms, HashKV, how many more may fail, and what to do about each problem; with --nats or --state-dir, those of a whole fleet. Actions change one cluster: they show the effect on the quorum, refuse to lose it, take a full before the votes change, and continue after an interruption. They need a user with the role root. New members have no vote until promote. Exit code 8: no answer, or no proven quorum; 11: members hold different data.',
+    en: 'Shows every member, including members that are not in --endpoints: role, version, database size, quota, raft index, latency, alarms and HashKV. It also shows how many more members can fail without losing quorum, and what to do about each problem. With --nats or --state-dir, it shows all clusters of a fleet or daemon. The actions change one cluster, and need an etcd user with the root role. They show the effect on the quorum, refuse changes that would lose quorum, take a full snapshot before the voting members change, and can be resumed after an interruption. A new member is a non-voting learner until you promote it. Exit code 8 means that the cluster does not respond or its quorum could not be confirmed; 11 means that the members have different data.',
     zh: '显示所有成员（包括 --endpoints 未列出的）：角色、版本、空间、配额、raft index、延迟、告警、HashKV，还能再故障几个成员，以及每个问题的处理办法；使用 --nats 或 --state-dir 时显示其中每个集群。操作只更改一个集群的成员：先说明对法定人数的影响，拒绝会使其丧失的更改，更改投票成员前先做全量备份；中断后重复执行即可继续；需要具有 root 角色的用户。新成员在 promote 之前没有投票权。集群无响应或无法证明达到法定人数时退出码为 8，成员数据不一致时为 11。',
   },
   argument: {
@@ -21,13 +21,13 @@ export const membersCommand = defineCommand({
     choices: ['list', ...ACTIONS],
     defaultChoice: 'list',
     more: 1,
-    en: 'add, promote, remove, update or move-leader, then the member; without it, the members are shown',
+    en: 'add, promote, remove, update or move-leader, followed by the member; without an action, the members are listed',
     zh: '操作及成员：add、promote、remove、update 或 move-leader；不给出时显示成员',
   },
   flags: membersFlags,
   help: {
     about: {
-      en: 'Shows every member with its role, space and alarms, how many more may fail, and what to do about each problem.',
+      en: 'Shows every member with its role, database size and alarms, how many more members can fail, and what to do about each problem.',
       zh: '显示每个成员的角色、空间与告警，还可容忍几个成员故障，以及每个问题的处理办法。',
     },
     flags: ['endpoints', 'watch'],
@@ -37,9 +37,9 @@ export const membersCommand = defineCommand({
     actions: {
       add: {
         argument: '<name>',
-        summary: { en: 'add a member, at first without a vote', zh: '添加成员，起初没有投票权' },
+        summary: { en: 'add a member as a non-voting learner', zh: '添加成员（不参与投票的 learner）' },
         about: {
-          en: 'Adds a member as a learner, which copies the data and has no vote. Start it, then run `members promote`.',
+          en: 'Adds a member as a learner, which replicates the data but does not vote. Start the member, then run `members promote`.',
           zh: '以 learner 身份添加成员：它复制数据，但没有投票权。启动后请执行 `members promote`。',
         },
         flags: ['peerUrls', 'startFiles', 'clientUrls', 'plan'],
@@ -53,9 +53,9 @@ export const membersCommand = defineCommand({
       },
       promote: {
         argument: '<name>',
-        summary: { en: 'give a new member its vote', zh: '让新成员获得投票权' },
+        summary: { en: 'promote a learner to a voting member', zh: '把 learner 提升为投票成员' },
         about: {
-          en: 'Waits until a learner has copied the data, compares it with the others, takes a backup, and gives the learner its vote.',
+          en: 'Waits until a learner has caught up, compares its data with the other members, takes a backup, and promotes it to a voting member.',
           zh: '等待 learner 完成数据同步，与其他成员比较，先做备份，再赋予其投票权。',
         },
         flags: ['timeout', 'backup', 'plan'],
@@ -71,7 +71,7 @@ export const membersCommand = defineCommand({
         instead: [
           {
             command: 'recover member',
-            en: 'when the member is to come back with fresh data',
+            en: 'when the member should rejoin with fresh data',
             zh: '该成员还要以全新数据重新加入时',
           },
         ],
@@ -88,22 +88,22 @@ export const membersCommand = defineCommand({
       'move-leader': {
         argument: '<name>',
         summary: { en: 'make a member the leader', zh: '让某个成员成为 leader' },
-        about: { en: 'Hands the leadership over to a voting member.', zh: '把 leader 身份移交给某个有投票权的成员。' },
+        about: { en: 'Transfers the leadership to a voting member.', zh: '把 leader 身份移交给某个有投票权的成员。' },
         flags: ['plan', 'yes'],
       },
     },
   },
   examples: [
-    { command: 'etcd-ops members', en: 'beside the daemon', zh: '在守护进程所在的主机上' },
+    { command: 'etcd-ops members', en: 'on a host that runs the daemon', zh: '在守护进程所在的主机上' },
     {
       command: 'etcd-ops members --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key',
-      en: 'all members, given one of them',
+      en: 'list all members through one endpoint',
       zh: '通过其中一个成员查看全部成员',
     },
-    { command: 'etcd-ops members --watch', en: 'keep watching', zh: '持续观察' },
+    { command: 'etcd-ops members --watch', en: 'refresh continuously', zh: '持续刷新' },
     {
       command: 'etcd-ops members --nats nats://nats:4222 -o json',
-      en: 'the members of every cluster of a fleet, for programs',
+      en: 'the members of every cluster in a fleet, as JSON',
       zh: '所有集群的成员，JSON 输出',
     },
     {
@@ -111,9 +111,9 @@ export const membersCommand = defineCommand({
       en: 'add a member, with files to start it',
       zh: '添加一个成员，并生成其启动文件',
     },
-    { command: 'etcd-ops members promote m4', en: 'give m4 its vote', zh: '让 m4 获得投票权' },
+    { command: 'etcd-ops members promote m4', en: 'make m4 a voting member', zh: '让 m4 获得投票权' },
     { command: 'etcd-ops members remove m2 --plan', en: 'show whether m2 can be removed', zh: '能否移除 m2？' },
-    { command: 'etcd-ops members remove m2', en: 'remove it', zh: '将其移除' },
+    { command: 'etcd-ops members remove m2', en: 'remove m2', zh: '移除 m2' },
     {
       command: 'etcd-ops members update m2 --peer-urls https://10.0.0.9:2380',
       en: 'm2 has a new address',
@@ -121,7 +121,7 @@ export const membersCommand = defineCommand({
     },
     {
       command: 'etcd-ops members move-leader m2',
-      en: 'before the host of the leader is restarted',
+      en: "before you restart the leader's host",
       zh: '重启 leader 所在主机之前',
     },
   ],

@@ -12,7 +12,7 @@ const { clusterName: _, ...storeFlags } = repositoryFlags;
 const changeFlags = {
   peerUrls: list({
     value: 'urls',
-    en: 'add, update: URLs for the other members, such as https://10.0.0.4:2380',
+    en: 'add, update: peer URLs of the member, such as https://10.0.0.4:2380',
     zh: 'add、update：其他成员访问它的地址，如 https://10.0.0.4:2380',
     notInFile: true,
   }),
@@ -24,12 +24,12 @@ const changeFlags = {
   }),
   timeout: duration({
     default: '5m',
-    en: 'promote: time for a learner to copy the data',
+    en: 'promote: how long to wait for the learner to catch up',
     zh: 'promote 等待 learner 完成数据同步的最长时间',
   }),
   backup: boolean({
     default: true,
-    en: 'promote, remove, update: take a full first; --no-backup skips it',
+    en: 'promote, remove, update: take a full snapshot first; --no-backup skips it',
     zh: 'promote、remove、update：先做一次全量备份；--no-backup 跳过',
     notInFile: true,
   }),
@@ -40,13 +40,13 @@ export const membersFlags = {
   watch: duration({
     bare: '2s',
     value: 'duration',
-    en: 'repeat every 2 s or this duration, until Ctrl-C; with -o json, one line each time',
+    en: 'refresh every 2 s, or at this interval, until Ctrl-C; with -o json, prints one line per refresh',
     zh: '持续刷新（默认每 2 秒），直到 Ctrl-C；配合 -o json 时每次输出一行',
   }),
   hash: choice(['auto', 'always', 'never'], {
     default: 'auto',
     bare: 'always',
-    en: 'compare the members by HashKV, which blocks their writes; auto skips databases above 100 MB, and --watch, but never add and promote',
+    en: "compare the members' data by HashKV, which blocks their writes while it runs; auto skips the comparison for databases above 100 MB and with --watch, but always compares for add and promote",
     zh: '用 HashKV 比较各成员的数据；计算期间该成员无法写入，因此 auto 会跳过超过 100 MB 的数据库和 --watch，但 add 和 promote 总会比较',
   }),
   ...changeFlags,
@@ -56,7 +56,7 @@ export const membersFlags = {
   ...recipientFlags,
   clusterName: clusterName({
     section: 'daemon',
-    en: 'with --nats or --state-dir: only this cluster; else the repository of the first backup, by default etcd.bak',
+    en: 'with --nats or --state-dir: show only this cluster; otherwise the repository for the backup before a change, by default etcd.bak',
     zh: '配合 --nats 或 --state-dir：只查看该集群；否则为变更前备份所用的仓库，默认 etcd.bak',
   }),
   label: texts({
@@ -74,7 +74,7 @@ export const membersFlags = {
   nats: {
     ...natsFlags.nats,
     defaultText: { en: 'the cluster of --endpoints', zh: '无：使用 --endpoints 的集群' },
-    en: 'show the clusters of the fleet with this NATS, such as nats://host:4222',
+    en: 'show the clusters of the fleet that uses this NATS server, such as nats://host:4222',
     zh: '使用该 NATS 的所有集群，如 nats://host:4222',
   },
   ...natsOpsFlags,

@@ -23,9 +23,9 @@ export interface Target {
   cluster?: string;
   /** Undefined when this version cannot read the configuration. */
   access?: EtcdAccess;
-  /** Its configuration in a fleet or daemon. */
+  /** The cluster's configuration in a fleet or daemon. */
   spec?: ClusterSpec;
-  /** Why its configuration cannot be read. */
+  /** The reason why the cluster's configuration cannot be read. */
   problem?: string;
 }
 
@@ -34,7 +34,7 @@ export interface Targets extends AsyncDisposable {
 }
 
 /**
- * Returns the clusters that the options select: that of --endpoints, or those of a fleet (--nats) or daemon (--state-dir).
+ * Returns the clusters that the options select: the cluster at --endpoints, or the clusters of a fleet (--nats) or daemon (--state-dir).
  * @throws UsageError; EtcdOpsError BUS_*, CONFIG_INVALID.
  */
 export async function findTargets(options: TargetOptions): Promise<Targets> {
@@ -42,7 +42,7 @@ export async function findTargets(options: TargetOptions): Promise<Targets> {
   if (isFleet) return await fleetTargets(options);
   const timeouts = { connectMs: options.etcdConnectionTimeout };
   const access = await accessFromFlags(options, { timeouts });
-  // Members can be listed and changed without any backups.
+  // Errors are ignored, because members can be listed and changed without any backups.
   const recorded = await readRecordedMembers(options).catch(() => undefined);
   return {
     targets: [{ access: { ...access.value, recorded } }],
@@ -61,7 +61,10 @@ async function readRecordedMembers({
   return recorded;
 }
 
-/** Given certificates and users replace those of the configuration, whose files may be on the hosts of the services only. */
+/**
+ * Returns the clusters of a fleet or daemon. Certificates and users from the flags override the configured ones, whose files may exist only
+ * on the hosts of the services.
+ */
 async function fleetTargets(options: TargetOptions): Promise<Targets> {
   await using opened = new AsyncDisposableStack();
   const password = opened.use(await passwordFileOf(options));

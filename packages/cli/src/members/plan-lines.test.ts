@@ -15,10 +15,10 @@ test('the plan of a recovery names each step in a sentence', () => {
     '  1. Take a full snapshot.',
     '  2. Remove m4 from the cluster.',
     '  3. Remove m5 from the cluster.',
-    '  4. Add m4 as a learner, which has no vote yet.',
-    '  5. Wait until you have started etcd on the host of m4, with the commands that are printed then.',
-    '  6. Give m4 its vote once it has copied the data.',
-    '  7. Add m5 as a learner, which has no vote yet.',
+    '  4. Add m4 as a learner (a non-voting member).',
+    '  5. Wait for you to start etcd on the host of m4. The commands are printed at this step.',
+    '  6. Promote m4 to a voting member once it has caught up.',
+    '  7. Add m5 as a learner (a non-voting member).',
   ]);
   expect(lines[1]!.zh).toBe('  2. 将 m4 移出集群。');
 });

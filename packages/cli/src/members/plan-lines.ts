@@ -5,7 +5,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 type Step = MemberRecoveryPlan['steps'][number] | MemberChangeResult['steps'][number]['step'];
 
 const addLearner = (name: string): LocalizedText => ({
-  en: `Add ${name} as a learner, which has no vote yet.`,
+  en: `Add ${name} as a learner (a non-voting member).`,
   zh: `将 ${name} 添加为 learner（暂无投票权）。`,
 });
 
@@ -15,17 +15,17 @@ const SENTENCES: Readonly<Record<Step, (name: string) => LocalizedText>> = {
   add: addLearner,
   'add-learner': addLearner,
   start: (name) => ({
-    en: `Wait until you have started etcd on the host of ${name}, with the commands that are printed then.`,
+    en: `Wait for you to start etcd on the host of ${name}. The commands are printed at this step.`,
     zh: `等待你在 ${name} 的主机上启动 etcd，届时会给出所需的命令。`,
   }),
   promote: (name) => ({
-    en: `Give ${name} its vote once it has copied the data.`,
+    en: `Promote ${name} to a voting member once it has caught up.`,
     zh: `待 ${name} 复制完数据后，给予其投票权。`,
   }),
   update: (name) => ({ en: `Change the peer URLs of ${name}.`, zh: `修改 ${name} 的 peer URL。` }),
   'move-leader': (name) => ({ en: `Make ${name} the leader.`, zh: `让 ${name} 成为 leader。` }),
   compare: () => ({ en: 'Compare the member with the backups.', zh: '将该成员与备份比较。' }),
-  disarm: () => ({ en: 'Disarm the alarm CORRUPT if the data is equal.', zh: '若数据一致，则解除 CORRUPT 告警。' }),
+  disarm: () => ({ en: 'Disarm the CORRUPT alarm if the data matches.', zh: '若数据一致，则解除 CORRUPT 告警。' }),
 };
 
 /** Returns a numbered sentence for each step of a membership change. */

@@ -39,7 +39,10 @@ const NO_CLUSTER: LocalizedText = {
   zh: '没有受管理的集群，或没有集群带有这些标签。',
 };
 
-/** Renders one table of all members, then a sentence about each quorum; with several clusters, only about those with problems. */
+/**
+ * Renders one table of all members, followed by a sentence about the quorum. With several clusters, only clusters with problems get that
+ * sentence.
+ */
 export function renderMembers(
   clusters: readonly ListedCluster[],
   { language, terminalWidth }: { language: Language; terminalWidth?: number | undefined },

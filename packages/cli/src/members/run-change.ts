@@ -52,7 +52,7 @@ export async function runChange(
         zh: `members ${action} 只变更一个集群，但选中了 ${found.targets.length} 个`,
       },
       remedy: {
-        en: 'Name it with --cluster-name, or with --endpoints.',
+        en: 'Select one cluster with --cluster-name or --endpoints.',
         zh: '请用 --cluster-name 或 --endpoints 指定。',
       },
     });
@@ -67,12 +67,12 @@ export async function runChange(
   const plan = await planMemberChange({ ...options, change, timeoutMs: options.timeout }, context);
   const { start, steps, why } = plan;
   if (start !== undefined) for (const note of settingsNotes(start)) say(note);
-  // After the member was added, the files of an interrupted call may exist.
+  // If the member has already been added, an interrupted call may have written the start files, so they are allowed to exist.
   if (change.kind === 'add' && steps.length > 0) refuseExistingFiles(change.name, options);
   if (options.plan) return report(plan.result, plan, options);
   if (change.kind === 'remove') {
     const what = {
-      en: `${why.en}. A removed member cannot return with its data.`,
+      en: `${why.en}. A removed member cannot rejoin with its existing data.`,
       zh: `${why.zh}。被移除的成员不能再带着原有数据加入。`,
     };
     await confirm({ what, yes: options.yes });
@@ -106,9 +106,9 @@ function readChange({ peerUrls }: MembersOptions, action: ChangeAction, word: st
   if (word === undefined) {
     throw new UsageError([
       {
-        message: { en: `members ${action} needs a member`, zh: `members ${action} 需要成员名称` },
+        message: { en: `members ${action} needs a member name`, zh: `members ${action} 需要成员名称` },
         remedy: {
-          en: `Write members ${action} <name>; an existing member can also be named by its id or peer URL.`,
+          en: `Run members ${action} <name>. An existing member can also be specified by its ID or peer URL.`,
           zh: `请写 members ${action} <名称>；已有的成员也可用 ID 或 peer URL 指定。`,
         },
       },
@@ -120,7 +120,7 @@ function readChange({ peerUrls }: MembersOptions, action: ChangeAction, word: st
       {
         message: { en: `members ${action} needs the address of ${word}`, zh: `members ${action} 需要 ${word} 的地址` },
         remedy: {
-          en: 'Give it with --peer-urls https://10.0.0.4:2380.',
+          en: 'Specify its peer URL, for example --peer-urls https://10.0.0.4:2380.',
           zh: '请用 --peer-urls https://10.0.0.4:2380 给出。',
         },
       },
@@ -147,7 +147,7 @@ function nextSteps(start: MemberStart, files: readonly StartFiles[]): LocalizedT
   if (settings !== '') {
     return [
       {
-        en: `Start etcd on the new host with a file of ${settings}; ${dataDir} must be empty. Then: ${promote}`,
+        en: `Start etcd on the new host with one of the files in ${settings}; ${dataDir} must be empty. Then run: ${promote}`,
         zh: `请在新主机上用 ${settings} 中的文件启动 etcd（${dataDir} 必须为空），然后执行：${promote}`,
       },
     ];
@@ -155,7 +155,7 @@ function nextSteps(start: MemberStart, files: readonly StartFiles[]): LocalizedT
   const environment = renderEnvironment(start).trimEnd();
   return [
     {
-      en: `Start etcd on the new host with these settings; ${dataDir} must be empty. Then: ${promote}\n\n${environment}`,
+      en: `Start etcd on the new host with the settings below; ${dataDir} must be empty. Then run: ${promote}\n\n${environment}`,
       zh: `请在新主机上用以下设置启动 etcd（${dataDir} 必须为空），然后执行：${promote}\n\n${environment}`,
     },
   ];

@@ -19,8 +19,8 @@ import type { MembersOptions } from './members-flags.ts';
 const CLEAR_SCREEN = '\u001B[H\u001B[2J';
 
 /**
- * Prints the members of one cluster, or of all clusters of a fleet; with --watch until it is interrupted.
- * @throws EtcdOpsError after printing, when a cluster does not answer, has no proven quorum, or its members hold different data.
+ * Prints the members of one cluster, or of all clusters of a fleet. With --watch, it repeats until it is interrupted.
+ * @throws EtcdOpsError after printing, if a cluster does not respond, its quorum cannot be confirmed, or its members have different data.
  */
 export async function runMembers(options: MembersOptions): Promise<void> {
   using cancel = cancelOnSignal();
@@ -29,8 +29,8 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   const quotas = new QuotaCache();
   // Hashing every few seconds would slow the members down.
   const hash = options.watch !== undefined && options.hash === 'auto' ? 'never' : options.hash;
-  // If members have split into separate clusters, `sides` only shows the groups. `writes` also reads what each group wrote, which is too
-  // costly to repeat.
+  // After a split brain, `sides` only shows the groups of members. `writes` also reads what each group wrote, which is too expensive to
+  // repeat.
   const split = options.watch === undefined ? 'writes' : 'sides';
   const targets = found.targets.map((target) => {
     const { cluster } = target;
@@ -40,7 +40,7 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   const read = async (): Promise<ListedCluster[]> => await listMembers(targets, { signal, hash, quotas, split });
   if (options.watch !== undefined) return await repeat(read, options.watch, { options, signal });
   const clusters = await read();
-  // A single cluster that does not answer has no table, only its error.
+  // If the only cluster does not respond, its error is printed without a table.
   const [only] = clusters;
   if (clusters.length === 1 && only?.failure !== undefined) throw adviseOnNoAnswer(only.failure);
   if (options.output === 'json') emitJson(membersResult(clusters));
@@ -49,7 +49,7 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   if (failure !== undefined) throw failure;
 }
 
-/** Repeats until a signal, which is the normal end and no failure. */
+/** Repeats until the process receives a signal, which is the normal way to stop and is not a failure. */
 async function repeat(
   read: () => Promise<ListedCluster[]>,
   periodMs: number,

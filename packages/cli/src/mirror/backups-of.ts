@@ -21,7 +21,10 @@ export function backupsOf(
   };
 }
 
-/** Resolves a moment of the source. The mirror itself refuses a newest state that is older than what was captured. */
+/**
+ * Resolves a point in time in the source's backups. An outdated "newest" state is accepted here, because the mirror itself refuses a state
+ * that is older than the captured changes.
+ */
 export async function resolveInSource(
   backups: ReturnType<typeof backupsOf>,
   target: RestoreTarget,

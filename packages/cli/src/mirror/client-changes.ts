@@ -5,23 +5,23 @@ import type { Language } from '@etcd-ops/texts';
 export function describeChanges(changes: ClientChanges, language: Language): string {
   const { endpoints, prefix, toPrefix, sourceRevision, watchFrom, leases, leaseSecondsMin, isKubernetes } = changes;
   const lines = [
-    { en: 'The mirror has ended. Change in the clients:', zh: '镜像已结束。客户端需要更改：' },
+    { en: 'The mirror has ended. Update your clients as follows:', zh: '镜像已结束。客户端需要更改：' },
     { en: `- endpoints: ${endpoints.join(',')}`, zh: `- endpoints：${endpoints.join(',')}` },
     toPrefix !== undefined && {
-      en: `- keys: what began with "${prefix}" begins with "${toPrefix}"`,
+      en: `- keys: the prefix "${prefix}" is now "${toPrefix}"`,
       zh: `- key：原先以 "${prefix}" 开头的，现以 "${toPrefix}" 开头`,
     },
     {
-      en: `- revisions: they differ between the two. Clients that keep one must read again; watch from ${watchFrom}, which follows revision ${sourceRevision} of the source`,
+      en: `- revisions: the target has different revision numbers, so clients that have saved a revision must read their data again. Start watches at revision ${watchFrom}, which follows revision ${sourceRevision} of the source`,
       zh: `- revision：两边的 revision 不同。保存了 revision 的客户端必须重新读取；请从 ${watchFrom} 开始 watch，它紧接源的 revision ${sourceRevision}`,
     },
     leases > 0 && {
-      en: `- leases (${leases}): they have new IDs, and nothing renews them now. The first one runs out within ${leaseSecondsMin} s, with its keys: their clients must register again`,
+      en: `- leases (${leases}): the leases have new IDs, and are no longer renewed. The first one expires within ${leaseSecondsMin} s, and its keys are then deleted, so clients must register again`,
       zh: `- 租约：${leases} 个租约的 ID 已改变，且不再续期：最早的将在 ${leaseSecondsMin} 秒内连同其 key 一起过期。相关客户端必须重新注册`,
     },
     isKubernetes
       ? {
-          en: '- KUBERNETES: do not point an API server to this etcd. Its watches would miss changes, because revisions differ: restore a backup with --safe-bump instead',
+          en: '- KUBERNETES: do not connect an API server to this etcd. Its watches would miss changes, because the revisions differ. Restore a backup with --safe-bump instead',
           zh: '- Kubernetes：请勿将 API server 指向此 etcd。两边的 revision 不同，其 watch 会漏掉变更：请改用 --safe-bump 恢复备份',
         }
       : {

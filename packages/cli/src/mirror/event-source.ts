@@ -3,8 +3,8 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import { inboxRole, localDaemon, natsAccess, type NatsOptions } from '@etcd-ops/daemon';
 
 /**
- * A mirror's connection to the NATS that carries the changes of its source: a fleet's NATS, or the private one of this host's daemon. It
- * reconnects after a restart of the daemon, which changes the address and the token.
+ * A mirror's connection to the NATS server that carries the changes of its source: either a fleet's NATS, or the embedded server of this
+ * host's daemon. It reconnects when the daemon restarts, because a restart changes the address and the token.
  */
 export class EventSource implements AsyncDisposable {
   readonly #options: NatsOptions;
@@ -18,7 +18,7 @@ export class EventSource implements AsyncDisposable {
     this.#stateDir = stateDir;
   }
 
-  /** Returns the same connection as long as it can be used; undefined while no daemon runs. */
+  /** Returns the connection, which is reused as long as it works. Returns undefined while no daemon is running. */
   async bus(): Promise<Bus | undefined> {
     // Calls are serialized, because two at once would open two connections.
     const opened = this.#opening.then(async () => await this.#open());

@@ -26,7 +26,7 @@ import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 /**
  * Runs an action of `etcd-ops mirror`, which replicates a cluster into a second etcd (the target). `run` is the replication itself. Actions
- * such as `pause`, `skip` and `promote` store an order in the target, where the running mirror reads it. `words` are the arguments after
+ * such as `pause`, `skip` and `promote` store a request in the target, where the running mirror reads it. `words` are the arguments after
  * the action, and `keys` is the target's KV client.
  */
 export async function runMirrorCommand(
@@ -66,12 +66,12 @@ export async function runMirrorCommand(
   if (comparison.differences.length > 0) throw targetDiffersError(comparison.differences.length);
 }
 
-/** Returns the mirror's name. If the user named no cluster and the target has only one mirror, that one is used. */
+/** Returns the mirror's name. If the user specified no cluster and the target has only one mirror, that mirror is used. */
 async function mirrorOfCluster(cluster: string, keys: MirrorContext['keys']): Promise<string> {
   if (cluster !== DEFAULT_CLUSTER) return cluster;
   const [only = cluster, ...others] = await listMirrors(keys);
   if (only === cluster || others.length > 0) return cluster;
-  say({ en: `Mirror ${only}, the only one at the target`, zh: `镜像 ${only}（目标中唯一的镜像）` });
+  say({ en: `Using the mirror ${only}, the only one at the target`, zh: `使用镜像 ${only}（目标中唯一的镜像）` });
   return only;
 }
 
@@ -80,6 +80,6 @@ function targetDiffersError(count: number): EtcdOpsError {
     message: `The target differs from the source in ${formatNumberOf(count, 'key')}`,
     facts: { ofMirror: 'differs', count },
     remedy:
-      'Let the mirror write them again: `etcd-ops mirror compare --repair`. That also writes the changes that were skipped.',
+      'Run `etcd-ops mirror compare --repair` to copy these keys again. The repair also applies any changes that were skipped.',
   });
 }

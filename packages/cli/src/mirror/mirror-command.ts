@@ -6,16 +6,16 @@ import { checkMirrorPrefixes } from '../options/mirror-prefix.ts';
 import { valueFor } from '../options/near-misses.ts';
 import { mirrorCommandFlags } from './mirror-flags.ts';
 
-/** `etcd-ops mirror`: keeps a second etcd equal to a cluster that is backed up. */
+/** `etcd-ops mirror`: replicates a backed-up cluster into a second etcd. */
 export const mirrorCommand = defineCommand({
   name: 'mirror',
   task: 'recover',
   summary: {
-    en: 'keep a second etcd equal to this cluster, live or some time behind',
-    zh: '使另一个 etcd 与本集群保持一致：实时跟随，或落后一段时间',
+    en: 'replicate this cluster to a second etcd, live or with a delay',
+    zh: '把本集群复制到另一个 etcd：实时同步，或延迟一段时间',
   },
   description: {
-    en: 'Copies keys from a cluster that etcd-ops backs up into another etcd, and then every change, deletions included. Needs no access to the source: it reads backups, and the events of the running daemon. The position is stored at the target together with the changes, so that an interrupted mirror continues exactly there. --from-repository needs only the backups, brings the target to one state, and ends.',
+    en: 'Copies the keys of a cluster that etcd-ops backs up into another etcd (the target), and then replicates every change, including deletions. It needs no access to the source cluster, because it reads the backups and the changes that the running daemon captures. The replication position is stored in the target together with the changes, so an interrupted mirror resumes exactly where it stopped. With --from-repository, it reads only the backups, brings the target to one state, and exits.',
     zh: '将 etcd-ops 所备份集群的 key 复制到另一个 etcd，并持续同步之后的每次变更，包括删除。无需访问源集群：只读取备份与守护进程的事件流。同步位置与变更一起保存在目标中，中断后从原处继续。--from-repository 只需要备份：使目标达到某个状态后即退出。',
   },
   argument: {
@@ -24,22 +24,22 @@ export const mirrorCommand = defineCommand({
     choices: MIRROR_ACTIONS,
     defaultChoice: 'run',
     more: 1_000,
-    en: 'run (the default); status; pause and resume; skip REVISION...; promote [REVISION or PIN]: end there, or at --time, by default at the newest one; compare: name keys that differ',
+    en: 'run (the default); status; pause and resume; skip REVISION...; promote [REVISION or PIN]: end the mirror at that revision, at --time, or by default at the newest revision; compare: list keys that differ',
     zh: 'run（默认）；status；pause 与 resume；skip REVISION...：跳过这些 revision；promote [REVISION 或固定点]：到该处或 --time（默认最新）后结束；compare：列出不一致的 key',
   },
   flags: mirrorCommandFlags,
   help: {
     about: {
-      en: 'Copies the keys of a cluster into a second etcd, and then every change. After an interruption it continues where it stopped.',
+      en: 'Copies the keys of a cluster into a second etcd, and then replicates every change. After an interruption, it resumes where it stopped.',
       zh: '把集群的 key 复制到另一个 etcd，并持续同步之后的每次变更。中断后从原处继续。',
     },
     flags: ['toEndpoints', 'delay', 'prefix', 'fromCluster'],
     instead: [{ command: 'copy', en: 'to copy the backups into another store', zh: '要把备份复制到另一个存储' }],
     actions: {
       status: {
-        summary: { en: 'show how far the target has got', zh: '显示目标的同步进度' },
+        summary: { en: 'show the replication progress', zh: '显示目标的同步进度' },
         about: {
-          en: 'Shows the state of a mirror, as it is recorded at the target.',
+          en: 'Shows the state of a mirror, as recorded in the target.',
           zh: '显示镜像记录在目标中的状态。',
         },
         flags: ['toEndpoints', 'mirrorName', 'output'],
@@ -47,7 +47,7 @@ export const mirrorCommand = defineCommand({
       pause: {
         summary: { en: 'stop applying changes', zh: '暂停应用变更' },
         about: {
-          en: 'Holds the target at its present revision until `mirror resume`.',
+          en: 'Keeps the target at its current revision until you run `mirror resume`.',
           zh: '让目标停在当前 revision，直到执行 `mirror resume`。',
         },
         flags: ['toEndpoints', 'mirrorName'],
@@ -59,9 +59,9 @@ export const mirrorCommand = defineCommand({
       },
       skip: {
         argument: '[revision...]',
-        summary: { en: 'leave out a mistake before it arrives', zh: '在误操作到达之前将其跳过' },
+        summary: { en: 'skip a mistaken change before it is replicated', zh: '在误操作被同步之前将其跳过' },
         about: {
-          en: 'Leaves out revisions that a delayed or paused mirror has not applied yet.',
+          en: 'Skips revisions that a delayed or paused mirror has not applied yet.',
           zh: '跳过延迟或暂停的镜像尚未应用的 revision。',
         },
         flags: ['toEndpoints', 'deletionsBelow', 'mirrorName'],
@@ -88,7 +88,7 @@ export const mirrorCommand = defineCommand({
   examples: [
     {
       command: 'etcd-ops mirror --cluster-name prod --to-endpoints https://10.1.0.1:2379',
-      en: 'follow prod, beside its daemon',
+      en: 'replicate prod, on the host of its daemon',
       zh: '在守护进程所在主机上持续跟随 prod',
     },
     {
@@ -98,33 +98,33 @@ export const mirrorCommand = defineCommand({
     },
     {
       command: 'etcd-ops mirror --from-cluster --endpoints https://10.0.0.1:2379 --to-endpoints https://10.1.0.1:2379',
-      en: 'follow a cluster that is not backed up',
+      en: 'replicate a cluster that is not backed up',
       zh: '跟随一个没有备份的集群',
     },
     {
       command:
         'etcd-ops mirror --from-repository --bucket /var/backups/etcd --cluster-name prod --to-endpoints https://10.1.0.1:2379',
-      en: 'bring the target to the newest backup, for cron',
+      en: 'update the target to the newest backup, for a cron job',
       zh: '使目标达到最新备份的状态，适合 crontab',
     },
     {
       command: 'etcd-ops mirror status --to-endpoints https://10.1.0.1:2379',
-      en: 'how far the target has got',
+      en: 'show the replication progress',
       zh: '查看目标的同步进度',
     },
     {
       command: 'etcd-ops mirror pause --to-endpoints https://10.1.0.1:2379',
-      en: 'hold the target where it is',
+      en: 'keep the target at its current revision',
       zh: '让目标停在当前位置',
     },
     {
       command: 'etcd-ops mirror resume --to-endpoints https://10.1.0.1:2379',
-      en: 'follow the source again',
+      en: 'resume the replication',
       zh: '继续跟随源集群',
     },
     {
       command: 'etcd-ops mirror skip 184467 --cluster-name prod --to-endpoints https://10.1.0.1:2379',
-      en: 'leave out a mistake before it arrives',
+      en: 'skip a mistaken change before it is replicated',
       zh: '在误操作到达之前将其跳过',
     },
     {
@@ -134,8 +134,8 @@ export const mirrorCommand = defineCommand({
     },
     {
       command: 'etcd-ops mirror promote --time "today 09:00" --to-endpoints https://10.1.0.1:2379',
-      en: 'end at the moment before an accident',
-      zh: '在事故发生前的时刻结束',
+      en: 'end the mirror at a time before an accident',
+      zh: '在事故发生前的时间点结束',
     },
     {
       command: 'etcd-ops mirror compare --to-endpoints https://10.1.0.1:2379',
@@ -167,7 +167,7 @@ function mirrorUses({ options, words }: CallView<OptionsOf<typeof mirrorCommandF
     repository: when(!isFromCluster && (asksBackups || ['run', 'compare'].includes(action)), 'finds'),
     etcd: when(isFromCluster, 'of-backups'),
     writes: when(isWriting, { options: ['toEndpoints'] }),
-    // A promotion works without a repository, but reads one that is named.
+    // `promote` works without a repository, but reads the repository if one is specified.
     flushes: true,
     logs: action === 'run',
   };

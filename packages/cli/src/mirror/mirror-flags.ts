@@ -14,7 +14,7 @@ import { identityFlags } from '../options/packing-options.ts';
 
 export const mirrorCommandFlags = {
   fromRepository: boolean({
-    en: 'read only the backups; without --delay, reach one state and exit',
+    en: 'read only the backups; without --delay, update the target once and exit',
     zh: '只读取备份；未指定 --delay 时，达到某个状态后退出',
   }),
   fromCluster: boolean({
@@ -27,16 +27,16 @@ export const mirrorCommandFlags = {
     value: 'prefix',
     form: 'verbatim',
     lineOnly: true,
-    en: 'skip: the deletions below this prefix that were made until now',
+    en: 'skip: skip all deletions under this prefix that have been made so far',
     zh: 'skip：跳过此前缀下截至目前的删除',
   }),
   repair: boolean({
-    en: 'compare: let the mirror make the range equal again',
-    zh: 'compare：由镜像恢复一致',
+    en: 'compare: make the mirror rewrite the keys that differ',
+    zh: 'compare：让镜像重写不一致的 key',
   }),
   wait: duration({
     default: '5m',
-    en: 'promote, compare: how long to wait for the mirror to arrive',
+    en: 'promote, compare: how long to wait for the mirror to catch up',
     zh: 'promote、compare：等待镜像到达的最长时间',
   }),
   revision: count({
@@ -49,7 +49,7 @@ export const mirrorCommandFlags = {
   time: time({
     section: 'point',
     conflicts: ['revision'],
-    en: 'with --from-repository or promote: the last revision certain to be no later than this time',
+    en: 'with --from-repository or promote: the last revision that is known to have existed at this time',
     zh: '与 --from-repository 或 promote 同用：不晚于该时间的最后一个 revision',
   }),
   snapshot: text({

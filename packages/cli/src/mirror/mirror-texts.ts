@@ -28,27 +28,27 @@ const EN = {
     promoted: 'promoted',
     unknown: 'unknown',
   } satisfies Record<MirrorStatus['state'], string>,
-  /** Why, and what to do. */
+  /** For each reason, the explanation and the remedy. */
   reasons: {
     'foreign-write': [
-      'another client wrote to its range',
-      'start it with --replace, which restores the values of the source',
+      'another client wrote to the mirrored key range',
+      'start the mirror with --replace, which restores the values from the source',
     ],
     'not-running': [
-      'no process of this mirror runs',
-      'start `etcd-ops mirror`; if it ended by itself, its log says why',
+      'the mirror process is not running',
+      'start `etcd-ops mirror`; if it exited unexpectedly, see its log for the reason',
     ],
     'target-full': [
-      'no process of this mirror runs, and the target takes no writes (alarm NOSPACE)',
+      'the mirror process is not running, and the target refuses writes (NOSPACE alarm)',
       'run `etcd-ops recover space` with the endpoints of the target, then start the mirror again',
     ],
     'no-progress': [
-      'it runs, but gets no changes or cannot write them',
-      'check its source, the daemon that backs it up, and its log',
+      'the mirror process is running, but receives no changes or cannot write them',
+      "check the source cluster, the daemon that backs it up, and the mirror's log",
     ],
     'older-version': [
-      'an older etcd-ops wrote its position, and gives no sign of life',
-      'look whether its process runs, or upgrade it',
+      'the position was written by an older etcd-ops version, which does not report whether it is running',
+      'check whether the mirror process is running, or upgrade it',
     ],
   } satisfies Record<NonNullable<MirrorStatus['reason']>, string[]>,
   differences: { missing: 'missing', extra: 'extra', value: 'value', lease: 'lease' },
@@ -56,11 +56,11 @@ const EN = {
   newest: 'the newest revision',
   jsonListsAll: '-o json lists all',
   mirrored: (endpoints: string, hasChanged: boolean, cluster: string, revision: string): string =>
-    `${endpoints} ${hasChanged ? 'now has' : 'already had'} ${cluster} as of revision ${revision}.`,
+    `${endpoints} ${hasChanged ? 'now matches' : 'already matched'} ${cluster} as of revision ${revision}.`,
   onTimeline: (what: string, timeline: number): string => `${what}, timeline ${timeline}`,
-  forked: (timeline: number): string => `the source has begun timeline ${timeline}`,
+  forked: (timeline: number): string => `the source has started timeline ${timeline}`,
   revisions: (count: number): string => formatNumberOf(count, 'revision'),
-  deletionsBelow: (prefix: string): string => `deletions below ${prefix}`,
+  deletionsBelow: (prefix: string): string => `deletions under ${prefix}`,
   outcome: (keys: number, differences: number): string =>
     `${formatNumberOf(keys, 'key')}, ${differences === 0 ? 'all equal' : `${formatCount(differences)} DIFFERED`}`,
   more: (count: number): string => `... and ${formatCount(count)} more`,
@@ -125,5 +125,5 @@ const ZH: MirrorTexts = {
     `已在 revision ${formatCount(revision)} 比较 ${formatCount(keys)} 个 key：${differing(differences)}。`,
 };
 
-/** What the actions of `etcd-ops mirror` print for people. */
+/** The texts that the actions of `etcd-ops mirror` print. */
 export const MIRROR_TEXTS: Readonly<Record<Language, MirrorTexts>> = { en: EN, zh: ZH };

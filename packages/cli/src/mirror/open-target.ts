@@ -23,9 +23,9 @@ export async function openTarget(options: TargetEtcdOptions, signal: AbortSignal
   if (toEndpoints === undefined) {
     throw new UsageError([
       {
-        message: { en: 'No target is named', zh: '没有给出目标 etcd' },
+        message: { en: 'No target was specified', zh: '没有给出目标 etcd' },
         remedy: {
-          en: 'Name the etcd to write to with --to-endpoints.',
+          en: 'Use --to-endpoints to specify the etcd to write to.',
           zh: '请用 --to-endpoints 指定要写入的 etcd。',
         },
       },
@@ -44,7 +44,7 @@ export async function openTarget(options: TargetEtcdOptions, signal: AbortSignal
   return { ...(await openSource(given, signal)), endpoints: toEndpoints };
 }
 
-/** Connects to the etcd of the usual connection flags, which for a mirror is the source. */
+/** Connects to the source of a mirror, which is the etcd that the usual connection flags specify. */
 export async function openSource(options: Partial<EtcdOptions>, signal: AbortSignal): Promise<OpenEtcd> {
   const access = await accessFromFlags(options);
   const keys = new EtcdKeys(access.value, { signal });

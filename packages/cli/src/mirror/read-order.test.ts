@@ -38,14 +38,14 @@ test.each([',', '', '4x', '-1', '1.5', '49-47', '1-99999999', '99999999999999999
 });
 
 test('a promotion takes one revision, and other actions none', () => {
-  expect(() => readOrder(NO_FLAGS, 'promote', ['47,48'])).toThrow('names several');
+  expect(() => readOrder(NO_FLAGS, 'promote', ['47,48'])).toThrow('specifies several');
   expect(readOrder(NO_FLAGS, 'promote', ['latest'])).toEqual({ kind: 'promote' });
   expect(() => readOrder(NO_FLAGS, 'pause', ['47'])).toThrow('takes no "47"');
 });
 
 test('refuses a number with commas only while its parts can be revisions to skip, too', async () => {
   await expect(refuseAmbiguousRevisions(['147,148'], async () => 140)).rejects.toThrow(
-    'can be one revision or several',
+    'could mean one revision or several',
   );
   await expect(refuseAmbiguousRevisions(['147,148'], async () => 147_000)).resolves.toBeUndefined();
   await expect(refuseAmbiguousRevisions(['147,048', '47,48'], async () => 1)).resolves.toBeUndefined();
@@ -58,6 +58,6 @@ test('a promotion keeps the name or the time that it was given, and refuses a se
   expect(promote({ time: 5 })).toEqual({ kind: 'promote', timeMs: 5 });
   expect(() => promote({}, 'pre-upgrade', '47')).toThrow('is not a revision');
   for (const flags of [{ revision: 3 }, { time: 5 }, { snapshot: 'other' }]) {
-    for (const word of ['pre-upgrade', '47']) expect(() => promote(flags, word)).toThrow('Two moments');
+    for (const word of ['pre-upgrade', '47']) expect(() => promote(flags, word)).toThrow('Two points in time');
   }
 });

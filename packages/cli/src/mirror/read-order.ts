@@ -15,7 +15,8 @@ const GROUPED = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
 const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$/;
 
 /**
- * Parses an action such as `mirror pause` or `mirror skip` into an order for the running mirror. Returns undefined for other actions.
+ * Parses an action such as `mirror pause` or `mirror skip` into a request (`MirrorOrder`) for the running mirror. Returns undefined for
+ * other actions.
  * @throws UsageError
  */
 export function readOrder(given: OrderFlags, action: MirrorAction, words: readonly string[]): MirrorOrder | undefined {
@@ -27,16 +28,19 @@ export function readOrder(given: OrderFlags, action: MirrorAction, words: readon
     if (more.length === 0) return { kind: 'promote', at, timeMs: given.time, pin: given.snapshot };
     throw usage(
       {
-        en: `A mirror ends at one revision, and "${words.join(' ')}" names several`,
+        en: `A mirror can end at only one revision, but "${words.join(' ')}" specifies several`,
         zh: `镜像只能在一个 revision 结束，而 "${words.join(' ')}" 给出了多个`,
       },
-      { en: 'Write one number, such as 184467.', zh: '请只写一个数字，如 184467。' },
+      { en: 'Specify one number, such as 184467.', zh: '请只写一个数字，如 184467。' },
     );
   }
   if (words.length > 0) {
     throw usage(
-      { en: `mirror ${action} takes no "${words[0]}"`, zh: `mirror ${action} 不接受 "${words[0]}"` },
-      { en: 'Leave it out.', zh: '请去掉它。' },
+      {
+        en: `mirror ${action} does not accept the argument "${words[0]}"`,
+        zh: `mirror ${action} 不接受 "${words[0]}"`,
+      },
+      { en: 'Remove that argument.', zh: '请去掉该参数。' },
     );
   }
   if (action === 'pause') return { kind: 'pause' };
@@ -46,7 +50,7 @@ export function readOrder(given: OrderFlags, action: MirrorAction, words: readon
 
 /**
  * Refuses an ambiguous argument. `147,148` is read as one number, but could mean two revisions if the mirror has reached neither.
- * @param position Reads the revision at which the mirror is.
+ * @param position Returns the mirror's current revision.
  * @throws UsageError
  */
 export async function refuseAmbiguousRevisions(
@@ -58,9 +62,9 @@ export async function refuseAmbiguousRevisions(
     if (word.split(',').some((part) => Number.parseInt(part, 10) <= reached)) continue;
     const [one, several] = [word.replaceAll(',', ''), word.replaceAll(',', ' ')];
     throw usage(
-      { en: `"${word}" can be one revision or several`, zh: `"${word}" 既可能是一个 revision，也可能是多个` },
+      { en: `"${word}" could mean one revision or several`, zh: `"${word}" 既可能是一个 revision，也可能是多个` },
       {
-        en: `Write \`mirror skip ${one}\` or \`mirror skip ${several}\`.`,
+        en: `Run \`mirror skip ${one}\` or \`mirror skip ${several}\`.`,
         zh: `请写 \`mirror skip ${one}\` 或 \`mirror skip ${several}\`。`,
       },
     );
@@ -75,19 +79,19 @@ function readSkip(given: OrderFlags, words: readonly string[]): MirrorOrder {
   throw usage(
     { en: 'skip needs a revision, or --deletions-below', zh: 'skip 需要一个 revision 或 --deletions-below' },
     {
-      en: 'Write `mirror skip 184467`, or `mirror skip --deletions-below /config/`. `etcd-ops history` shows revisions.',
+      en: 'For example, run `mirror skip 184467` or `mirror skip --deletions-below /config/`. To find the revision, use `etcd-ops history`.',
       zh: '请写 `mirror skip 184467` 或 `mirror skip --deletions-below /config/`；`etcd-ops history` 可查看 revision。',
     },
   );
 }
 
-/** The revisions behind the action, or that of --revision. */
+/** Returns the revisions that are given as arguments after the action, or with --revision. */
 function namedRevisions({ revision, time, snapshot }: OrderFlags, words: readonly string[]): NamedRevision[] {
   if (words.length === 0) return revision === undefined ? [] : [{ revision }];
   if ((revision ?? time ?? snapshot) !== undefined) {
     throw usage(
-      { en: 'Two moments are named', zh: '给出了两个时刻' },
-      { en: `Leave out either "${words.join(' ')}" or the flag.`, zh: `请去掉 "${words.join(' ')}" 或该选项。` },
+      { en: 'Two points in time were specified', zh: '给出了两个时间点' },
+      { en: `Remove either "${words.join(' ')}" or the flag.`, zh: `请去掉 "${words.join(' ')}" 或该选项。` },
     );
   }
   const parts = words
@@ -108,7 +112,7 @@ function readRevisions(text: string): NamedRevision[] {
   throw usage(
     { en: `"${text}" is not a revision`, zh: `"${text}" 不是 revision` },
     {
-      en: `Write a number, such as 184467. skip also takes several: 47 48, or a range of up to ${SKIPS_MAX}: 47-50.`,
+      en: `Specify a number, such as 184467. skip also accepts several numbers (47 48), or a range of up to ${SKIPS_MAX} revisions (47-50).`,
       zh: `请写一个数字，如 184467。skip 也接受多个（47 48），或最多 ${SKIPS_MAX} 个的范围（47-50）。`,
     },
   );

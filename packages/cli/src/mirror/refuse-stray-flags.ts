@@ -27,9 +27,9 @@ export function refuseStrayFlags(options: Given, action: MirrorAction): void {
   const command = `mirror ${action}${action === 'run' && options.delay > 0 ? ' --delay' : ''}`;
   throw new UsageError(
     stray.map(([name, , use]) => ({
-      message: { en: `${name} has no meaning for \`${command}\``, zh: `${name} 不适用于 \`${command}\`` },
+      message: { en: `${name} does not apply to \`${command}\``, zh: `${name} 不适用于 \`${command}\`` },
       remedy: {
-        en: `Leave it out, or write \`etcd-ops mirror ${use}\`.`,
+        en: `Remove the flag, or run \`etcd-ops mirror ${use}\`.`,
         zh: `请去掉它，或写作 \`etcd-ops mirror ${use}\`。`,
       },
     })),

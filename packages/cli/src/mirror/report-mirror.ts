@@ -12,7 +12,7 @@ const REPORT_MS = 5_000;
 const TARGET_LENGTH_MAX = 2_048;
 
 export interface ReportedMirror {
-  /** These name the mirror and its source cluster. */
+  /** The names of the mirror and of its source cluster. */
   name: string;
   cluster: string;
   endpoints: readonly string[];
@@ -57,7 +57,7 @@ export class MirrorReporter {
     await repeatEvery(report, { everyMs: REPORT_MS, atOnce: true, signal });
   }
 
-  /** Removes the report of a mirror that has ended for good. */
+  /** Removes the report of a mirror that has ended permanently. */
   async end(): Promise<void> {
     await removeReport(this.#mirror);
   }
@@ -87,7 +87,7 @@ export class MirrorReporter {
     await mirrorReports(bus).put(mirrorKey(cluster, name), report);
   }
 
-  /** The distance to the newest captured revision; undefined on another timeline. */
+  /** Returns how many revisions the mirror is behind the newest captured revision, or undefined if the two are in different timelines. */
   async #revisionsBehind(bus: Bus, position: Checkpoint | undefined): Promise<number | undefined> {
     if (position === undefined) return undefined;
     const last = await lastEvent(bus, this.#mirror.cluster).catch((error: unknown) => {
@@ -99,7 +99,10 @@ export class MirrorReporter {
   }
 }
 
-/** Removes the report of a promoted mirror. Its process may have stopped before, and the report would stay as a warning. */
+/**
+ * Removes the report of a promoted mirror. The mirror process may already have stopped, and its last report would otherwise remain as a
+ * warning.
+ */
 export async function forgetMirror(options: MirrorCommandOptions, name: string): Promise<void> {
   await using source = new EventSource(options, options.stateDir ?? stateDirectory(options));
   await removeReport({ events: async () => await source.bus(), cluster: options.clusterName, name });

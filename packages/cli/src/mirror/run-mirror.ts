@@ -28,7 +28,7 @@ import type { MirrorCommandOptions } from './mirror-flags.ts';
 type BackgroundTaskOptions = Omit<ReportedMirror, 'signal' | 'checkpoint'> &
   Omit<ScheduledComparisonOptions, 'clock' | 'signal'>;
 
-/** Runs a mirror until it ends; beside it, reports its lag and compares both sides on schedule. */
+/** Runs a mirror until it ends. In the background, it reports the lag, and compares the source and the target on a schedule. */
 async function runWithReports(mirror: Mirror, helpers: BackgroundTaskOptions, signal: AbortSignal): Promise<void> {
   const ended = new AbortController();
   const taskOptions = { ...helpers, signal: AbortSignal.any([signal, ended.signal]) };
@@ -46,7 +46,7 @@ async function runWithReports(mirror: Mirror, helpers: BackgroundTaskOptions, si
   if (outcome === 'promoted') await reporter.end();
 }
 
-/** How often a mirror without an event stream looks for new backups, as a share of its delay and within limits. */
+/** How many times per delay period a mirror without an event stream polls for new backups. The interval has a minimum and a maximum. */
 const POLLS_PER_DELAY = 20;
 const POLL_MS_MIN = 5_000;
 const POLL_MS_MAX = 60_000;
@@ -119,7 +119,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
     const wanted = targetOf(options, undefined);
     const { revision, timeline, warnings } = (await resolveInSource(backups!, wanted, options, signal)).plan;
     if (!isSilent) sayWarnings(warnings);
-    // In place of the newest state, the mirror carries out its orders.
+    // If the goal is the newest state, the mirror also obeys pending requests such as `pause` and `promote`.
     const goal: RestoreTarget = wanted.kind === 'latest' ? wanted : { kind: 'revision', revision, timeline };
     const hasChanged = await mirror.bringTo(goal, { allowOlder });
     line.clear();

@@ -35,7 +35,7 @@ export function emitMirrored(
   emitText(mirrored(endpoints.join(', '), hasChanged, cluster, formatPosition(revision, observedAt)));
 }
 
-/** Prints `mirror status`: the state of the replication, how far the target has got, pending orders, and the last comparison. */
+/** Prints `mirror status`: the state and progress of the replication, pending requests, and the result of the last comparison. */
 export function emitMirror(status: MirrorStatus, output: Output): void {
   if (output === 'json') return emitJson(status);
   const texts = MIRROR_TEXTS[terminalLanguage()];
@@ -70,7 +70,7 @@ function stateRows(
   { labels, states, reasons }: MirrorTexts,
 ): Row[] {
   if (reason === undefined) {
-    // Say so if the process is not running, because `mirror resume` alone would not continue a paused mirror then.
+    // The state mentions a stopped process, because `mirror resume` alone would not continue a paused mirror in that case.
     return [[labels.state, isRunning === false ? `${states[state]} (${reasons['not-running'][0]})` : states[state]]];
   }
   const [why, remedy] = reasons[reason];
@@ -106,7 +106,7 @@ function positionRows(status: MirrorStatus, texts: MirrorTexts): Row[] {
   return rows;
 }
 
-/** Returns rows for the operator's orders (`promote`, `skip`), the lease count, and a key that another client changed at the target. */
+/** Returns rows for the operator's requests (`promote`, `skip`), the lease count, and a key that another client changed at the target. */
 function orderRows({ promoteAt, leases, skips, changedKey, timeline: own }: MirrorStatus, texts: MirrorTexts): Row[] {
   const { labels } = texts;
   const rows: Row[] = [];

@@ -21,13 +21,14 @@ export function defaultCacheDirectory(): string {
   if (named.startsWith('/')) return join(named, 'etcd-ops');
   const home = homedir();
   if (isWritable(join(home, '.cache', 'etcd-ops')) && existsSync(home)) return join(home, '.cache', 'etcd-ops');
-  // In a pod, the root file system is read-only. The image's variables name its writable volumes, of which the spool is the larger.
+  // In a pod, the root file system is read-only. These environment variables of the image point to writable volumes; the spool is the
+  // larger one.
   const volume = [process.env['ETCD_OPS_SPOOL_DIR'], process.env['ETCD_OPS_STATE_DIR']].find(
     (path) => path !== undefined && existsSync(path) && isWritable(path),
   );
   if (volume !== undefined) return resolve(volume, 'command-cache');
-  // System users have a home that must never exist, such as /nonexistent (Debian Policy 9.2.3). Root keeps out of /tmp, where others can
-  // create the directory first.
+  // System users have a home directory that must never exist, such as /nonexistent (Debian Policy 9.2.3). Root does not use /tmp, because
+  // another user could create the directory there first.
   const uid = process.getuid?.() ?? 0;
   return uid === 0 ? '/var/cache/etcd-ops' : join(systemFolderFor('databases'), `etcd-ops-${uid}`);
 }

@@ -34,11 +34,11 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${options.fromFile} is a ${kind}, which holds no keys by itself`,
+        en: `${options.fromFile} is a ${kind}, from which keys cannot be read on its own`,
         zh: `${options.fromFile} 的类型是 ${kind}，其本身不含 key`,
       },
       remedy: {
-        en: 'Name a full, or the repository with --bucket and --cluster-name; `etcd-ops inspect` shows what a file is.',
+        en: 'Specify a full snapshot, or select the repository with --bucket and --cluster-name. `etcd-ops inspect` shows the type of a file.',
         zh: '请指定全量备份，或用 --bucket 与 --cluster-name 指定仓库；`etcd-ops inspect` 可查看文件类型。',
       },
     });
@@ -59,11 +59,11 @@ async function databaseOf(dataDir: string, tempDir: string | undefined, { signal
     const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
       message: {
-        en: `${who} has ${state.path} open: data read from it now may be incomplete`,
+        en: `${who} has ${state.path} open, so the data may be incomplete if it is read now`,
         zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整`,
       },
       remedy: {
-        en: 'Read a snapshot of it with --from-file (`etcdctl snapshot save`), or its backups.',
+        en: 'Take a snapshot with `etcdctl snapshot save` and read it with --from-file, or read the backups instead.',
         zh: '请用 --from-file 读取它的快照（`etcdctl snapshot save`），或读取它的备份。',
       },
     });
@@ -74,7 +74,7 @@ async function databaseOf(dataDir: string, tempDir: string | undefined, { signal
         en: `${dataDir} is not an etcd data directory: ${state.kind === 'foreign' ? state.reason : 'it is empty or does not exist'}`,
         zh: `${dataDir} 不是 etcd 的数据目录`,
       },
-      remedy: { en: 'Name the directory that holds `member`.', zh: '请指定包含 `member` 的目录。' },
+      remedy: { en: 'Specify the directory that contains the folder `member`.', zh: '请指定包含 `member` 的目录。' },
     });
   }
   if (state.kind === 'broken') {
@@ -83,7 +83,7 @@ async function databaseOf(dataDir: string, tempDir: string | undefined, { signal
     if (salvaged !== undefined) return { ...salvaged, isTemporary: true };
   } else if (state.facts.entriesAhead > 0) {
     say({
-      en: `Not shown: ${state.facts.entriesAhead} entries of the log of ${dataDir} that its database does not have yet`,
+      en: `Not shown: ${state.facts.entriesAhead} entries in the write-ahead log of ${dataDir} that are not yet in its database`,
       zh: `未显示：${dataDir} 的日志中尚未写入数据库的 ${state.facts.entriesAhead} 个条目`,
     });
   }

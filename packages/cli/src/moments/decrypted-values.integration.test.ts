@@ -71,7 +71,7 @@ test('get, diff and history decrypt values, and fail for those that stay encrypt
   }
   const outdated = await run(get, 'old');
   expect([outdated.code, outdated.stdout]).toEqual([2, '']);
-  expect(outdated.stderr).toContain(`decrypts 1 value, such as that of ${KEY}`);
+  expect(outdated.stderr).toContain(`can decrypt 1 value, such as the value of ${KEY}`);
   const { stderr } = await run(get, 'short');
   expect(stderr).toContain('resources[0].providers[0].aescbc.keys[0].secret must be 32 bytes in base64');
   expect(stderr).not.toContain(secrets.short);

@@ -6,8 +6,8 @@ import { formatCount, formatNumberOf, UsageError } from '@etcd-ops/texts';
 const ENCRYPTED = Buffer.from('k8s:enc:');
 
 /**
- * Decrypts values that Kubernetes has encrypted at rest, with the keys of `--encryption-config`. A value that no key fits is returned as it
- * is, and `assertAllDecrypted` reports it after the output.
+ * Decrypts values that Kubernetes has encrypted at rest, with the keys of `--encryption-config`. A value that no key can decrypt is
+ * returned unchanged, and `assertAllDecrypted` reports it after the output.
  */
 export class DecryptedValues {
   readonly config: EncryptionConfig;
@@ -40,11 +40,11 @@ export class DecryptedValues {
     throw new UsageError([
       {
         message: {
-          en: `No key of --encryption-config decrypts ${formatNumberOf(count, 'value')}, such as that of ${first}`,
+          en: `No key in --encryption-config can decrypt ${formatNumberOf(count, 'value')}, such as the value of ${first}`,
           zh: `--encryption-config 中没有密钥能解密 ${formatCount(count)} 个值，如 ${first}`,
         },
         remedy: {
-          en: 'After a rotation, add the old file with a second --encryption-config. Only the API server decrypts values of KMS.',
+          en: 'If the keys were rotated, add the old file with a second --encryption-config. Values that are encrypted with KMS can only be decrypted by the API server.',
           zh: '密钥轮换后，请再用一个 --encryption-config 提供旧文件。KMS 加密的值只有 API server 能解密。',
         },
       },

@@ -5,31 +5,31 @@ import { namesMomentOfFile } from '../options/keys-options.ts';
 import { diffFlags } from './diff-flags.ts';
 import { readsMoments, readsMomentsOrLive } from './moment-uses.ts';
 
-/** `etcd-ops diff`: shows what changed between two moments, or between one and the live cluster. */
+/** `etcd-ops diff`: shows what changed between two points in time, or between a point in time and the running cluster. */
 export const diffCommand = defineCommand({
   name: 'diff',
   task: 'look',
-  summary: { en: 'show which keys changed between two moments', zh: '比较两个时刻，列出变化的 key' },
+  summary: { en: 'show which keys changed between two points in time', zh: '比较两个时间点，列出变化的 key' },
   description: {
-    en: 'Lists the keys created, changed and deleted between two moments: a time, a revision, a revision of a timeline (`184467@2`), `latest`, or `live` for the cluster now. Within one timeline it reads only the deltas in between; --values restores a moment into the cache.',
-    zh: '列出从一个时刻到另一个时刻之间新建、修改和删除的 key。时刻可以是时间、revision、某时间线的 revision（`184467@2`）、`latest`，或表示当前集群的 `live`。同一时间线的两个 revision 之间只读取其间的增量备份；--values 会把时刻恢复到缓存。',
+    en: 'Lists the keys that were created, changed and deleted between two points in time. Each point can be a time, a revision, a revision of a timeline (`184467@2`), `latest`, or `live` for the running cluster. Within one timeline, only the deltas between the two points are read. --values also restores a point in time into the cache.',
+    zh: '列出从一个时间点到另一个时间点之间新建、修改和删除的 key。时间点可以是时间、revision、某时间线的 revision（`184467@2`）、`latest`，或表示当前集群的 `live`。同一时间线的两个 revision 之间只读取其间的增量备份；--values 会把时间点恢复到缓存。',
   },
   argument: {
     name: 'from',
     required: false,
     more: 1000,
-    en: 'the earlier moment (a time, a revision or a named backup), and behind it the later one (`latest` unless told); then a key, or objects as for kubectl. Without a moment, --from-file is compared with `live`',
-    zh: '较早的时刻（时间、revision 或备份的名称），其后为较晚的时刻（默认 `latest`）；再其后可给出 key，或按 kubectl 的写法给出的对象。未给出时刻时，将 --from-file 与 `live` 比较',
+    en: 'the earlier point in time (a time, a revision or a named backup), then the later one (default: `latest`), then a key or objects as for kubectl. Without a point in time, --from-file is compared with `live`',
+    zh: '较早的时间点（时间、revision 或备份的名称），其后为较晚的时间点（默认 `latest`）；再其后可给出 key，或按 kubectl 的写法给出的对象。未给出时间点时，将 --from-file 与 `live` 比较',
   },
   flags: diffFlags,
   help: {
     about: {
-      en: 'Lists the keys created, changed and deleted between two moments. A moment is a time, a revision, `latest`, or `live` for the running cluster.',
-      zh: '列出两个时刻之间新建、修改和删除的 key。时刻可以是时间、revision、`latest`，或表示运行中集群的 `live`。',
+      en: 'Lists the keys created, changed and deleted between two points in time. Each is a time, a revision, `latest`, or `live` for the running cluster.',
+      zh: '列出两个时间点之间新建、修改和删除的 key。时间点可以是时间、revision、`latest`，或表示运行中集群的 `live`。',
     },
     flags: ['values', 'prefix', 'namespace', 'output'],
     instead: [
-      { command: 'history', en: 'to see each change on the way', zh: '想查看其间的每次变更' },
+      { command: 'history', en: 'to see each individual change', zh: '想查看其间的每次变更' },
       { command: 'rollback', en: 'to undo the changes', zh: '要撤销这些变化' },
     ],
   },
@@ -37,8 +37,8 @@ export const diffCommand = defineCommand({
     { command: 'etcd-ops diff 1h', en: 'the changes of the last hour', zh: '最近一小时的变化' },
     {
       command: 'etcd-ops diff 06:00 07:00 -n shop',
-      en: 'those of one namespace between two times',
-      zh: '某个命名空间在两个时刻之间的变化',
+      en: 'the changes in one namespace between two times',
+      zh: '某个命名空间在两个时间点之间的变化',
     },
     {
       command: 'etcd-ops diff 1h live --prefix /config/ --values',

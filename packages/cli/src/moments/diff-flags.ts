@@ -16,13 +16,13 @@ export const diffFlags = {
   timeline: count({
     section: 'point',
     value: 'number',
-    en: 'timeline of both moments, unless they specify one',
-    zh: '两个时刻所属的时间线（时刻中已注明的除外）',
+    en: 'timeline of both points in time, unless they specify their own',
+    zh: '两个时间点所属的时间线（时间点中已注明的除外）',
   }),
   allowOlder: boolean({
     section: 'point',
     en: 'accept an older state for latest if the newest cannot be restored',
-    zh: '已备份到更晚但无法恢复时，latest 取仍可恢复的最新时刻',
+    zh: '已备份到更晚但无法恢复时，latest 取仍可恢复的最新时间点',
   }),
   ...fileSourceFlags,
   ...remoteReadFlags,

@@ -11,9 +11,9 @@ import { sayWarnings } from '../output/own-warnings.ts';
 import { flushCaptured } from '../store/flush-captured.ts';
 
 /**
- * Gives `undelete` and `rollback` access to the backups that the flags name: a repository, a snapshot file or a data directory.
- * `open` reads the keys at one point in time. `repository` lists the backups. A file or another tool's backups must first be converted to
- * look like our repository (`isImitated`). That is costly, so it is done only to search the history (`isForSearch`).
+ * Gives `undelete` and `rollback` access to the backups that the flags specify: a repository, a snapshot file or a data directory. `open`
+ * reads the keys at one point in time, and `repository` lists the backups. A file or another tool's backups must first be converted to an
+ * etcd-ops repository (`isImitated`). The conversion is expensive, so it is done only to search the history (`isForSearch`).
  * @param opened Collects the resources to close when the command ends.
  */
 export function backupsOfFlags(
@@ -53,7 +53,7 @@ export function backupsOfFlags(
   );
 }
 
-/** As `followInventory`, for the repository that the flags name. Another tool's backups are listed only once. */
+/** Works like `followInventory`, for the repository that the flags specify. Another tool's backups are listed only once. */
 function followLayout(options: SourceOptions, signal: AbortSignal): (isFresh: boolean) => Promise<ReadLayout> {
   const readers = new Map<ObjectStore, ReturnType<typeof followInventory>>();
   const list = (store: ObjectStore, isFresh = true): Promise<Inventory> => {

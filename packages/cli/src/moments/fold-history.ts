@@ -11,7 +11,10 @@ import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/texts
 /** The field managers of Kubernetes' own programs. */
 const CONTROLLERS = /^(?:kube-controller-manager|kube-scheduler|kube-apiserver|kubelet|k3s)\b/;
 const BOOKKEEPING_KINDS = new Set(['Event', 'Lease', 'Endpoints', 'EndpointSlice']);
-/** Kinds that controllers replace. A tombstone does not show whether its object had a controller, but nearly all of these have one. */
+/**
+ * Kinds of objects that controllers replace. A deletion does not show whether the object had a controller, but nearly all objects of these
+ * kinds have one.
+ */
 const REPLACED_KINDS = new Set(['Pod', 'ReplicaSet', 'ControllerRevision']);
 /** A run is a series of similar changes, each within `RUN_GAP_MS` of the previous one. Only its first entries are shown. */
 const RUN_SHOWN_MAX = 3;
@@ -20,7 +23,7 @@ const RUN_GAP_MS = 10_000;
 /** Shortens the output of `etcd-ops history` for Kubernetes: hides routine changes by controllers, and collapses runs of similar ones. */
 export class HistoryFolder {
   readonly #registryPrefixes: readonly string[];
-  /** Keys of replaced kinds that were seen without a controller. */
+  /** The keys of objects in `REPLACED_KINDS` that were seen without a controller. */
   readonly #standalone = new Set<string>();
   #routineCount = 0;
   #run = { like: '', length: 0, lastMs: 0 };
@@ -29,7 +32,7 @@ export class HistoryFolder {
     this.#registryPrefixes = registryPrefixes;
   }
 
-  /** Returns whether an entry is shown, and the line that sums up the run of like entries before it. */
+  /** Returns whether an entry is shown, and a line that summarizes the preceding run of similar entries. */
   next(entry: NotedEntry): { isShown: boolean; before?: LocalizedText | undefined } {
     const location = locateIn(entry.key.toString('latin1'), this.#registryPrefixes);
     if (location === undefined) return { isShown: true, before: this.#endRun() };
@@ -73,12 +76,12 @@ export class HistoryFolder {
 
   #isRoutine({ key, put, note }: NotedEntry, location: ObjectLocation): boolean {
     const { kind = '' } = location;
-    // One line for each Helm command is enough, and that is the creation of its record.
+    // One line per Helm command is enough, so only the creation of a release record is shown.
     if (put !== undefined && put.version > 1 && releaseRecordOf(location) !== undefined) return true;
     if (put?.version === 1 && kind === 'ServiceAccount' && location.name === 'default') return true;
     const { managers = [], fields = [], moreFields } = note ?? {};
     const isByController = managers.length > 0 && managers.every((name) => CONTROLLERS.test(name));
-    // A write that only removes a field leaves no manager, and the status is listed last.
+    // A write that only removes a field has no field manager, and the status fields are listed last.
     const isStatus = fields.length > 0 && fields.every(({ path }) => /^status\b/.test(path));
     if (isByController || (isStatus && (moreFields === undefined || managers.length > 0))) return true;
     if (BOOKKEEPING_KINDS.has(kind)) return kind === 'Event' || kind === 'Lease' || managers.length === 0;

@@ -29,7 +29,7 @@ export const getFlags = {
   }),
   order: choice(['ASCEND', 'DESCEND'], { default: 'ASCEND', en: 'sort order', zh: '升序或降序' }),
   consistency: unneeded({
-    en: 'one revision is read, which is the same on every member',
+    en: 'keys are read at a fixed revision, which is the same on every member',
     zh: '读取的是一个 revision，在各成员上都相同',
   }),
   hex: boolean({ en: 'print keys and values as \\x2f...', zh: '以 \\x2f... 形式输出 key 与 value' }),
@@ -59,6 +59,8 @@ export const getFlags = {
 };
 
 export type GetOptions = OptionsOf<typeof getFlags> & {
-  /** The value of --output as typed. It tells an explicit `simple` from the default, which shows objects as tables on a terminal. */
+  /**
+   * The value of --output as typed. It distinguishes an explicit `simple` from the default, which shows objects as tables on a terminal.
+   */
   outputText?: string;
 };

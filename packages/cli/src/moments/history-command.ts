@@ -6,10 +6,10 @@ import { readsMomentsOrLive } from './moment-uses.ts';
 export const historyCommand = defineCommand({
   name: 'history',
   task: 'look',
-  summary: { en: 'show every revision that touched a key', zh: '列出修改过某个 key 的所有 revision' },
+  summary: { en: 'show every revision that changed a key', zh: '列出修改过某个 key 的所有 revision' },
   description: {
-    en: 'Lists the puts and deletions of a key or prefix, oldest first, as far back as the backups go: time, size, lease, and with --diff the change. `<` before a time means that the revision is older. Reads deltas, and fulls only for what no delta holds.',
-    zh: '按时间先后列出某个 key（或某前缀下所有 key）的每次写入与删除，直到备份所及的最早时刻：发生时间、value 大小、租约，加 --diff 可查看内容变化。`<` 之后的时间表示该 revision 在此之前已存在。只读取增量备份，增量中没有的部分才读取全量；不执行恢复。',
+    en: 'Lists the writes and deletions of a key or prefix, oldest first, as far back as the backups go. Each line shows the time, size and lease, and --diff adds the change of the value. `<` before a time means that the change was made before that time. The command reads deltas, and reads full snapshots only for changes that are in no delta.',
+    zh: '按时间先后列出某个 key（或某前缀下所有 key）的每次写入与删除，直到备份所及的最早时间点：发生时间、value 大小、租约，加 --diff 可查看内容变化。`<` 之后的时间表示该 revision 在此之前已存在。只读取增量备份，增量中没有的部分才读取全量；不执行恢复。',
   },
   argument: {
     name: 'key',
@@ -22,11 +22,11 @@ export const historyCommand = defineCommand({
   help: {
     about: {
       en: 'Lists the writes and deletions of a key or prefix, oldest first, as far back as the backups go.',
-      zh: '按时间先后列出某个 key 或前缀的每次写入与删除，直到备份所及的最早时刻。',
+      zh: '按时间先后列出某个 key 或前缀的每次写入与删除，直到备份所及的最早时间点。',
     },
     flags: ['since', 'diff', 'prefix', 'namespace', 'live'],
     instead: [
-      { command: 'diff', en: 'to compare two moments', zh: '想比较两个时刻' },
+      { command: 'diff', en: 'to compare two points in time', zh: '想比较两个时间点' },
       { command: 'deleted', en: 'to list only deletions', zh: '只想列出删除' },
     ],
   },
@@ -34,7 +34,7 @@ export const historyCommand = defineCommand({
     { command: 'etcd-ops history /config/limits --diff', en: 'all changes of a key', zh: '某个 key 的全部变更' },
     {
       command: 'etcd-ops history --prefix /config/ --since 2h',
-      en: 'the changes below a prefix in two hours',
+      en: 'the changes under a prefix in the last two hours',
       zh: '某个前缀下两小时内的变更',
     },
     {

@@ -14,7 +14,7 @@ export const historyFlags = {
   ...encryptionAtRestFlags,
   diff: boolean({ en: 'show what changed in the value', zh: '显示 value 的变化' }),
   showAll: boolean({
-    en: 'with --namespace, also list the routine of controllers, and every one of many like changes',
+    en: 'with --namespace, also list routine changes by controllers, and do not collapse similar changes',
     zh: '与 --namespace 同用时，同时列出控制器的例行变更，以及大量同类变更中的每一次',
   }),
   fields: boolean({
@@ -40,7 +40,7 @@ export const historyFlags = {
   }),
   ...liveFlag({
     conflicts: ['time', 'revision', 'timeline', 'from-file', 'data-dir', 'nats'],
-    en: 'also what the running cluster at --endpoints has beyond the backups',
+    en: 'also list changes in the running cluster at --endpoints that are not backed up yet',
     zh: '同时列出 --endpoints 指定的运行中集群里尚未备份的修改',
   }),
   ...fileSourceFlags,

@@ -50,7 +50,7 @@ describe('selection of keys', () => {
   test.each([[[]], [['']], [['/a', '--prefix', '/b']], [['/a', '/c', '--prefix']], [['/a', '/b', '--from-key']]])(
     '%j is refused',
     async (line) => {
-      await expect(choose(line)).rejects.toThrow(/key|is given as well|cannot be combined/);
+      await expect(choose(line)).rejects.toThrow(/key|is not allowed|cannot be combined/);
     },
   );
 

@@ -28,7 +28,7 @@ export function withDeletion<Options extends Pick<MomentOptions, 'beforeDelete' 
     return { ...rest, beforeDeleteObjects } as Omit<Options, 'beforeDelete'> as Options;
   }
   throw wrongKeys({
-    en: '--before-delete needs the key or prefix whose deletion is meant',
+    en: '--before-delete needs the key or prefix that was deleted',
     zh: '--before-delete 未说明指哪个 key 的删除',
   });
 }

@@ -73,7 +73,7 @@ class HistorySink implements WatchSink {
 
   row(revision: number, tombstone: boolean, { bytes, start, end }: ByteSlice): void {
     this.#revision = revision;
-    // A copy, because the slice is valid only during the call.
+    // The bytes are copied, because the slice is valid only during this call.
     const stored = Buffer.from(bytes.subarray(start, end));
     const found = scanKeyValue(stored);
     const key = Buffer.from(found.key.buffer, found.key.byteOffset, found.key.length);

@@ -8,8 +8,8 @@ const counts = z.object({
   liveBytes: z.int().describe(LIVE),
   revisions: z.int().describe(ALL),
   bytes: z.int().describe(ALL),
-  keysBefore: z.int().describe('the same at --since').optional(),
-  liveBytesBefore: z.int().describe('the same at --since').optional(),
+  keysBefore: z.int().describe('the number of keys at --since').optional(),
+  liveBytesBefore: z.int().describe('the live bytes at --since').optional(),
 });
 
 const side = z.object({ revision: z.int(), timeline: z.int().optional(), reached: z.string().optional() });
@@ -19,7 +19,7 @@ export const usageSchema = z.object({
   revision: z.int(),
   timeline: z.int().optional(),
   databaseBytes: z.int(),
-  since: z.int().describe('the revision compared with').optional(),
+  since: z.int().describe('the revision that --since resolved to').optional(),
   total: counts,
   prefixes: z.array(z.object({ prefix: z.string(), ...counts.shape })),
   busiest: z.array(
@@ -45,8 +45,8 @@ export const getSchema = z.object({
       lease: z.number().describe('decimal').optional(),
     }),
   ),
-  more: z.boolean().describe('true: --limit left keys out').optional(),
-  count: z.int().describe('of all keys in the range'),
+  more: z.boolean().describe('true: more keys exist beyond --limit').optional(),
+  count: z.int().describe('the number of all keys in the range'),
 });
 
 /** Describes the output of `history -o json`. */
@@ -56,11 +56,11 @@ export const historySchema = z.object({
   history: z.array(
     z.object({
       revision: z.int(),
-      timeline: z.int().optional().describe('only of a revision from before a restore'),
+      timeline: z.int().optional().describe('set only for a revision from before a restore'),
       time: z.string().optional(),
       before: z
         .string()
-        .describe('instead of time, if only a full holds the revision: it is older than this')
+        .describe('replaces time if the change is only in a full snapshot: the change was made before this time')
         .optional(),
       key: z.string(),
       change: z.string(),
@@ -82,8 +82,8 @@ export const diffSchema = z.object({
     z.object({
       key: z.string(),
       change: z.string(),
-      revision: z.int().describe('last one that touched the key; absent where a deletion left no trace'),
-      timeline: z.int().describe('only this earlier timeline has the change; `latest` lacks it').optional(),
+      revision: z.int().describe('the last revision that changed the key; absent if the deletion was not recorded'),
+      timeline: z.int().describe('set if the change is only in this earlier timeline, and not in `latest`').optional(),
       bytes: z.int(),
       before: z.string().describe('in base64').optional(),
       after: z.string().describe('in base64').optional(),

@@ -10,7 +10,10 @@ export interface SourceOptions {
   nats?: unknown;
 }
 
-/** Describes a command that reads past states from a repository, a file or the restorers of a fleet. `uses` is what it needs besides. */
+/**
+ * Returns the requirements of a command that reads past states from a repository, a file or the restorers of a fleet. `uses` lists its
+ * other requirements.
+ */
 export function readsMoments(options: SourceOptions, uses: Uses = {}): Uses {
   const isFile = isOn(options, 'fromFile', 'dataDir');
   const isRemote = isOn(options, 'nats');
@@ -31,7 +34,7 @@ export function readsMoments(options: SourceOptions, uses: Uses = {}): Uses {
   return { ...uses, repository: 'finds', flushes: true, idle };
 }
 
-/** Like `readsMoments`, for a command that also reads the running cluster if `isLive`. `flag` is how the user asks for that. */
+/** Like `readsMoments`, for a command that also reads the running cluster if `isLive` is set. `flag` is the flag that enables this. */
 export function readsMomentsOrLive(options: SourceOptions, isLive: boolean, flag: string): Uses {
   if (isLive) return readsMoments(options, { etcd: 'alone' });
   return readsMoments(options, { idle: idleIf(!isOn(options, 'nats'), etcdIdleWithout(flag)) });

@@ -19,17 +19,17 @@ export function checkKubeconfigFlags(
       },
       remedy: hasKubeTarget
         ? {
-            en: 'Leave --nats away, or choose a kubeconfig that the restorers have with --kube-target.',
+            en: 'Omit --nats, or use --kube-target to choose a kubeconfig that the restorers already have.',
             zh: '请去掉 --nats，或用 --kube-target 选择 restorer 已有的 kubeconfig。',
           }
-        : { en: 'Leave one of them away.', zh: '请去掉其中之一。' },
+        : { en: 'Remove one of the two flags.', zh: '请去掉其中之一。' },
     });
   }
   if (context !== undefined && kubeconfig === undefined) {
     throw new EtcdOpsError('USAGE', {
       message: { en: '--context needs --kubeconfig', zh: '--context 需要 --kubeconfig' },
       remedy: {
-        en: 'Name the file, such as --kubeconfig ~/.kube/config.',
+        en: 'Specify the file, for example --kubeconfig ~/.kube/config.',
         zh: '请指定该文件，如 --kubeconfig ~/.kube/config。',
       },
     });

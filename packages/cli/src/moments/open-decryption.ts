@@ -4,7 +4,7 @@ import type { DecryptedValues } from './decrypted-values.ts';
 
 /**
  * Loads the keys of `--encryption-config`, for values that Kubernetes has encrypted at rest. Without that flag it returns undefined, and
- * loads neither YAML nor ciphers.
+ * does not import the YAML and cipher modules.
  */
 export async function openDecryption({
   encryptionConfig = [],

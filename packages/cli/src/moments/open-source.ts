@@ -37,9 +37,10 @@ export interface SourceOptions
 }
 
 /**
- * Opens a "moment" for reading: the keys of etcd at the revision or time that the flags name. It comes from a repository of backups, a
- * snapshot file or a data directory. Shows progress while it is restored, and prints its warnings to standard error.
- * @param layout Returns the listing that the moments of one command share.
+ * Opens a point in time ("moment") for reading: the keys of etcd at the revision or time that the flags specify. The data comes from a
+ * repository, a snapshot file or a data directory. Progress is shown while the state is restored, and warnings are printed to standard
+ * error.
+ * @param layout Returns the listing that all points in time of one command share.
  */
 export async function openSource(
   options: SourceOptions,
@@ -56,7 +57,7 @@ export async function openSource(
   return moment;
 }
 
-/** Lists the backups once they have the moment that the flags name. */
+/** Lists the backups after the changes up to the requested point in time have been uploaded. */
 export async function layoutForRead(options: SourceOptions, signal: AbortSignal): Promise<ReadLayout> {
   return await readFlushedLayout(options, { upTo: wantedMomentOf(options), timeoutMs: READ_FLUSH_MS, signal });
 }
@@ -89,7 +90,7 @@ async function openRepository(
   return await openMoment({ ...context, ...backups, restoreTo, plan });
 }
 
-/** Opens a moment from another tool's backups, which are converted first. The result is cached like any other moment. */
+/** Opens a point in time from another tool's backups, which are converted first. The result is cached as usual. */
 async function openForeign(options: SourceOptions, context: Context, store: string): Promise<StoredMoment> {
   const { fromFile: _, ...rest } = options;
   await using source = await planSource({ ...rest, skipHashCheck: false }, context.signal);

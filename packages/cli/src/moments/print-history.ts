@@ -22,8 +22,8 @@ const HEAD = {
   en: `     revision  time                   change         size  lease             key\n`,
   zh: `     revision  时间                   操作           大小  租约              key\n`,
 };
-const NO_CHANGE = { en: 'No stored revision changed it.\n', zh: '已保存的 revision 都没有修改过它。\n' };
-/** Limit for the values that --diff keeps for comparison. */
+const NO_CHANGE = { en: 'The backups contain no changes to the selected keys.\n', zh: '备份中没有所选 key 的变更。\n' };
+/** The memory limit for the previous values that --diff keeps for comparison. */
 const HELD_BYTES_MAX = 512 * 1024 * 1024;
 
 /** Prints the entries of `etcd-ops history`, each as soon as it is found, because a history may be long. */
@@ -84,10 +84,10 @@ class LastValues {
     if (this.#bytes <= HELD_BYTES_MAX) return before;
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: {
-        en: `The values of these keys are more than ${formatBytes(HELD_BYTES_MAX)}`,
+        en: `The values of the selected keys exceed ${formatBytes(HELD_BYTES_MAX)}, which is too much to compare`,
         zh: `这些 key 的值超过 ${formatBytes(HELD_BYTES_MAX)}`,
       },
-      remedy: { en: 'Name a longer prefix, or omit --diff.', zh: '请指定更长的前缀，或去掉 --diff。' },
+      remedy: { en: 'Use a more specific prefix, or omit --diff.', zh: '请指定更长的前缀，或去掉 --diff。' },
     });
   }
 }

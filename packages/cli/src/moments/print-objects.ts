@@ -6,8 +6,8 @@ import type { PairPrinter } from './print-pairs.ts';
 import { metadataOf, withoutManagers } from './shown-object.ts';
 
 /**
- * Prints Kubernetes objects as `kubectl get -o yaml` and `-o json` do: consecutive documents, or a List. Reports values that are not
- * objects or are encrypted at rest to `tell`, and leaves them out.
+ * Prints Kubernetes objects as `kubectl get -o yaml` and `-o json` do: as consecutive documents, or as a List. Values that are encrypted at
+ * rest or are not objects are skipped, and reported through `tell`.
  */
 export function objectPrinter(format: 'yaml' | 'json', tell: (text: LocalizedText) => void): PairPrinter {
   let shown = 0;
@@ -19,14 +19,14 @@ export function objectPrinter(format: 'yaml' | 'json', tell: (text: LocalizedTex
       if (stored.form === 'encrypted') {
         const { provider, keyName } = stored.encryption;
         tell({
-          en: `${keyText(pair.key)} is encrypted at rest (${provider}, key ${keyName}): ${provider === 'kms' ? 'only the API server opens it' : 'see --encryption-config'}`,
+          en: `${keyText(pair.key)} is encrypted at rest (${provider}, key ${keyName}): ${provider === 'kms' ? 'only the API server can decrypt it' : 'see --encryption-config'}`,
           zh: `${keyText(pair.key)} 已静态加密（${provider}，密钥 ${keyName}）：${provider === 'kms' ? '只有 API server 能解密' : '见 --encryption-config'}`,
         });
         return [];
       }
       if (stored.form === 'unreadable') {
         tell({
-          en: `${keyText(pair.key)} holds no Kubernetes object: ${stored.problem}`,
+          en: `${keyText(pair.key)} does not contain a Kubernetes object: ${stored.problem}`,
           zh: `${keyText(pair.key)} 的值不是 Kubernetes 对象：${stored.frameProblem?.zh ?? stored.problem}`,
         });
         return [];

@@ -18,7 +18,10 @@ interface TableJob {
   output: ByteOutput;
 }
 
-/** Prints Kubernetes objects for `etcd-ops get` as kubectl's tables, and returns their number. Ages count from the time that is read. */
+/**
+ * Prints Kubernetes objects for `etcd-ops get` as kubectl's tables, and returns their number. Ages are relative to the point in time that
+ * is read.
+ */
 export async function printTables(pairs: AsyncIterable<KeyValue>, job: TableJob): Promise<number> {
   const { options, request, asked, facts, output } = job;
   const { text, count } = await renderTables(decryptUpToLimit(pairs, job), {

@@ -21,13 +21,13 @@ import { connectRestorers } from './remote-reads.ts';
 export type ReadOptions = RepositorySourceOptions & DatabaseFileOptions & RemoteReadOptions & Partial<EtcdOptions>;
 
 interface Scope extends Pick<ReadContext, 'encryption' | 'signal'> {
-  /** Closes all that a read has opened. */
+  /** Collects the resources to close when the read ends. */
   opened: AsyncDisposableStack;
 }
 
 /**
  * Returns the context in which commands such as `get` and `diff` read backups. With --nats, the fleet's restorer services read them.
- * Otherwise this process does, and opens the repository, the live cluster and each "moment" (the keys at one revision) on first use.
+ * Otherwise this process reads them, and opens the repository, the running cluster and each point in time on first use.
  */
 export async function openReadContext(options: ReadOptions, scope: Scope): Promise<ReadContext> {
   if (options.nats === undefined) return localContext(options, scope);
@@ -35,12 +35,15 @@ export async function openReadContext(options: ReadOptions, scope: Scope): Promi
   return { ...shared, restorers: await connectRestorers(options, opened), onHint: say };
 }
 
-/** Returns a lookup of all keys that the repository or file has ever held. Returns undefined with --nats. */
+/** Returns a lookup of all keys that have ever existed in the repository or file. Returns undefined with --nats. */
 export function historyOfFlags(options: ReadOptions, scope: Scope): KeySource | undefined {
   return options.nats === undefined ? historyOfBackups(localContext(options, scope)) : undefined;
 }
 
-/** Returns a lookup of a moment's keys, which decides whether a word like `pods` is a key or a kind. Returns undefined with --nats. */
+/**
+ * Returns a lookup of the keys at a point in time, which decides whether a word like `pods` is a key or a kind. Returns undefined with
+ * --nats.
+ */
 export function keysAt(point: ReadPoint, context: ReadContext): KeySource | undefined {
   return 'restorers' in context ? undefined : momentSource(() => context.backups.open(point));
 }
@@ -58,7 +61,7 @@ function localContext(options: ReadOptions, { opened, ...shared }: Scope): Local
 }
 
 function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: ProgressLine): ReadBackups {
-  // `history` lacks the cache flags of `SourceOptions`. The cast is safe, because that command never opens a moment.
+  // `history` does not have the cache flags of `SourceOptions`. The cast is safe, because that command never opens a point in time.
   const source = options as ReadOptions & SourceOptions;
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   const layout = once(() => layoutForRead(source, signal));

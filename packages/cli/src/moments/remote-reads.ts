@@ -29,10 +29,10 @@ export async function connectReader(options: RemoteOptions): Promise<RemoteReade
   const access = natsAccess(asked);
   if (access === undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: '--nats names no server', zh: '--nats 没有指明服务器' },
+      message: { en: '--nats does not specify a server', zh: '--nats 没有指明服务器' },
     });
   }
-  // The client of the bus is loaded only now, because reads of local backups do not need it.
+  // The NATS client is imported lazily, because reading local backups does not need it.
   const { connectBus, inboxPrefix } = await import('@etcd-ops/bus');
   const role = inboxRole(asked, 'reader-ops');
   const prefix = role === undefined ? {} : { inboxPrefix: inboxPrefix(role) };
@@ -57,7 +57,7 @@ export async function connectRestorers(options: RemoteOptions, opened: AsyncDisp
   return { bus, cluster: options.clusterName, onOpening: onProgress, onAnswer: clearProgress };
 }
 
-/** Prints the warnings of a moment that a restorer has opened. */
+/** Prints the warnings about a point in time that a restorer has opened. */
 export function sayWarnings(moment: Pick<MomentDescription, 'warnings' | 'warningFacts'>): void {
   for (const warning of sentWarningsIn(terminalLanguage(), moment)) writeStderr(`etcd-ops: ${warning}\n`);
 }

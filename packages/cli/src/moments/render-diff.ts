@@ -5,7 +5,10 @@ import { terminalLanguage } from '@etcd-ops/texts';
 import { forTerminal } from './shown-bytes.ts';
 import { withoutManagers } from './shown-object.ts';
 
-/** How an API server stores built-in objects, compressed ones, and custom ones as JSON or CBOR. */
+/**
+ * The first bytes of the formats in which an API server stores objects: built-in objects, compressed objects, and custom resources in JSON
+ * or CBOR.
+ */
 const OBJECT_STARTS = [
   PROTOBUF_MAGIC,
   FRAME_MAGIC,

@@ -13,9 +13,9 @@ export interface TableOptions {
   registryPrefixes: readonly string[];
   isWide: boolean;
   showsNamespace: boolean;
-  /** Ages count from this time. */
+  /** The time relative to which ages are computed. */
   nowMs: number | undefined;
-  /** Returns the plain value of another key at the same moment. */
+  /** Returns the decrypted value of another key at the same point in time. */
   readValue: (key: string) => Promise<Uint8Array | undefined>;
 }
 
@@ -27,7 +27,7 @@ interface KindRows {
 
 const COLUMN_GAP = 3;
 
-/** Renders objects as `kubectl get` does, with a table for each kind. An object that cannot be read has its name and the reason. */
+/** Renders objects as `kubectl get` does, with a table for each kind. An unreadable object is listed with its name and the reason. */
 export async function renderTables(
   pairs: AsyncIterable<KeyValue>,
   options: TableOptions,
@@ -79,7 +79,7 @@ function renderKind({ location, table, rows }: KindRows, options: TableOptions, 
   return lines.map((cells) => `${cells.map(padded).join('').trimEnd()}\n`).join('');
 }
 
-/** Control characters in a user's text would break the line, or steer the terminal. */
+/** Formats a table cell without control characters, which could break the line or control the terminal. */
 function cellText(cell: unknown): string {
   return String((cell as string | number | boolean | null) ?? '').replaceAll(/\p{Cc}/gu, ' ');
 }

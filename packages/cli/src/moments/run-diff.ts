@@ -1,9 +1,10 @@
 import { readDiff } from '@etcd-ops/actions/reads';
 import { namesObjects } from '@etcd-ops/actions/selection';
-import { findPin } from '@etcd-ops/core';
+import { EtcdOpsError, findPin, isEtcdOpsError } from '@etcd-ops/core';
 import { shellLine, UsageError } from '@etcd-ops/texts';
 import { namesMomentOfFile } from '../options/keys-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { givenFlags } from '../output/reach-flags.ts';
 import { namesFile } from './database-file.ts';
 import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/parse';
 import { readMomentWord, readPins } from '../store/read-moment-word.ts';
@@ -17,11 +18,11 @@ import { keysAt, openReadContext } from './read-context.ts';
 import type { DiffOptions } from './diff-flags.ts';
 
 /**
- * Runs `etcd-ops diff FROM [TO] [KEYS]`: prints which keys were created, changed and deleted between two moments. A moment is a time, a
- * revision, `latest` (the newest backup) or `live` (the running cluster).
+ * Runs `etcd-ops diff FROM [TO] [KEYS]`: prints which keys were created, changed and deleted between two points in time. Each point is a
+ * time, a revision, `latest` (the newest backup) or `live` (the running cluster).
  */
 export async function runDiff(typed: DiffOptions, first: string | undefined, more: readonly string[]): Promise<void> {
-  // `diff --from-file FILE` without a moment compares the file with the live cluster.
+  // `diff --from-file FILE` without a point in time compares the file with the running cluster.
   const isFileWithoutMoment = namesFile(typed) && !namesMomentOfFile(first);
   if (first === undefined && !isFileWithoutMoment) throw noMoment();
   const [from, to, words] = isFileWithoutMoment
@@ -39,14 +40,16 @@ export async function runDiff(typed: DiffOptions, first: string | undefined, mor
   const fields = given({ timeline, destination, allowOlder: allowOlder || undefined, values: values || undefined });
   const request = { ...requestOf(settled, { nothing: true }), ...fields, from: before, to: after };
   const api = await openApiServer(typed, { opened, signal: cancel.signal });
-  const compared = await readDiff(request, { ...context, ...(api && { api }) });
+  const compared = await readDiff(request, { ...context, ...(api && { api }) }).catch((error: unknown) => {
+    throw withEarliestDiff(error, after, [to, ...words]);
+  });
   await printChanges(compared, { output, decryption });
   compared.assertComplete?.();
 }
 
 /**
- * Splits the remaining arguments into the later moment and the selection. That moment is `latest` if a key or a kind comes first, as in
- * `diff 10m /app/ --prefix` or `diff 10m cm -A`.
+ * Splits the remaining arguments into the later point in time and the key selection. The later point is `latest` if a key or a kind comes
+ * first, as in `diff 10m /app/ --prefix` or `diff 10m cm -A`.
  */
 async function splitArguments(
   options: DiffOptions,
@@ -71,12 +74,30 @@ function kindOfMoment(word: string): MomentWord['kind'] | undefined {
   }
 }
 
+/**
+ * If the comparison starts before the first backup, replaces the error's remedy with the command that compares from the first backup.
+ * @param rest The arguments after the earlier point in time.
+ */
+function withEarliestDiff(error: unknown, after: MomentWord, rest: readonly string[]): unknown {
+  if (!isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) return error;
+  const { code, message, facts } = error;
+  const { beginsAt } = facts;
+  // If the later point is before the first backup too, there is nothing to compare.
+  if (typeof beginsAt !== 'string' || (after.kind === 'time' && after.timeMs < Date.parse(beginsAt))) return error;
+  const command = shellLine(['etcd-ops', 'diff', beginsAt, ...rest, ...givenFlags(() => true)]);
+  const remedy = {
+    en: `To compare from the start of the backups, run \`${command}\`.`,
+    zh: `要从备份的起点开始比较，请运行 \`${command}\`。`,
+  };
+  return EtcdOpsError.relayed(code, { message, facts, remedy });
+}
+
 function noMoment(): UsageError {
   return new UsageError([
     {
-      message: { en: 'etcd-ops diff needs a moment', zh: 'etcd-ops diff 需要一个时刻' },
+      message: { en: 'etcd-ops diff needs a point in time', zh: 'etcd-ops diff 需要一个时间点' },
       remedy: {
-        en: 'Name a time or a revision, as in `etcd-ops diff 1h`, or a snapshot with --from-file.',
+        en: 'Specify a time or a revision, as in `etcd-ops diff 1h`, or a snapshot file with --from-file.',
         zh: '请给出时间或 revision（如 `etcd-ops diff 1h`），或用 --from-file 指定快照。',
       },
     },
@@ -88,11 +109,11 @@ function noLiveSide(from: string): UsageError {
   return new UsageError([
     {
       message: {
-        en: '--kubeconfig is for the running cluster, but neither moment is live',
-        zh: '--kubeconfig 用于运行中的集群，但两个时刻都不是 live',
+        en: '--kubeconfig applies to the running cluster, but neither side of the comparison is live',
+        zh: '--kubeconfig 用于运行中的集群，但两个时间点都不是 live',
       },
       remedy: {
-        en: `Write \`${command}\`, or leave --kubeconfig away.`,
+        en: `Run \`${command}\`, or omit --kubeconfig.`,
         zh: `请写 \`${command}\`，或去掉 --kubeconfig。`,
       },
     },

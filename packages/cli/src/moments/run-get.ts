@@ -26,8 +26,8 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
-  // The existing keys decide whether a word such as `pods` is a key or a kind. With a bare --before-delete (''), the moment depends on that
-  // decision, so the newest restorable state is consulted instead.
+  // The existing keys decide whether a word such as `pods` is a key or a kind. With a bare --before-delete (''), the point in time depends
+  // on that decision, so the newest restorable state is used instead.
   const stored = keysAt(
     options.beforeDelete === '' ? { allowOlder: true, isLookup: true } : momentFields(options),
     context,
@@ -53,7 +53,7 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   }
   await output.flush();
   decryption?.assertAllDecrypted();
-  // A count is how a script asks quickly whether a key exists, so the history is not searched for a hint there.
+  // Scripts use --count-only to check quickly whether a key exists, so the history is not searched for a hint in that case.
   if (printed !== undefined) await found.explainMissing({ isEmpty: printed === 0 });
   if (printed === 0 && request.prefix === undefined) sayNone(request, found.moment.facts.revision);
   const [word = ''] = words;
@@ -73,7 +73,7 @@ function chooseFormat(options: GetOptions, isObjects: boolean): PairFormat | 'ta
   return wantsTables && isObjects && !keysOnly && !printValueOnly && !hex ? 'tables' : 'simple';
 }
 
-/** Returns the fields of the request that say how much is read. A restorer can sort and limit only by key. */
+/** Returns the request fields that limit how much is read. A restorer can sort and limit only by key. */
 function readFields(options: GetOptions): object {
   const { live, destination, countOnly, limit, sortBy, order } = options;
   return given({
@@ -103,7 +103,7 @@ async function choosePrinter(options: GetOptions, format: PairFormat, isObjects:
   return pairPrinter(format, { ...options, isTerminal: process.stdout.isTTY });
 }
 
-/** Returns how many were printed, unless only their number was wanted or the reader went away. */
+/** Prints the pairs and returns their number. Returns undefined if only the count was requested, or if the output pipe was closed. */
 async function printPairs(
   { moment, count: countKeys }: KeysResult,
   { options, output, printer }: { options: GetOptions; output: ByteOutput; printer: PairPrinter },

@@ -14,7 +14,9 @@ test('a table without rows has no heading', () => {
 });
 
 test.each(['latest', 'live'])('%s is no earlier moment', async (since) => {
-  await expect(runUsage({ since } as UsageOptions, [])).rejects.toThrow(`--since ${since} names no earlier moment`);
+  await expect(runUsage({ since } as UsageOptions, [])).rejects.toThrow(
+    `--since ${since} is not an earlier point in time`,
+  );
 });
 
 test('keys that were not selected are no free space', () => {
@@ -22,6 +24,6 @@ test('keys that were not selected are no free space', () => {
   const usage = { report, facts: { ...facts, databaseBytes: 5_000 }, since: undefined };
   expect(renderUsage(usage)).toContain('5.0 kB of free');
   expect(renderUsage(usage, { isPart: true })).toMatch(
-    /^The selected keys take 10 B of 5.0 kB [^\n]*compaction removes\.\n/,
+    /^At revision \d+, the selected keys use 10 B of the 5.0 kB [^\n]*compaction removes\.\n/,
   );
 });

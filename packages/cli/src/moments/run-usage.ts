@@ -37,7 +37,7 @@ export async function runUsage(typed: UsageOptions, words: readonly string[]): P
   // The keys at this point decide whether an argument is a key or a Kubernetes kind. A bare --before-delete ('') uses the newest state.
   const point = typed.beforeDelete === '' ? { allowOlder: true } : momentFields(typed);
   const settled = await settleWords(typed, words, keysAt(point, context));
-  // The space of one key says little, so a key is a prefix here.
+  // A key argument is treated as a prefix, because the size of a single key is rarely of interest.
   const prefix = settled.options.prefix === undefined ? settled.keys[0] : undefined;
   const keys = settled.keys.slice(prefix === undefined ? 0 : 1);
   const options = prefix === undefined ? settled.options : { ...settled.options, prefix };
@@ -88,11 +88,11 @@ export function renderUsage({ report, facts, since }: Usage, { isPart = false } 
     ownText(
       isPart
         ? {
-            en: `The selected keys take ${formatBytes(total.bytes)} of ${database} of database at revision ${at}: ${live} in ${keys}, and ${older} in older revisions, which a compaction removes.`,
+            en: `At revision ${at}, the selected keys use ${formatBytes(total.bytes)} of the ${database} database: ${live} in ${keys}, and ${older} in older revisions, which a compaction removes.`,
             zh: `revision ${at} 的数据库共 ${database}，所选的 key 占 ${formatBytes(total.bytes)}：${formatCount(total.keys)} 个 key 占 ${live}，旧 revision 占 ${older}（压缩可清除）。`,
           }
         : {
-            en: `${database} of database at revision ${at}: ${live} in ${keys}, ${older} in older revisions, which a compaction removes, and ${free} of free or half-full pages, which a defragmentation gives back.`,
+            en: `The database has ${database} at revision ${at}: ${live} in ${keys}, ${older} in older revisions, which a compaction removes, and ${free} in free or partly filled pages, which a defragmentation releases.`,
             zh: `revision ${at} 的数据库共 ${database}：${formatCount(total.keys)} 个 key 占 ${live}，旧 revision 占 ${older}（压缩可清除），空闲或半满的页占 ${free}（碎片整理可回收）。`,
           },
     ),
@@ -148,15 +148,15 @@ function signed(change: number, format: (size: number) => string): string {
 
 /**
  * Parses --since, the time or revision from which growth is measured.
- * @throws UsageError, EtcdOpsError USAGE for `latest` and `live`, which are never the earlier moment.
+ * @throws UsageError, EtcdOpsError USAGE for `latest` and `live`, which cannot be the earlier point in time.
  */
 async function readEarlier(since: string, options: UsageOptions): Promise<EarlierWord> {
   const word = await readMomentWord(since, options);
   if (word.kind !== 'latest' && word.kind !== 'live') return word;
   throw new EtcdOpsError('USAGE', {
-    message: { en: `--since ${since} names no earlier moment`, zh: `--since ${since} 不是更早的时刻` },
+    message: { en: `--since ${since} is not an earlier point in time`, zh: `--since ${since} 不是更早的时间点` },
     remedy: {
-      en: 'Name a time (2026-11-20T06:00:00Z) or a revision (184467).',
+      en: 'Specify a time (2026-11-20T06:00:00Z) or a revision (184467).',
       zh: '请指定时间（2026-11-20T06:00:00Z）或 revision（184467）。',
     },
   });

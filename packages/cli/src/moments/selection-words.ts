@@ -36,8 +36,8 @@ export async function settleWords<Options extends WordOptions>(
   }
   if (!hasKubernetesFlags) {
     say({
-      en: `${first} is no key here, and is read as for kubectl`,
-      zh: `${first} 在此不是 key，按 kubectl 的写法理解`,
+      en: `There is no key ${first}, so it is interpreted as a Kubernetes kind, as in kubectl`,
+      zh: `不存在 key ${first}，因此按 kubectl 的写法将其理解为资源类型`,
     });
   }
   return { options: withObjects(options, joinedAtCommas(words)), keys: [] };
@@ -78,8 +78,14 @@ function withObjects<Options extends WordOptions>(options: Options, words: reado
     return { ...options, kind: parseList(words[0]!), ...objectName(words.slice(1)) };
   }
   throw new SelectionError(
-    { en: `${pairs[0]} has a kind, and another kind is given as well`, zh: `${pairs[0]} 已含类型，却又另外给出了类型` },
-    { en: 'Write deploy web api, or deploy/web svc/api.', zh: '请写 deploy web api，或 deploy/web svc/api。' },
+    {
+      en: `${pairs[0]} already includes a kind, but another kind was also specified`,
+      zh: `${pairs[0]} 已含类型，却又另外给出了类型`,
+    },
+    {
+      en: 'Use either the form deploy web api, or the form deploy/web svc/api.',
+      zh: '请写 deploy web api，或 deploy/web svc/api。',
+    },
   );
 }
 

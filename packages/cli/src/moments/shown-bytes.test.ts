@@ -19,7 +19,7 @@ describe('bytes on a terminal', () => {
     const all = Buffer.from(Array.from({ length: 256 }, (_, index) => index));
     // oxlint-disable-next-line no-control-regex -- controls are what must not be there
     expect(forTerminal(all)).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/);
-    expect(forTerminal(Buffer.alloc(10_000))).toMatch(/\.\.\. \(10000 bytes, no text\)$/);
+    expect(forTerminal(Buffer.alloc(10_000))).toMatch(/\.\.\. \(10000 bytes, binary\)$/);
     expect(asText(Buffer.from([0xc3]))).toBeUndefined();
   });
 

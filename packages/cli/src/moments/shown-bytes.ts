@@ -17,7 +17,7 @@ export function forTerminal(bytes: Uint8Array): string {
   const text = asText(bytes);
   if (text !== undefined) return text;
   const shown = escaped(bytes.subarray(0, ESCAPED_BYTES_MAX), '\\');
-  return bytes.length <= ESCAPED_BYTES_MAX ? shown : `${shown}... (${bytes.length} bytes, no text)`;
+  return bytes.length <= ESCAPED_BYTES_MAX ? shown : `${shown}... (${bytes.length} bytes, binary)`;
 }
 
 const NAMED: Readonly<Record<string, string>> = {

@@ -32,7 +32,7 @@ export async function* sortedRange(
           zh: `按 ${sortBy} 排序需要超过 ${SORTED_BYTES_MAX / 1024 ** 2} MiB 的内存`,
         },
         remedy: {
-          en: 'Name a longer prefix, or omit --sort-by: keys come in their own order at any size.',
+          en: 'Use a more specific prefix, or omit --sort-by. The default order by key has no size limit.',
           zh: '请指定更长的前缀，或去掉 --sort-by：按 key 本身的顺序输出没有大小限制。',
         },
       });

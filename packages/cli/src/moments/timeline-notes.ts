@@ -8,7 +8,7 @@ import { writeStderr } from '../output/say.ts';
 export function noteDroppedChanges(count: number, timeline: number): void {
   const number = formatCount(count);
   note({
-    en: `The cluster was restored or replaced in between, so latest lacks ${number} of these changes: they are marked with their timeline. --timeline ${timeline} compares within that timeline alone.`,
+    en: `The cluster was restored or replaced during this period, so ${number} of these changes are not in the latest state. They are marked with their timeline. To compare within that timeline only, add --timeline ${timeline}.`,
     zh: `其间集群被恢复或替换过，因此 latest 不含其中 ${number} 项变更；这些变更已标出所属的时间线。加上 --timeline ${timeline} 可只在该时间线内比较。`,
   });
 }
@@ -17,7 +17,7 @@ export function noteDroppedChanges(count: number, timeline: number): void {
 export function noteEarlierTimeline(timeline: number, earlier: number | undefined): void {
   if (earlier === undefined) return;
   note({
-    en: `This is timeline ${timeline}. For the revisions that were dropped when the cluster was restored or replaced, add --timeline ${earlier}.`,
+    en: `This is timeline ${timeline}. To see the revisions that were discarded when the cluster was restored or replaced, add --timeline ${earlier}.`,
     zh: `以上是时间线 ${timeline}。要查看集群被恢复或替换时舍弃的 revision，请加上 --timeline ${earlier}。`,
   });
 }

@@ -8,9 +8,9 @@ import { usageFlags } from './usage-flags.ts';
 export const usageCommand = defineCommand({
   name: 'usage',
   task: 'look',
-  summary: { en: 'show what fills an etcd, by prefix', zh: '按前缀统计 etcd 的空间占用' },
+  summary: { en: 'show which key prefixes use the most space in etcd', zh: '按前缀统计 etcd 的空间占用' },
   description: {
-    en: 'Adds up bytes, keys and revisions by prefix, and lists the keys written most often, from backups, a snapshot file or a stopped data directory. Separates live data from what a compaction and a defragmentation would free. --since adds the growth.',
+    en: 'Adds up bytes, keys and revisions by prefix, and lists the most frequently written keys. It reads the backups, a snapshot file or the data directory of a stopped etcd. The report separates live data from the space that a compaction and a defragmentation would free. --since also shows the growth.',
     zh: '按前缀统计字节数、key 数与 revision 数，并列出写入最频繁的 key；数据来自备份、快照文件或已停止的数据目录。区分存活数据、压缩可清除的部分与碎片整理可释放的部分。加 --since 可查看增长。',
   },
   argument: {
@@ -23,7 +23,7 @@ export const usageCommand = defineCommand({
   flags: usageFlags,
   help: {
     flags: ['depth', 'since', 'prefix', 'limit', 'fromFile'],
-    instead: [{ command: 'recover space', en: 'to free a full database', zh: '要释放已满的数据库' }],
+    instead: [{ command: 'recover space', en: 'to free space when the database is full', zh: '要释放已满的数据库' }],
   },
   examples: [
     { command: 'etcd-ops usage', en: 'the largest prefixes', zh: '占用最多的前缀' },

@@ -11,10 +11,10 @@ export const usageFlags = {
   ...kubernetesFlags,
   depth: count({
     default: 2,
-    en: 'number of slashes in a prefix: 2 is /registry/pods/, 3 is /registry/pods/shop/',
+    en: 'number of path segments to group by: 2 gives /registry/pods/, 3 gives /registry/pods/shop/',
     zh: '前缀包含的层级：2 为 /registry/pods/，3 为 /registry/pods/shop/',
   }),
-  limit: count({ default: 20, en: 'rows of each table; 0 shows all', zh: '每个表的行数；0 表示全部' }),
+  limit: count({ default: 20, en: 'maximum rows in each table; 0 shows all', zh: '每个表的行数；0 表示全部' }),
   since: text({
     value: 'moment',
     en: 'show what grew since this time, revision or pin',

@@ -29,7 +29,7 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
   const { hosts, absent, steps, isContinued } = plan;
   emitHosts(hosts.map(describeHost));
   const sentences = [
-    ...(isContinued ? [{ en: 'This continues an interrupted call.', zh: '继续上次中断的执行。' }] : []),
+    ...(isContinued ? [{ en: 'This resumes an interrupted recovery.', zh: '继续上次中断的执行。' }] : []),
     ...absent.map(({ member: { name }, why }) => ({
       en: `${name} is left out (${why.en}).`,
       zh: `不包含 ${name}（${why.zh}）。`,
@@ -44,7 +44,10 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
   emitText(['', ...sentences.map((one) => ownText(one)), ...numbered].join('\n'));
 }
 
-/** Says which state the cluster will have. Returns nothing if the step `build`, which prepares the new data, is not due. */
+/**
+ * Describes the state that the cluster will have. Returns nothing if the plan does not include the step `build`, which prepares the new
+ * data.
+ */
 function describeTargetState({
   record: { action, undoes },
   restore,
@@ -55,13 +58,18 @@ function describeTargetState({
   if (undoes !== undefined) {
     return [
       {
-        en: `The cluster returns to the data in member.lost-${undoes.keptAs}. Its revision is raised, so that Kubernetes reloads its caches.`,
+        en: `The cluster returns to the data in member.lost-${undoes.keptAs}. Its revision is bumped, so that Kubernetes reloads its caches.`,
         zh: `集群将回到 member.lost-${undoes.keptAs} 中的数据，并提升 revision，使 Kubernetes 重新加载缓存。`,
       },
     ];
   }
   if (restore === undefined) {
-    return [{ en: 'There is no backup, so the newest disk is used.', zh: '没有备份，因此使用最新的磁盘。' }];
+    return [
+      {
+        en: "There is no backup, so the newest data on the members' disks is used.",
+        zh: '没有备份，因此使用各成员磁盘上最新的数据。',
+      },
+    ];
   }
   const { revision, latestObservedMs } = restore.plan;
   const time = latestObservedMs === undefined ? '' : ` (${formatTime(new Date(latestObservedMs).toISOString())})`;
@@ -72,7 +80,7 @@ function describeTargetState({
     return [
       ...freshness,
       {
-        en: `A disk that has more than ${state} is used instead of the backups.`,
+        en: `If a member's disk has newer data than ${state}, it is used instead of the backups.`,
         zh: `若某个磁盘的数据比 ${state} 更新，则使用该磁盘而非备份。`,
       },
     ];
@@ -84,12 +92,14 @@ function describeTargetState({
     ...freshness,
     ...(prefixes === undefined
       ? []
-      : [{ en: `It keeps only the keys that begin with ${prefixes}.`, zh: `只保留以 ${prefixes} 开头的 key。` }]),
-    ...(liveRevision === undefined ? [] : [{ en: `It is now at revision ${now}.`, zh: `当前位于 revision ${now}。` }]),
+      : [{ en: `Only the keys that begin with ${prefixes} are restored.`, zh: `只保留以 ${prefixes} 开头的 key。` }]),
+    ...(liveRevision === undefined
+      ? []
+      : [{ en: `The cluster is currently at revision ${now}.`, zh: `集群当前位于 revision ${now}。` }]),
   ];
 }
 
-/** Returns why `recover member` acts, and its steps. */
+/** Returns the lines that explain why `recover member` replaces the members, and which steps it takes. */
 export function replacementLines({
   changes,
   result,
@@ -100,7 +110,7 @@ export function replacementLines({
     const { step, member } = order[index]!;
     if (step !== 'start' || targets.find(({ name }) => name === member)?.host === undefined) return line;
     return {
-      en: `  ${index + 1}. Stop etcd on the host of ${member}, move its data aside, and start it anew.`,
+      en: `  ${index + 1}. Stop etcd on the host of ${member}, move its data aside, and start it again.`,
       zh: `  ${index + 1}. 停止 ${member} 主机上的 etcd，移开其数据并重新启动。`,
     };
   });
@@ -108,7 +118,7 @@ export function replacementLines({
   if (lines.length > 0) return lines;
   return [
     {
-      en: `An earlier call has brought ${result.members.join(', ')} back, so this one only clears up after it.`,
+      en: `An earlier run has already recovered ${result.members.join(', ')}, so this run only cleans up.`,
       zh: `之前的执行已恢复 ${result.members.join('、')}，因此本次只做清理。`,
     },
   ];
@@ -123,23 +133,26 @@ export function describeConsequence({ hosts, steps, absent, record }: RebuildPla
   const [en, zh] = [names.join(', '), names.join('、')];
   if (!steps.includes('swap') && !steps.includes('put-back')) {
     return {
-      en: `etcd is started on ${en}, with the data that is in place.`,
+      en: `etcd will be started on ${en} with the existing data.`,
       zh: `将在 ${zh} 上用现有的数据启动 etcd。`,
     };
   }
   const loss =
     record.action === 'quorum'
       ? { en: '', zh: '' }
-      : { en: ' Later changes will be gone from the cluster.', zh: '此后的变更将从集群中消失。' };
+      : {
+          en: ' Changes made after the restored state will be lost from the cluster.',
+          zh: '此后的变更将从集群中消失。',
+        };
   const risk =
     absent.length === 0
       ? { en: '', zh: '' }
       : {
-          en: ' Hosts that are left out could form a second cluster when they return.',
+          en: ' The hosts that are left out could form a second cluster if they are started again.',
           zh: '未包含的主机恢复后，可能组成第二个集群。',
         };
   return {
-    en: `etcd is stopped on ${en}, and its data is exchanged.${loss.en}${risk.en}`,
+    en: `etcd will be stopped on ${en}, and its data will be replaced.${loss.en}${risk.en}`,
     zh: `将停止 ${zh} 上的 etcd，并更换其数据。${loss.zh}${risk.zh}`,
   };
 }
@@ -156,33 +169,33 @@ export function emitOutcome(plan: RebuildPlan, result: HostsResult, init: string
   const { revision = 0, raisedTo = 0, backups } = result;
   const [state, raised] = [formatCount(revision), formatCount(raisedTo)];
   const undone = [
-    { en: 'etcd runs with its old data.', zh: 'etcd 正以其旧数据运行。' },
+    { en: 'etcd is running with its old data.', zh: 'etcd 正以其旧数据运行。' },
     {
-      en: 'Its revision has fallen, so restart the clients that watch it, including kubelets.',
+      en: 'The revision has decreased, so restart all clients that watch etcd, including kubelets.',
       zh: '其 revision 已回落，因此请重启 watch 它的客户端，包括 kubelet。',
     },
   ];
   const recovered = [
     !steps.includes('swap') && liveRevision > raisedTo
       ? {
-          en: `The earlier recovery to revision ${state} is now finished. This call has restored nothing, and all writes since then stay.`,
+          en: `The earlier recovery to revision ${state} is now finished. This run restored nothing, and all writes since that recovery are kept.`,
           zh: `先前到 revision ${state} 的恢复现已完成。本次没有恢复任何数据，此后的写入全部保留。`,
         }
       : {
-          en: `The cluster is back with the state of revision ${state}, raised to ${raised}, and takes writes.`,
+          en: `The cluster is restored to the state of revision ${state} (bumped to ${raised}), and accepts writes.`,
           zh: `集群已恢复到 revision ${state} 的状态（提升至 ${raised}），可以写入。`,
         },
     record.undoes === undefined &&
       (backups === 'continue'
-        ? { en: 'Its backups go on.', zh: '其备份在继续。' }
+        ? { en: 'The backups continue.', zh: '备份会继续进行。' }
         : {
-            en: `No daemon was known to run. A fleet continues the backups if it has the endpoints of these hosts. Otherwise install etcd-ops on each host, and run there:\n    ${init}`,
-            zh: `未发现运行中的守护进程。多集群服务只要配置了这些主机的地址，就会继续备份。否则请在每台主机上安装 etcd-ops 并运行：\n    ${init}`,
+            en: `No running daemon was found. A fleet continues the backups if it is configured with the endpoints of these hosts. Otherwise, install etcd-ops on each host and run:\n    ${init}`,
+            zh: `未发现运行中的守护进程。多集群部署只要配置了这些主机的地址，就会继续备份。否则请在每台主机上安装 etcd-ops 并运行：\n    ${init}`,
           }),
     ...(hasOldData(plan)
       ? [
           {
-            en: `Old data stays in member.lost-${record.keptAs} in each data directory, until you delete it.`,
+            en: `The old data is kept in member.lost-${record.keptAs} in each data directory until you delete it.`,
             zh: `旧数据保留在各数据目录的 member.lost-${record.keptAs} 中，直到你删除它。`,
           },
         ]

@@ -6,9 +6,9 @@ import { bucketUrl } from '../store/bucket-url.ts';
 
 const FILE_STATE_NOTES = {
   new: { en: '', zh: '' },
-  same: { en: ' (is there already)', zh: '（已存在）' },
+  same: { en: ' (already exists)', zh: '（已存在）' },
   replaced: { en: ' (REPLACES another file)', zh: '（将替换现有文件）' },
-  skipped: { en: ' (NOT written: not an expected place)', zh: '（不写入：不是预期的位置）' },
+  skipped: { en: ' (NOT written: unexpected location)', zh: '（不写入：不是预期的位置）' },
 };
 
 /**
@@ -25,7 +25,7 @@ export function newHostsLines({ hosts, standIns }: RebuildPlan): LocalizedText[]
   const ofStandIns = [
     { en: `New members: ${newMembers}.`, zh: `新成员：${newMembers}。` },
     {
-      en: `They replace these, which do not answer and must stay off: ${replaced}.`,
+      en: `They replace these members, which do not respond and must stay shut down: ${replaced}.`,
       zh: `它们将替代以下成员；这些成员没有响应，且必须保持停机：${replaced}。`,
     },
   ];
@@ -54,7 +54,7 @@ export function keptFilesLines({ hosts, record }: RebuildPlan): LocalizedText[] 
   const folder = keptFilesFolder(record.keptAs);
   const hasReplaced = hosts.some(({ restoredFiles }) => restoredFiles?.files.some(({ state }) => state === 'replaced'));
   return hasReplaced
-    ? [{ en: `The files that were replaced stay in ${folder}.`, zh: `被替换的文件保留在 ${folder} 中。` }]
+    ? [{ en: `The replaced files are kept in ${folder}.`, zh: `被替换的文件保留在 ${folder} 中。` }]
     : [];
 }
 

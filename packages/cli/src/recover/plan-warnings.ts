@@ -4,7 +4,7 @@ import { warningTexts, type LocalizedText } from '@etcd-ops/texts';
 import { isMomentDoubt } from '@etcd-ops/actions/moment';
 import { TERMINAL } from '../output/reach-flags.ts';
 
-/** These leave work for after the recovery, so its result repeats them. */
+/** The warnings that require action after the recovery, and are therefore repeated in its result. */
 const LASTING: readonly WarningId[] = [
   'encryptionKeysMissing',
   'encryptionKeysUnchecked',
@@ -41,11 +41,11 @@ function describeApiServers(addresses: readonly string[] | undefined, advice: Lo
   return [
     at === ''
       ? {
-          en: `This is the data of Kubernetes, or the search for its keys did not finish. API servers may run on other hosts. ${advice.en}`,
+          en: `This etcd contains Kubernetes data, or the search for Kubernetes keys did not finish. API servers may be running on other hosts. ${advice.en}`,
           zh: `这是 Kubernetes 的数据，或者对其 key 的搜索未能完成。其他主机上可能运行着 API server。${advice.zh}`,
         }
       : {
-          en: `This is the data of Kubernetes, and it has API servers that were not found on these hosts (${at}). ${advice.en}`,
+          en: `This etcd contains Kubernetes data, and some of its API servers were not found on these hosts (${at}). ${advice.en}`,
           zh: `这是 Kubernetes 的数据，但有 API server 不在这些主机上 (${at})。${advice.zh}`,
         },
   ];

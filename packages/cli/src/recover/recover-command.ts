@@ -12,9 +12,9 @@ function checkFlagsOfAction(action: string | undefined, options: Readonly<Record
     [];
   if (action !== 'cluster' && moment !== undefined) {
     const flag = `--${flagName(moment)}`;
-    const message = { en: `recover ${action} takes no ${flag}`, zh: `recover ${action} 不接受 ${flag}` };
+    const message = { en: `recover ${action} does not accept ${flag}`, zh: `recover ${action} 不接受 ${flag}` };
     const remedy = {
-      en: '`etcd-ops recover cluster` returns to a chosen state.',
+      en: 'To restore the cluster to a specific point in time, use `etcd-ops recover cluster`.',
       zh: '`etcd-ops recover cluster` 可以回到指定的状态。',
     };
     throw new UsageError([{ message, remedy }]);
@@ -22,7 +22,7 @@ function checkFlagsOfAction(action: string | undefined, options: Readonly<Record
   if ((action === 'cluster' || action === 'undo') && options['ssh'] === undefined) {
     const message = { en: `recover ${action} needs a host of the cluster`, zh: `recover ${action} 需要集群的一台主机` };
     const remedy = {
-      en: 'Add --ssh user@host. Without ssh, `etcd-ops restore` writes the data directories.',
+      en: 'Add --ssh user@host. If you have no ssh access, use `etcd-ops restore` to create the data directories.',
       zh: '请加上 --ssh user@host。没有 ssh 时，可用 `etcd-ops restore` 生成数据目录。',
     };
     throw new UsageError([{ message, remedy }]);
@@ -38,7 +38,7 @@ export const recoverCommand = defineCommand({
     zh: '修复集群：数据库已满、成员丢失、失去法定人数',
   },
   description: {
-    en: 'Repairs a running etcd; `compact` works on backups. space, when the database is full: takes a full, compacts the history that is in the backups, defragments each member, disarms the alarm and tests a write. member <name>...: replaces lost or damaged members with the data of a sound leader, and prints the commands for their hosts. quorum, when most members are lost: backs up what a live member still has and, once all old members are stopped, restores the newest state of the backups or their data directories for all members of a new cluster, through the restorers on their hosts or here, and compares them once they run. With --ssh, member and quorum also do the steps on the hosts. cluster returns all members to a state of the backups in that way, and undo puts the old data back. Shows its plan first, and continues after an interruption. Backups are compressed and encrypted as before. Needs an etcd user with the role root. Exit code 3: nothing to do.',
+    en: 'Repairs an etcd cluster. (To compact backups, use `compact`.) Use space when the database is full: it takes a full snapshot, compacts the history that is already backed up, defragments each member, disarms the alarm and tests a write. Use member <name>... to replace lost or damaged members with the data of a healthy leader; it prints the commands to run on their hosts. Use quorum when most members are lost: it first backs up the data of any surviving member. Once all old members are stopped, it restores the newest state from the backups or the old data directories for all members of a new cluster, either on this host or through the restorers on their hosts. It compares the members once they are running. With --ssh, member and quorum also perform the steps on the hosts. cluster restores all members to a point in time over ssh, and undo puts the old data back. Every action shows its plan first, and can be resumed after an interruption. New backups use the same compression and encryption as the existing ones. An etcd user with the root role is required. Exits with code 3 if there is nothing to do.',
     zh: '修复运行中的 etcd；`compact` 处理的是备份。space（数据库已满）：先做全量备份，再压缩备份中已有的历史，逐个成员进行碎片整理，解除告警并测试写入。member <名称>...：用完好的 leader 的数据更换丢失或损坏的成员，并给出要在其主机上执行的命令。quorum（多数成员丢失）：先备份存活成员的最后状态；所有旧成员停止后，把备份或其数据目录中最新的状态恢复为包含全部成员的新集群（由各主机上的 restorer 或在本机进行），并在其运行后比较数据。使用 --ssh 时，member 与 quorum 还会完成各主机上的步骤；cluster 以同样的方式让全部成员回到备份中的某个状态，undo 则放回旧数据。执行前先显示计划；中断后重复执行同一命令即可继续。压缩与加密方式与已有备份相同。需要具有 root 角色的 etcd 用户。无事可做时退出码为 3。',
   },
   argument: {
@@ -46,25 +46,29 @@ export const recoverCommand = defineCommand({
     required: true,
     choices: ['space', 'member', 'quorum', 'cluster', 'undo'],
     more: 7,
-    en: 'what to repair: space, member (with one name or several), quorum or cluster; or undo',
+    en: 'what to repair: space, member (followed by one or more names), quorum or cluster; or undo',
     zh: '要修复的问题：space、member（加一个或多个成员名）、quorum 或 cluster；或 undo',
   },
   flags: recoverFlags,
   help: {
     about: {
-      en: 'Repairs an etcd cluster. Each repair shows its plan and asks first, and continues after an interruption. `etcd-ops status` tells which one is needed.',
+      en: 'Repairs an etcd cluster. Each action shows its plan, asks for confirmation, and can be resumed after an interruption. `etcd-ops status` shows which action you need.',
       zh: '修复 etcd 集群。每种修复都先显示计划并请求确认，中断后可以继续。`etcd-ops status` 会指出需要哪一种。',
     },
     flags: ['ssh', 'plan', 'yes'],
     instead: [
-      { command: 'undelete', en: 'when the cluster works, but keys are gone', zh: '集群正常，只是 key 被删除时' },
-      { command: 'restore', en: 'to go back to an earlier moment in a new cluster', zh: '要在新集群中回到较早的时刻' },
+      { command: 'undelete', en: 'when the cluster works, but keys were deleted', zh: '集群正常，只是 key 被删除时' },
+      {
+        command: 'restore',
+        en: 'to restore an earlier point in time as a new cluster',
+        zh: '要把较早的时间点恢复为新集群',
+      },
     ],
     actions: {
       space: {
         summary: { en: 'the database is full, or you want to defragment it now', zh: '数据库已满，或想立即整理碎片' },
         about: {
-          en: 'Frees a full database: takes a backup, compacts the history that is in the backups, defragments each member, disarms the alarm NOSPACE, and tests a write. No current key is deleted. Below 80 % of the quota, it only defragments.',
+          en: 'Frees space in a database that has reached its quota: takes a backup, compacts the history that is backed up, defragments each member, disarms the NOSPACE alarm, and tests a write. No current key is deleted. Below 80 % of the quota, it only defragments.',
           zh: '释放已满的数据库：先备份，再压缩备份中已有的历史，逐个成员整理碎片，解除 NOSPACE 告警并测试写入。不删除任何现存的 key。低于配额的 80 % 时只做碎片整理。',
         },
         flags: ['plan', 'yes', 'defragment', 'endpoints'],
@@ -73,11 +77,11 @@ export const recoverCommand = defineCommand({
       member: {
         argument: '<name>...',
         summary: {
-          en: 'a member is lost or damaged, and the majority still runs',
+          en: 'a member is lost or damaged, but the cluster has quorum',
           zh: '有成员丢失或损坏，多数成员仍在运行',
         },
         about: {
-          en: 'Replaces lost or damaged members with the data of a sound leader. It restarts them over --ssh or prints the commands for that, waits until they have caught up, and gives them their vote back.',
+          en: 'Replaces lost or damaged members with the data of a healthy leader. It restarts them over --ssh or prints the commands to do so, waits until they have caught up, and makes them voting members again.',
           zh: '用完好的 leader 的数据更换丢失或损坏的成员：通过 --ssh 重启它们或给出相应命令，等待数据同步完成，再恢复其投票权。',
         },
         flags: ['ssh', 'plan', 'startFiles', 'startDataDir', 'memberConfig', 'peerUrls', 'timeout', 'yes'],
@@ -89,20 +93,20 @@ export const recoverCommand = defineCommand({
       quorum: {
         summary: { en: 'most or all members are lost', zh: '多数或全部成员已丢失' },
         about: {
-          en: 'Builds a new cluster from the newest state there is: that of a surviving member, its disk, or the backups. With --ssh it does all steps on the hosts. Otherwise it writes scripts for them.',
+          en: 'Builds a new cluster from the newest available state, which comes from a surviving member, its disk, or the backups. With --ssh, it performs all steps on the hosts. Otherwise it writes a script for each host.',
           zh: '用现存最新的状态（幸存的成员、其磁盘或备份）建立新集群。使用 --ssh 时完成各主机上的全部步骤；否则为每台主机生成脚本。',
         },
         flags: ['ssh', 'plan', 'startFiles', 'memberConfig', 'stopped', 'fromDataDir'],
         instead: [
-          { command: 'recover member', en: 'when the majority still runs', zh: '多数成员仍在运行时' },
-          { command: 'recover cluster', en: 'to go back to an earlier moment', zh: '要回到较早的时刻' },
+          { command: 'recover member', en: 'when most members are still running', zh: '多数成员仍在运行时' },
+          { command: 'recover cluster', en: 'to restore an earlier point in time', zh: '要恢复到较早的时间点' },
         ],
       },
       cluster: {
-        summary: { en: 'all members must return to a state of the backups', zh: '全部成员需要回到备份中的某个状态' },
+        summary: { en: 'restore all members to a point in time', zh: '把全部成员恢复到某个时间点' },
         about: {
-          en: 'Returns all members to a moment of the backups, by default the newest. Over ssh, it prepares the data on each host, stops etcd and the API servers, swaps the data, starts them, and checks the result. The old data stays.',
-          zh: '让全部成员回到备份中的某个时刻，默认为最新。它通过 ssh 在各主机上准备数据，停止 etcd 与 API server，更换数据后重新启动，并检查结果。旧数据会保留。',
+          en: 'Restores all members to a point in time, by default the newest backup. Over ssh, it prepares the data on each host, stops etcd and the API servers, swaps the data, starts them, and checks the result. The old data is kept.',
+          zh: '让全部成员回到备份中的某个时间点，默认为最新。它通过 ssh 在各主机上准备数据，停止 etcd 与 API server，更换数据后重新启动，并检查结果。旧数据会保留。',
         },
         flags: ['ssh', 'time', 'revision', 'snapshot', 'fromFile', 'stopped', 'plan', 'yes'],
         instead: [
@@ -110,13 +114,13 @@ export const recoverCommand = defineCommand({
         ],
       },
       undo: {
-        summary: { en: 'put the data from before a recovery back', zh: '放回恢复之前的数据' },
+        summary: { en: 'go back to the data from before a recovery', zh: '放回恢复之前的数据' },
         about: {
-          en: 'Undoes the last recover cluster or recover quorum with --ssh, also an interrupted one. Each host gets its old data back, and keeps the new data beside it.',
+          en: 'Undoes the last recover cluster or recover quorum that ran with --ssh, even if it was interrupted. Each host gets its old data back, and the recovered data is kept next to it.',
           zh: '撤销最近一次带 --ssh 的 recover cluster 或 recover quorum，包括被中断的。各主机换回旧数据，新数据保留在旁边。',
         },
         flags: ['ssh', 'stopped', 'plan', 'yes'],
-        instead: [{ command: 'rollback', en: 'to undo changes of keys', zh: '要撤销对 key 的变更' }],
+        instead: [{ command: 'rollback', en: 'to undo changes to keys', zh: '要撤销对 key 的变更' }],
       },
     },
   },
@@ -145,13 +149,13 @@ export const recoverCommand = defineCommand({
     { command: 'etcd-ops recover member m3 --plan', en: 'show the steps first', zh: '先查看步骤' },
     {
       command: 'etcd-ops recover member m3 --peer-urls https://10.0.0.9:2380',
-      en: 'm3 returns on another host',
+      en: 'move m3 to another host',
       zh: 'm3 换到另一台主机',
     },
     { command: 'etcd-ops recover quorum --plan', en: 'show the steps first', zh: '先查看步骤' },
     {
       command: 'etcd-ops recover quorum --stopped m2,m3 --from-data-dir m1.etcd',
-      en: 'the hosts of m2 and m3 are off; keep the writes in a copy of the data of m1',
+      en: 'the hosts of m2 and m3 are shut down; recover from a copy of the data directory of m1',
       zh: 'm2、m3 的主机已停机；保留 m1 数据副本中的写入',
     },
     { command: 'etcd-ops recover cluster --time 10m --ssh admin@cp1', en: 'go back ten minutes', zh: '回到十分钟前' },
@@ -165,11 +169,15 @@ export const recoverCommand = defineCommand({
       en: 'from a snapshot file',
       zh: '从快照文件恢复',
     },
-    { command: 'etcd-ops recover undo --ssh admin@cp1', en: 'it was the wrong moment', zh: '选错了时刻' },
+    {
+      command: 'etcd-ops recover undo --ssh admin@cp1',
+      en: 'the wrong point in time was restored',
+      zh: '选错了时间点',
+    },
     { command: 'etcd-ops recover undo --ssh admin@cp1 --plan', en: 'show the steps first', zh: '先查看步骤' },
     {
       command: 'etcd-ops recover undo --ssh admin@cp1 --stopped m3',
-      en: 'the host of m3 is off',
+      en: 'the host of m3 is shut down',
       zh: 'm3 的主机已停机',
     },
   ],
@@ -205,7 +213,7 @@ export const recoverCommand = defineCommand({
       const { runRecoverQuorum } = await import('./run-quorum.ts');
       return await runRecoverQuorum(options);
     }
-    // These two back up the running cluster, so they need the store as it is.
+    // These two actions back up the running cluster, so they need the current state of the store, not an earlier version.
     const { storeAsOf: _, ...present } = options;
     if (action === 'member') {
       const { runRecoverMember } = await import('./run-member.ts');
@@ -231,7 +239,7 @@ function recoverUses({ options, words: [action] }: CallView<OptionsOf<typeof rec
     },
   });
   if (action === 'space' || (!isOn(options, 'ssh') && (action === 'member' || action === 'quorum'))) {
-    const because = { en: 'this call does not work on the hosts', zh: '本次执行不操作主机' };
+    const because = { en: 'this call does not connect to the hosts', zh: '本次执行不操作主机' };
     idle.push({ options: ['ssh', 'allowOtherCluster'], because });
     return {
       repository: 'finds',

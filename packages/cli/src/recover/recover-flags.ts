@@ -17,8 +17,8 @@ function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): 
 }
 
 /**
- * Restricts a flag of `recover cluster` to the command line. A variable or file meant for `restore` must not choose the state of a running
- * cluster.
+ * Restricts a flag of `recover cluster` to the command line. An environment variable or configuration file that is meant for `restore` must
+ * not choose the state of a running cluster.
  */
 function forCluster<Value>({ en, zh, ...flag }: Flag<Value>): Flag<Value> {
   return { section: 'point', ...flag, lineOnly: true, en: `cluster: ${en}`, zh: `cluster：${zh}` };
@@ -34,12 +34,15 @@ export const clusterFlags = {
   fromFile: forCluster(
     file({
       conflicts: ['snapshot', 'time', 'timeline', 'allow-older'],
-      en: 'a file of `etcdctl snapshot save`, instead of the backups',
+      en: 'restore a file from `etcdctl snapshot save` instead of the backups',
       zh: '使用 `etcdctl snapshot save` 的文件，而不是备份',
     }),
   ),
   skipHashCheck: forCluster(
-    boolean({ en: 'accept a file without its hash, such as a copied db', zh: '接受没有 hash 的文件，如拷贝的 db' }),
+    boolean({
+      en: 'accept a file without a checksum, such as a copied db file',
+      zh: '接受没有 hash 的文件，如拷贝的 db',
+    }),
   ),
   onlyPrefix: forCluster(changeFlags.onlyPrefix),
   leases: forCluster(changeFlags.leases),
@@ -48,8 +51,8 @@ export const clusterFlags = {
     count({
       section: 'change',
       value: 'revisions',
-      en: 'raise the revision by at least this number',
-      zh: '将 revision 至少提高该数值',
+      en: 'bump the revision by at least this number',
+      zh: '将 revision 至少提升该数值',
     }),
   ),
   keepPassword: forCluster(keepPasswordFlag),
@@ -65,18 +68,18 @@ export const recoverFlags = {
   ...sshFlags,
   allowOtherCluster: boolean({
     lineOnly: true,
-    en: 'with --ssh: replace the data of hosts although the backups do not know their cluster',
-    zh: '配合 --ssh：即使备份不认识主机上的集群，也更换其数据',
+    en: "with --ssh: replace the hosts' data even if their cluster is not the one in the backups",
+    zh: '配合 --ssh：即使主机上的集群不是备份中的集群，也更换其数据',
   }),
   resume: boolean({
     lineOnly: true,
     conflicts: ['restart'],
-    en: 'quorum, cluster, undo: only continue an unfinished recovery, also if the cluster has changed since',
+    en: 'quorum, cluster, undo: only resume an unfinished recovery, even if the cluster has changed since',
     zh: 'quorum、cluster、undo：只继续未完成的恢复，即使集群此后已有变化',
   }),
   restart: boolean({
     lineOnly: true,
-    en: 'quorum, cluster, undo: begin a new recovery in place of an unfinished one',
+    en: 'quorum, cluster, undo: abandon an unfinished recovery, and start a new one',
     zh: 'quorum、cluster、undo：放弃未完成的恢复，重新开始',
   }),
   ...clusterFlags,
@@ -88,30 +91,30 @@ export const recoverFlags = {
   },
   peerUrls: list({
     value: 'urls',
-    defaultText: { en: 'its previous ones', zh: '原地址' },
-    en: 'member: its URLs for the other members; needed if an interrupted call has removed it; for several, name=url',
+    defaultText: { en: "the member's previous peer URLs", zh: '原地址' },
+    en: 'member: peer URLs of the member; required if an interrupted run has already removed it; use name=url for several members',
     zh: 'member：其他成员访问它的地址；上次执行在移除后中断时需要给出；多个成员写作 name=url',
     notInFile: true,
   }),
   timeout: duration({
     default: '30m',
-    en: 'time for the hosts to start etcd, and for copying the data',
+    en: 'how long to wait for the members to start and catch up',
     zh: '等待各主机启动 etcd 并完成数据同步的最长时间',
   }),
   hash: choice(['auto', 'always', 'never'], {
     default: 'auto',
     bare: 'always',
-    en: 'member, space: compare the members by HashKV; auto does, except for space above 100 MB',
+    en: "member, space: compare the members' data by HashKV; auto compares them, except in space if the database exceeds 100 MB",
     zh: 'member、space：用 HashKV 比较各成员；auto 会比较，但 space 在数据库超过 100 MB 时跳过',
   }),
   defragment: boolean({
     lineOnly: true,
-    en: 'space: below 80 % of the quota, also defragment for a small gain',
+    en: 'space: defragment even if the database is below 80 % of the quota and little space would be freed',
     zh: 'space：低于配额的 80 % 时，即使收益很小也整理碎片',
   }),
   skipDiskCheck: boolean({
     lineOnly: true,
-    en: 'space: also defragment a member whose disk seems too small; it may crash if the disk runs out',
+    en: 'space: also defragment a member that seems to have too little free disk space; it may crash if the disk fills up',
     zh: 'space：即使成员的磁盘看起来不够也整理碎片；磁盘写满时该成员可能崩溃',
   }),
   ...joinFlags,
@@ -124,42 +127,42 @@ export const recoverFlags = {
     section: 'member',
     value: 'members',
     defaultText: { en: 'as a live member reports them', zh: '存活成员给出的成员列表' },
-    en: 'quorum: all members of the new cluster: name=peer-url,...; also cluster, undo: with --ssh, further members to find',
+    en: 'quorum: all members of the new cluster, as name=peer-url,...; also cluster, undo: with --ssh, additional members to look for',
     zh: 'quorum：新集群的全部成员：name=peer-url,...；配合 --ssh 时（含 cluster、undo）为还需查找的成员',
   }),
   timeline: count({
     section: 'member',
     value: 'number',
     defaultText: { en: 'the newest', zh: '最新的时间线' },
-    en: 'quorum, cluster: timeline whose last state is restored; needed after an etcd came back empty and was backed up',
+    en: 'quorum, cluster: timeline whose last state is restored; required if etcd restarted empty and was then backed up',
     zh: 'quorum、cluster：恢复哪条时间线的最后状态；etcd 以空数据重启并被备份之后必须给出',
     notInFile: true,
   }),
   stopped: list({
     section: 'member',
     value: 'members',
-    en: 'members that give no answer, and whose hosts are off for certain; quorum: also old URLs at which only a proxy listens',
+    en: 'members that do not respond, and whose hosts you have confirmed to be shut down; quorum: also old URLs at which only a proxy listens',
     zh: '没有响应、且已确认其主机停机的成员；quorum：也可给出只有代理在监听的旧 URL',
     notInFile: true,
   }),
   dataDir: directory({
     section: 'member',
     defaultText: { en: 'recovered-<id>/{name}', zh: 'recovered-<id>/{name}' },
-    en: 'quorum: data directories to create on this host; through restorers, on each host, by default inside --start-data-dir',
+    en: 'quorum: data directories to create on this host; with restorers, they are created on each host, by default inside --start-data-dir',
     zh: 'quorum：在本机生成各成员数据目录的位置；由 restorer 恢复时位于各主机，默认在 --start-data-dir 内部',
   }),
   fromDataDir: list({
     section: 'member',
     value: 'paths',
-    defaultText: { en: 'those at --start-data-dir on this host', zh: '本机上位于 --start-data-dir 的目录' },
-    en: 'quorum: data directories of stopped members, or copies, also damaged ones; the newest is used if it has more than the backups',
+    defaultText: { en: 'the directories at --start-data-dir on this host', zh: '本机上位于 --start-data-dir 的目录' },
+    en: 'quorum: data directories of stopped members, or copies of them, even damaged ones; the newest is used if it is newer than the backups',
     zh: 'quorum：已停止成员的数据目录或其副本（可以是已损坏的）；若其中最新的比备份更新，则使用它',
     notInFile: true,
   }),
   tempDir: directory({
     section: 'member',
-    defaultText: { en: "the system's", zh: '系统临时目录' },
-    en: 'scratch space for comparing with the backups, and for rebuilding the state of a damaged directory; emptied afterwards',
+    defaultText: { en: "the system's temporary directory", zh: '系统临时目录' },
+    en: 'temporary directory for comparing with the backups, and for rebuilding a damaged data directory; emptied afterwards',
     zh: '与备份比较、重建已损坏目录的状态时所用的临时目录；用后清空',
   }),
   pools: list({
@@ -187,8 +190,8 @@ export const recoverFlags = {
   nats: {
     ...natsFlags.nats,
     defaultText: { en: 'the daemon of --state-dir, or none', zh: '--state-dir 的守护进程；没有则直接备份' },
-    en: 'NATS of the fleet that backs up the cluster, such as nats://host:4222: takes its configuration from there, backs up and restores through its services',
-    zh: '备份该集群的整套服务所用的 NATS，如 nats://host:4222：从中读取集群配置，并由其服务备份与恢复',
+    en: "NATS server of the fleet that backs up the cluster, such as nats://host:4222; the fleet provides the cluster's configuration, and its services perform the backup and the restore",
+    zh: '备份该集群的多集群部署所用的 NATS，如 nats://host:4222：从中读取集群配置，并由其服务备份与恢复',
   },
   ...natsOpsFlags,
   ...yesFlags,

@@ -33,7 +33,7 @@ const REPEATED: Readonly<Record<string, Flags>> = {
 /** Returns the flags that a suggested `recover` takes from the current call. */
 export function inheritedByRecover({ action, isRepeated }: Suggestion): Flags {
   const { etcdUsername, etcdPasswordFile, ...connection } = BACKUPS_AND_ETCD;
-  // `recover undo` needs no etcd user, and would fail with one whose password is left out.
+  // `recover undo` needs no etcd user, and would fail if it got a user name without the password.
   const login = action === 'undo' ? {} : { etcdUsername, etcdPasswordFile };
   return { ...connection, ...login, ...sshFlags, ...(isRepeated ? REPEATED[action] : {}) };
 }

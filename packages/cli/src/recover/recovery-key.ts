@@ -6,12 +6,12 @@ import { parsePath } from '@etcd-ops/texts/parse';
 import { askKey } from '../output/ask-key.ts';
 import { say } from '../output/say.ts';
 
-/** On a workstation, `init` puts this link to the recovery key beside the key of the daemons. */
+/** The name of a link to the recovery key. On a workstation, `init` creates it next to the daemon's encryption key. */
 export const RECOVERY_KEY_LINK = 'recovery-key';
 
 const QUESTION = {
-  en: 'The files of a blank host need the recovery key. Paste it (AGE-SECRET-KEY-1...), or the path of its file.',
-  zh: '空白主机的文件需要恢复密钥。请粘贴它（AGE-SECRET-KEY-1...），或其文件的路径。',
+  en: 'The recovery key is needed to restore the files of a new host. Paste the key (AGE-SECRET-KEY-1...), or the path of the key file.',
+  zh: '恢复新主机的文件需要恢复密钥。请粘贴该密钥（AGE-SECRET-KEY-1...），或密钥文件的路径。',
 };
 
 /**
@@ -41,13 +41,16 @@ export async function obtainRecoveryKey(
     say(
       isEtcdOpsError(key)
         ? failureLine(key)
-        : { en: 'That key does not open the files.', zh: '该密钥打不开这些文件。' },
+        : { en: 'That key cannot decrypt the files.', zh: '该密钥无法解密这些文件。' },
     );
   }
   return undefined;
 }
 
-/** An answer that names no file is parsed as a key, so that a mistyped key never appears in an error as a path. */
+/**
+ * Reads the key that the user typed. Input that is not an existing file is parsed as a key, so that a mistyped key never appears in an
+ * error as a path.
+ */
 export async function readTypedKey(text: string): Promise<Identities> {
   const path = findIdentities(text).length > 0 ? '' : parsePath(text);
   return await Identities.from(existsSync(path) ? { files: [path] } : { texts: [{ name: '--identity-file', text }] });

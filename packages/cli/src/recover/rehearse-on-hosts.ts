@@ -12,7 +12,7 @@ import { sshConnector } from './ssh-connector.ts';
 
 export interface Rehearsal {
   hosts: HostsResult['hosts'];
-  /** What a recovery would leave to the user. */
+  /** The manual steps that a recovery would require. */
   warnings: LocalizedText[];
 }
 
@@ -41,7 +41,8 @@ export async function rehearseOnHosts(
       ...sshConnector(options),
       credentials,
       signal,
-      // An unreachable host fails the rehearsal. Answering "no" instead would give an error that suggests a real recovery without it.
+      // An unreachable host fails the recovery drill. Answering "no" instead would produce an error that suggests a real recovery without
+      // that host.
       confirmStopped: (risk) => Promise.reject(unreachable(risk)),
       onProgress() {},
       openBackups: () => openBackups({ ...options, layout: 'auto' }, signal),
@@ -58,7 +59,7 @@ function unreachable({ en, zh }: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('HOST_UNREACHABLE', {
     message: { en: `A recovery would stop at this point: ${en}`, zh: `恢复会在此处停下：${zh}` },
     remedy: {
-      en: 'Bring each host back, or name it with --ssh member=user@host.',
+      en: 'Make each host reachable again, or specify its address with --ssh member=user@host.',
       zh: '请恢复这些主机，或用 --ssh 成员=user@host 指定。',
     },
   });

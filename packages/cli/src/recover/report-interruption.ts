@@ -17,10 +17,10 @@ export async function reportInterruption(
     const text = { en: 'to return to the old data', zh: '若要回到旧数据' };
     await onProgress({ kind: 'command', text, words: ['recover', 'undo', ...facts.hostFlags] });
   }
-  // Ctrl-C also kills ssh, so the error may be an ssh failure. The signal tells whether the user cancelled.
+  // Ctrl-C also kills ssh, so the error may be an ssh failure. The abort signal shows whether the user cancelled.
   if (!signal.aborted) return error;
   return new EtcdOpsError('CANCELLED', {
-    message: { en: 'The recovery was cancelled before its end', zh: '恢复在完成之前被取消' },
-    remedy: { en: 'Go on with a command above.', zh: '请用上面的命令继续。' },
+    message: { en: 'The recovery was cancelled before it finished', zh: '恢复在完成之前被取消' },
+    remedy: { en: 'Continue with one of the commands above.', zh: '请用上面的命令继续。' },
   });
 }

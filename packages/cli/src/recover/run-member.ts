@@ -15,9 +15,9 @@ import type { RecoverOptions } from './recover-flags.ts';
  */
 export async function runRecoverMember(given: RecoverOptions, members: readonly string[]): Promise<void> {
   if (members.length === 0) {
-    const message = { en: 'recover member needs a member', zh: 'recover member 需要成员名称' };
+    const message = { en: 'recover member needs a member name', zh: 'recover member 需要成员名称' };
     const remedy = {
-      en: 'Write recover member <name>; `etcd-ops members` shows them.',
+      en: 'Run recover member <name>. `etcd-ops members` lists the members.',
       zh: '请写 recover member <名称>；`etcd-ops members` 会列出各成员。',
     };
     throw new UsageError([{ message, remedy }]);
@@ -25,7 +25,7 @@ export async function runRecoverMember(given: RecoverOptions, members: readonly 
   await runRecovery(given, async ({ options, context }) => {
     const plan = await planMemberRecovery({ ...options, members: [...members], timeoutMs: options.timeout }, context);
     const { why, rejoins, alsoRemoved } = plan;
-    // After a member was added, the files of an interrupted call may exist.
+    // If a member has already been added, an interrupted call may have written its start files, so they are allowed to exist.
     for (const { name, steps: own } of rejoins) if (own.includes('add')) refuseExistingFiles(name, options);
     if (options.plan) {
       for (const note of plan.starts.flatMap((start) => assumptionNotes(start))) say(note);
@@ -36,7 +36,7 @@ export async function runRecoverMember(given: RecoverOptions, members: readonly 
     const removed = [...rejoins.filter((one) => one.steps.includes('remove')), ...alsoRemoved].map(({ name }) => name);
     if (removed.length > 0) {
       const what = {
-        en: `${removed.join(', ')}: removed from the cluster, to join anew with the data of the others.`,
+        en: `${removed.join(', ')} will be removed from the cluster, and will rejoin with the data of the other members.`,
         zh: `将从集群中移除 ${removed.join('、')}，之后以其他成员的数据重新加入。`,
       };
       await confirm({ what, yes: options.yes });

@@ -67,7 +67,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
   };
   await withHosts(options, async (context) => {
     await using plan = await planRebuild(request, context).catch(async (error: unknown) => {
-      // Another machine may have finished what this one began.
+      // The recovery that was started on this machine may have been finished from another machine.
       if (isEtcdOpsError(error, 'NOTHING_TO_DO') && options.resume) await saveRecoveryNote(options, undefined);
       throw error;
     });
@@ -76,7 +76,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     await confirm({ what: describeConsequence(plan), yes });
     if (action !== 'undo' && hasOldData(plan)) {
       const text = {
-        en: 'after an interruption, the same command with --resume continues; this one puts the old data back',
+        en: 'if the recovery is interrupted, run the same command with --resume to continue, or go back to the old data with',
         zh: '中断后加上 --resume 重复执行同一命令即可继续；以下命令可放回旧数据',
       };
       const off = plan.absent.map(({ member }) => member.name).join(',');
@@ -114,7 +114,7 @@ export async function runReplacement(members: readonly string[], options: HostsO
     }
     if (options.plan) return isJson ? emitJson(result) : undefined;
     const what = {
-      en: `${result.members.join(', ')} will join anew, with the data of the others.`,
+      en: `${result.members.join(', ')} will rejoin the cluster with the data of the other members.`,
       zh: `${result.members.join('、')} 将以其他成员的数据重新加入。`,
     };
     await confirm({ what, yes: options.yes || result.steps.length === 0 });
@@ -152,7 +152,7 @@ async function withHosts(options: HostsOptions, work: (context: HostsContext) =>
 
 async function confirmStopped({ en, zh }: LocalizedText): Promise<boolean> {
   return await askYesOrNo({
-    en: `${en}.\nAre these hosts off for certain?`,
+    en: `${en}.\nAre you sure that these hosts are shut down?`,
     zh: `${zh}。\n是否确认这些主机已停机？`,
   });
 }

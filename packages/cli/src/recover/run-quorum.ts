@@ -16,7 +16,7 @@ import { emitFacts, emitJson } from '../output/emit.ts';
 import { sayWarnings } from '../output/own-warnings.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
-import { emitFinished, emitPlan, emitReport, freshnessRows } from '../restore/report.ts';
+import { emitFinished, emitPlan, emitReport, dataDirectoryRow, freshnessRows } from '../restore/report.ts';
 import { planMemberStarts, writeFiles } from '../restore/start-files.ts';
 import { runRecovery } from './run-recover.ts';
 import type { RecoverOptions } from './recover-flags.ts';
@@ -40,7 +40,7 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
       isDataOnly: options.output === 'json',
       history: wantedHistoryOf(options),
     };
-    // A plan of the kind `stop-first` is that first call. With `here`, the data directories are restored on this machine.
+    // The plan has the kind `stop-first` in the first of the two calls. With `here`, the data directories are restored on this machine.
     await using plan = await withProgress(options.progress, (onRestoreProgress) =>
       planQuorumRecovery(request, { ...context, onRestoreProgress }),
     );
@@ -70,7 +70,7 @@ function checkStartFiles({ newMembers }: QuorumPlan, { startFiles, memberConfig 
 }
 
 async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options: RecoverOptions): Promise<void> {
-  // The options have the certificates of this client, not those of the nodes.
+  // The TLS options are dropped, because they contain the certificates of this client, not those of the members.
   const { cacert: _, cert: __, key: ___, clientUrls = plan.newMembers?.clientUrls, output, ...others } = options;
   const files = { startDataDir: '/var/lib/etcd', ...others, ...(clientUrls && { clientUrls: clientUrls.join(',') }) };
   const starts = plan.kind === 'here' ? await planMemberStarts(plan.directories, plan.restore, files, plan) : [];
@@ -78,7 +78,7 @@ async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options
   if ('members' in plan) {
     const names = plan.members.map(({ name }) => name);
     const what = {
-      en: `A new cluster is made of ${names.join(', ')}. Every old member must stay stopped: returning ones could form a second cluster.`,
+      en: `A new cluster will be created with the members ${names.join(', ')}. All old members must stay stopped, or they could form a second cluster.`,
       zh: `将以 ${names.join('、')} 组成新集群。所有旧成员必须保持停止：它们一旦恢复运行，就可能组成第二个集群。`,
     };
     await confirm({ what, yes: options.yes });
@@ -108,7 +108,7 @@ function emitOnHosts(result: OnHostsResult, { output }: RecoverOptions): void {
   emitFacts(same(cluster), [
     [same('revision'), `${formatCount(revision)}${latestObserved === undefined ? '' : ` (${latestObserved})`}`],
     ...freshnessRows(result),
-    ...(bumped === undefined ? [] : [[{ en: 'raised to', zh: '提升至' }, formatCount(bumped.revision)] as const]),
-    ...members.map(({ name, dataDir }) => [same(name), dataDir] as const),
+    ...(bumped === undefined ? [] : [[{ en: 'bumped to', zh: '提升至' }, formatCount(bumped.revision)] as const]),
+    ...members.map(({ name, dataDir }) => dataDirectoryRow(name, dataDir)),
   ]);
 }

@@ -7,11 +7,11 @@ import { runRecovery } from './run-recover.ts';
 import type { RecoverOptions } from './recover-flags.ts';
 
 const QUESTION = {
-  en: 'A backup is taken; then the history before it is removed from etcd, and each member pauses to be defragmented.',
+  en: 'A backup will be taken, and the history before it will be compacted in etcd. Each member then pauses while it is defragmented.',
   zh: '将先做一次备份，再从 etcd 中删除此前的历史；每个成员在碎片整理期间会暂停服务。',
 };
 const DEFRAG_QUESTION = {
-  en: 'One member after the other pauses to be defragmented. Keys and history stay.',
+  en: 'The members will be defragmented one at a time, and each pauses while that runs. Keys and history are kept.',
   zh: '各成员将依次暂停服务以整理碎片。key 与历史均保留。',
 };
 const HEADINGS = [
@@ -27,7 +27,7 @@ const HEADINGS = [
 export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
   await runRecovery(given, async ({ options, cluster, context }) => {
     const { hash, skipDiskCheck } = options;
-    // A person who is asked sees the gain first, but a timer does not.
+    // An interactive user sees how much space would be freed before confirming, but a scheduled job does not.
     const isAsked = canAsk(options);
     const defragment = options.defragment || isAsked;
     const request = { defragTimeoutMs: cluster.timeouts.defragMs, hash, defragment, skipDiskCheck };
@@ -52,7 +52,7 @@ function diskNotes({ diskNeeded }: Pick<SpaceResult, 'diskNeeded'>): LocalizedTe
   const sizes = diskNeeded.map(({ name, bytes }) => `${name} ${formatBytes(bytes)}`).join(', ');
   return [
     {
-      en: `a defragmentation writes a second copy of the data that stays, so each member needs room on its disk, at most: ${sizes}`,
+      en: `defragmentation writes a second copy of the remaining data, so each member needs free disk space of up to: ${sizes}`,
       zh: `碎片整理会把保留的数据再写一份，因此每个成员的磁盘都需要空间，最多为：${sizes}`,
     },
   ];
@@ -76,7 +76,7 @@ function report({ members = [], backup }: SpaceResult): void {
   const revision = formatCount(backup.revision);
   emitText(
     ownText({
-      en: `\nThe history is in the backups, up to revision ${revision}. What filled the database: etcd-ops usage`,
+      en: `\nThe history up to revision ${revision} is kept in the backups. To see what filled the database, run: etcd-ops usage`,
       zh: `\n此前的历史保存在备份中（revision ${revision}）。查看空间被什么占用：etcd-ops usage`,
     }),
   );

@@ -6,13 +6,13 @@ import { promptHidden } from '../output/ask-hidden.ts';
 
 const PASSWORD_BYTES_MAX = 4096;
 
-/** Returns how a command logs in on the hosts. The password of sudo comes from its file, or else from the terminal. */
+/** Returns the function that connects to the hosts over ssh. The sudo password is read from its file, or else from the terminal. */
 export function sshConnector({ sudoPasswordFile }: SshOptions): Pick<HostsContext, 'connect' | 'isInteractive'> {
   const isInteractive = process.stdin.isTTY;
   const connect = createConnector(async (login, wasRejected) => {
     if (sudoPasswordFile !== undefined && !wasRejected) return await readPassword(sudoPasswordFile);
     if (!isInteractive) return undefined;
-    const retry = wasRejected ? ownText({ en: 'That was rejected. ', zh: '密码被拒绝。' }) : '';
+    const retry = wasRejected ? ownText({ en: 'The password was rejected. ', zh: '密码被拒绝。' }) : '';
     const question = ownText({ en: `[sudo] password for ${login}: `, zh: `[sudo] ${login} 的密码：` });
     return await promptHidden(retry + question, { input: process.stdin, output: process.stderr });
   });
@@ -20,7 +20,10 @@ export function sshConnector({ sudoPasswordFile }: SshOptions): Pick<HostsContex
 }
 
 async function readPassword(path: string): Promise<string> {
-  const remedy = { en: 'Check the file of --sudo-password-file.', zh: '请检查 --sudo-password-file 指定的文件。' };
+  const remedy = {
+    en: 'Check the file given with --sudo-password-file.',
+    zh: '请检查 --sudo-password-file 指定的文件。',
+  };
   const text = await readSettingsText(path, { code: 'USAGE', bytesMax: PASSWORD_BYTES_MAX, remedy });
   return text.split(/[\r\n]+/).find(Boolean) ?? '';
 }

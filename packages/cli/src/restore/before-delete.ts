@@ -8,7 +8,7 @@ export function describeBeforeDelete(found: BeforeDelete): string {
   if (key === undefined) {
     const [what, before, after] = [prefix ?? namespace, formatCount(keysBefore), formatCount(keysAfter)];
     return ownText({
-      en: `${what}: ${before} keys existed at revision ${revision}, found in ${objectKey}; ${after} afterwards`,
+      en: `${what}: ${before} keys existed at revision ${revision}, and ${after} after the deletion (found in ${objectKey})`,
       zh: `${what}：revision ${revision} 时有 ${before} 个 key（见 ${objectKey}），删除后剩 ${after} 个`,
     });
   }

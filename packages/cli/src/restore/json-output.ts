@@ -2,7 +2,7 @@ import { restorePlanSchema, restoreResultSchema } from '@etcd-ops/actions/restor
 import { z } from 'zod';
 import type { JsonOutput } from '../output/json-output-type.ts';
 
-/** `restore --files-to -o json`. */
+/** Describes the output of `restore --files-to -o json`. */
 const filesRestoredSchema = z.object({
   key: z.string(),
   host: z.string(),
@@ -13,7 +13,7 @@ const filesRestoredSchema = z.object({
   unchanged: z.int(),
 });
 
-/** `restore --files-to --plan -o json`. */
+/** Describes the output of `restore --files-to --plan -o json`. */
 const filesPlanSchema = z.object({
   key: z.string(),
   host: z.string(),

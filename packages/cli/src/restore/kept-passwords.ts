@@ -7,28 +7,29 @@ import { readPassword, type EtcdAuth } from '@etcd-ops/etcd-client';
 const DATABASE = 'member/snap/db';
 
 /**
- * Reads the files of `--keep-password [USER=]FILE`, and returns the hashes by user. A restore writes them over the password hashes in the
- * backup, so that a password that was changed since then keeps working. A data directory in place of a file gives its own hash.
+ * Reads the files of `--keep-password [USER=]FILE`, and returns the password hashes by user. A restore writes them over the hashes in the
+ * backup, so that a password that was changed after the backup keeps working. If FILE is a data directory, the hash is read from its
+ * database.
  */
 export async function readKeptPasswords(values: readonly string[]): Promise<Record<string, string>> {
   const users = values.map((value) => {
     const at = existsSync(value) ? -1 : value.indexOf('=');
     return { username: at > 0 ? value.slice(0, at) : 'root', passwordFile: value.slice(at + 1) };
   });
-  // The value is not repeated, because it may be the password itself.
+  // The error does not quote the value, because the user may have passed the password itself.
   if (users.some(({ passwordFile }) => !existsSync(passwordFile))) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: 'The file of --keep-password does not exist', zh: '--keep-password 指定的文件不存在' },
+      message: { en: 'The file given with --keep-password does not exist', zh: '--keep-password 指定的文件不存在' },
       remedy: {
-        en: 'Write the password into a file, and give FILE for root or USER=FILE for another user.',
+        en: 'Write the password into a file. Then pass FILE for the user root, or USER=FILE for another user.',
         zh: '请把密码写入文件：root 用 FILE，其他用户用 USER=FILE。',
       },
     });
   }
   if (new Set(users.map(({ username }) => username)).size < users.length) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: '--keep-password names one user twice', zh: '--keep-password 重复指定了同一个用户' },
-      remedy: { en: 'Write USER=FILE for each user but root.', zh: '除 root 外，每个用户请写成 USER=FILE。' },
+      message: { en: '--keep-password specifies the same user twice', zh: '--keep-password 重复指定了同一个用户' },
+      remedy: { en: 'Use USER=FILE for each user other than root.', zh: '除 root 外，每个用户请写成 USER=FILE。' },
     });
   }
   const { stored = [], typed = [] } = Object.groupBy(users, ({ passwordFile }) =>
@@ -49,11 +50,17 @@ function readHash(username: string, dataDir: string): string {
       en: `${dataDir} has no user ${username} with a password`,
       zh: `${dataDir} 中没有带密码的用户 ${username}`,
     },
-    remedy: { en: 'Give --keep-password a file with the password.', zh: '请为 --keep-password 指定保存密码的文件。' },
+    remedy: {
+      en: 'Pass a file that contains the password to --keep-password.',
+      zh: '请为 --keep-password 指定保存密码的文件。',
+    },
   });
 }
 
-/** Reads a user's password and refuses stray whitespace. No login tests it, so a mistake would lock the user out after the restore. */
+/**
+ * Reads a user's password and refuses stray whitespace. The password is not tested by a login, so a mistake would lock the user out after
+ * the restore.
+ */
 async function readUser({ username, passwordFile }: { username: string; passwordFile: string }): Promise<EtcdAuth> {
   const password = (await readPassword({ username, passwordFile })).replace(/[\r\n]\s*$/, '');
   if (/^\s|\s$|[\r\n]/.test(password)) {

@@ -64,7 +64,7 @@ export function emitPlan(
   if (output === 'json') return emitJson({ ...describeRestorePlan(planned, members), ...watchField(planned) });
   const { plan } = planned;
   const cut = plan.cutFull
-    ? ownText({ en: ' (without its rows above the revision)', zh: '（不含高于该 revision 的行）' })
+    ? ownText({ en: ' (without its changes after the revision)', zh: '（不含该 revision 之后的变更）' })
     : '';
   const size = formatBytes(plan.expectedDbBytes);
   emitFacts({ en: 'plan', zh: '计划' }, [
@@ -72,14 +72,14 @@ export function emitPlan(
     ...freshnessRows(planned),
     ...originRows(planned.origin),
     ...changeRows(planned, { verbose }),
-    [{ en: 'full', zh: '全量备份' }, `${plan.full.key}${cut}`],
+    [{ en: 'full snapshot', zh: '全量备份' }, `${plan.full.key}${cut}`],
     [{ en: 'deltas', zh: '增量备份' }, formatCount(plan.deltas.length)],
-    [{ en: 'to fetch', zh: '需读取' }, formatBytes(plan.bytesToFetch)],
+    [{ en: 'to download', zh: '需读取' }, formatBytes(plan.bytesToFetch)],
     [DATABASE, { en: `about ${size}`, zh: `约 ${size}` }],
     ...outcomeRows(planned.database),
     usersRow(usersOf(plan.full.manifest)),
     ...unpackedRows(planned.database?.unpackedBytes),
-    ...members.map(({ member, dataDir }) => [member, dataDir]),
+    ...members.map(({ member, dataDir }) => dataDirectoryRow(member, dataDir)),
     ...noteRows(plan.warnings),
     ...watchRows(planned),
   ]);
@@ -211,17 +211,17 @@ function usersRow({ asOf, authEnabled }: RestoredUsers): FactRow {
 }
 
 const QUOTA_SOURCES: Record<DatabaseOutcome['quotaSource'], LocalizedText> = {
-  given: { en: 'as given', zh: '由参数指定' },
-  recorded: { en: "the cluster's", zh: '集群的配额' },
-  default: { en: "etcd's default; the backups record none", zh: 'etcd 的默认值；备份中没有记录' },
+  given: { en: 'as specified', zh: '由参数指定' },
+  recorded: { en: 'as in the original cluster', zh: '与原集群相同' },
+  default: { en: "etcd's default; no quota is recorded in the backups", zh: 'etcd 的默认值；备份中没有记录' },
 };
 
-/** What decided how much revision history the restored database keeps. */
+/** The reasons for how much revision history the restored database keeps. */
 const KEPT_BY: Record<DatabaseOutcome['keptBy'], LocalizedText> = {
-  all: { en: 'all that the chosen full snapshot and its deltas hold', zh: '所选全量备份及其增量中的全部历史' },
-  cluster: { en: 'as the cluster had it', zh: '与集群当时一致' },
-  size: { en: "as much as fits the size of the cluster's file", zh: '以集群数据库文件的大小为限' },
-  quota: { en: 'as much as fits the quota', zh: '以配额为限' },
+  all: { en: 'all history in the chosen full snapshot and its deltas', zh: '所选全量备份及其增量中的全部历史' },
+  cluster: { en: 'as in the original cluster', zh: '与集群当时一致' },
+  size: { en: 'limited to the size of the original database', zh: '以集群数据库文件的大小为限' },
+  quota: { en: 'limited by the quota', zh: '以配额为限' },
   request: { en: 'as requested', zh: '按要求保留' },
 };
 
@@ -249,10 +249,10 @@ function unpackedRows(bytes: number | undefined): FactRow[] {
   const size = formatBytes(bytes);
   return [
     [
-      { en: 'disk', zh: '磁盘' },
+      { en: 'disk space', zh: '磁盘空间' },
       {
-        en: `${size} more until the restore ends: the full is unpacked with all its rows`,
-        zh: `恢复结束之前另需 ${size}：全量备份连同其所有行一起解包`,
+        en: `${size} more is needed during the restore, to unpack the whole full snapshot`,
+        zh: `恢复期间另需 ${size}，用于解包整个全量备份`,
       },
     ],
   ];
@@ -263,17 +263,26 @@ function memberRows(
   startFiles: readonly StartFiles[],
 ): FactRow[] {
   return [
-    ...members.map(({ name, dataDir }) => [name, dataDir]),
-    ...startFiles.map(({ name, directory }) => [{ en: `start ${name}`, zh: `启动 ${name}` }, directory]),
+    ...members.map(({ name, dataDir }) => dataDirectoryRow(name, dataDir)),
+    ...startFiles.map(({ name, directory }) => [{ en: 'start files', zh: '启动文件' }, withMember(directory, name)]),
   ];
 }
 
-/** Describes what was restored. A file has no deltas: anything beyond its own data comes from the log next to it. */
+export function dataDirectoryRow(member: string, dataDir: string): FactRow {
+  return [{ en: 'data directory', zh: '数据目录' }, withMember(dataDir, member)];
+}
+
+/** Adds the name of the member to a path, unless it is `default`, which etcd uses for an unnamed member. */
+function withMember(path: string, member: string): LocalizedText | string {
+  return member === 'default' ? path : { en: `${path} (member ${member})`, zh: `${path} （成员 ${member}）` };
+}
+
+/** Describes the source of the restored data. A snapshot file has no deltas, so any additional changes come from the WAL next to it. */
 function sourceOf({ cluster, full: { key }, deltas }: RestoreAroundReport): LocalizedText | string {
   if (cluster !== FILE_CLUSTER) {
     return { en: `${key} and ${formatNumberOf(deltas, 'delta')}`, zh: `${key} 及 ${formatCount(deltas)} 个增量备份` };
   }
-  return deltas === 0 ? key : { en: `${key} and the log beside it`, zh: `${key} 及其旁边的日志` };
+  return deltas === 0 ? key : { en: `${key} and its write-ahead log`, zh: `${key} 及其 WAL` };
 }
 
 /** Returns the row that says how current the backups are. */
@@ -281,14 +290,14 @@ export function freshnessRows({ freshness }: { freshness?: BackupFreshness | und
   return freshness === undefined ? [] : [[{ en: 'freshness', zh: '时效' }, describeFreshness(freshness, Date.now())]];
 }
 
-/** Rows that describe the origin of the restored data. When etcd was last seen is left to `freshnessRows`. */
+/** Returns the rows that describe the origin of the restored data. `freshnessRows` reports when etcd was last seen. */
 export function originRows(origin: BackupOrigin | undefined): string[][] {
   if (origin === undefined) return [];
   const { lastSeen: _, ...shown } = origin;
-  return [[ownText({ en: 'data of', zh: '数据来自' }), describeOrigin(shown, terminalLanguage())]];
+  return [[ownText({ en: 'origin', zh: '数据来自' }), describeOrigin(shown, terminalLanguage())]];
 }
 
-/** Rows that describe changes made during the restore, and with `verbose` how a bump was computed. */
+/** Returns the rows that describe changes made during the restore. With `verbose`, they also explain how a revision bump was computed. */
 export function changeRows(
   changes: {
     beforeDelete?: BeforeDelete | undefined;
@@ -305,11 +314,11 @@ export function changeRows(
   if (bumped !== undefined) {
     const [by, to] = [formatCount(bumped.by), formatCount(bumped.revision)];
     rows.push([
-      { en: 'raised', zh: '已提高' },
-      { en: `by ${by} to ${to}, compacted there when etcd starts`, zh: `提高 ${by} 至 ${to}，etcd 启动时压缩到该处` },
+      { en: 'new revision', zh: '新 revision' },
+      { en: `${to} (bumped by ${by} and marked compacted)`, zh: `${to}（提升了 ${by}，并标记为已压缩）` },
     ]);
   }
-  if (verbose && safeBump !== undefined) rows.push([{ en: 'reason', zh: '提高的依据' }, explainBump(safeBump)]);
+  if (verbose && safeBump !== undefined) rows.push([{ en: 'reason', zh: '提升的依据' }, explainBump(safeBump)]);
   return rows.map((row) => row.map(ownText));
 }
 

@@ -6,14 +6,15 @@ import { needlessWord, valueFor } from '../options/near-misses.ts';
 import { restoreFlags } from './restore-flags.ts';
 
 /**
- * `etcd-ops restore`: builds a data directory from the store alone. Flags and defaults are those of the README of the Go etcd-ops and of etcdctl.
+ * `etcd-ops restore`: builds a data directory, using only the backup store. Its flags and defaults are compatible with etcdctl, and with
+ * those in the README of the Go etcd-ops.
  */
 export const restoreCommand = defineCommand({
   name: 'restore',
   task: 'recover',
   summary: {
-    en: 'rebuild a lost cluster from the backups, as of any moment',
-    zh: '从备份重建已丢失的集群，可恢复到任意时刻',
+    en: 'restore a lost cluster from the backups, to any point in time',
+    zh: '从备份重建已丢失的集群，可恢复到任意时间点',
   },
   description: {
     en: 'Restores the newest state, a revision or a time into a new etcd data directory. Needs only the store.',
@@ -25,15 +26,15 @@ export const restoreCommand = defineCommand({
     instead: [
       {
         command: 'recover quorum',
-        en: 'when a member or its disk survives: it saves the newest writes',
+        en: 'when a member or its disk survives, to keep the newest writes',
         zh: '仍有成员或其磁盘幸存时：可保住最新的写入',
       },
       {
         command: 'undelete',
-        en: 'when the cluster runs, and only keys are gone',
+        en: 'when the cluster is running, but keys were deleted',
         zh: '集群仍在运行，只是 key 被删除时',
       },
-      { command: 'list', en: 'to see which moments can be restored', zh: '想查看可以恢复到哪些时刻' },
+      { command: 'list', en: 'to see which points in time can be restored', zh: '想查看可以恢复到哪些时间点' },
     ],
   },
   examples: [
@@ -45,17 +46,17 @@ export const restoreCommand = defineCommand({
     {
       command: 'etcd-ops restore --time "yesterday 14:00" --data-dir restored --plan',
       en: 'show what a restore to an earlier time would do',
-      zh: '查看恢复到较早时刻的计划',
+      zh: '查看恢复到较早时间点的计划',
     },
     {
       command: 'etcd-ops restore --from-file snapshot.db --data-dir restored',
-      en: 'a file of `etcdctl snapshot save`',
+      en: 'a file from `etcdctl snapshot save`',
       zh: '从 etcdctl snapshot save 的文件恢复',
     },
     {
       command:
         'etcd-ops restore --cluster-name prod --data-dir restored --before-delete-prefix /registry/pods/ --safe-bump',
-      en: 'the moment before a mass deletion, with a revision that makes controllers reload',
+      en: 'the state before a mass deletion, with a revision bump that makes controllers reload',
       zh: '恢复到批量删除之前，并让所有控制器重新同步',
     },
     {
@@ -72,12 +73,12 @@ export const restoreCommand = defineCommand({
     },
     {
       command: 'etcd-ops restore --cluster-name prod --data-dir /var/lib/etcd --replace --time 14:00',
-      en: 'take a stopped single etcd back in place',
-      zh: '让已停止的单成员 etcd 就地回到过去',
+      en: 'restore a stopped single-member etcd in place',
+      zh: '就地恢复已停止的单成员 etcd',
     },
     {
       command: 'etcd-ops restore --cluster-name prod --data-dir standby.etcd --for-mirror prod',
-      en: 'a second cluster, which `etcd-ops mirror` then keeps equal',
+      en: 'a second cluster, which `etcd-ops mirror` then keeps in sync',
       zh: '恢复出第二个集群，随后由 `etcd-ops mirror` 保持一致',
     },
     {
@@ -92,7 +93,7 @@ export const restoreCommand = defineCommand({
     },
     {
       command: 'etcd-ops restore --cluster-name prod --files-to / --identity-file files-key.txt',
-      en: "this host's certificates, keys and manifests, back in place",
+      en: "restore this host's certificates, keys and manifests to their original paths",
       zh: '把本机的证书、密钥和清单放回原处',
     },
   ],
@@ -145,7 +146,7 @@ function restoreUses({ options }: CallView<OptionsOf<typeof restoreFlags>>): Use
           'skipHashCheck',
           'maxFetchers',
         ],
-        because: { en: '--files-to restores no data of etcd', zh: '--files-to 不恢复 etcd 的数据' },
+        because: { en: '--files-to does not restore etcd data', zh: '--files-to 不恢复 etcd 的数据' },
       }),
       ...idleIf(isOn(options, 'toFile'), {
         options: ['name', 'initialClusterToken', 'initialAdvertisePeerUrls', 'memberConfig'],
@@ -158,8 +159,8 @@ function restoreUses({ options }: CallView<OptionsOf<typeof restoreFlags>>): Use
       ...idleIf(isOn(options, 'replace'), {
         options: (['safeBump', 'markCompacted', 'clearAlarms'] as const).filter((key) => !isOn(options, key)),
         because: {
-          en: '--replace always raises the revision and clears the alarms',
-          zh: '--replace 总会提高 revision 并清除告警',
+          en: '--replace always bumps the revision and clears the alarms',
+          zh: '--replace 总会提升 revision 并清除告警',
         },
       }),
       ...idleIf(isOn(options, 'fromFile') && !isOn(options, 'filesTo'), STORE_BESIDE_FILE),

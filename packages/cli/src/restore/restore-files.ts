@@ -28,7 +28,7 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
   if (options.beforeDeletePrefix !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: '--before-delete-prefix selects a moment of etcd, not of files',
+        en: '--before-delete-prefix applies to etcd data, not to host files',
         zh: '--before-delete-prefix 选择的是 etcd 数据的恢复点，不适用于文件',
       },
       remedy: {
@@ -67,9 +67,9 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
         ],
         [ownText({ en: 'directory', zh: '目录' }), directory],
         [
-          ownText({ en: 'beside', zh: '对应' }),
+          ownText({ en: 'backed up with', zh: '一同备份' }),
           ownText({
-            en: `the full of ${formatTime(createdAt)}, revision ${formatCount(revision)}`,
+            en: `the full snapshot of ${formatTime(createdAt)}, revision ${formatCount(revision)}`,
             zh: `${formatTime(createdAt)} 的全量备份，revision ${formatCount(revision)}`,
           }),
         ],

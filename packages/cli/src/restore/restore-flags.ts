@@ -18,14 +18,14 @@ const { restoreTempSnapshotsDir: _, ...embedded } = embeddedEtcdFlags;
 const startFlags = {
   startFiles: directory({
     section: 'member',
-    en: 'write files that start each member here: systemd unit, etcd.env, etcd.conf.yml, static pod',
+    en: 'write start files for each member into this directory: systemd unit, etcd.env, etcd.conf.yml, static pod',
     zh: '把每个成员的启动文件写入该目录：systemd unit、etcd.env、etcd.conf.yml、静态 Pod',
   }),
   startDataDir: text({
     section: 'member',
     value: 'path',
     defaultText: { en: 'the directory that was restored', zh: '恢复出的目录' },
-    en: 'data directory on the nodes, for --start-files; {name} is the member',
+    en: 'data directory on the nodes, for --start-files; {name} stands for the member name',
     zh: '启动文件中使用的数据目录；{name} 代表成员名',
   }),
   clientUrls: text({
@@ -40,11 +40,19 @@ const startFlags = {
   cacert: file({
     section: 'member',
     aliases: ['ca-cert', 'trusted-ca-file'],
-    en: 'path of the CA on the nodes, for --start-files; restore itself connects to no etcd',
+    en: 'path of the CA certificate on the nodes, for --start-files; restore itself does not connect to etcd',
     zh: '启动文件中的 CA 证书路径；恢复本身不连接 etcd',
   }),
-  cert: file({ section: 'member', en: 'certificate, for --start-files', zh: '启动文件中的证书路径' }),
-  key: file({ section: 'member', en: 'key, for --start-files', zh: '启动文件中的私钥路径' }),
+  cert: file({
+    section: 'member',
+    en: 'path of the certificate on the nodes, for --start-files',
+    zh: '启动文件中的证书路径',
+  }),
+  key: file({
+    section: 'member',
+    en: 'path of the private key on the nodes, for --start-files',
+    zh: '启动文件中的私钥路径',
+  }),
 };
 
 export const restoreFlags = {
@@ -53,24 +61,27 @@ export const restoreFlags = {
     en: 'show what would be restored, and from which objects',
     zh: '只显示恢复计划，不执行',
   }),
-  skipHashCheck: boolean({ en: "skip etcd's own hash of the full", zh: '忽略 hash 校验' }),
+  skipHashCheck: boolean({
+    en: 'do not verify the checksum that etcd appends to a snapshot',
+    zh: '不校验 etcd 附加在快照末尾的校验和',
+  }),
   verify: choice(['crc', 'sha256'], {
     default: 'crc',
-    en: 'checksum for reading objects; sha256 is much slower on CPUs without SHA instructions',
+    en: 'checksum used to verify backup objects; sha256 is much slower on CPUs without SHA instructions',
     zh: '校验备份对象的方式：写入时记录的 CRC，或 SHA-256（在没有 SHA 指令的 CPU 上慢得多）',
   }),
   maxFetchers: count({
-    en: 'deltas fetched in parallel (default: 6 large or 64 small ones)',
+    en: 'number of deltas to download in parallel (default: 6 large or 64 small ones)',
     zh: '并行获取增量备份的最大数量（默认：大的 6 个，小的 64 个）',
   }),
   fromFile: file({
     conflicts: ['snapshot', 'time', 'timeline', 'allow-older', 'safe-bump'],
-    en: 'restore a file of `etcdctl snapshot save` instead, also in a zip, tar or gzip; with --skip-hash-check also a copied db',
+    en: 'restore a file from `etcdctl snapshot save`, also inside zip, tar or gzip; with --skip-hash-check, also a copied db file',
     zh: '从 `etcdctl snapshot save` 的文件恢复（可位于 zip、tar 或 gzip 中）；配合 --skip-hash-check 也可用拷贝的 db 文件',
   }),
   fromVersion: etcdRelease({
     defaultText: { en: 'unknown', zh: '未知' },
-    en: 'release of the etcd that wrote the log beside --from-file, such as 3.5.16: it decides which transactions were refused',
+    en: 'version of the etcd that wrote the write-ahead log next to --from-file, such as 3.5.16; it determines which transactions etcd rejected',
     zh: '写下 --from-file 旁日志的 etcd 版本，如 3.5.16：它决定哪些事务当时被拒绝',
   }),
   ...momentFlags,
@@ -80,13 +91,13 @@ export const restoreFlags = {
     section: 'change',
     value: 'name',
     conflicts: ['from-file', 'to-file', 'files-to', 'bump-revision', 'safe-bump'],
-    en: 'let the mirror of this name follow on from the restored state; by default, a mirror is named like its cluster',
+    en: 'prepare the restored cluster as the target of the mirror with this name; by default, a mirror has the name of its source cluster',
     zh: '使该名称的镜像从恢复出的状态继续同步；镜像默认与其集群同名',
   }),
   toFile: file({
     section: 'member',
     conflicts: ['data-dir', 'wal-dir', 'all-members', 'start-files', 'owner', 'initial-cluster', 'plan'],
-    en: 'write a file like that of `etcdctl snapshot save` instead: for `etcdctl snapshot restore`, k3s, RKE2, Talos and OpenShift',
+    en: 'write a snapshot file instead, in the format of `etcdctl snapshot save`, for `etcdctl snapshot restore`, k3s, RKE2, Talos and OpenShift',
     zh: '改为写出快照文件，格式与 `etcdctl snapshot save` 相同：供 `etcdctl snapshot restore`、k3s、RKE2、Talos 与 OpenShift 使用',
   }),
   ...memberFlags,
@@ -94,15 +105,15 @@ export const restoreFlags = {
   initialClusterToken: { ...memberFlags.initialClusterToken, textOption: 'givenToken' },
   replace: boolean({
     section: 'member',
-    // In variables and files, this name is the flag of `mirror`.
+    // In environment variables and configuration files, this name belongs to the flag of `mirror`.
     lineOnly: true,
     conflicts: ['to-file', 'files-to', 'all-members', 'start-files', 'member-config', 'for-mirror'],
-    en: 'replace the data of a stopped single etcd in --data-dir: keeps its owner, membership and old data, and raises the revision',
-    zh: '就地替换 --data-dir 中已停止的单成员 etcd 的数据：保留属主、成员信息和旧数据，并提高 revision',
+    en: 'replace the data of a stopped single-member etcd in --data-dir; keeps the owner, the membership and the old data, and bumps the revision',
+    zh: '就地替换 --data-dir 中已停止的单成员 etcd 的数据：保留属主、成员信息和旧数据，并提升 revision',
   }),
   allMembers: boolean({
     section: 'member',
-    en: 'create the directories of all members (1 to 7): {name} in --data-dir, else <data-dir>-<name>',
+    en: 'create the data directories of all members (1 to 7); {name} in --data-dir stands for the member name, otherwise <data-dir>-<name> is used',
     zh: '一次生成所有成员（1 到 7 个）的目录：--data-dir 中的 {name}，否则为 <data-dir>-<name>',
   }),
   ...ownerFlags,
@@ -124,7 +135,7 @@ export const restoreFlags = {
 
 export type RestoreOptions = OptionsOf<typeof restoreFlags> & {
   verbose?: boolean;
-  /** These two are absent where their flags have the defaults. */
+  /** The initial cluster and its token if the user gave them. They are absent if the defaults apply. */
   givenCluster?: string;
   givenToken?: string;
 };

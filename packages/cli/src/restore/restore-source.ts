@@ -47,7 +47,7 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
   if (fromFile !== undefined) {
     return await plan({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
   }
-  // A safe bump depends on the highest revision, whichever moment is restored.
+  // A safe bump depends on the highest revision, so all captured changes are uploaded first, regardless of the point in time.
   const backups = await openBackups(options, signal, wanted.safeBump === true ? undefined : wanted.to);
   if (backups.kind === 'foreign') return await plan(backups);
   return await orOtherLayout(() => plan(backups), { store: backups.store, options, signal });
@@ -81,7 +81,7 @@ export function targetOf(options: MomentOptions, beforeDelete: BeforeDelete | un
   return { kind: 'latest', ...timeline };
 }
 
-/** Opens the repository that the flags name, in whichever layout it has, once the captured changes `upTo` a moment are stored. */
+/** Opens the repository that the flags specify, in any layout, after the captured changes `upTo` a point in time have been uploaded. */
 export async function openBackups(
   options: RepositoryOptions & AdoptingOptions & IdentityOptions,
   signal: AbortSignal,

@@ -74,7 +74,7 @@ describe('restore --replace', skipFor(findBinary('etcd') === undefined ? missing
     await expect(replace(dataDir)).rejects.toMatchObject({ code: 'MEMBER_ALONE' });
     for (const name of ['restore-0123abcd', 'before-restore-0123abcd']) mkdirSync(join(dataDir, name));
     renameSync(join(dataDir, 'member'), join(dataDir, 'before-restore-0123abcd/member'));
-    await expect(replace(dataDir)).rejects.toThrow('one of several members (a, b)');
+    await expect(replace(dataDir)).rejects.toThrow('a cluster with several members (a, b)');
   });
 
   test.for(['', 'damaged'.repeat(5_000)])('does not guess the members of damaged data (%#)', async (bytes) => {

@@ -38,7 +38,7 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   await using old = await openStoppedMember(given.members[0]!, { isPreview });
-  // `planInPlace` decides how far to raise the revision, so `safeBump` is off here. It needs all backups for that, so `plan` is off too.
+  // `planInPlace` computes the revision bump, so `safeBump` is disabled here. It needs all backups for that, so `plan` is disabled too.
   const bump = { safeBump: false, markCompacted: Boolean(options.bumpRevision), plan: false };
   await using source = await planSource({ ...options, ...bump }, signal);
   const inPlace = planInPlace(source, old, given);
@@ -59,7 +59,7 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
   }
 }
 
-/** As for etcd, --name alone is enough for a single member. */
+/** Returns the initial cluster. As in etcd, --name alone is enough for a single member. */
 function initialClusterOf({ name, initialCluster, initialAdvertisePeerUrls }: RestoreOptions): string {
   if (initialCluster !== memberFlags.initialCluster.defaultValue) {
     return initialCluster;

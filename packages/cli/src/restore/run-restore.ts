@@ -82,12 +82,12 @@ async function lastKeysFor(
   return (restored) => keysForMirror({ name, cluster, plan }, restored);
 }
 
-/** Adds what the user should know about the members that are not restored here. */
+/** Adds notes about the members that this call does not restore. */
 function withMemberNotes(source: PlannedRestore, members: MemberPlan, options: RestoreOptions): PlannedRestore {
   const planned = withWarnings(source, sameRevisionHints(source, members, options));
   const others = otherMembersWarnings(source, members, options, asFlags);
   if (options.output !== 'json') return withWarnings(planned, others);
-  // In JSON, the note about the cluster's other members goes into `origin`, because programs may take any warning for a failure.
+  // In JSON, the note about the cluster's other members goes into `origin`, because scripts may treat any warning as a failure.
   const { origin } = planned;
   return origin && others[0] ? { ...planned, origin: { ...origin, otherMembers: others[0].text } } : planned;
 }

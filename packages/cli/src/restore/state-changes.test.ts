@@ -38,11 +38,11 @@ describe('changes to the restored state', () => {
 
   test.each([
     { line: ['--bump-revision', '5'], says: '--bump-revision needs --mark-compacted' },
-    { line: ['--mark-compacted'], says: 'has no effect without a raised revision' },
-    { line: ['--bump-revision', '0', '--mark-compacted'], says: 'has no effect without a raised revision' },
+    { line: ['--mark-compacted'], says: 'has no effect without a revision bump' },
+    { line: ['--bump-revision', '0', '--mark-compacted'], says: 'has no effect without a revision bump' },
     { line: ['--leases', 'drop', '--lease-unknown-ttl', '60s'], says: 'contradict each other' },
-    { line: ['--lease-unknown-ttl', '1500ms'], says: '1.5s is not possible' },
-    { line: ['--lease-unknown-ttl', '0'], says: '0s is not possible' },
+    { line: ['--lease-unknown-ttl', '1500ms'], says: '1.5s is not valid' },
+    { line: ['--lease-unknown-ttl', '0'], says: '0s is not valid' },
   ])('$line is refused', async ({ line, says }) => {
     const error = await changesOf(...line).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(EtcdOpsError);

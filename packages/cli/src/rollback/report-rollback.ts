@@ -17,15 +17,15 @@ import {
 import { volumeOutcomeLines, volumePlanParagraphs } from '../undelete/report-volumes.ts';
 import { ROLLBACK_TEXTS } from './rollback-texts.ts';
 
-/** No further diff is begun after this many lines. */
+/** Once this many lines of diffs have been printed, no further diff is started. */
 const DIFF_LINES_MAX = 12;
-/** A plan of this size shows all of its diffs. */
+/** A plan with at most this many changes shows all of its diffs. */
 const FEW_CHANGES_MAX = 5;
 const ACTIONS = ['create', 'revert', 'delete'] as const;
 
 /**
  * Renders the plan of `etcd-ops rollback`: the keys that it would create, revert and delete, with diffs and warnings. `continues` is set
- * when an interrupted rollback is resumed. `unpinnable` means that the present state cannot be pinned in the backups for an undo.
+ * when an interrupted rollback is resumed. `unpinnable` means that the current state cannot be pinned in the backups for an undo.
  */
 export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): string {
   const report = rollbackReportOf(result, style);
@@ -74,7 +74,7 @@ function rollbackReportOf(result: RollbackResult, style: ReportStyle): Report {
   return { ...report, texts: { ...report.texts, hints } };
 }
 
-/** Each action has rows of its own, so that many restored keys never hide a deletion. */
+/** Lists the planned changes. Each action gets its own rows, so that a long list of restored keys never hides a deletion. */
 function changeLines(changes: readonly RollbackChange[], report: Report): string[] {
   const { nameOf, showAll, language } = report;
   const texts = ROLLBACK_TEXTS[language];

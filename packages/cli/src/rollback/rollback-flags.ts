@@ -29,43 +29,47 @@ export const rollbackFlags = {
   release: text({
     value: 'name',
     lineOnly: true,
-    en: 'this Helm release of --namespace, with its records and its cluster-wide objects',
+    en: 'roll back this Helm release in --namespace, including its release records and cluster-scoped objects',
     zh: '--namespace 中的该 Helm release，含其记录与集群级对象',
   }),
   allowDelete: list({
     value: 'kinds',
     lineOnly: true,
-    en: 'confirm deleting claims, volumes, namespaces, definitions, or encrypted (Secrets and ConfigMaps whose finalizers are hidden); --yes does not confirm that',
+    en: 'confirm the deletion of claims (PVCs), volumes (PVs), namespaces, definitions (CRDs) or encrypted (Secrets and ConfigMaps whose finalizers cannot be read); --yes does not confirm these deletions',
     zh: '确认删除 claims（PVC）、volumes（PV）、namespaces、definitions（CRD）或 encrypted（看不到 finalizer 的加密 Secret 与 ConfigMap）；--yes 不包含此项确认',
   }),
   keep: list({
     value: 'kinds',
     lineOnly: true,
-    en: 'do not delete these, named as for --allow-delete, nor what they would go with',
+    en: 'do not delete objects of these types (same values as --allow-delete), or objects whose deletion would remove them',
     zh: '不删除这些内容（写法同 --allow-delete），也不删除会连带删除它们的对象',
   }),
   pin: boolean({
     default: true,
     lineOnly: true,
-    en: 'pin the present before the first write; with --no-pin, the rollback cannot be undone',
+    en: 'pin the current state before the first write; with --no-pin, the rollback cannot be undone',
     zh: '首次写入前固定现状；使用 --no-pin 时回滚无法撤销',
   }),
-  pinFor: duration({ default: '7d', en: 'how long the present stays pinned', zh: '现状保持固定的时长' }),
+  pinFor: duration({
+    default: '7d',
+    en: 'how long the state before the rollback stays pinned',
+    zh: '回滚前的状态保持固定的时长',
+  }),
   ...kubeconfigFlags({
     en: 'read and write through the API server of this kubeconfig instead of etcd; restored objects get new uids',
     zh: '通过该 kubeconfig 的 API server 而非 etcd 读写；恢复的对象会获得新的 uid',
   }),
   generated: boolean({
-    en: 'include what controllers make (pods, endpoint slices, jobs of cron jobs), events and leases; --kind or naming the keys includes them, too',
+    en: 'include objects that controllers create (pods, endpoint slices, jobs of cron jobs), events and leases; they are also included if you select them with --kind or by key',
     zh: '同时回滚控制器生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
   }),
   leasedKeys: choice(['renew', 'leave-out'], {
-    en: 'keys with a lease are rolled back, with a new lease if theirs has ended, or are left alone; by default, only those that another live lease has taken since are left alone',
+    en: 'how to treat keys with a lease: roll them back (with a new lease if the old one has expired), or leave them unchanged; by default, only keys that are now attached to another live lease are left unchanged',
     zh: '绑定租约的 key：一并回滚（原租约已结束时绑定新租约），或保持不变；默认只保留此后被其他有效租约占用的 key',
   }),
   wait: duration({
     default: '2m',
-    en: 'how long to wait for the backups to reach the present, and for finalizers',
+    en: 'how long to wait for the backups to catch up with the cluster, and for finalizers',
     zh: '等待备份追上现状以及等待 finalizer 的最长时间',
   }),
   output: choice(['table', 'json'], {

@@ -6,7 +6,7 @@ import { GUARDED, type Guarded } from '@etcd-ops/undo/rollback';
 import { sharedRequestOf, unknownValue, wholeSeconds } from '../undelete/undelete-options.ts';
 import type { RollbackCommandOptions, ConvertedRollbackOption } from './rollback-flags.ts';
 
-/** This many reverted keys get a diff without --show-all. */
+/** The number of reverted keys for which a diff is computed without --show-all. */
 const DIFFS = 40;
 const ALL_DIFFS = 1_000_000;
 const WAIT_SECONDS_MAX = 86_400;

@@ -9,47 +9,49 @@ const some = (names: readonly string[]): string =>
   );
 
 const EN = {
-  moment: (when: string, revision: string) => `Back to revision ${revision}, of ${when}.`,
-  continues: (time: string) => `This finishes the rollback that began at ${time} and was interrupted.`,
-  unpinnable: 'These backups do not follow the cluster, so the present cannot be pinned: writing needs --no-pin.',
+  moment: (when: string, revision: string) => `Roll back to revision ${revision}, written at ${when}.`,
+  continues: (time: string) => `This resumes the interrupted rollback that was started at ${time}.`,
+  unpinnable:
+    'The cluster is not being backed up to these backups, so its current state cannot be pinned for an undo. To roll back anyway, add --no-pin.',
   action: { create: 'restore', revert: 'revert', delete: 'delete' },
   note: 'note',
   orphaned: 'without its owner',
   leased: 'with a lease',
   goesWith: (name: string) => `with ${name}`,
   waitsFor: (names: string) => `after ${names}`,
-  diffs: 'What changes (- now, + afterwards)',
+  diffs: 'Changes (- current value, + value after the rollback)',
   moreDiffs: (count: number) =>
-    `${keys(count)} more without a diff here; --show-all shows all that are readable and no secrets.`,
+    `No diff is shown for ${formatNumberOf(count, 'more key')}; --show-all shows all diffs, except for secrets and unreadable values.`,
   leasedHint:
-    'Keys with a lease may be locks or sessions of running programs; --leased-keys leave-out leaves them alone.',
-  needsConfirmation: 'These deletions need a confirmation of their own',
+    'Keys with a lease may be locks or sessions of running programs. To leave them unchanged, add --leased-keys leave-out.',
+  needsConfirmation: 'These deletions need a separate confirmation',
   guarded: {
-    claims: 'Claims, and with the reclaim policy Delete THE DATA ON THEIR DISKS',
-    volumes: 'Volumes, and with the reclaim policy Delete THE DATA ON THEIR DISKS',
-    namespaces: 'Namespaces, with all that is in them',
+    claims: 'PersistentVolumeClaims, including THE DATA ON THEIR DISKS if the reclaim policy is Delete',
+    volumes: 'PersistentVolumes, including THE DATA ON THEIR DISKS if the reclaim policy is Delete',
+    namespaces: 'Namespaces, including everything in them',
     definitions: 'CustomResourceDefinitions, with their resources in all namespaces',
-    encrypted: 'Encrypted objects, without running finalizers that they may have',
+    encrypted: 'Encrypted objects, without running any finalizers that they have',
   } satisfies Record<Guarded, string>,
   guardLine: (what: string, names: readonly string[]) => `  ${what}: ${some(names)}`,
-  guardHint: (words: string) => `--allow-delete ${words} confirms them; --keep ${words} keeps them.`,
+  guardHint: (words: string) =>
+    `Add --allow-delete ${words} to confirm these deletions, or --keep ${words} to keep the objects.`,
   guardQuestion: (what: string, names: readonly string[]) => `To be deleted: ${some(names)}. ${what}.`,
   total: ([created, reverted, deleted]: readonly number[], present: number, leftOut: number) =>
-    `${formatCount(created!)} to restore, ${formatCount(reverted!)} to revert, ${formatCount(deleted!)} to delete; ${formatCount(present)} already equal, ${formatCount(leftOut)} left out.`,
+    `${formatCount(created!)} to restore, ${formatCount(reverted!)} to revert, ${formatCount(deleted!)} to delete; ${formatCount(present)} unchanged, ${formatCount(leftOut)} left out.`,
   question: (changes: number, deleted: number, target: string) =>
-    `${keys(changes)} of ${target} will be changed${deleted === 0 ? '' : `, ${formatCount(deleted)} of them deleted`}.`,
+    `${keys(changes)} in ${target} will be changed${deleted === 0 ? '' : `, and ${formatCount(deleted)} of them will be deleted`}.`,
   verified: (planned: number, held: number) =>
-    `${formatCount(held)} of ${formatNumberOf(planned, 'change')} held when read back.`,
-  remaining: (names: string) => (names === '' ? 'not removed yet' : `not removed yet: it waits for ${names}`),
+    `${formatCount(held)} of ${formatNumberOf(planned, 'change')} applied and verified.`,
+  remaining: (names: string) => (names === '' ? 'not removed yet' : `not removed yet: waiting for ${names}`),
   pinned: (revision: string, until: string) =>
-    `The state before, revision ${revision}, is pinned until ${until}. To undo this rollback:`,
-  interrupted: 'The rollback is not finished. The same command finishes it, and this one undoes it:',
+    `The state before the rollback (revision ${revision}) is pinned until ${until}. To undo this rollback:`,
+  interrupted: 'The rollback is not finished. Run the same command again to finish it, or undo it with:',
 };
 
 const ZH: typeof EN = {
   moment: (when, revision) => `回滚到 revision ${revision}，时间为 ${when}。`,
   continues: (time) => `本次将完成 ${time} 开始、后被中断的回滚。`,
-  unpinnable: '这些备份并未跟随该集群，无法固定现状：写入需要 --no-pin。',
+  unpinnable: '该集群并未持续备份到这些备份中，因此无法固定现状以供撤销。若仍要回滚，请加上 --no-pin。',
   action: { create: '恢复', revert: '还原', delete: '删除' },
   note: '说明',
   orphaned: '去除属主',
@@ -74,7 +76,7 @@ const ZH: typeof EN = {
     `将恢复 ${formatCount(created!)} 个，还原 ${formatCount(reverted!)} 个，删除 ${formatCount(deleted!)} 个；${formatCount(present)} 个已一致，${formatCount(leftOut)} 个不改动。`,
   question: (changes, deleted, target) =>
     `将改动 ${target} 的 ${formatCount(changes)} 个 key${deleted === 0 ? '' : `，其中删除 ${formatCount(deleted)} 个`}。`,
-  verified: (planned, held) => `共 ${formatCount(planned)} 项改动，回读时 ${formatCount(held)} 项已生效。`,
+  verified: (planned, held) => `共 ${formatCount(planned)} 项改动，${formatCount(held)} 项已生效并通过验证。`,
   remaining: (names) => (names === '' ? '尚未删除' : `尚未删除：正在等待 ${names}`),
   pinned: (revision, until) => `回滚前的状态（revision ${revision}）已固定至 ${until}。撤销本次回滚：`,
   interrupted: '回滚尚未完成。重新执行同一命令即可完成；以下命令可撤销它：',

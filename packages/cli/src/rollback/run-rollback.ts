@@ -78,7 +78,7 @@ async function rollBack(
   });
 }
 
-/** Defaults to the last revision of a snapshot file if the user has named no moment. */
+/** Defaults to the last revision of a snapshot file if the user has specified no point in time. */
 async function withEndOfFile(options: RollbackCommandOptions, signal: AbortSignal): Promise<RollbackCommandOptions> {
   const isNamed = options.lastChange || options.beforeDelete !== undefined || namesMoment(momentFields(options));
   if (isNamed || !namesFile(options)) return options;
@@ -121,7 +121,7 @@ async function askToWrite(
   return allowed;
 }
 
-/** Returns what the action needs, and the name of the place that it writes to. */
+/** Returns the context for the rollback, and the name of the cluster or API server that it writes to. */
 async function openContext({
   options,
   opened,

@@ -48,8 +48,8 @@ test('an undelete that finds only a changed object succeeds, and says last that 
   world.objects.patch(EDITED, { data: { value: 'new' } });
   const { failure, printed } = await (await commandsIn(world))(undelete);
   expect(failure).toBeUndefined();
-  expect(printed).toMatch(/^The requested state is revision \d+, written at /m);
-  expect(printed).toMatch(/1 key with a newer value was NOT reverted; --overwrite does that\.\n$/);
+  expect(printed).toMatch(/^State to restore: revision \d+, as requested, last changed at /m);
+  expect(printed).toMatch(/1 key with a newer value was NOT reverted\. To revert newer values, add --overwrite\.\n$/);
 });
 
 test('rollback asks for another cluster and for each guarded deletion, which --yes does not answer', async () => {

@@ -21,7 +21,9 @@ test('warns of manifests with fields that only a newer Kubernetes knows', async 
   ];
   await emitManifests(saved, { generated: false });
   expect(written.stdout.match(/^ {2}name: .+$/gm)).toEqual(['  name: known', '  name: newer', '  name: status']);
-  expect(written.stderr).toMatch(/^etcd-ops: kubectl will refuse these, .*\n {2}priorityclasses\/newer \(\?9\)\n$/);
+  expect(written.stderr).toMatch(
+    /^etcd-ops: kubectl will reject these manifests, .*\n {2}priorityclasses\/newer \(\?9\)\n$/,
+  );
   written.stderr = '';
   await emitManifests(saved.slice(0, 2), { generated: false });
   expect(written.stderr).toBe('');

@@ -12,22 +12,22 @@ import { joinYaml, renderYaml } from '../output/render-object.ts';
 import { writeStderr } from '../output/say.ts';
 
 const OMITTED: Readonly<Record<ManifestOmission, LocalizedText>> = {
-  generated: { en: 'Omitted, because Kubernetes makes them itself', zh: '已省略，Kubernetes 会自行生成' },
+  generated: { en: 'Omitted, because Kubernetes recreates them', zh: '已省略，Kubernetes 会自行生成' },
   finished: {
     en: 'Omitted, because they had finished and would run again',
     zh: '已省略，它们已运行结束，应用后会再次运行',
   },
   snapshot: {
-    en: 'Omitted, because these snapshots would be taken anew under their old names',
+    en: 'Omitted, because applying them would take new snapshots under the old names',
     zh: '已省略，应用后会以旧名称重新创建这些快照',
   },
-  'deleted-then': { en: 'Omitted, because their deletion had begun', zh: '已省略，当时已开始删除' },
+  'deleted-then': { en: 'Omitted, because they were already being deleted', zh: '已省略，当时已开始删除' },
   encrypted: {
     en: 'Omitted, because they are encrypted at rest (see --encryption-config)',
     zh: '已省略，它们已静态加密（参见 --encryption-config）',
   },
   unreadable: {
-    en: 'Omitted, because they are no readable Kubernetes objects',
+    en: 'Omitted, because they cannot be read as Kubernetes objects',
     zh: '已省略，它们不是可读取的 Kubernetes 对象',
   },
 };
@@ -40,27 +40,30 @@ const omittedEvents = (count: number): LocalizedText => ({
 });
 
 const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
-  token: { en: 'Without their old token; Kubernetes issues a new one', zh: '不含旧 token，Kubernetes 会签发新 token' },
+  token: {
+    en: 'Printed without their old token; Kubernetes issues a new one',
+    zh: '不含旧 token，Kubernetes 会签发新 token',
+  },
   'volume-retained': {
-    en: 'With a manifest that binds their volume again; remove it before a second apply, and if the volume now serves another claim or its disk is gone',
+    en: 'Printed with an extra manifest that binds their volume again. Remove that manifest before you apply the file a second time, or if the volume now belongs to another claim or its disk is gone',
     zh: '附带重新绑定其卷的清单；再次应用之前，或该卷已被其他 PVC 使用、磁盘已不存在时，请删除该清单',
   },
   'volume-deleted': {
-    en: 'Without their volume, which was gone or had the policy Delete: they get a new, empty one',
+    en: 'Printed without their volume, which no longer existed or had the reclaim policy Delete; they will get a new, empty volume',
     zh: '不含原来的卷（它已不存在或回收策略为 Delete）：将获得新的空卷',
   },
   'unknown-field': {
-    en: 'kubectl will refuse these, because this etcd-ops knows a field only by number; remove it, or run undelete without -o yaml',
+    en: 'kubectl will reject these manifests, because this version of etcd-ops knows one of their fields only by its protobuf number. Remove that field, or run undelete without -o yaml',
     zh: 'kubectl 会拒绝这些清单，因为当前 etcd-ops 只知道某个字段的编号；请删除该字段，或不带 -o yaml 运行 undelete',
   },
   'old-version': {
-    en: 'In the version in which they were stored, which the cluster may not serve',
+    en: 'Printed in the API version in which they were stored, which the cluster may not serve',
     zh: '使用存储时的 API 版本，集群可能不提供该版本',
   },
 };
 
 /**
- * Prints the objects as one file for `kubectl apply`, and on stderr all that it omits or changes.
+ * Prints the objects as one file for `kubectl apply`. Objects that are omitted or modified are listed on stderr.
  * @throws EtcdOpsError UNDELETE_INCOMPLETE, after printing, when an object could not be read.
  */
 export async function emitManifests(saved: readonly DecodedKey[], options: { generated: boolean }): Promise<void> {
@@ -89,11 +92,11 @@ export async function emitManifests(saved: readonly DecodedKey[], options: { gen
   if (unread.length === 0) return;
   throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
     message: {
-      en: `The manifests lack ${formatNumberOf(unread.length, 'key')} that could not be read`,
+      en: `The manifests are missing ${formatNumberOf(unread.length, 'key')} that could not be read`,
       zh: `manifest 中缺少 ${unread.length} 个无法读取的 key`,
     },
     remedy: {
-      en: "Give the API server's keys with --encryption-config, or run undelete without -o yaml.",
+      en: "Pass the API server's encryption keys with --encryption-config, or run undelete without -o yaml.",
       zh: '请用 --encryption-config 给出 API server 的密钥，或在运行 undelete 时去掉 -o yaml。',
     },
   });

@@ -1,6 +1,6 @@
 import { formatCount, renderTable, type Language } from '@etcd-ops/texts';
 
-/** With the lines around them, this many rows fill a screen. */
+/** The maximum number of rows to list individually. Together with the rest of the plan, they fill one screen. */
 export const UNFOLDED_ROWS_MAX = 15;
 const GROUPS_MAX = 8;
 const NAMES_MAX = 2;
@@ -12,14 +12,14 @@ const OTHER_KINDS = { en: 'other kinds', zh: '其他类型' };
 const LISTS_ALL = { en: '--show-all lists all', zh: '--show-all 列出全部' };
 
 interface Change {
-  /** In the user's language. */
+  /** The name of the action, in the user's language. */
   action: string;
   key: string;
   name?: string | undefined;
   namespace?: string | undefined;
 }
 
-/** Sums up a long list of objects by action and kind. Each action has rows of its own, so that no deletion is hidden. */
+/** Summarizes a long list of objects by action and kind. Each action gets its own rows, so that no deletion is hidden. */
 export function foldedLines(
   changes: readonly Change[],
   { language, nameOf }: { language: Language; nameOf: (key: string) => string },

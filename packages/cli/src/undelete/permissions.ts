@@ -5,7 +5,10 @@ import { canAsk, confirm } from '../output/confirm.ts';
 import type { UndoCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
 
-/** Asks whether the backups may be written into another cluster than their own, and returns the request with the answer. */
+/**
+ * Asks whether the backups may be restored into a different cluster than the one they were taken from, and returns the request with the
+ * answer.
+ */
 export async function askOtherCluster<Request extends { allowOtherCluster?: boolean }>(
   request: Request,
   { otherCluster }: Pick<UndeleteResult, 'otherCluster'>,
@@ -29,11 +32,11 @@ export function requireWriter({ writeUsername, etcdUsername }: WriterNames): voi
   if (etcdUsername === undefined || writeUsername !== undefined) return;
   throw new EtcdOpsError('ETCD_AUTH', {
     message: {
-      en: `The user ${etcdUsername} of the backups has read permission only; nothing was written`,
+      en: `The backup user ${etcdUsername} has read permission only; nothing was written`,
       zh: `备份所用的用户 ${etcdUsername} 只有读权限；未写入任何内容`,
     },
     remedy: {
-      en: 'Name a user that may write these keys with --write-username and --write-password-file.',
+      en: 'Use --write-username and --write-password-file to specify a user that may write these keys.',
       zh: '请用 --write-username 与 --write-password-file 指定有权写入这些 key 的用户。',
     },
   });

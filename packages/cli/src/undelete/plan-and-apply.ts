@@ -55,7 +55,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
   const first = await steps.prepare(dialog, {}).catch(explain);
   const permissions = (await urgent.askToCancel(first.result)) ? ({ cancelDeletion: true } as const) : undefined;
   const plan = permissions === undefined ? first : await steps.prepare(dialog, permissions).catch(explain);
-  // The warnings of a local moment were printed when it was opened.
+  // Without --nats, the warnings were already printed when the point in time was opened.
   if (options.nats !== undefined) sayWarnings(plan.moment);
   let result = urgent.complete(plan.result);
   const style = {
@@ -105,7 +105,7 @@ export async function openRestorers(
       zh: '--encryption-config 中的密钥不会发送给 restorer',
     },
     remedy: {
-      en: 'Leave --nats away, and name the repository and the endpoints.',
+      en: 'Omit --nats, and specify the repository and the etcd endpoints directly.',
       zh: '请去掉 --nats，直接指定备份仓库和 endpoint。',
     },
   });
@@ -115,7 +115,7 @@ function notServed(cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: cause.message,
     remedy: {
-      en: 'Restorers write to clusters only with ETCD_OPS_UNDELETE_AUTH_DIR, and only for operators (operator-ops).',
+      en: 'Restorers write to clusters only if ETCD_OPS_UNDELETE_AUTH_DIR is set, and only for NATS users with the role operator-ops.',
       zh: 'restorer 只有设置了 ETCD_OPS_UNDELETE_AUTH_DIR 才会写入集群，且只接受运维人员（operator-ops）的请求。',
     },
     cause,

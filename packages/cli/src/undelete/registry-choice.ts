@@ -11,7 +11,7 @@ type Planned = Pick<UndeleteResult, 'otherRegistries' | 'deletions'>;
 /** The options as they were typed, in which --registry-prefix may be missing. */
 export type WithoutRegistry<Options> = Omit<Options, 'registryPrefix'> & { registryPrefix?: string[] };
 
-/** Checks that a plan is for the intended registry prefix. `hasWork` tells whether the plan would write anything. */
+/** Checks that a plan is for the intended registry prefix. `hasWork` is true if the plan would write anything. */
 export type CheckRegistry = (planned: Planned, hasWork: boolean) => Promise<void>;
 
 class OtherRegistryChosen extends Error {
@@ -36,7 +36,7 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
     if (others === undefined || isSettled) return;
     isSettled = true;
     if (canAsk(typed)) return await ask(others);
-    // The newest deletion is not the one of this plan, or the plan would report success while the namespace stays deleted.
+    // The plan is for the wrong prefix if it misses the newest deletion, or if it would report success while the namespace stays deleted.
     const isWrong = others.some(({ deleted }) => deleted !== undefined) && (deletions !== undefined || !hasWork);
     if (isWrong && !typed.plan) {
       throw new EtcdOpsError('USAGE', { message: describeRegistries(others), remedy: advice(others) });
@@ -70,8 +70,8 @@ function describeRegistries(others: Others): LocalizedText {
   const losses = others.flatMap(({ prefix, deleted = [] }) => deleted.map((name) => ({ prefix, name })));
   return {
     en: [
-      `This etcd has ${prefixes.length} API servers, below ${prefixes.join(', ')}`,
-      ...losses.map(({ prefix, name }) => `the namespace ${name} was deleted below ${prefix}`),
+      `This etcd is shared by ${prefixes.length} API servers, with the prefixes ${prefixes.join(', ')}`,
+      ...losses.map(({ prefix, name }) => `the namespace ${name} was deleted under ${prefix}`),
     ].join('; '),
     zh: [
       `此 etcd 中有 ${prefixes.length} 个 API server，位于 ${prefixes.join('、')} 之下`,

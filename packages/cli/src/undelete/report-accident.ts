@@ -1,24 +1,25 @@
 import type { ChosenMoment, UndeleteResult } from '@etcd-ops/actions/undelete';
-import { formatCount, formatNumberOf, type Language } from '@etcd-ops/texts';
+import { formatCount, type Language } from '@etcd-ops/texts';
 
 const REFERENCES_MAX = 5;
 
 const EN = {
-  whole: (id: string, parts: number) => `This undoes all ${formatCount(parts)} deletions of the accident ${id}.`,
+  whole: (id: string, parts: number) =>
+    `This plan undoes all ${formatCount(parts)} related deletions in the group ${id}.`,
   cutOff:
-    'The revisions after it are in no readable delta, so the accident may have MORE PARTS. --revision restores the whole state before.',
+    'The later revisions are not in any readable delta, so MORE KEYS may have been deleted. Use --revision to restore the whole earlier state.',
   left: (id: string, keys: number, first: string) =>
-    `The same accident deleted ${formatNumberOf(keys, 'more key')}, such as ${first}. --deletion ${id} undoes all of it.`,
-  missing: 'MISSING, so what needs it will not work until it is undeleted or created:',
+    `${keys === 1 ? `${first} was` : `${formatCount(keys)} other keys, such as ${first}, were`} deleted at about the same time, and will not be restored. To undo all of these deletions, use --deletion ${id}.`,
+  missing: 'These objects are MISSING. Objects that need them will not work until you undelete or create them:',
   reference: (name: string, by: string) => `  ${name}, needed by ${by}`,
   more: (count: number) => `  ... and ${formatCount(count)} more; --show-all lists all`,
 };
 
 const ZH: typeof EN = {
-  whole: (id, parts) => `本次将撤销事故 ${id} 的全部 ${formatCount(parts)} 次删除。`,
-  cutOff: '其后的 revision 没有可读的增量备份，该事故可能还有【其他部分】。--revision 可恢复此前的完整状态。',
+  whole: (id, parts) => `本次将撤销 ${id} 这一组的全部 ${formatCount(parts)} 次相关删除。`,
+  cutOff: '其后的 revision 没有可读的增量备份，可能还有【更多 key】被删除。可用 --revision 恢复此前的完整状态。',
   left: (id, keys, first) =>
-    `同一事故还删除了 ${formatCount(keys)} 个 key，例如 ${first}。--deletion ${id} 可全部撤销。`,
+    `${keys === 1 ? `${first} ` : `另有 ${formatCount(keys)} 个 key（例如 ${first}）`}几乎在同一时间被删除，本次不会恢复。要撤销所有这些删除，请使用 --deletion ${id}。`,
   missing: '以下对象【不存在】；在找回或创建它们之前，依赖它们的对象无法工作：',
   reference: (name, by) => `  ${name}（${by} 需要它）`,
   more: (count) => `  ……另有 ${formatCount(count)} 个；--show-all 列出全部`,

@@ -5,12 +5,13 @@ import type { Style } from './report-accident.ts';
 const HOLDERS_MAX = 3;
 
 const EN = {
-  awaited: (names: string) => `The namespace ${names} is still being deleted. This is the plan for when it is gone.`,
+  awaited: (names: string) =>
+    `The namespace ${names} is still being deleted. This plan applies once the deletion has finished.`,
   skipped: (names: string, keys: number) =>
-    `The namespace ${names} is still being deleted, so this plan leaves out its ${formatNumberOf(keys, 'object')}. Run the command again when it is gone.`,
-  holder: (object: string, finalizers: string) => `  ${object} holds it with the finalizer ${finalizers}`,
+    `The namespace ${names} is still being deleted, so this plan leaves out its ${formatNumberOf(keys, 'object')}. Run the command again when the deletion has finished.`,
+  holder: (object: string, finalizers: string) => `  ${object} blocks the deletion with the finalizer ${finalizers}`,
   more: (namespace: string) => `  ... and more in ${namespace}; --show-all lists them`,
-  message: (namespace: string, message: string) => `  Kubernetes says of ${namespace}: ${message}`,
+  message: (namespace: string, message: string) => `  Kubernetes reports for ${namespace}: ${message}`,
 };
 
 const ZH: typeof EN = {

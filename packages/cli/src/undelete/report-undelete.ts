@@ -17,7 +17,7 @@ import { UNDELETE_TEXTS, type UndeleteTexts } from './undelete-texts.ts';
 
 export interface ReportStyle {
   language: Language;
-  /** Lists every key. */
+  /** Whether to list every key, instead of shortening long lists. */
   showAll: boolean;
   nowMs: number;
   /** The flags with which a printed `undelete` reaches the same backups and cluster. */
@@ -98,7 +98,10 @@ export function when(
   return (time === undefined ? texts.atLatest : texts.at)(formatTime(known), formatAgo(known, nowMs, language));
 }
 
-/** Renders the plan of `undelete`. It will write the keys in `returns` and skip those in `leftOut`; `present` counts those that exist. */
+/**
+ * Renders the plan of `undelete`, which writes the keys in `returns` and skips those in `leftOut`. The number of keys that already exist
+ * (`present`) includes namespaces that the user did not ask for, so it is shown only with --show-all, or if there is nothing to write.
+ */
 export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
   const report = reportOf(result, style);
   const { texts } = report;
@@ -110,8 +113,8 @@ export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
     stepLines(returns, report),
     guessedTtlLines(returns, report),
     ...guardParagraphs(result, report),
-    [texts.total(returns.length, present, leftOut.length)],
-    // Without anything to write, no outcome follows that could say it.
+    [texts.total(returns.length, returns.length === 0 || style.showAll ? present : 0, leftOut.length)],
+    // If there is nothing to write, no outcome is printed later, so the plan itself must mention the keys that stay changed.
     returns.length === 0 ? stayChangedLines(result, report) : [],
   ]);
 }
@@ -177,7 +180,7 @@ export function guardParagraphs(result: SharedResult, report: Report): string[][
   ];
 }
 
-/** Returns each key that other writers kept from being as planned, with the reason. */
+/** Returns a row for each key that did not end up as planned, for example because of a concurrent write, with the reason. */
 export function failureRows(result: SharedResult, { texts, fullNameOf }: Report): string[][] {
   const {
     changedMeanwhile = [],
@@ -216,7 +219,7 @@ function stepLines(returns: UndeleteResult['returns'], report: Report): string[]
   return tableLines(columns(action, namespace, key), rows, report, returns.length);
 }
 
-/** Keys that exist, or that need not come back, are summed up. */
+/** Summarizes the skipped keys that already exist or do not need to be restored. */
 function harmlessLines(leftOut: readonly LeftOut[], report: Report): string[] {
   const { texts, nameOf, showAll } = report;
   if (leftOut.length === 0) return [];
@@ -247,7 +250,7 @@ function isRoutine({ reason }: LeftOut): boolean {
   return ['generated', 'ephemeral', 'event', 'allocation'].includes(reason);
 }
 
-/** Each key that was asked for and does not come back is named. Those that --accept would write are never cut off. */
+/** Lists each requested key that will not be restored. The list is never truncated if --accept would write some of the keys. */
 function missingLines(leftOut: readonly LeftOut[], report: Report): string[] {
   if (leftOut.length === 0) return [];
   const showAll = report.showAll || leftOut.some(({ reason }) => Object.hasOwn(RISKS, reason));

@@ -54,7 +54,7 @@ async function undelete(
 ): Promise<void> {
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
-  // An argument such as `deploy` may be a key or a Kubernetes kind. The key would be deleted by now, so only the history can tell.
+  // An argument such as `deploy` may be a key or a Kubernetes kind. Such a key would already be deleted, so the history is searched for it.
   const history = historyOfFlags(typed, { opened, signal: cancel.signal });
   const { options, keys } = await settleWords(typed, words, history);
   const request = undeleteRequestOf(options, keys);
@@ -75,7 +75,7 @@ async function undelete(
   });
 }
 
-/** Returns what the action needs, and the name of the place that it writes to. */
+/** Returns the context for the undelete, and the name of the cluster or API server that it writes to. */
 async function openContext({
   options,
   opened,
@@ -116,18 +116,21 @@ async function printManifests(
 ): Promise<void> {
   if (options.nats !== undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: 'Restorers do not write manifests', zh: 'restorer 不输出 manifest' },
+      message: {
+        en: 'Manifests cannot be printed through the restorers of a fleet',
+        zh: '无法通过多集群部署的 restorer 输出清单',
+      },
       remedy: {
-        en: 'Leave --nats away, or see the objects with `etcd-ops get -o yaml`.',
+        en: 'Omit --nats, or view the objects with `etcd-ops get -o yaml`.',
         zh: '请去掉 --nats，或用 `etcd-ops get -o yaml` 查看这些对象。',
       },
     });
   }
   if ((request.toPrefix ?? request.toNamespace) !== undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: '-o yaml prints the objects under their own names', zh: '-o yaml 只按对象原来的名称输出' },
+      message: { en: '-o yaml prints objects only under their original names', zh: '-o yaml 只按对象原来的名称输出' },
       remedy: {
-        en: 'Leave --to-prefix and --to-namespace away, or leave -o yaml away to write the copies.',
+        en: 'Omit --to-prefix and --to-namespace, or omit -o yaml to write the copies to the cluster.',
         zh: '请去掉 --to-prefix 和 --to-namespace；若要写入副本，请去掉 -o yaml。',
       },
     });

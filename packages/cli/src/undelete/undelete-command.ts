@@ -8,22 +8,22 @@ import { undoUses } from './undo-uses.ts';
 export const undeleteCommand = defineCommand({
   name: 'undelete',
   task: 'recover',
-  summary: { en: 'bring back deleted keys or Kubernetes objects', zh: '找回被删除的 key 或 Kubernetes 对象' },
+  summary: { en: 'restore deleted keys or Kubernetes objects', zh: '找回被删除的 key 或 Kubernetes 对象' },
   description: {
-    en: 'Compares a past moment, by default the one before the newest deletion, with the live cluster, shows the plan, writes it after confirmation, and reads it back. Exit code 8 means that something is not back. Newer values are overwritten only with --overwrite. After an interruption, run the same command again.',
-    zh: '将某个时刻与运行中的集群比较，列出将恢复的内容，确认后写入并回读。退出码 8 表示有内容未能恢复。除非指定 --overwrite，否则绝不覆盖此后写入的内容。未指定时刻时，自动查找删除之前的时刻。中断后重新执行同一命令即可完成。',
+    en: 'Compares the running cluster with an earlier point in time, by default the state just before the most recent deletion. It shows the plan, writes the missing keys after you confirm, and reads them back to verify them. Exit code 8 means that some keys were not restored. Newer values are overwritten only with --overwrite. After an interruption, run the same command again.',
+    zh: '将某个时间点与运行中的集群比较，列出将恢复的内容，确认后写入并回读。退出码 8 表示有内容未能恢复。除非指定 --overwrite，否则绝不覆盖此后写入的内容。未指定时间点时，自动查找删除之前的时间点。中断后重新执行同一命令即可完成。',
   },
   argument: {
     name: 'key',
     required: false,
     more: 1000,
-    en: 'one or more keys, or objects as for kubectl; bytes that are no text as \\x2f, as `etcdctl get --hex` prints them',
+    en: 'one or more keys, or objects as for kubectl; write binary bytes as \\x2f, the way `etcdctl get --hex` prints them',
     zh: '一个或多个 key，或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
   },
   flags: undeleteFlags,
   help: {
     about: {
-      en: 'Writes deleted keys back into the running cluster, as they were just before the deletion. It shows a plan and asks first. Keys that exist now stay as they are.',
+      en: 'Restores deleted keys in the running cluster, as they were just before the deletion. It shows a plan and asks for confirmation. Existing keys are not changed.',
       zh: '把被删除的 key 按删除前一刻的样子写回运行中的集群。先显示计划并请求确认。现存的 key 保持不变。',
     },
     flags: ['prefix', 'namespace', 'deletion', 'since', 'plan', 'overwrite', 'yes'],
@@ -36,12 +36,12 @@ export const undeleteCommand = defineCommand({
   examples: [
     {
       command: 'etcd-ops undelete --prefix /config/ --plan',
-      en: 'show which keys below a prefix would come back',
+      en: 'show which keys under a prefix would be restored',
       zh: '查看某个前缀下将找回哪些 key',
     },
     {
       command: 'etcd-ops undelete --namespace shop',
-      en: 'bring back a Kubernetes namespace',
+      en: 'restore a Kubernetes namespace',
       zh: '找回一个 Kubernetes 命名空间',
     },
     {
@@ -51,7 +51,7 @@ export const undeleteCommand = defineCommand({
     },
     {
       command: 'etcd-ops undelete --from-file nightly.db --namespace shop',
-      en: 'from a file of `etcdctl snapshot save`',
+      en: 'restore from a file of `etcdctl snapshot save`',
       zh: '从 `etcdctl snapshot save` 的文件中找回',
     },
     {
@@ -63,18 +63,18 @@ export const undeleteCommand = defineCommand({
     {
       command:
         'etcd-ops undelete --prefix /config/ --cluster-name prod --write-username fixer --write-password-file pw',
-      en: 'any keys, in a cluster with authentication',
+      en: 'plain keys, in a cluster with authentication enabled',
       zh: '任意 key；集群启用了用户认证',
     },
     {
       command: 'etcd-ops undelete --namespace shop --cluster-name prod -o yaml > shop.yaml',
-      en: 'as manifests, changing nothing',
+      en: 'print the objects as manifests, without changing the cluster',
       zh: '输出为清单文件，不做任何写入',
     },
     {
       command:
         'etcd-ops undelete --namespace shop --time 1h --cluster-name prod --kubeconfig staging.conf --to-namespace shop-copy',
-      en: 'a copy of a namespace in another cluster',
+      en: 'copy a namespace into another cluster',
       zh: '在另一个集群中创建命名空间的副本',
     },
   ],

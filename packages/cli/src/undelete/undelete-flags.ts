@@ -4,19 +4,19 @@ import { boolean, choice, duration, list, text, time } from '../options/flag.ts'
 import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
 import { liveWriteFlags } from '../options/live-write-options.ts';
 
-/** The values of these options are converted. Every other option is the value of the flag with its name. */
+/** The request fields whose values are converted from their flags. Every other field is copied from the flag of the same name. */
 export type ConvertedOption = 'accept' | 'leaseUnknownTtlSeconds';
 
 export const undeleteFlags = {
   deletion: list({
     value: 'id',
-    en: 'undo this deletion or accident, as `etcd-ops deleted` or an alarm names it; repeat it for several; a selection narrows them',
+    en: 'undo the deletion or group of deletions with this ID, from `etcd-ops deleted` or an alarm; can be repeated; select keys to undo only a part',
     zh: '撤销这一次删除或整个事故，ID 来自 `etcd-ops deleted` 或告警；可重复指定多个；可再指定 key 或对象以缩小范围',
   }),
   since: time({
     lineOnly: true,
     conflicts: ['deletion'],
-    en: 'undo all deletions from this time on, such as 10m, except routine ones',
+    en: 'undo all deletions since this time, such as 10m, except routine ones',
     zh: '撤销该时间（如 10m）之后的所有删除，例行删除除外',
   }),
   plan: boolean({
@@ -33,13 +33,13 @@ export const undeleteFlags = {
     form: 'verbatim',
     lineOnly: true,
     conflicts: ['to-namespace', 'kubeconfig', 'kube-target'],
-    en: 'restore beside the original: this replaces --prefix, or is put before each key',
+    en: 'restore the keys under this prefix instead; it replaces --prefix, or is prepended to each key',
     zh: '恢复到原位置之外：用它替换 --prefix，或加在每个 key 之前',
   }),
   toNamespace: text({
     value: 'name',
     lineOnly: true,
-    en: 'restore the objects into this namespace, as new objects; the original stays as it is',
+    en: 'restore the objects into this namespace as new objects; the original namespace is not changed',
     zh: '把对象作为新对象恢复到该命名空间；原对象保持不变',
   }),
   ...kubeconfigFlags({
@@ -54,12 +54,12 @@ export const undeleteFlags = {
     zh: '作用同 --kubeconfig，用于 --nats：restorer 使用它们自己的文件 <name>.kubeconfig',
   }),
   generated: boolean({
-    en: 'include what controllers recreate (pods, endpoint slices, jobs of cron jobs), events and leases; --kind or naming the keys includes them, too',
+    en: 'include objects that controllers recreate (pods, endpoint slices, jobs of cron jobs), events and leases; they are also included if you select them with --kind or by key',
     zh: '同时恢复控制器会重新生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
   }),
   leasedKeys: choice(['renew', 'leave-out'], {
     default: 'renew',
-    en: 'keys with a lease get a new lease with its TTL, or are left out',
+    en: 'how to treat keys that had a lease: attach them to a new lease with the same TTL, or leave them out',
     zh: '原先绑定租约的 key：按原 TTL 绑定新租约，或不恢复',
   }),
   wait: duration({

@@ -24,8 +24,8 @@ export function undeleteRequestOf(options: UndeleteCommandOptions, words: readon
 }
 
 /**
- * Returns the selection, the moment and the options of a command line.
- * @param fields The further fields of the request that are the values of flags with the same names.
+ * Converts a command line into the request fields that `undelete` and `rollback` share: the selection, the point in time and the options.
+ * @param fields Additional request fields to copy from the flags of the same names.
  */
 export function sharedRequestOf(
   options: UndoCommandOptions,
@@ -55,8 +55,8 @@ export function unknownValue(flag: string, word: string, values: readonly string
   const known = values.join(', ');
   return new UsageError([
     {
-      message: { en: `${flag} has no value "${word}"`, zh: `${flag} 不支持 "${word}"` },
-      remedy: { en: `It takes ${known}.`, zh: `可用的值：${known}。` },
+      message: { en: `${flag} does not accept the value "${word}"`, zh: `${flag} 不支持 "${word}"` },
+      remedy: { en: `The valid values are ${known}.`, zh: `可用的值：${known}。` },
     },
   ]);
 }
@@ -66,7 +66,7 @@ function ambiguous(): UsageError {
     {
       message: { en: 'Nothing is selected to undelete', zh: '未明确要恢复的内容' },
       remedy: {
-        en: 'Name keys, or --prefix P, or objects by --namespace, --kind and --object-name. `etcd-ops deleted` lists ids for --deletion, and --since 10m undoes all recent deletions.',
+        en: 'Specify keys or --prefix P, or select objects with --namespace, --kind and --object-name. You can also pass an ID from `etcd-ops deleted` to --deletion, or undo all recent deletions with --since 10m.',
         zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象。`etcd-ops deleted` 可列出 --deletion 所用的 ID；--since 10m 可撤销最近的所有删除。',
       },
     },

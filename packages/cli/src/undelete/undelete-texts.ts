@@ -12,31 +12,33 @@ const EN = {
   noTime: 'an unrecorded time',
   justNow: 'a time after the newest backup',
   snapshotEnd: (revision: string) =>
-    `As the snapshot has it, at revision ${revision}. What was written after it cannot come back.`,
-  named: (when: string, revision: string) => `The requested state is revision ${revision}, written at ${when}.`,
-  before: (when: string, revision: string, what: string) => `As of ${when}, revision ${revision}: just before ${what}.`,
+    `State to restore: revision ${revision}, from the snapshot. Changes made after the snapshot cannot be restored.`,
+  named: (when: string, revision: string) =>
+    `State to restore: revision ${revision}, as requested, last changed at ${when}.`,
+  before: (when: string, revision: string, what: string) =>
+    `State to restore: revision ${revision}, at ${when}, just before ${what}.`,
   deletion: {
     transaction: (count, first) =>
-      count === 1 ? `${first} was deleted` : `one transaction deleted ${keys(count)}, the first being ${first}`,
+      count === 1 ? `${first} was deleted` : `one transaction deleted ${keys(count)}, starting with ${first}`,
     series: (count, first) =>
-      count === 1
-        ? `${first} was deleted`
-        : `${keys(count)} were deleted in quick succession, the first being ${first}`,
-    lease: (count, first) => `${keys(count)} with a lease went, the first being ${first}`,
-    object: (count, first) => `${first} was deleted${count > 1 ? `, and ${keys(count)} in all` : ''}`,
+      count === 1 ? `${first} was deleted` : `${keys(count)} were deleted in quick succession, starting with ${first}`,
+    lease: (count, first) => `the end of a lease removed ${keys(count)}, starting with ${first}`,
+    object: (count, first) => (count > 1 ? `the deletion of ${first} removed ${keys(count)}` : `${first} was deleted`),
   } satisfies Record<ReportedDeletion['kind'], (count: number, first: string) => string>,
-  guessed: 'No times were recorded there, so the start of this deletion was judged by revisions. Check the list below.',
-  expiredSince: (count: number) => `Later, ${keys(count)} went with a lease, which does not count as a deletion.`,
-  earlier: 'Earlier deletions are not undone; --revision goes back to before one:',
+  guessed:
+    'The backups have no timestamps for these revisions, so the start of the deletion was estimated. Check the list below.',
+  expiredSince: (count: number) =>
+    `Later, the end of a lease removed ${keys(count)}, which does not count as a deletion.`,
+  earlier: 'These earlier deletions will not be undone. To include one of them, add its --revision:',
   earlierLine: (when: string, revision: string, what: string) => `  --revision ${revision}: at ${when}, ${what}`,
   moreDeletions: (count: number) => `... and ${formatNumberOf(count, 'other deletion')}; --show-all lists all`,
-  registry: (prefixes: string) => `Kubernetes objects are below ${prefixes}.`,
+  registry: (prefixes: string) => `Kubernetes objects are stored under ${prefixes}.`,
   otherCluster: (backups: string, live: string) =>
-    `These are the backups of ANOTHER CLUSTER: they were taken of ${backups}, and the target is ${live}.`,
+    `These are the backups of ANOTHER CLUSTER: they were taken from ${backups}, but the target is ${live}.`,
   guessedTtl: (count: number, first: string, seconds: number) =>
-    `No backup has the TTL of the lease of ${first}${count > 1 ? ` and ${formatCount(count - 1)} more` : ''}. ${seconds} s is a guess; --lease-unknown-ttl names the right one.`,
+    `The backups do not contain the lease TTL of ${first}${count > 1 ? ` and ${formatCount(count - 1)} more` : ''}, so ${seconds} s is assumed. To set the right TTL, use --lease-unknown-ttl.`,
   stayChanged: (count: number) =>
-    `${keys(count)} with a newer value ${count === 1 ? 'was' : 'were'} NOT reverted; --overwrite does that.`,
+    `${keys(count)} with a newer value ${count === 1 ? 'was' : 'were'} NOT reverted. To revert newer values, add --overwrite.`,
   action: { create: 'undelete', revert: 'revert' },
   withoutOwner: ' (without its owner)',
   headings: {
@@ -44,7 +46,7 @@ const EN = {
     namespace: 'namespace',
     key: 'key',
     count: 'keys',
-    because: 'because',
+    because: 'reason',
     suchAs: 'such as',
     claim: 'claim',
     volume: 'volume',
@@ -52,68 +54,72 @@ const EN = {
   },
   more: (count: number) => `... and ${formatCount(count)} more; --show-all lists all`,
   leftOut: 'Left out',
-  notNeeded: 'Left as they are',
+  notNeeded: 'Left unchanged',
   routine: (count: number, kinds: string) =>
     `Left to Kubernetes: ${formatNumberOf(count, 'object')} (${kinds}); --show-all lists them.`,
   listsAll: '--show-all lists each of them.',
   because: LEFT_OUT as Record<LeftOutReason, string>,
   notFound: (names: string) => `Neither the backups nor the cluster have ${names}.`,
   hints: {
-    changed: '--overwrite also reverts keys that were changed since.',
-    held: 'Running programs may hold these keys as leaders or locks. --leased-keys renew rolls them back, too.',
-    recreated: '--overwrite gives recreated objects their old content.',
-    generated: '--generated also undeletes what controllers recreate.',
+    changed: 'Add --overwrite to also revert keys that have been changed since.',
+    held: 'Running programs may be using these keys for leader election or as locks. Add --leased-keys renew to roll them back too.',
+    recreated: 'Add --overwrite to restore the old content of recreated objects.',
+    generated: 'Add --generated to also undelete objects that controllers recreate.',
     identity:
-      'A Service that was created anew gets its old addresses if you delete it, and name this moment with --revision.',
-    finished: 'A Job that has finished runs again only if you name it, as in job/NAME.',
+      'To restore the old addresses of a recreated Service, delete the Service, and select this point in time with --revision.',
+    finished: 'A finished Job is restored, and runs again, only if you select it by name, as in job/NAME.',
     snapshot: 'If your storage system still has a snapshot, import it with a new VolumeSnapshotContent.',
-    'no-owner': '--orphans undeletes objects without their owner.',
-    'no-definition': 'Undelete the definition first: --kind crd --object-name NAME.',
-    outside: 'Undelete those of a Helm release by --kind and --object-name.',
-    'encryption-key': '--encryption-config FILE checks the keys, and encrypts with the current one.',
+    'no-owner': 'Add --orphans to undelete objects whose owner no longer exists.',
+    'no-definition': 'Undelete the CustomResourceDefinition first, with --kind crd --object-name NAME.',
+    outside: 'To undelete the cluster-scoped objects of a Helm release, select them with --kind and --object-name.',
+    'encryption-key':
+      'Add --encryption-config FILE to check the encryption keys, and to encrypt the objects with the current key.',
     'owner-unknown':
-      '--encryption-config FILE shows the owners of encrypted objects; or name them with --kind and --object-name. While they are missing, Kubernetes deletes restored objects that belong to them.',
-    uninstalled: '--overwrite gives the record of a Helm release its old state.',
+      'Add --encryption-config FILE so that the owners of encrypted objects can be read, or select these objects with --kind and --object-name. As long as they are missing, Kubernetes deletes any restored objects that they own.',
+    uninstalled: 'Add --overwrite to restore the old state of the Helm release record.',
     'release-unknown':
-      '--encryption-config FILE shows the state of a Helm release; or name a --time before `helm uninstall`.',
-    'address-unknown': '--encryption-config FILE shows the addresses of encrypted services.',
-    'needs-api': '--kubeconfig FILE also copies services, jobs and pods.',
-    encrypted: '--encryption-config FILE gives the keys of the API server.',
+      'Add --encryption-config FILE so that the state of the Helm release can be read, or use a --time before `helm uninstall`.',
+    'address-unknown': 'Add --encryption-config FILE so that the addresses of encrypted Services can be read.',
+    'needs-api': 'Add --kubeconfig FILE to also copy Services, Jobs and Pods.',
+    encrypted: "Add --encryption-config FILE to provide the API server's encryption keys.",
   } as Partial<Record<LeftOutReason, string>>,
-  accept: (risks: string) => `--accept ${risks} writes them at your own risk.`,
+  accept: (risks: string) => `Add --accept ${risks} to write these objects anyway, at your own risk.`,
   withoutManagers: (count: number, refusal: string) =>
-    `The API server did not give ${formatNumberOf(count, 'object')} the old field managers (${refusal}). The next server-side apply or helm upgrade needs --force-conflicts.`,
-  replacedData: 'NOT IN USE: the new claim does not have this volume',
-  claims: 'Undelete writes the objects of claims, not the data on their disks',
+    `The API server did not restore the old field managers of ${formatNumberOf(count, 'object')} (${refusal}). The next server-side apply or helm upgrade needs --force-conflicts.`,
+  replacedData: 'NOT IN USE: the new claim is not bound to this volume',
+  claims: 'Undelete restores PersistentVolumeClaim objects, but not the data on their disks',
   claimData: {
     kept: 'the volume still exists',
-    deleting: 'Kubernetes deletes the volume unless it is kept',
+    deleting: 'Kubernetes will delete the volume unless it is retained',
     gone: 'LOST: the volume was deleted',
     taken: 'LOST: the volume belongs to another claim',
-    unbound: 'it had no volume',
-    empty: 'NOT COPIED: it gets a new, empty volume',
+    unbound: 'the claim had no volume',
+    empty: 'NOT COPIED: the claim gets a new, empty volume',
     unknown: 'unknown: check the disk in your storage system',
   } satisfies Record<ClaimData, string>,
   total: (steps: number, present: number, leftOut: number) =>
-    `${keys(steps)} to write, ${formatCount(present)} already there, ${formatCount(leftOut)} left out.`,
+    `${keys(steps)} to write${present === 0 ? '' : `, ${formatCount(present)} already in the cluster`}${leftOut === 0 ? '' : `, ${formatCount(leftOut)} left out`}.`,
   question: (steps: number, reverted: number, target: string) =>
-    `${keys(steps)} will be written to ${target}${reverted === 0 ? '' : `, ${formatCount(reverted)} of them over what was written since`}.`,
-  awaitBackups: 'waiting for the backups to reach the newest changes of the cluster',
-  awaitCollector: 'waiting a minute until the garbage collector knows the restored kind: it would delete resources',
+    `${keys(steps)} will be written to ${target}${reverted === 0 ? '' : `, and ${formatCount(reverted)} of them will overwrite newer values`}.`,
+  awaitBackups: 'waiting for the backups to catch up with the cluster',
+  awaitCollector:
+    "waiting a minute for Kubernetes' garbage collector to discover the restored kind, or it would delete the restored resources",
   awaitNamespaces: (names: string) =>
-    `waiting until ${names} is deleted: until then, Kubernetes deletes what is written`,
+    `waiting until ${names} is deleted, because until then Kubernetes would delete the restored objects`,
   awaitDeletions: (count: number) => `waiting until Kubernetes has removed ${formatNumberOf(count, 'object')}`,
   written: (count: number) => `${keys(count)} written.`,
   verified: (written: number, there: number) =>
-    `${keys(written)} written, ${formatCount(there)} still there when read back.`,
-  changedMeanwhile: 'not written: another writer changed it meanwhile',
-  blocked: (message: string) => `it is back, but its pods are REFUSED: ${message}`,
+    there === written
+      ? `${keys(written)} restored and verified.`
+      : `${keys(written)} written, but only ${formatCount(there)} could be verified.`,
+  changedMeanwhile: 'not written: another client changed it in the meantime',
+  blocked: (message: string) => `restored, but its pods are REFUSED: ${message}`,
   refused: (message: string) => `refused: ${message}`,
-  changedAgain: 'another writer has overwritten it',
+  changedAgain: 'another client has overwritten it',
   vanished: {
-    container: 'gone again with its namespace or definition',
-    owner: 'gone again, probably removed for its owner',
-    lease: 'gone again: its lease has ended',
+    container: 'deleted again, together with its namespace or CustomResourceDefinition',
+    owner: 'deleted again, probably by garbage collection because of its owner',
+    lease: 'deleted again, because its lease has ended',
     deleted: 'another client has deleted it again',
   } satisfies Record<Vanished, string>,
 };
@@ -124,14 +130,14 @@ const ZH: typeof EN = {
   noTime: '未记录的时间',
   justNow: '最新备份之后的时间',
   snapshotEnd: (revision) => `恢复到快照中的状态，revision ${revision}。快照之后写入的内容无法找回。`,
-  named: (when, revision) => `所指定的状态是 revision ${revision}，写入于 ${when}。`,
-  before: (when, revision, what) => `恢复到 ${when}，revision ${revision}：紧接着，${what}。`,
+  named: (when, revision) => `恢复到所指定的状态：revision ${revision}，最后变更于 ${when}。`,
+  before: (when, revision, what) => `恢复到 revision ${revision}，时间为 ${when}，即以下删除发生之前：${what}。`,
   deletion: {
     transaction: (count, first) =>
       count === 1 ? `${first} 被删除` : `一个事务删除了 ${formatCount(count)} 个 key，第一个是 ${first}`,
     series: (count, first) => `${formatCount(count)} 个 key 被接连删除，第一个是 ${first}`,
     lease: (count, first) => `${formatCount(count)} 个绑定租约的 key 消失，第一个是 ${first}`,
-    object: (count, first) => `${first} 被删除${count > 1 ? `，共涉及 ${formatCount(count)} 个 key` : ''}`,
+    object: (count, first) => (count > 1 ? `删除 ${first} 时移除了 ${formatCount(count)} 个 key` : `${first} 被删除`),
   },
   guessed: '此处没有时间记录，这次删除的起点是按 revision 推断的。请核对下面的列表。',
   expiredSince: (count) => `此后有 ${formatCount(count)} 个 key 随租约消失，这不算删除。`,
@@ -166,7 +172,7 @@ const ZH: typeof EN = {
     recreated: '此后已重新创建，内容不同',
     identity: '此后已重新创建，无法套用旧内容',
     volume: '现有的 PVC 和 PV 绝不会被覆盖',
-    busy: '其他写入者在持续修改它',
+    busy: '其他客户端在持续修改它',
     terminating: '仍在删除中',
     lease: '绑定了租约',
     held: '此后已被其他有效租约占用',
@@ -204,7 +210,7 @@ const ZH: typeof EN = {
     held: '运行中的程序可能正以 leader 或锁的形式持有这些 key。--leased-keys renew 会将它们一并回滚。',
     recreated: '--overwrite 可让重新创建的对象恢复旧内容。',
     generated: '--generated 可同时找回控制器会重新生成的对象。',
-    identity: '重新创建的 Service 可先删除，再用 --revision 指定此时刻，即可恢复原地址。',
+    identity: '重新创建的 Service 可先删除，再用 --revision 指定此时间点，即可恢复原地址。',
     finished: '已结束的 Job 只有在按名称指定时（如 job/NAME）才会再次运行。',
     snapshot: '若存储系统中仍有该快照，可用新的 VolumeSnapshotContent 导入。',
     'no-owner': '--orphans 可在去除属主后找回对象。',
@@ -215,7 +221,7 @@ const ZH: typeof EN = {
       '--encryption-config FILE 可读出加密对象的属主；也可用 --kind 和 --object-name 指定它们。只要它们仍然缺失，Kubernetes 就会删除以它们为属主的已恢复对象。',
     uninstalled: '--overwrite 可让 Helm release 的记录恢复原状态。',
     'release-unknown':
-      '--encryption-config FILE 可读出 Helm release 的状态；也可用 --time 指定 `helm uninstall` 之前的时刻。',
+      '--encryption-config FILE 可读出 Helm release 的状态；也可用 --time 指定 `helm uninstall` 之前的时间点。',
     'address-unknown': '--encryption-config FILE 可读出加密 Service 的地址。',
     'needs-api': '--kubeconfig FILE 可一并复制 Service、Job 和 Pod。',
     encrypted: '可用 --encryption-config FILE 提供 API server 的密钥。',
@@ -235,7 +241,7 @@ const ZH: typeof EN = {
     unknown: '未知：请在存储系统中检查磁盘',
   },
   total: (steps, present, leftOut) =>
-    `将写入 ${formatCount(steps)} 个 key，${formatCount(present)} 个已存在，${formatCount(leftOut)} 个不写入。`,
+    `将写入 ${formatCount(steps)} 个 key${present === 0 ? '' : `，${formatCount(present)} 个已存在`}${leftOut === 0 ? '' : `，${formatCount(leftOut)} 个不写入`}。`,
   question: (steps, reverted, target) =>
     `将向 ${target} 写入 ${formatCount(steps)} 个 key${reverted === 0 ? '' : `，其中 ${formatCount(reverted)} 个会覆盖此后写入的内容`}。`,
   awaitBackups: '正在等待备份追上集群的最新变更',
@@ -243,11 +249,14 @@ const ZH: typeof EN = {
   awaitNamespaces: (names) => `正在等待 ${names} 删除完成：在此之前，Kubernetes 会删除写入的对象`,
   awaitDeletions: (count) => `正在等待 Kubernetes 删除 ${formatCount(count)} 个对象`,
   written: (count) => `已写入 ${formatCount(count)} 个 key。`,
-  verified: (written, there) => `已写入 ${formatCount(written)} 个 key，回读时 ${formatCount(there)} 个仍然存在。`,
-  changedMeanwhile: '未写入：期间被其他写入者修改',
+  verified: (written, there) =>
+    there === written
+      ? `已恢复并验证 ${formatCount(written)} 个 key。`
+      : `已写入 ${formatCount(written)} 个 key，但只有 ${formatCount(there)} 个通过验证。`,
+  changedMeanwhile: '未写入：期间被其他客户端修改',
   blocked: (message) => `已找回，但其 Pod【被拒绝】：${message}`,
   refused: (message) => `被拒绝：${message}`,
-  changedAgain: '已被其他写入者覆盖',
+  changedAgain: '已被其他客户端覆盖',
   vanished: {
     container: '已随其命名空间或定义再次消失',
     owner: '已再次消失，很可能因其属主而被删除',

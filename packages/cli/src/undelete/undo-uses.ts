@@ -5,8 +5,8 @@ import { isOn, when } from '../options/common-uses.ts';
 type UndoOptions = SourceOptions & { kubeconfig?: unknown; output: string; plan: boolean };
 
 /**
- * Describes what `undelete` and `rollback` use.
- * @param idleWithApi Further options that have no effect with --kubeconfig.
+ * Returns the requirements of `undelete` and `rollback`, such as backups and a connection to etcd.
+ * @param idleWithApi Additional options that have no effect with --kubeconfig.
  */
 export function undoUses(options: UndoOptions, idleWithApi: readonly string[]): Uses {
   return { ...readsMoments(options, writerUses(options, idleWithApi)), findsApiServerKeys: true };
@@ -18,7 +18,10 @@ function writerUses(options: UndoOptions, idleWithApi: readonly string[]): Uses 
     return { idle: [{ sections: ['etcd', 'write'], options: ['overwrite', 'yes', 'kubeconfig'], because }] };
   }
   if (isOn(options, 'kubeconfig')) {
-    const because = { en: 'with --kubeconfig, the API server writes', zh: '使用 --kubeconfig 时由 API server 写入' };
+    const because = {
+      en: 'with --kubeconfig, objects are written through the API server',
+      zh: '使用 --kubeconfig 时由 API server 写入',
+    };
     return {
       writes: when(!options.plan, { options: ['kubeconfig'] }),
       idle: [{ sections: ['etcd', 'write'], options: ['accept', ...idleWithApi], because }],

@@ -48,7 +48,7 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
     say(volumeOutcomeLines({ volumes: this.#note(outcome) }, namingOf(outcome)));
   }
 
-  /** Asks whether the pending deletions of a plan shall be cancelled. --yes does not answer that. */
+  /** Asks whether to cancel the pending deletions in a plan. --yes does not answer this question. */
   async askToCancel(planned: Planned): Promise<boolean> {
     const options = this.#options;
     const open =
@@ -63,8 +63,8 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
   }
 
   /**
-   * Adds to the result what later plans cannot see: volumes that had been released, kept volumes outside the selection, and cancelled
-   * deletions.
+   * Adds facts to the result that later plans can no longer see: volumes that had been released, retained volumes outside the selection,
+   * and cancelled deletions.
    */
   complete<Result extends VolumeReport>(result: Result): Result {
     const { volumes: planned = [], pendingDeletions: open = [] } = result;

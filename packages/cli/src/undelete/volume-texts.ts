@@ -7,42 +7,44 @@ type Action = NonNullable<UndeleteResult['pendingDeletions']>[number]['action'];
 const EN = {
   headings: { volume: 'volume', claim: 'claim', policy: 'policy', object: 'object', deletion: 'its deletion' },
   endangered: (count: number) =>
-    `FIRST: Kubernetes is about to delete ${formatNumberOf(count, 'volume')} with the data. The policy Retain keeps ${count === 1 ? 'it' : 'them'}.`,
-  byHand: 'Without --plan, this command sets that policy before anything else. To set it by hand, run now:',
-  kept: 'These volumes have the policy Retain, which keeps their disks',
+    `URGENT: Kubernetes is about to delete ${formatNumberOf(count, 'volume')}, including the data. Setting the reclaim policy to Retain prevents this.`,
+  byHand: 'Without --plan, this command sets that policy first. To set it by hand, run this now:',
+  kept: 'These volumes have the reclaim policy Retain, which protects their disks',
   question: (count: number) =>
-    `${formatNumberOf(count, 'volume')} will get the policy Retain now, before the rest is planned.`,
+    `The reclaim policy of ${formatNumberOf(count, 'volume')} will be set to Retain now, before the remaining steps are planned.`,
   state: {
-    endangered: (name: string) => `${name} could NOT be kept: Kubernetes deletes it with its data.`,
+    endangered: (name: string) => `${name} could NOT be protected: Kubernetes will delete it, including its data.`,
     kept: (name: string, policy: string) =>
-      `${name} is kept with the policy Retain. It gets ${policy} back when a run of this command finds it bound to its claim.`,
-    bound: (name: string, policy: string) => `${name} is bound to its claim, and has the policy ${policy} again.`,
+      `${name} is protected by the reclaim policy Retain. The policy is reset to ${policy} when a run of this command finds the volume bound to its claim.`,
+    bound: (name: string, policy: string) =>
+      `${name} is bound to its claim, and has the reclaim policy ${policy} again.`,
     lost: (name: string) => `${name} is LOST: Kubernetes has deleted it.`,
   } satisfies Record<State, (name: string, policy: string) => string>,
   staysKept: (name: string, isBound: boolean) =>
-    `${name} is ${isBound ? 'bound to its claim, and ' : ''}kept with the policy Retain.`,
+    `${name} is ${isBound ? 'bound to its claim, and ' : ''}protected by the reclaim policy Retain.`,
   wasReleased: (names: string) =>
     `Kubernetes had already released ${names}, so a provisioner may have begun to delete the disk. Check it in your storage system.`,
-  pending: 'Deletions that are only pending',
+  pending: 'Deletions that have not finished yet',
   action: {
     cancel: 'will be cancelled',
     cancelled: 'is cancelled',
     missed: 'could NOT be cancelled',
-    await: 'goes on; the claim returns after it',
-    leave: 'goes on when nothing uses the object any more',
+    await: 'continues; the claim is restored afterwards',
+    leave: 'continues once nothing uses the object',
   } satisfies Record<Action, string>,
   lostOwner: (owner: string) => `its owner ${owner} is gone, so cancelling also needs --orphans`,
-  cancelHint: '--cancel-deletion takes them out of their deletion, with access to etcd; --yes does not confirm that.',
+  cancelHint:
+    'Add --cancel-deletion to cancel these deletions, which requires access to etcd. --yes does not confirm this.',
   cancelQuestion: (names: string) =>
-    `The deletion of ${names} can be cancelled by a write to etcd. Kubernetes itself offers no way to do that.`,
+    `The deletion of ${names} can be cancelled by writing directly to etcd. Kubernetes itself offers no way to do that.`,
   awaitClaims: (count: number) =>
-    `waiting until ${formatNumberOf(count, 'claim')} of stopping pods can return; --cancel-deletion needs no wait`,
+    `waiting for pods to stop, so that ${formatNumberOf(count, 'claim')} can be restored; --cancel-deletion avoids this wait`,
 };
 
 const ZH: typeof EN = {
   headings: { volume: '卷', claim: 'PVC', policy: '回收策略', object: '对象', deletion: '其删除' },
   endangered: (count) =>
-    `【首先】Kubernetes 即将删除 ${formatCount(count)} 个卷及其数据。将回收策略改为 Retain 可保住它们。`,
+    `【紧急】Kubernetes 即将删除 ${formatCount(count)} 个卷及其数据。将回收策略改为 Retain 可保住它们。`,
   byHand: '不带 --plan 时，本命令会最先设置该策略。若要手动设置，请立即执行：',
   kept: '这些卷已用 Retain 策略保住磁盘',
   question: (count) => `将立即把 ${formatCount(count)} 个卷的回收策略改为 Retain，然后再制定其余计划。`,

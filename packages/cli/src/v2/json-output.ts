@@ -5,8 +5,8 @@ import type { JsonOutput } from '../output/json-output-type.ts';
 const v2MigratedSchema = z.object({
   isPlan: z.boolean(),
   written: z.int(),
-  present: z.int().describe('with the same value in v3'),
-  different: z.array(z.string().describe('keys with another value in v3, which stays')),
+  present: z.int().describe('keys that already have the same value in v3'),
+  different: z.array(z.string().describe('keys that have a different value in v3, and are not changed')),
   expired: z.int(),
 });
 

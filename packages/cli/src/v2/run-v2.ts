@@ -31,7 +31,7 @@ export async function runV2(
     throw new UsageError([
       {
         message: { en: `v2 ${action} needs a data directory`, zh: `v2 ${action} 需要数据目录` },
-        remedy: { en: `Write v2 ${action} /var/lib/etcd.`, zh: `请写 v2 ${action} /var/lib/etcd。` },
+        remedy: { en: `For example, run v2 ${action} /var/lib/etcd.`, zh: `请写 v2 ${action} /var/lib/etcd。` },
       },
     ]);
   }
@@ -39,7 +39,7 @@ export async function runV2(
   const keys = await readV2Keys({ dataDir, walDir: options.walDir, signal: cancel.signal });
   if (keys.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
-      message: { en: `${dataDir} holds no keys of the v2 API`, zh: `${dataDir} 中没有 v2 API 的 key` },
+      message: { en: `${dataDir} contains no keys of the v2 API`, zh: `${dataDir} 中没有 v2 API 的 key` },
     });
   }
   if (action === 'export') return print(keys, options.output);
@@ -61,7 +61,7 @@ export async function runV2(
       zh: `有 ${done.different.length} 个 key 在 v3 中已存在且值不同：${done.different.slice(0, 3).join('、')}`,
     },
     remedy: {
-      en: 'Delete them there if those of v2 count, or keep both with --to-prefix.',
+      en: 'To use the v2 values, delete these keys in v3 first. To keep both values, use --to-prefix.',
       zh: '若以 v2 的值为准，请先在 v3 中删除它们；或用 --to-prefix 保留两者。',
     },
   });

@@ -7,13 +7,13 @@ const { etcdSnapshotTimeout: _, etcdDefragTimeout: __, ...reachFlags } = etcdFla
 
 export const v2Flags = {
   walDir: directory({
-    en: 'write-ahead log, if outside the data directory',
+    en: 'WAL directory, if it is outside the data directory',
     zh: 'WAL 目录（与数据目录分开时）',
   }),
   toPrefix: text({
     form: 'verbatim',
     value: 'prefix',
-    en: 'migrate: prefix for each key',
+    en: 'migrate: prefix to prepend to each key',
     zh: 'migrate：在每个 key 之前加上该前缀',
   }),
   plan: boolean({

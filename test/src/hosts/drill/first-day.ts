@@ -69,7 +69,7 @@ export async function runFirstDay(names = Object.keys(LAYOUTS), isVerbose = fals
         const shown = await runInTerminal(line, {
           ...others,
           env: { PATH: `${PROGRAM_FOLDER}/bin:${NODE_ENVIRONMENT.PATH}`, HOME: home, ...env },
-          answers: { '[sudo] password': `${PASSWORD}\r`, 'off for certain?': 'y\r', 'Go on?': 'y\r', ...answers },
+          answers: { '[sudo] password': `${PASSWORD}\r`, 'are shut down?': 'y\r', 'Go on?': 'y\r', ...answers },
         });
         console.log(`  ${line}${isVerbose ? `\n${shown}` : ''}`);
         assert.ok(!shown.includes(PASSWORD), 'The password was shown');
@@ -158,7 +158,7 @@ async function loseQuorum({ layout, hosts, survivor, type, etcdctl, awaitAlert }
   assert.match(await type('etcd-ops status', STATUS), /recover quorum/);
   if (layout.hasV2) await survivor.run('systemctl stop etcd');
   const output = await type(commandIn(alert, 'recover quorum'));
-  assert.match(output, /Its backups go on/);
+  assert.match(output, /The backups continue/);
   if (layout.hasV2) {
     assert.ok(output.includes('v2 API (/old)'), output);
     assert.match(await survivor.run(`${commandIn(output, 'v2 export')}; cat v2-keys.json`), /\/old/);
@@ -185,7 +185,7 @@ async function interruptRecoveries({ survivor, type, etcdctl, awaitAlert }: Day)
   await type(commandIn(reports.at(-1)!, 'recover cluster'), cancelAt('Compare the members'));
   await etcdctl('put k after');
   const refusal = await type(recover, { exitCodes: [ERROR_CODES.RECOVERY_RUNNING.exit] });
-  assert.match(await type(commandIn(refusal, 'recover cluster')), /has restored nothing/);
+  assert.match(await type(commandIn(refusal, 'recover cluster')), /This run restored nothing/);
   assert.equal(await etcdctl('get k'), 'k\nafter\n');
   await type(commandIn(reports[0]!, 'recover undo'));
   assert.equal(await etcdctl('get k'), 'k\nlast\n');

@@ -28,7 +28,7 @@ export async function runReplySteps(): Promise<void> {
 
   console.log('  the events come back through a pipe');
   writeFileSync(SCRIPT, `${ofEvents.steps.join('\n')}\necho the script goes on\n`);
-  assert.match(await bash(`cat ${SCRIPT} | bash -e`), /Its backups go on.*the script goes on/s);
+  assert.match(await bash(`cat ${SCRIPT} | bash -e`), /The backups continue.*the script goes on/s);
   assert.deepEqual(await values(), ['a mistake', 'events']);
   assert.equal(await events.get('other'), undefined);
 

@@ -6,17 +6,17 @@ import { isNewestState } from '../stale-watches.ts';
 const KEYS_NAMED_MAX = 10;
 
 interface Reading {
-  /** The restored database. Without it, the state is read from the backups. */
+  /** The path of the restored database. If it is absent, the state is read from the backups. */
   database?: string;
-  /** Backups of any size are read, if they hold an earlier state of Kubernetes. */
+  /** Whether to read the backups regardless of their size, when an earlier state of a Kubernetes cluster is restored. */
   isThorough?: boolean;
   scratchDir?: string | undefined;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Warns of what Kubernetes would meet in a restored state: terminating namespaces, and objects whose encryption key is retired. Every plan
- * and every result gets these warnings here.
+ * Warns about problems that Kubernetes would have with a restored state: terminating namespaces, and objects that are encrypted with a
+ * retired key. All restore plans and results get these warnings from this function.
  */
 export async function kubernetesWarnings(planned: PlannedRestore, reading: Reading): Promise<Warning[]> {
   const { plan, captured, keyEvidence } = planned;
@@ -45,7 +45,8 @@ async function readState(
   const state = await stateInPlan(store, plan, { ...options, identities });
   if (state.isWhole || !isPast) return state;
   if (plan.deltas.length === 0) {
-    // Nothing was read so far. Kubernetes renews its leases all the time, so any delta shows whether it is worth reading the full.
+    // Nothing has been read yet. Kubernetes constantly renews its leases, so any delta shows whether the cluster is a Kubernetes cluster,
+    // and whether the full snapshot is worth reading.
     const deltas = captured?.timelines.find(({ timeline }) => timeline === plan.timeline)?.deltas.slice(-1) ?? [];
     const last = { full: plan.full, deltas, revision: deltas[0]?.last ?? plan.revision };
     state.hasObjects = (await stateInPlan(store, last, { ...options, identities })).hasObjects;
@@ -54,7 +55,10 @@ async function readState(
   return await stateInPlan(store, plan, { ...options, identities, bytesMax: Infinity }).catch(orElse(state));
 }
 
-/** Keys are compared by provider and name, which are the header of each value. A new secret under an old name is not noticed. */
+/**
+ * Compares encryption keys by provider and name, which each encrypted value has in its header. A new secret that reuses an old key name is
+ * not detected.
+ */
 async function keyWarnings(
   planned: PlannedRestore,
   state: KubernetesState,
@@ -71,13 +75,13 @@ async function keyWarnings(
     const missing = [...needed].filter((form) => !keyEvidence.reads(form));
     return missing.length === 0 ? [] : [new Warning('encryptionKeysMissing', { ...factsOf(missing), isCertain: true })];
   }
-  // A configuration usually keeps the provider identity, although no stored object shows that.
+  // A configuration usually still contains the provider `identity`, even if no stored object uses it.
   needed.delete('plain');
   if (needed.size === 0) return [];
   const readReplaced = async () =>
     keyEvidence?.kind === 'database' ? await stateInDatabase(keyEvidence.path, { withForms: true, signal }) : undefined;
   const replaced = await readReplaced().catch(orElse(undefined));
-  // The replaced data may itself be an earlier restore, which says nothing about the present keys.
+  // The replaced data may itself come from an earlier restore, in which case it does not show which keys are in use today.
   const isLater = (replaced?.lastWrite?.revision ?? 0) > plan.revision;
   if (!isLater && !isPast) return [];
   const later = isLater ? replaced : ((await readNewest(planned, state, signal).catch(orElse(undefined))) ?? replaced);
@@ -89,7 +93,10 @@ async function keyWarnings(
     : [new Warning('encryptionKeysUnchecked', factsOf(unused))];
 }
 
-/** Reads the newest state of the backups. If that has no later full, it continues from the restored `state`, which it changes. */
+/**
+ * Reads the newest state in the backups. If there is no later full snapshot, the deltas are applied to the restored `state`, which is
+ * modified.
+ */
 async function readNewest(
   { plan: { timeline, revision }, objects, captured }: PlannedRestore,
   state: KubernetesState,
@@ -101,13 +108,13 @@ async function readNewest(
   return await stateInPlan(objects.store, newest, { withForms: true, earlier, identities: objects.identities, signal });
 }
 
-/** Turns `aescbc:v1:key1` into `key1 (aescbc)`. It escapes control characters, because any writer of etcd chooses these names. */
+/** Turns `aescbc:v1:key1` into `key1 (aescbc)`. Control characters are escaped, because any etcd client can write these names. */
 function describeForm(form: string): string {
   const [provider, , ...name] = keyText(Buffer.from(form)).split(':');
   return name.length === 0 ? 'identity' : `${name.join(':')} (${provider})`;
 }
 
-/** Returns the flags that select the host files of the restored time. */
+/** Returns the flags that select the host files that were backed up at the restored point in time. */
 function hostFilesFlags({ plan, captured }: PlannedRestore): string[] | undefined {
   const full = captured?.timelines
     .flatMap(({ fulls }) => fulls)
@@ -122,7 +129,10 @@ function hostFilesFlags({ plan, captured }: PlannedRestore): string[] | undefine
   return ['--files-host', full.hostFiles!.at(-1)!.host, ...moment.map(String)];
 }
 
-/** A warning must not fail a restore, and the restore itself reports the objects that it needs and cannot read. */
+/**
+ * Returns an error handler that falls back to a value. Computing a warning must not fail a restore, which reports unreadable objects
+ * itself.
+ */
 function orElse<Fallback>(fallback: Fallback): (error: unknown) => Fallback {
   return (error) => {
     if (isEtcdOpsError(error, 'CANCELLED')) throw error;

@@ -4,8 +4,9 @@ import type { PlannedRestore } from '../plan-restore.ts';
 type Cluster = Pick<RestoreOptions, 'dataDirs' | 'initialCluster' | 'token' | 'raftTerm'>;
 
 /**
- * Chooses the raft term of a restore, unless the caller has. It is raised only if all members are written together. Separate runs would
- * choose different terms, and a single member with a raised one would depose the leader of old members that still run.
+ * Chooses the raft term of a restore, unless the caller has specified one. The term is increased only if all members are restored together.
+ * Separate runs would choose different terms, and a single member with a higher term would force the leader of any old members that are
+ * still running to step down.
  */
 export function planTerm(
   { plan, captured }: Pick<PlannedRestore, 'plan' | 'captured'>,
@@ -14,12 +15,14 @@ export function planTerm(
   if (raftTerm !== undefined || dataDirs.length === initialCluster.length) {
     return { raftTerm: raftTerm ?? raisedTerm(Date.now()), warnings: [] };
   }
-  // A file, or an import, has the id 0 if its cluster is not known.
+  // A snapshot file or an imported backup has the cluster ID 0 if its cluster is unknown.
   const ids = ['0', computeMembership(initialCluster, token).clusterId.toString(16)];
   const fulls = [plan.full, ...(captured?.timelines.at(-1)?.fulls.slice(-1) ?? [])];
   const mayKeepId = fulls.some(({ manifest }) => ids.includes(manifest.clusterId));
   return { raftTerm, warnings: mayKeepId ? [TERM_FALLS] : [] };
 }
 
-/** This also holds for every snapshot file, because etcd's own restore begins with the first term. */
+/**
+ * The warning that the raft term decreases. It also applies to every snapshot file, because etcd's own restore starts at the first term.
+ */
 export const TERM_FALLS = new Warning('raftTermFalls', {});

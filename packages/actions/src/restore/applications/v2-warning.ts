@@ -3,7 +3,7 @@ import { shellLine } from '@etcd-ops/texts';
 
 const NAMES_MAX = 5;
 
-/** Where the old data lies. `host` is set if that is not on this machine. */
+/** The location of the old data. `host` is set if the data is on another machine. */
 interface OldData {
   host?: string | undefined;
   dataDir: string;
@@ -15,7 +15,10 @@ export function v2NamesOf(keys: readonly { key: string }[]): string[] {
   return [...new Set(keys.map(({ key }) => key.split('/', 2).join('/')))].toSorted().slice(0, NAMES_MAX);
 }
 
-/** Names the keys of the v2 API that a restore drops, and the command that saves them. Without names, it is unknown whether there are any. */
+/**
+ * Returns a warning that lists the v2 API keys that a restore drops, with the command that exports them. If `names` is empty, it is unknown
+ * whether such keys exist.
+ */
 export function v2Warning(names: readonly string[], { host, dataDir, walDir }: OldData): Warning {
   const log = walDir === undefined ? [] : ['--wal-dir', walDir];
   const words = [...(host === undefined ? [] : ['sudo']), 'etcd-ops', 'v2', 'export', dataDir, ...log, '-o', 'json'];
@@ -26,7 +29,7 @@ export function v2Warning(names: readonly string[], { host, dataDir, walDir }: O
   });
 }
 
-/** Returns that warning if the old data has any such keys. */
+/** Returns the `v2Warning` if the old data contains any v2 API keys. */
 export function v2Warnings(keys: readonly { key: string }[], place: OldData): Warning[] {
   return keys.length === 0 ? [] : [v2Warning(v2NamesOf(keys), place)];
 }

@@ -5,7 +5,7 @@ import { makeDirectories, writeFileAtomic } from '@etcd-ops/core';
 import { giveTo, missingParents, type Owner } from '../owner.ts';
 import { CONTENT, FILLED, type InPlace, STAGED, stagedName } from './folder-names.ts';
 
-/** Returns whether the staging folder of this restore holds the complete new data. */
+/** Returns whether the staging folder of this restore contains the complete new data. */
 export function isFilled({ id, dataDir }: InPlace): boolean {
   return existsSync(join(dataDir, stagedName(id), FILLED));
 }
@@ -55,8 +55,8 @@ async function prepare(directory: string, staged: string): Promise<void> {
 }
 
 /**
- * Returns the owner of the old data, or of the nearest folder above it. Returns undefined unless this process is root, which alone may
- * chown.
+ * Returns the owner of the old data, or of the nearest parent folder. Returns undefined unless this process runs as root, because only root
+ * can change the owner of files.
  */
 async function findOwner(dataDir: string): Promise<Owner | undefined> {
   if (process.geteuid?.() !== 0) return undefined;

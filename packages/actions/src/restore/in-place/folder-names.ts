@@ -1,4 +1,7 @@
-/** Folders of a restore lie inside the data directory, because that may be the root of its volume. etcd only warns of them. */
+/**
+ * The folders of an in-place restore are inside the data directory, because the data directory may be the root of a volume. etcd only logs
+ * a warning about unexpected folders.
+ */
 
 /** The directories of a member, and the restore that replaces their data. */
 export interface InPlace {
@@ -11,17 +14,17 @@ export interface InPlace {
 export const STAGED = /^restore-([0-9a-f]{8})$/;
 export const ASIDE = /^before-restore-[0-9a-f]{8}(?:\.part)?$/;
 
-/** Names the folder that holds the new data until it is moved into place. */
+/** Returns the name of the staging folder, which contains the new data until it is moved into place. */
 export function stagedName(id: string): string {
   return `restore-${id}`;
 }
 
-/** Names the folder to which the old data is moved. It is never deleted automatically. */
+/** Returns the name of the folder to which the old data is moved. That folder is never deleted automatically. */
 export function asideName(id: string): string {
   return `before-restore-${id}`;
 }
 
-/** This marker in the staged folder says that all new files are complete and have their owner. */
+/** A marker file in the staging folder. It indicates that all new files are complete and have the right owner. */
 export const FILLED = 'filled';
-/** This subfolder of the staged folder holds the new files, laid out as in the data directory. */
+/** The subfolder of the staging folder that contains the new files, in the same layout as the data directory. */
 export const CONTENT = 'new';

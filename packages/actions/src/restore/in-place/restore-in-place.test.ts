@@ -18,8 +18,8 @@ test('a lost disk gets the membership that the backups record', () => {
 });
 
 test('a recorded member of several is refused without its data, and after it has started alone', () => {
-  expect(() => keptIds([1n, 2n, 3n])).toThrow('one of several');
-  expect(() => keptIds([1n, 2n, 3n], [2n])).toThrow('one of several');
+  expect(() => keptIds([1n, 2n, 3n])).toThrow('a cluster with several members');
+  expect(() => keptIds([1n, 2n, 3n], [2n])).toThrow('a cluster with several members');
 });
 
 test('another single etcd may take the backups of several members', () => {

@@ -1,11 +1,12 @@
 /**
- * `restore --replace` takes a stopped single etcd back in its own data directory.
+ * Implements `restore --replace`, which restores a stopped single-member etcd in its existing data directory.
  *
  * 1. `stopped-member.ts` locks the directory, and reads its owner, membership and revision.
- * 2. The plan keeps that membership, and raises the revision and the raft term above all that a client can have seen.
- * 3. `fill-member.ts` restores beside the old data, and `swap-member.ts` exchanges the two. The operator's Jobs use these two steps, too.
+ * 2. The plan keeps that membership, and bumps the revision and the raft term above any values that a client can have seen.
+ * 3. `fill-member.ts` restores into a staging folder next to the old data, and `swap-member.ts` swaps the old and the new data. The Jobs of
+ *    the Kubernetes operator also use these two steps.
  *
- * The old data is never deleted, and is not moved before the new data is whole.
+ * The old data is never deleted, and is not moved until the new data is complete.
  */
 import { randomBytes } from 'node:crypto';
 import { lchown, rmdir } from 'node:fs/promises';
@@ -33,20 +34,25 @@ import { asideName } from './folder-names.ts';
 import type { StoppedMember } from './stopped-member.ts';
 import { swapMember } from './swap-member.ts';
 
-/** After a crash, clients have seen revisions that only the log has. etcd commits its database far more often than this. */
+/**
+ * A safety margin for revisions that clients saw before a crash, but that are only in the WAL. etcd commits its database far more often
+ * than once in this many revisions.
+ */
 const UNCOMMITTED_REVISIONS_MAX = 1_000_000;
 
 export interface InPlacePlan {
   restore: PlannedRestore;
   old: StoppedMember;
   directories: MemberPlan;
-  /** The member and cluster ids to keep. Absent if neither the old data nor the backups name the member, in which case the flags apply. */
+  /**
+   * The member and cluster IDs to keep. If neither the old data nor the backups identify the member, this is absent and the flags apply.
+   */
   membership: Membership | undefined;
 }
 
 /**
- * Fits a restore to the member that it replaces.
- * @param planned Has no safe bump, because the old data may need a larger one.
+ * Adapts a restore plan to the member whose data it replaces.
+ * @param planned A plan without a safe bump, because the old data may require a larger bump.
  * @throws EtcdOpsError MEMBER_ALONE, USAGE.
  */
 export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: MemberPlan): InPlacePlan {
@@ -71,7 +77,7 @@ export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: 
         warnings: [...plan.warnings, ...oldDataWarnings(planned, old), ...v2Warnings(old.v2Keys ?? [], old)],
       },
       keyEvidence: old.database === undefined ? undefined : { kind: 'database', path: old.database },
-      // An alarm of the old cluster would keep the new one from taking writes.
+      // Alarms are cleared, because an alarm of the old cluster would prevent the restored cluster from accepting writes.
       changes: { ...changes, bumpRevision: by, clearAlarms: true },
       bumped: { by, revision },
     },
@@ -79,8 +85,8 @@ export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: 
 }
 
 /**
- * Returns the report, and the folders that now keep the old data.
- * @throws EtcdOpsError as `applyClusterRestore`; DATA_DIR_IN_USE if etcd was started meanwhile.
+ * Performs the in-place restore. Returns the report, and the folders to which the old data was moved.
+ * @throws EtcdOpsError as `applyClusterRestore`; DATA_DIR_IN_USE if etcd was started in the meantime.
  */
 export async function applyInPlace(
   { restore, old, directories: { members, ...cluster }, membership }: InPlacePlan,
@@ -106,11 +112,11 @@ export async function applyInPlace(
   const movedTo: string[] = [];
   for (const directory of walDir === undefined ? [dataDir] : [dataDir, walDir]) {
     const aside = join(directory, asideName(place.id));
-    // Start scripts that walk the data directory do so as the user of etcd.
+    // Start scripts that traverse the data directory run as etcd's user, so that user needs access to this folder too.
     if (owner !== undefined) {
       await lchown(aside, owner.uid, owner.gid);
     }
-    // Only an empty folder can be removed.
+    // `rmdir` removes the folder only if it is empty, which means that there was no old data.
     await rmdir(aside).catch(() => movedTo.push(aside));
   }
   const placed = { ...report.members[0]!, dataDir, walDir: walDir ?? join(dataDir, 'member', 'wal') };
@@ -126,7 +132,7 @@ function keptMembership(
 ): Membership | undefined {
   const members = old.members ?? recorded;
   const [own] = members;
-  // A member that has lost its disk may have started as a cluster of its own.
+  // A member that lost its disk may have restarted as a new single-member cluster.
   const isRecorded = recorded.some(({ peerUrls }) => peerUrls.some((url) => own?.peerUrls.includes(url)));
   const several = [members, given.initialCluster, isRecorded ? recorded : []].find(({ length }) => length > 1);
   if (several !== undefined) {
@@ -138,7 +144,7 @@ function keptMembership(
     }
     return undefined;
   }
-  // etcd stores the name only when the member has started.
+  // etcd stores a member's name only after the member has started.
   const member = { id: own.id, name: own.name || given.members[0]!.member, peerUrls: own.peerUrls };
   const backedUp = BigInt(`0x${plan.full.manifest.clusterId}`);
   const clusterId = old.clusterId ?? (backedUp || computeMembership([member], given.token).clusterId);
@@ -146,20 +152,20 @@ function keptMembership(
 }
 
 /**
- * Chooses the revision after the bump. It must also exceed that of the old data, because the backups may have missed the bump of an earlier
- * restore.
+ * Chooses the revision to bump to. It must also exceed the revision of the old data, because the backups may have missed the bump of an
+ * earlier restore.
  */
 function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore, old: StoppedMember): number {
   const reached = old.revision ?? 0;
   if (bumped !== undefined && bumped.revision <= reached) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `--bump-revision leads to revision ${bumped.revision}, but clients have already seen ${reached}`,
-        zh: `--bump-revision 只提高到 revision ${bumped.revision}，而客户端已见过 ${reached}`,
+        en: `--bump-revision bumps the revision only to ${bumped.revision}, but clients have already seen revision ${reached}`,
+        zh: `--bump-revision 只把 revision 提升到 ${bumped.revision}，而客户端已见过 revision ${reached}`,
       },
       remedy: {
-        en: 'Omit it and --mark-compacted, because --replace raises the revision far enough.',
-        zh: '请去掉它和 --mark-compacted：--replace 会把 revision 提得足够高。',
+        en: 'Omit --bump-revision and --mark-compacted. --replace bumps the revision far enough by itself.',
+        zh: '请去掉 --bump-revision 和 --mark-compacted。--replace 会自动把 revision 提升到足够高。',
       },
     });
   }
@@ -173,7 +179,7 @@ function oldDataWarnings({ plan, captured, origin }: PlannedRestore, old: Stoppe
   if (!hasData) {
     return [new Warning('nothingReplaced', { path: dataDir })];
   }
-  // An import has the id 0 if its cluster is not known.
+  // An imported backup has the cluster ID 0 if its cluster is unknown.
   const [own, backedUp] = [clusterId?.toString(16), origin?.clusterId ?? '0'];
   if (own !== undefined && backedUp !== '0' && own !== backedUp) {
     return [new Warning('replacesOtherCluster', { own, backedUp })];
@@ -186,11 +192,11 @@ function oneOfSeveral(path: string, members: readonly MemberSpec[]): EtcdOpsErro
   const names = members.map(({ name, peerUrls }) => name || peerUrls.join(' ')).toSorted();
   return new EtcdOpsError('MEMBER_ALONE', {
     message: {
-      en: `${path} belongs to one of several members (${names.join(', ')}), which cannot go back alone`,
-      zh: `${path} 属于多个成员（${names.join('、')}）之一，不能单独回到过去`,
+      en: `${path} belongs to a cluster with several members (${names.join(', ')}), and one member cannot be restored on its own`,
+      zh: `${path} 属于包含多个成员（${names.join('、')}）的集群，不能只恢复其中一个成员`,
     },
     remedy: {
-      en: 'Nothing was touched. `etcd-ops rollback` takes the keys of the running cluster back, and `etcd-ops restore --all-members` writes new directories for all members.',
+      en: 'Nothing was changed. To revert keys in the running cluster, use `etcd-ops rollback`. To create new data directories for all members, use `etcd-ops restore --all-members`.',
       zh: '未改动任何内容。`etcd-ops rollback` 可回退运行中集群的 key；`etcd-ops restore --all-members` 可为所有成员生成新目录。',
     },
     facts: { path },
@@ -200,12 +206,12 @@ function oneOfSeveral(path: string, members: readonly MemberSpec[]): EtcdOpsErro
 function unknownMembers(path: string): EtcdOpsError {
   return new EtcdOpsError('MEMBER_ALONE', {
     message: {
-      en: `Neither the damaged data in ${path} nor the backups say whether this etcd has other members`,
+      en: `Cannot determine whether this etcd has other members: the data in ${path} is damaged, and the backups do not record the members`,
       zh: `无法从 ${path} 中已损坏的数据或备份得知该 etcd 是否还有其他成员`,
     },
     remedy: {
-      en: 'If it has none, move the folder "member" out of there, and repeat this with the --name and --initial-cluster of etcd.',
-      zh: '若没有，请把其中的 "member" 目录移走，再带上 etcd 的 --name 与 --initial-cluster 重新执行。',
+      en: 'If it is the only member, move the folder "member" out of the data directory, and run this command again with the --name and --initial-cluster that etcd uses.',
+      zh: '若没有其他成员，请把 "member" 目录移出数据目录，再带上 etcd 所用的 --name 与 --initial-cluster 重新执行本命令。',
     },
     facts: { path },
   });

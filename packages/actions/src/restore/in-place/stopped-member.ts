@@ -22,10 +22,10 @@ import { ASIDE, asideName, type InPlace, STAGED } from './folder-names.ts';
 
 type Directories = Omit<InPlace, 'id'>;
 
-/** The data that a restore is going to replace. Each fact is absent where the data is missing or damaged. */
+/** The data that a restore is going to replace. A field is absent if the data that it comes from is missing or damaged. */
 export interface StoppedMember extends Directories {
   hasData: boolean;
-  /** It is set only if this process is root, because etcd could not read files that root owns. */
+  /** The owner to give the restored files. It is set only if this process runs as root, because etcd could not read files owned by root. */
   owner: Owner | undefined;
   members?: Membership['members'] | undefined;
   clusterId?: bigint | undefined;
@@ -33,12 +33,12 @@ export interface StoppedMember extends Directories {
   database?: string;
   term?: number | undefined;
   v2Keys?: V2Key[];
-  /** It is set if etcd still runs on the directory, which only a preview tolerates. */
+  /** The error to report if etcd is still running on the directory. Only a preview continues in that case. */
   inUse?: EtcdOpsError | undefined;
 }
 
 /**
- * Reads the data of a stopped member. Unless it is a preview, other restores are kept out of the directory until the scope ends.
+ * Reads the data of a stopped member. Except in a preview, the directory is locked against other restores until the result is disposed.
  * @throws EtcdOpsError DATA_DIR_FOREIGN, DATA_DIR_IN_USE, USAGE, DISK_FAILED.
  */
 export async function openStoppedMember(
@@ -55,7 +55,7 @@ export async function openStoppedMember(
         en: `Another restore is replacing the data in ${dataDir}`,
         zh: `另一个恢复正在替换 ${dataDir} 中的数据`,
       },
-      remedy: { en: 'Wait for its end.', zh: '请等待它结束。' },
+      remedy: { en: 'Wait for that restore to finish.', zh: '请等待该恢复结束。' },
     });
   }
   const folder = findMemberFolder(dataDir);
@@ -85,19 +85,22 @@ function requireDataDirectory(dataDir: string): void {
   }
   const below = names?.map((name) => join(dataDir, name)).find((path) => existsSync(join(path, 'member')));
   throw new EtcdOpsError('DATA_DIR_FOREIGN', {
-    message: { en: `${dataDir} is no data directory of etcd`, zh: `${dataDir} 不是 etcd 的数据目录` },
+    message: { en: `${dataDir} is not an etcd data directory`, zh: `${dataDir} 不是 etcd 的数据目录` },
     remedy:
       below === undefined
         ? {
-            en: 'Give the --data-dir of your etcd. It must exist, and be empty or hold the folder "member".',
+            en: 'Use the same --data-dir as your etcd. The directory must exist, and must either be empty or contain the folder "member".',
             zh: '请给出 etcd 的 --data-dir。该目录必须存在，且为空或含有 "member" 目录。',
           }
-        : { en: `There is one below it: --data-dir ${below}`, zh: `其下有一个数据目录：--data-dir ${below}` },
+        : {
+            en: `A subdirectory looks like a data directory. Try --data-dir ${below}`,
+            zh: `其下有一个数据目录：--data-dir ${below}`,
+          },
     facts: { path: dataDir },
   });
 }
 
-/** Finds the old `member` folder, also where a restore that was killed during its swap has moved it. */
+/** Finds the old `member` folder, even if an earlier restore moved it and was then killed in the middle of the swap. */
 function findMemberFolder(dataDir: string): string | undefined {
   const asides = readdirSync(dataDir)
     .flatMap((name) => STAGED.exec(name)?.[1] ?? [])
@@ -117,7 +120,7 @@ function ownerToKeep(path: string): Owner | undefined {
   }
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `${path} belongs to user ${uid}, who could not open the files of user ${user}`,
+      en: `${path} belongs to user ${uid}, who would not be able to open files that user ${user} restores`,
       zh: `${path} 属于用户 ${uid}，该用户将无法打开用户 ${user} 的文件`,
     },
     remedy: { en: `Run this as root, or as user ${uid}.`, zh: `请以 root 或用户 ${uid} 的身份运行。` },
@@ -129,7 +132,7 @@ async function readMember(
   walDir: string | undefined,
 ): Promise<Pick<StoppedMember, 'members' | 'clusterId' | 'revision' | 'database' | 'term' | 'v2Keys'>> {
   const [database, ownLog] = [join(folder, 'snap', 'db'), join(folder, 'wal')];
-  // etcd would apply an old log that stays in its place to the restored database.
+  // If the old WAL stayed in place, etcd would apply it to the restored database.
   if (existsSync(database) && (existsSync(ownLog) ? walDir !== undefined : !existsSync(walDir ?? ownLog))) {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -137,7 +140,7 @@ async function readMember(
         zh: `该成员的 WAL 不在 ${walDir ?? ownLog} 中`,
       },
       remedy: {
-        en: 'Give --wal-dir exactly as etcd has it. If the log is lost, create its empty folder.',
+        en: 'Use the same --wal-dir as your etcd. If the write-ahead log is lost, create an empty directory in its place.',
         zh: '请让 --wal-dir 与 etcd 的设置完全一致。若 WAL 已丢失，请为它创建空目录。',
       },
     });

@@ -44,7 +44,7 @@ test.for<[string, Record<string, string>]>([
 
 test('a volume that was not filled keeps its data', async () => {
   await expect(swapped({ ...OLD_DATA, [`data/${STAGED}/new/member/snap/db`]: 'half' })).rejects.toThrow(
-    'holds no restored data',
+    'does not contain the restored data',
   );
 });
 

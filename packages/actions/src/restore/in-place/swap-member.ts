@@ -4,11 +4,14 @@ import { dirname, join } from 'node:path';
 import { EtcdOpsError, findLockHolder, makeDirectories, renameDurably } from '@etcd-ops/core';
 import { asideName, CONTENT, FILLED, type InPlace, stagedName } from './folder-names.ts';
 
-/** What etcd keeps in a data directory; `member_id` is from the scripts of Bitnami's image. */
+/** The entries that etcd keeps in a data directory. `member_id` is written by the scripts of Bitnami's image. */
 const DATA_ENTRIES = /^(?:member|member_id)$/;
-/** Beside the data directory. Where its preStop hook has left this file, Bitnami's image empties that directory at the next start. */
+/**
+ * A file next to the data directory. If the preStop hook of Bitnami's image has written it, the image empties the data directory at the
+ * next start.
+ */
 const REMOVAL_LOG = 'member_removal.log';
-/** Segments of the log, and what etcd makes beside them. */
+/** Matches WAL segments, and the temporary files and backups that etcd creates next to them. */
 const WAL_FILES = /\.(?:wal|tmp|broken)$/;
 
 /**
@@ -20,14 +23,14 @@ export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void
   const isBegun = existsSync(join(dataDir, asideName(id)));
   if (!isBegun && !existsSync(join(dataDir, stagedName(id), FILLED))) {
     throw new EtcdOpsError('DATA_DIR_BROKEN', {
-      message: `${dataDir} holds no restored data: is it another volume than the one that was filled?`,
+      message: `${dataDir} does not contain the restored data. Check that it is the same volume that the restore was written to`,
     });
   }
   const hasWork = existsSync(join(dataDir, stagedName(id)));
   if (hasWork && (await findLockHolder([join(dataDir, 'member', 'snap', 'db')])) !== undefined) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd is running on ${dataDir}` });
   }
-  // The WAL is swapped first, because the staged data folder is what marks a swap as unfinished.
+  // The WAL is swapped first, because the staging folder in the data directory is the marker of an unfinished swap.
   if (walDir !== undefined) await swap(walDir, id, WAL_FILES);
   await swap(dataDir, id, DATA_ENTRIES);
   const beside = dirname(dataDir);
@@ -36,7 +39,8 @@ export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void
 
 async function swap(directory: string, id: string, etcdEntries: RegExp): Promise<void> {
   const [staged, aside] = [join(directory, stagedName(id)), join(directory, asideName(id))];
-  // The folder gets its name when all old files are in it. From then on, etcd's files in the directory are new ones.
+  // The folder for the old data gets its final name only after all old files are in it. From then on, any etcd files in the directory are
+  // new.
   if (!existsSync(aside)) {
     const part = `${aside}.part`;
     await makeDirectories(part, 0o700);
@@ -49,7 +53,7 @@ async function swap(directory: string, id: string, etcdEntries: RegExp): Promise
   }
   const content = join(staged, CONTENT);
   const names = existsSync(content) ? await readdir(content) : [];
-  // A member that was started in between has made new, empty data.
+  // If the member was started in the middle of the swap, it has created new, empty data.
   for (const name of names.filter((one) => existsSync(join(directory, one)))) {
     await renameDurably(join(directory, name), join(aside, `${name}.${Date.now()}`));
   }
