@@ -99,7 +99,7 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   expect(refused.stderr).toContain('BACKUP_OF_OTHERS');
   const own = await ensure('lost', first, '--timeline', '1');
   expect(own.exitCode, own.stderr).toBe(0);
-  expect(own.stdout).toMatch(/data of +cluster .*members m1, backed up by the host /);
+  expect(own.stdout).toMatch(/origin +cluster .*members m1, backed up by the host /);
   const allowed = await ensure('allowed', first, '--allow-other-cluster');
   expect(allowed.exitCode, allowed.stderr).toBe(0);
   const other = await ensure('moved', second);

@@ -89,7 +89,7 @@ function defineTests(release: string): void {
       expect(JSON.parse(stdout || stderr)).toEqual({ path: made.head, ...expected });
     }
     const refused = await runCli(['hash', made.head, '--revision', '1']);
-    expectFailure(refused, { code: 'REVISION_NOT_RESTORABLE', exitCode: 5, says: /holds the revisions/ });
+    expectFailure(refused, { code: 'REVISION_NOT_RESTORABLE', exitCode: 5, says: /contains revisions/ });
   });
 
   test('a snapshot, plain and compressed, and a copied db', async () => {

@@ -218,9 +218,9 @@ describe('undelete through the command, NATS and HTTP', skipFor(reason), () => {
   test('the plan begins with its moment and the reason, in English and Chinese', async () => {
     const plan = ['undelete', '-n', 'shop', '--plan', ...sources.command];
     expect(await succeed(plan)).toMatch(
-      /^As of \d{4}-.* ago\).*, revision \d+: just before namespaces\/shop was deleted/,
+      /^State to restore: revision \d+, at \d{4}-.* ago\).*, just before the deletion of namespaces\/shop removed \d+ keys/,
     );
-    expect(await succeed(plan, CHINESE)).toMatch(/^恢复到 .*namespaces\/shop 被删除/);
+    expect(await succeed(plan, CHINESE)).toMatch(/^恢复到 .*删除 namespaces\/shop 时移除了/);
   });
 
   test('the exit code says when something that was asked for is not back', async () => {

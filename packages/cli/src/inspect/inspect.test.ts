@@ -69,7 +69,7 @@ test.each([
 
 test.each([
   { revision: 9, compactRevision: undefined, says: 'contains revisions 10 to 20, but not revision 9' },
-  { revision: 21, compactRevision: undefined, says: 'not 21' },
+  { revision: 21, compactRevision: undefined, says: 'not revision 21' },
   { revision: 20, compactRevision: 9, says: '--compact-revision 9 is not between 10' },
   { revision: 15, compactRevision: 16, says: '--compact-revision 16 is not between 10' },
 ])('a hash at $revision, compacted at $compactRevision, is refused', ({ says, ...wanted }) => {

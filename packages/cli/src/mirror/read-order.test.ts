@@ -40,7 +40,7 @@ test.each([',', '', '4x', '-1', '1.5', '49-47', '1-99999999', '99999999999999999
 test('a promotion takes one revision, and other actions none', () => {
   expect(() => readOrder(NO_FLAGS, 'promote', ['47,48'])).toThrow('specifies several');
   expect(readOrder(NO_FLAGS, 'promote', ['latest'])).toEqual({ kind: 'promote' });
-  expect(() => readOrder(NO_FLAGS, 'pause', ['47'])).toThrow('takes no "47"');
+  expect(() => readOrder(NO_FLAGS, 'pause', ['47'])).toThrow('does not accept the argument "47"');
 });
 
 test('refuses a number with commas only while its parts can be revisions to skip, too', async () => {

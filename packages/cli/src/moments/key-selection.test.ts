@@ -65,7 +65,7 @@ describe('selection of keys', () => {
     expect(ofPrefix.options).toMatchObject({ beforeDeletePrefix: '/a/' });
     expect(ofPrefix.options).not.toHaveProperty('beforeDelete');
     expect((await choose(['/a', '--before-delete', '/b'])).options).toMatchObject({ beforeDelete: '/b' });
-    await expect(choose(['/a', '/c', '--before-delete'])).rejects.toThrow('whose deletion');
+    await expect(choose(['/a', '/c', '--before-delete'])).rejects.toThrow('that was deleted');
   });
 });
 

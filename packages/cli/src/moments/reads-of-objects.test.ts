@@ -99,7 +99,7 @@ test('a value is decrypted only with --encryption-config, and one that no key op
     ).toEqual([
       [undefined, false],
       [undefined, true],
-      [expect.stringContaining('decrypts 1 value'), false],
+      [expect.stringContaining('can decrypt 1 value'), false],
     ]);
   }
 });

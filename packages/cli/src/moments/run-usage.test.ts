@@ -22,7 +22,7 @@ test.each(['latest', 'live'])('%s is no earlier moment', async (since) => {
 test('keys that were not selected are no free space', () => {
   const report = { total: counts, prefixCount: 1, prefixes: [group], busiest: [] };
   const usage = { report, facts: { ...facts, databaseBytes: 5_000 }, since: undefined };
-  expect(renderUsage(usage)).toContain('5.0 kB of free');
+  expect(renderUsage(usage)).toContain('5.0 kB in free');
   expect(renderUsage(usage, { isPart: true })).toMatch(
     /^At revision \d+, the selected keys use 10 B of the 5.0 kB [^\n]*compaction removes\.\n/,
   );

@@ -91,8 +91,8 @@ export const recoverFlags = {
   },
   peerUrls: list({
     value: 'urls',
-    defaultText: { en: "the member's previous peer URLs", zh: '原地址' },
-    en: 'member: peer URLs of the member; required if an interrupted run has already removed it; use name=url for several members',
+    defaultText: { en: 'unchanged', zh: '原地址' },
+    en: 'member: its peer URLs, or name=url for several; needed if an interrupted run removed it',
     zh: 'member：其他成员访问它的地址；上次执行在移除后中断时需要给出；多个成员写作 name=url',
     notInFile: true,
   }),
@@ -141,7 +141,7 @@ export const recoverFlags = {
   stopped: list({
     section: 'member',
     value: 'members',
-    en: 'members that do not respond, and whose hosts you have confirmed to be shut down; quorum: also old URLs at which only a proxy listens',
+    en: 'unreachable members whose hosts you know to be shut down; quorum: also old URLs at which only a proxy listens',
     zh: '没有响应、且已确认其主机停机的成员；quorum：也可给出只有代理在监听的旧 URL',
     notInFile: true,
   }),

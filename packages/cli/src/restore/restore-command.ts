@@ -26,12 +26,12 @@ export const restoreCommand = defineCommand({
     instead: [
       {
         command: 'recover quorum',
-        en: 'when a member or its disk survives, to keep the newest writes',
+        en: 'to keep the newest writes of a surviving member or disk',
         zh: '仍有成员或其磁盘幸存时：可保住最新的写入',
       },
       {
         command: 'undelete',
-        en: 'when the cluster is running, but keys were deleted',
+        en: 'when the cluster works, but keys were deleted',
         zh: '集群仍在运行，只是 key 被删除时',
       },
       { command: 'list', en: 'to see which points in time can be restored', zh: '想查看可以恢复到哪些时间点' },

@@ -18,7 +18,7 @@ const { restoreTempSnapshotsDir: _, ...embedded } = embeddedEtcdFlags;
 const startFlags = {
   startFiles: directory({
     section: 'member',
-    en: 'write start files for each member into this directory: systemd unit, etcd.env, etcd.conf.yml, static pod',
+    en: 'directory for start files: systemd unit, etcd.env, etcd.conf.yml, static pod',
     zh: '把每个成员的启动文件写入该目录：systemd unit、etcd.env、etcd.conf.yml、静态 Pod',
   }),
   startDataDir: text({
@@ -113,7 +113,7 @@ export const restoreFlags = {
   }),
   allMembers: boolean({
     section: 'member',
-    en: 'create the data directories of all members (1 to 7); {name} in --data-dir stands for the member name, otherwise <data-dir>-<name> is used',
+    en: 'restore all members (1 to 7), into --data-dir with {name} replaced, or else <data-dir>-<name>',
     zh: '一次生成所有成员（1 到 7 个）的目录：--data-dir 中的 {name}，否则为 <data-dir>-<name>',
   }),
   ...ownerFlags,

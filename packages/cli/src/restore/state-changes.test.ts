@@ -70,6 +70,6 @@ test('describes a deletion in one line', () => {
     '/k last existed at revision 1,200, found in d; created again at revision 1,300',
   );
   expect(describeBeforeDelete({ ...found, prefix: '/p/', keysBefore: 40, keysAfter: 0 })).toBe(
-    '/p/: 40 keys existed at revision 1,200, found in d; 0 afterwards',
+    '/p/: 40 keys existed at revision 1,200, and 0 after the deletion (found in d)',
   );
 });

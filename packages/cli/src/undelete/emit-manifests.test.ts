@@ -32,7 +32,9 @@ test('warns of manifests with fields that only a newer Kubernetes knows', async 
 test.for(['k8s:enc:aescbc:v1:key1:bytes', 'no object'])('the manifests lack %j, which is a failure', async (value) => {
   using _terminal = withTerminal();
   const pair = { key: Buffer.from('/registry/secrets/shop/a'), value: Buffer.from(value), modRevision: 5, lease: 0n };
-  await expect(emitManifests([decodeKey(pair, ['/registry'])], { generated: false })).rejects.toThrow('lack 1 key');
+  await expect(emitManifests([decodeKey(pair, ['/registry'])], { generated: false })).rejects.toThrow(
+    'are missing 1 key',
+  );
 });
 
 function priorityClass(name: string, fields: JsonObject, unknownFields: string[]): DecodedKey {

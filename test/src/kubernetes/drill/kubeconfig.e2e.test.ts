@@ -98,7 +98,7 @@ describe('diff and rollback with only a kubeconfig', { ...skipFor(missingForDril
     expect(await read(CONFIG_MAP, 'settings')).toBeUndefined();
 
     // The Secret is encrypted, and its revision shows that it needs no key.
-    expect(await succeed(...rollback, '--allow-delete', 'claims')).toContain('7 of 7 changes held');
+    expect(await succeed(...rollback, '--allow-delete', 'claims')).toContain('7 of 7 changes applied and verified');
     expect(at(await read(CONFIG_MAP, 'settings'), 'data.mode')).toBe('old');
     expect(at(await read(CUSTOM_KINDS[0], 'main'), 'status.step')).toBe('old');
     expect(at(await read(SERVICE, 'web'), 'spec.ports.0.nodePort')).toBe(30080);
