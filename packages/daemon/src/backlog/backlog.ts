@@ -4,10 +4,13 @@ import { drainBacklog, type DrainOptions } from './drain-backlog.ts';
 
 type Options = Omit<DrainOptions, 'wroteLast' | 'mayStore'>;
 
-/** Each attempt starts nats-server, so the pause doubles. A failure may pass at any time, while a verdict seldom changes. */
+/**
+ * The pauses between attempts. The pause doubles, because each attempt starts nats-server. Its limit is lower after a failure, which may be
+ * temporary, than after a decision not to upload, which seldom changes.
+ */
 const PAUSE_MS = { first: 5_000, afterFailure: 30_000, afterVerdict: 900_000 };
 
-/** Decides when a host without a running daemon drains its private NATS. */
+/** Decides when a host without a running daemon uploads (drains) the backlog in its private NATS. */
 export class Backlog {
   readonly #options: Options;
   readonly #mark: UnflushedMark;
@@ -24,12 +27,18 @@ export class Backlog {
     return this.#dueMs === Infinity;
   }
 
-  /** Versions up to 0.8 left no mark, so the last writer looks in any case. */
+  /**
+   * Returns whether an attempt is due. Versions up to 0.8 left no `UnflushedMark`, so the host that was active last checks even without
+   * one.
+   */
   isDue({ wroteLast }: { wroteLast: boolean }): boolean {
     return monotonicMs() >= this.#dueMs && (wroteLast || this.#mark.read() !== undefined);
   }
 
-  /** Starts an attempt in the background, unless one runs. It may wait a minute for the fence, and etcd may return meanwhile. */
+  /**
+   * Starts an upload attempt in the background, unless one is running. The attempt may wait a minute for the fencing check, and etcd may
+   * become reachable again in that time.
+   */
   startDraining({ wroteLast }: { wroteLast: boolean }): void {
     if (this.#attempt !== undefined) return;
     const stop = new AbortController();
@@ -37,15 +46,15 @@ export class Backlog {
     this.#attempt = { stop, ended: ended.finally(() => (this.#attempt = undefined)) };
   }
 
-  /** Frees the state directory. */
+  /** Cancels the current attempt and waits for it to end, which releases the state directory. */
   async stopDraining(): Promise<void> {
     this.#attempt?.stop.abort();
     await this.#attempt?.ended;
   }
 
   /**
-   * Discards the changes that another host has replaced in the backups, because this host's next daemon would store them.
-   * @throws EtcdOpsError STORE_..., CANCELLED. That daemon reports a fault of the state directory.
+   * Discards the backlog if another host has already backed up the same revisions. Otherwise this host's next daemon would upload it.
+   * @throws EtcdOpsError STORE_..., CANCELLED. Errors of the state directory are ignored here, because the next daemon reports them.
    */
   async discardReplaced(): Promise<void> {
     if (this.#mark.read() === undefined) return;

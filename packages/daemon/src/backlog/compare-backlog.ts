@@ -12,7 +12,7 @@ import {
 } from '@etcd-ops/core';
 
 export interface BacklogComparison {
-  /** Its store is opened only if the event stream has rows that are not recorded as uploaded. */
+  /** The cluster's store is opened only if the event stream has rows that are not recorded as uploaded. */
   cluster: ClusterSpec;
   /** Loads the keys for encrypted deltas. */
   identities?: (() => Promise<Identities | undefined>) | undefined;
@@ -22,8 +22,8 @@ export interface BacklogComparison {
 type Row = [key: Buffer, value: Buffer];
 
 /**
- * Returns whether each row that waits in the event stream is in the stored deltas, byte for byte. Equal revision numbers prove nothing,
- * because a restored etcd gives the same numbers to other changes.
+ * Returns whether every row of the backlog is already in the stored deltas, byte for byte. Comparing revision numbers is not enough,
+ * because a restored etcd gives the same numbers to different changes.
  * @throws EtcdOpsError BUS_..., STORE_..., IDENTITY_MISSING, DELTA_DAMAGED, OBJECT_DAMAGED, CANCELLED.
  */
 export async function isBacklogStored(bus: Bus, options: BacklogComparison): Promise<boolean> {
@@ -63,7 +63,7 @@ export async function isBacklogStored(bus: Bus, options: BacklogComparison): Pro
   return !hasUnreadMessages;
 }
 
-/** Yields the stored rows from a revision on, up to the first gap. The inventory sorts deltas by their first revision, and they may overlap. */
+/** Yields the stored rows from the given revision up to the first gap. The deltas are sorted by their first revision, and may overlap. */
 async function* readStoredRows(
   store: ObjectStore,
   deltas: readonly DeltaEntry[],

@@ -1,6 +1,9 @@
 /**
- * The one way in which a daemon gives up the event stream of its private NATS. The stream may hold the only copy of acknowledged
- * writes. So its rows are deleted only if the backups have the same rows, and are set aside in every other case.
+ * Discards a backlog (captured changes that are not yet uploaded) from a daemon's private NATS. This is the only way in which a daemon
+ * gives up that event stream.
+ *
+ * The stream may contain the only copy of writes that etcd has acknowledged. So its rows are deleted only if the backups contain the same
+ * rows. In every other case, they are moved to a separate directory ("set aside").
  */
 import { fleetId, isStreamMissing, positionKey, positions, removeEventStream, type Bus } from '@etcd-ops/bus';
 import { listWriters, openStore } from '@etcd-ops/core';
@@ -16,8 +19,8 @@ export interface DiscardOptions extends BacklogComparison {
 }
 
 /**
- * Removes the events and the position of a cluster, so that its capture resumes from the repository.
- * @throws EtcdOpsError BUS_..., CANCELLED; errors of the file system. The events then stay.
+ * Removes a cluster's events and its upload position, so that the capture resumes from the end of the backups.
+ * @throws EtcdOpsError BUS_..., CANCELLED; errors of the file system. After an error, the events are kept.
  */
 export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise<void> {
   const { stateDir, logger, signal } = options;
@@ -38,8 +41,8 @@ export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise
 }
 
 /**
- * Discards the backlog of a state directory that was found outdated. While the store was unreachable, a reverted host may have captured
- * other rows for revisions that the repository already has.
+ * Discards the backlog if the state directory was found to be older than the repository. A host that was reverted to an old disk image may
+ * have captured different rows for revisions that are already backed up, while the store was unreachable.
  */
 export async function discardOutdatedBacklog(bus: Bus, options: DiscardOptions): Promise<void> {
   const files = new FenceFiles(options.stateDir, options.cluster);
@@ -49,8 +52,8 @@ export async function discardOutdatedBacklog(bus: Bus, options: DiscardOptions):
 }
 
 /**
- * Discards a backlog at whose revisions another writer has stored changes. A daemon without --standby calls this at its start, and must
- * capture without the store. So the backlog stays if the store has not answered by the `deadline`.
+ * Discards the backlog if another daemon has uploaded changes for the same revisions. A daemon without --standby calls this at startup, and
+ * must be able to capture while the store is down. So the backlog is kept if the store has not responded by the `deadline`.
  */
 export async function discardReplacedBacklog(bus: Bus, options: DiscardOptions, deadline: AbortSignal): Promise<void> {
   const cluster = options.cluster.name;

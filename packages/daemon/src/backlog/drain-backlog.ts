@@ -12,16 +12,19 @@ import { hasWaiting, isReplaced, judgeBacklog, type BacklogVerdict } from './jud
 
 export interface DrainOptions extends DiscardOptions {
   writers: WriterPoll;
-  /** If another host has written since, the changes are first compared with the backups. */
+  /** Whether this host was the last to write to the repository. If not, the backlog is first compared with the backups. */
   wroteLast: boolean;
-  /** Without it, changes are only discarded if the backups have replaced them. A daemon that takes over stores the others itself. */
+  /**
+   * Whether the backlog may be uploaded. If false, it is only discarded when the backups have replaced it, and is otherwise left for the
+   * daemon that is about to become active on this host.
+   */
   mayStore: boolean;
   signal: AbortSignal;
 }
 
 /**
- * Stores the changes that wait in the private NATS, while no daemon runs there. It needs no etcd, and leaves the writer records alone.
- * Returns whether nothing waits afterwards.
+ * Uploads the backlog in the private NATS while no daemon is running on it. This does not need etcd, and does not change the writer
+ * records. Returns whether the backlog is empty afterwards.
  * @throws EtcdOpsError STATE_DIR_LOCKED, REPOSITORY_IN_USE, BUS_..., STORE_..., CANCELLED.
  */
 export async function drainBacklog(options: DrainOptions): Promise<boolean> {
@@ -40,12 +43,13 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
     return true;
   }
   if (!mayStore || (verdict !== undefined && !mayAdd(verdict, await readEvidence(writer, options)))) return false;
-  // The fence guards only the store of a registered cluster, and the settings may have changed since the last start.
+  // Register the current spec, because fencing protects only the store of a registered cluster, and the settings may have changed since the
+  // last start.
   await applyClusters(bus, [spec], () => false);
   const directories = { stateDir, spoolDir: join(stateDir, 'spool') };
   const metrics = createMetrics('etcd-ops');
   await using context = await createServiceContext({ ...directories, bus, logger, metrics, storeSignal: signal });
-  // The fence saves its finding of an outdated state, so the next attempt discards the events.
+  // `onOutdated` does nothing: the fencing check records that the state directory is outdated, so the next attempt discards the events.
   const fenced = withFences(context, { writer, signal, onOutdated: () => undefined });
   const { changed, summary } = await storeEventStream(fenced, spec, signal);
   if (changed === true) {
@@ -55,7 +59,7 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
 }
 
 export interface Evidence {
-  /** The record of this writer id names this host. */
+  /** Whether the writer record with the backlog's writer id names this host. */
   isSameHost: boolean;
   isOtherActive: boolean;
   /** How this host's etcd compares with the end of the backups. */
@@ -63,8 +67,9 @@ export interface Evidence {
 }
 
 /**
- * Returns whether a host that has a successor may store its changes. A clone that started without the store may have captured them from
- * its own etcd. So they become the newest state only where nobody can capture them again.
+ * Returns whether a host may upload its backlog although another host has written to the repository since. A cloned host that started while
+ * the store was unreachable may have captured the backlog from its own etcd. So the backlog may become the newest state of the backups only
+ * if no daemon can capture those revisions again.
  */
 export function mayAdd(verdict: BacklogVerdict, { isSameHost, isOtherActive, etcd }: Evidence): boolean {
   if (!isSameHost) return false;

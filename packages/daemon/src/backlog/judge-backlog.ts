@@ -18,13 +18,13 @@ import {
 } from '@etcd-ops/core';
 
 /**
- * How the changes that wait in a private NATS relate to the backups, to which another host may have written since:
+ * How the backlog in a private NATS relates to the backups, to which another host may have written in the meantime:
  *
- * - `covered`: the backups have these revision numbers, with the same or with other changes.
- * - `contradicts`: the backups have other changes at one of them.
- * - `fills`: they belong into a gap, or to the end of an earlier timeline.
- * - `extends`: they follow the newest state.
- * - `unknown`: the state before them is not restorable, or they cannot be compared.
+ * - `covered`: the backups already have these revision numbers, with the same or with different changes.
+ * - `contradicts`: the backups have different changes at one of these revisions.
+ * - `fills`: the backlog belongs in a gap, or at the end of an earlier timeline.
+ * - `extends`: the backlog continues the newest state of the backups.
+ * - `unknown`: the state before the backlog is not restorable, or the comparison is impossible.
  */
 export type BacklogVerdict = 'covered' | 'contradicts' | 'fills' | 'extends' | 'unknown';
 
@@ -46,12 +46,12 @@ export async function hasWaiting(bus: Bus, cluster: string): Promise<boolean> {
   }
 }
 
-/** Returns whether the backups have no place for the changes, so that an upload could only repeat or contradict them. */
+/** Returns whether the backups have replaced the backlog, so that uploading it could only duplicate or contradict them. */
 export function isReplaced(verdict: BacklogVerdict | undefined): boolean {
   return verdict === 'covered' || verdict === 'contradicts';
 }
 
-/** It needs neither etcd nor a key. @throws EtcdOpsError BUS_..., STORE_..., CANCELLED. */
+/** Compares the backlog with the backups, without etcd or a decryption key. @throws EtcdOpsError BUS_..., STORE_..., CANCELLED. */
 export async function judgeBacklog(backlog: Backlog): Promise<BacklogVerdict> {
   const { bus, store, cluster, signal } = backlog;
   const position = await readPosition(backlog);
@@ -75,7 +75,10 @@ export async function judgeBacklog(backlog: Backlog): Promise<BacklogVerdict> {
   return newest.timeline > timeline || newest.to >= end.last ? 'fills' : 'extends';
 }
 
-/** Returns the state that the backlog follows. No position is recorded before the first upload, and the stream then begins with one. */
+/**
+ * Returns the timeline and revision after which the backlog begins. Before the first upload no position is recorded, so the `start` event
+ * at the beginning of the stream is used.
+ */
 async function readPosition(backlog: Backlog): Promise<{ timeline: number; revision: number } | undefined> {
   const recorded = await positions(backlog.bus).get(positionKey(backlog.cluster));
   if (recorded !== undefined) return recorded.value;

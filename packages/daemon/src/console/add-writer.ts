@@ -3,7 +3,7 @@ import { isEtcdOpsError, stretched, withTimeout } from '@etcd-ops/core';
 import type { FleetConnection } from '@etcd-ops/gateway';
 import { systemClock, type Clock } from '@etcd-ops/service-kit';
 
-/** Usually enough to connect, so that the first pages already show the running clusters. */
+/** How long to wait for the connection. This is usually enough for the first pages to show the running clusters. */
 const WAIT_MS = 10_000;
 
 /**
@@ -22,7 +22,7 @@ export async function addWriter(
   const added = connecting.then(
     (writer) => void (fleet.writer = writer),
     (error: unknown) => {
-      // The process is ending.
+      // CANCELLED means that the process is shutting down.
       if (!isEtcdOpsError(error, 'CANCELLED')) reject(error);
     },
   );

@@ -11,15 +11,15 @@ export interface AuditLogOptions {
   logger?: Logger;
 }
 
-/** A page reads the value that it shows every few seconds: the same read is recorded once in this time. */
+/** Repeats of the same read are recorded only once within this time, because a page reloads its value every few seconds. */
 const REPEATED_MS = 600_000;
 const REMEMBERED_READS_MAX = 1_000;
 /** Matches read-only actions. The search in values (`/value-keys`) is one too: it uses POST only to keep the search text out of URLs. */
 const READS = /^GET |\/value-keys$/;
 
 /**
- * Logs what is done in the console to standard error. Without users, reads are left out: the only reader is the person who started the
- * command and looks at this terminal.
+ * Logs the actions in the console to standard error. If the console has no sign-in, reads are not logged, because the only user is the one
+ * who started the command in this terminal.
  */
 export function auditLog({ hasUsers, bus, logger }: AuditLogOptions): Audit {
   const log = logger ?? createLogger({ level: 'info', name: 'ui', pretty: process.stderr.isTTY });

@@ -63,7 +63,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
     this.#files = new LocalReads([], options.cache);
   }
 
-  /** Refreshes a cluster's spec, and reconnects if it has changed. `live` and `flags` return the result. */
+  /** Refreshes a cluster's spec, and reconnects if the spec has changed. Afterwards, `live` and `flags` use the new spec. */
   async prepare(cluster: string): Promise<void> {
     const last = this.#readings.get(cluster);
     if (last !== undefined && performance.now() - last.atMs < FRESH_MS) return await last.done;
@@ -92,7 +92,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
 
   async #read(cluster: string): Promise<void> {
     const known = this.#known.get(cluster);
-    // While the daemon restarts, its clusters stay what they were.
+    // Keep the last known spec while the daemon restarts.
     const spec = await this.#options
       .specOf(cluster)
       .catch((error: unknown) => known?.spec ?? Promise.reject(error as Error));
@@ -148,7 +148,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   }
 }
 
-/** @throws UsageError for a name of `--write-clusters` that the daemon does not have. */
+/** @throws UsageError if `--write-clusters` names a cluster that the daemon does not back up. */
 export function refuseUnknownClusters(wanted: readonly string[] | undefined, names: readonly string[]): void {
   const unknown = wanted?.find((name) => !names.includes(name));
   if (unknown === undefined) return;

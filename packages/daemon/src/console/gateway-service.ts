@@ -25,9 +25,10 @@ import { addWriter } from './add-writer.ts';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
 
-/** `etcd-ops service gateway`: serves the console of a fleet to people who sign in. Never returns. */
+/** Implements `etcd-ops service gateway`, which serves the console of a fleet to signed-in users. Never returns. */
 export async function runGateway(): Promise<never> {
-  // By default V8 lets the heap double between two collections. With lists of a thousand clusters, that costs 20 MB within seconds.
+  // By default, V8 lets the heap double between two garbage collections. With lists of a thousand clusters, that costs 20 MB within
+  // seconds.
   setFlagsFromString('--heap-growing-percent=25');
   return await runMain({
     name: 'gateway',
@@ -38,7 +39,7 @@ export async function runGateway(): Promise<never> {
   });
 }
 
-/** Keeps no state: users, ended sessions and the audit are in NATS, so any number of replicas may run. */
+/** Creates the gateway. It is stateless: users, ended sessions and the audit log are in NATS, so any number of replicas may run. */
 function createGatewayService(
   { ops: bus, logger }: ServiceContext,
   settings: GatewaySettings,

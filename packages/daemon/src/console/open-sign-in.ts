@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/gateway';
 import { readReplicas } from '../fleet/fleet-bus.ts';
 
-/** File of users next to the access settings, unless these name another one. */
+/** The default name of the users file, which is in the same directory as the access file. */
 const USERS_FILE = 'users.json';
 
 /**
@@ -41,17 +41,17 @@ async function openEnded(bus: Bus): Promise<BusEndedSessions> {
   try {
     return await BusEndedSessions.open(bus);
   } catch {
-    // Its bucket does not exist yet. The user of a gateway may not create it.
+    // The NATS bucket for users does not exist yet. Try to create it, which fails if this is the gateway's restricted NATS user.
     try {
       await ensureConsoleTopology(bus, await readReplicas(bus));
     } catch (cause) {
       throw new EtcdOpsError('BUS_FAILED', {
         message: {
-          en: 'This NATS server has no place for the users of a console',
-          zh: '该 NATS 服务器上没有保存控制台用户的位置',
+          en: 'This NATS server has no bucket for the users of the console',
+          zh: '该 NATS 服务器上没有用于保存控制台用户的 bucket',
         },
         remedy: {
-          en: 'Create it with `etcd-ops apply --console`, or with `etcd-ops ui-user list --nats ...` as the user operator-ops.',
+          en: 'Create the bucket with `etcd-ops apply --console`, or run `etcd-ops ui-user list --nats ...` as the NATS user operator-ops.',
           zh: '请用 `etcd-ops apply --console` 创建，或以用户 operator-ops 执行 `etcd-ops ui-user list --nats ...`。',
         },
         cause,

@@ -7,10 +7,10 @@ import type { Daemon, NatsAccess } from '../run/start-daemon.ts';
 
 export interface BesideDaemonOptions {
   stateDir: string;
-  /** An existing NATS instead of the private one. */
+  /** An external NATS to use instead of the private one. */
   nats?: NatsAccess | undefined;
   access: ClusterAccess;
-  /** The names of `--write-clusters`, which must be those of the daemon's clusters. */
+  /** The cluster names given to `--write-clusters`. Each must be a cluster that the daemon backs up. */
   writeClusters: readonly string[] | undefined;
   port: number;
   accessFile: string | undefined;
@@ -23,7 +23,7 @@ export interface BesideDaemonOptions {
 /** Timeout for connecting to NATS and for the first list of clusters, which comes from a restorer that is still starting. */
 const START_MS = 60_000;
 
-/** Serves the console in the process of a daemon, until the signal ends it. */
+/** Serves the console in the daemon's process, until the signal is aborted. */
 export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options: BesideDaemonOptions): Promise<void> {
   const { stateDir, nats, access, port, accessFile, onFailure, signal } = options;
   await using opened = new AsyncDisposableStack();

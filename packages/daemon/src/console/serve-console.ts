@@ -7,7 +7,7 @@ import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
 
 interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' | 'kubeTarget'> {
-  /** The fleet is a daemon on this machine. */
+  /** Whether the console shows a daemon on this machine instead of a fleet. */
   isDaemon: boolean;
   port: number;
   accessFile: string | undefined;
@@ -17,8 +17,8 @@ interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' 
 
 /**
  * Starts the HTTP server of the web console.
- * @returns `link`: the address to open; without users, a new one at each call, which works once.
- * @throws EtcdOpsError CONFIG_INVALID; USAGE when the port is taken.
+ * @returns `link`, which returns the URL to open. If the console has no sign-in, each call returns a new single-use URL.
+ * @throws EtcdOpsError CONFIG_INVALID; USAGE when the port is in use.
  */
 export async function serveConsole(
   { isDaemon, port, accessFile, onFailure, ...served }: ServedConsole,
@@ -44,7 +44,7 @@ export async function serveConsole(
     throw new EtcdOpsError('USAGE', {
       message: { en: `The console cannot listen on ${where}`, zh: `控制台无法监听 ${where}` },
       remedy: {
-        en: 'Choose another port, or end the program that has it.',
+        en: 'Choose another port, or stop the program that uses this port.',
         zh: '请另选端口，或结束占用该端口的程序。',
       },
       cause,

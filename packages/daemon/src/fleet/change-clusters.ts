@@ -20,7 +20,7 @@ import { etcdWarnings, sharedEndpoints } from './cluster-warnings.ts';
 import { readSpecs, readFleetSpec, type StoredSpec } from './read-specs.ts';
 
 export interface ChangeOptions {
-  /** Whether an etcd that does not answer is a failure instead of a warning. */
+  /** Whether an unreachable etcd is an error instead of a warning. */
   check: boolean;
   dryRun: boolean;
   /** The revision that the spec must still have. */
@@ -28,13 +28,13 @@ export interface ChangeOptions {
 }
 
 export interface EditOptions extends ChangeOptions {
-  /** Takes the place of the stored spec, before `set` and `unset` apply. */
+  /** Replaces the stored spec before `set` and `unset` are applied. */
   replacement?: ClusterSpec | undefined;
   set?: string[];
   unset?: string[];
 }
 
-/** A change, or in a dry run a planned one. */
+/** A change that was made to a cluster or, in a dry run, would be made. */
 export interface ClusterChange {
   cluster: string;
   action: 'added' | 'edited' | 'removed' | 'unchanged';
@@ -73,8 +73,9 @@ export async function addClusters(
 }
 
 /**
- * Returns the revisions of the new specs. Without `replicas`, their streams get the copies that the fleet has.
- * @throws NatsCapacityError unless all of them fit; EtcdOpsError CONFIG_INVALID when a name is taken.
+ * Registers new clusters, and returns the revisions of their specs. Without `replicas`, their streams get the fleet's current number of
+ * replicas.
+ * @throws NatsCapacityError unless all clusters fit; EtcdOpsError CONFIG_INVALID when a name is already in use.
  */
 export async function registerClusters(
   bus: Bus,
@@ -100,19 +101,19 @@ async function checkRoom(bus: Bus, clusters: readonly ClusterSpec[]): Promise<vo
     requireNoLoss(plan);
     requireNatsRoom(plan);
   } catch (error) {
-    // A user who may only read can still make a dry run.
+    // A NATS user with read-only permissions can still do a dry run.
     if (!isNotPermitted(error)) throw error;
   }
 }
 
 function nameTaken(names: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `There is a cluster ${names.join(', ')} already`, zh: `集群 ${names.join('、')} 已存在` },
+    message: { en: `The cluster ${names.join(', ')} already exists`, zh: `集群 ${names.join('、')} 已存在` },
     cause: new Error(
-      'The name is also the name of the repository, and two clusters in one repository would damage the backups of each other.',
+      "The name of a cluster is also the name of its repository, and two clusters in one repository would damage each other's backups.",
     ),
     remedy: {
-      en: 'Give the new one another name, or change the one that is there with `etcd-ops cluster edit`.',
+      en: 'Give the new cluster a different name, or change the existing cluster with `etcd-ops cluster edit`.',
       zh: '请为新集群换一个名称，或用 `etcd-ops cluster edit` 修改已有的集群。',
     },
   });
@@ -120,7 +121,7 @@ function nameTaken(names: readonly string[]): EtcdOpsError {
 
 /**
  * Changes the stored spec of one cluster, for `cluster edit`.
- * @throws EtcdOpsError CLUSTER_SPEC_CHANGED when another writer was faster.
+ * @throws EtcdOpsError CLUSTER_SPEC_CHANGED when another process changed the spec first.
  */
 export async function editCluster(bus: Bus, name: string, options: EditOptions): Promise<ClusterChange> {
   const { replacement, set = [], unset = [], revision } = options;
@@ -134,7 +135,7 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
     ...sharedEndpoints(spec, others),
     ...(await etcdWarnings(spec, options)),
     ...(await explainEdit({ before: stored.spec, after: spec, stores: new StoreInspector() })),
-    // `takeOver` lifts one fence, and need not outlast the failover.
+    // A change of `takeOver` alone needs no warning, because it lifts one fence and is not needed after the failover.
     ...(changesOnlyTakeOver(stored.spec, spec) ? [] : fileWarning(stored.spec)),
     ...unknownWarning(stored),
   ];
@@ -165,7 +166,7 @@ function changedMeanwhile(name: string, revision?: number): EtcdOpsError {
   });
 }
 
-/** Ends the backups of a cluster, and leaves those that exist. `confirm` gets their location, and throws to refuse. */
+/** Stops backing up a cluster, and keeps its existing backups. `confirm` is called with their location, and throws to cancel. */
 export async function removeCluster(
   bus: Bus,
   name: string,
@@ -183,7 +184,10 @@ export async function removeCluster(
   return change;
 }
 
-/** Finds a cluster that only a store of the fleet knows. Its removal ends the problem `cluster-forgotten`. */
+/**
+ * Finds a cluster that has a repository in one of the fleet's stores but is not registered. Removing it resolves the problem
+ * `cluster-forgotten`.
+ */
 async function findUnregistered(bus: Bus, name: string): Promise<ClusterSpec | undefined> {
   const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
   if ((await specs.get(key)) !== undefined || (await specs.wasDeleted(key))) return undefined;
@@ -199,13 +203,13 @@ function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
   if (managedBy === 'operator') return [];
   return [
     {
-      en: `${name} comes from a file, or from the flags of its daemon: change it there, too, because the next \`apply\` of the file, or the next start of its daemon, overwrites this change`,
+      en: `${name} is defined in a file, or by the flags of its daemon. Make the same change there, or the next \`apply\` of the file or the next start of the daemon will overwrite this change`,
       zh: `${name} 来自配置文件或其守护进程的参数：请同时在那里修改，否则下次 \`apply\` 或其守护进程重启时会覆盖这次更改`,
     },
   ];
 }
 
-/** Warns about fields that a later version has added: they are neither shown nor used, but kept. */
+/** Warns about fields that a later version has added. This version preserves them, but neither shows nor uses them. */
 function unknownWarning({ name, unknown = [] }: StoredSpec): LocalizedText[] {
   if (unknown.length === 0) return [];
   const fields = unknown.map(({ path }) => path.map(String).join('.')).join(', ');

@@ -3,7 +3,10 @@ import { describeError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { checkEtcd } from '../run/check-etcd.ts';
 
-/** Lists clusters that already have an endpoint of this one: an etcd with two names is backed up twice. */
+/**
+ * Warns about other clusters that share an endpoint with this cluster, because an etcd that is registered under two names is backed up
+ * twice.
+ */
 export function sharedEndpoints(spec: ClusterSpec, others: readonly ClusterSpec[]): LocalizedText[] {
   const own = new Map(spec.endpoints.map((endpoint) => [addressOf(endpoint), endpoint]));
   return others
@@ -22,8 +25,8 @@ export function sharedEndpoints(spec: ClusterSpec, others: readonly ClusterSpec[
 }
 
 /**
- * Warns when etcd cannot be reached from here with these settings.
- * @throws EtcdOpsError of etcd with `check`.
+ * Warns when this host cannot reach etcd with the cluster's settings.
+ * @throws EtcdOpsError of etcd instead of warning, if `check` is set.
  */
 export async function etcdWarnings(spec: ClusterSpec, { check }: { check: boolean }): Promise<LocalizedText[]> {
   try {

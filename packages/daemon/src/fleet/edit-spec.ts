@@ -7,16 +7,16 @@ import { resolveSpec } from './resolve-spec.ts';
 import { withFleetDefaults } from './fleet-defaults.ts';
 
 export interface SpecEdit {
-  /** `snapshots.schedule=0 * * * *`; the value is YAML unless the field is a text. */
+  /** Assignments such as `snapshots.schedule=0 * * * *`. The value is parsed as YAML unless the field is a string. */
   set: readonly string[];
   unset: readonly string[];
 }
 
-/** Fields that identify the history; another name is another repository. */
+/** The fields that cannot be edited, because they identify the cluster's backups. A different name means a different repository. */
 const FIXED = ['version', 'name', 'managedBy'];
 
 /**
- * Returns the spec with changed values; relative paths of files start at `directory`.
+ * Returns the spec with the edit applied. Relative file paths are resolved against `directory`.
  * @throws UsageError listing every mistake with the path of its field.
  */
 export function editSpec(spec: ClusterSpec, edit: SpecEdit, directory: string): ClusterSpec {
@@ -74,7 +74,7 @@ function pathProblem(
 ): { said: LocalizedText; remedy: LocalizedText } | undefined {
   if (equals < 1 || path.some((part) => part === '' || part === '__proto__' || part === 'constructor')) {
     return {
-      said: { en: 'this is not path=value', zh: '不是 path=value 的形式' },
+      said: { en: 'this does not have the form path=value', zh: '不是 path=value 的形式' },
       remedy: {
         en: 'Write it as --set snapshots.schedule="0 * * * *", or --unset snapshots.schedule.',
         zh: '请写成 --set snapshots.schedule="0 * * * *" 或 --unset snapshots.schedule。',
@@ -85,13 +85,13 @@ function pathProblem(
   return {
     said: { en: `${path[0]!} cannot be changed`, zh: `${path[0]!} 不能修改` },
     remedy: {
-      en: 'Add a cluster of the other name, and remove this one; backups stay under their name.',
+      en: 'Add a cluster with the new name, and remove this cluster. The existing backups stay under the old name.',
       zh: '请以新名称添加集群，再移除当前集群；已有备份仍保留在原名称下。',
     },
   };
 }
 
-/** A schedule such as `*` followed by blanks is not valid YAML; it is used as written. */
+/** Parses a value as YAML. Text that is not valid YAML, such as a cron schedule that begins with `*`, is used as written. */
 function valueOf(written: string): unknown {
   try {
     return parse(written) as unknown;

@@ -20,7 +20,7 @@ import type { Fleet } from './fleet-file.ts';
 const FILE_BYTES_MAX = 1024 * 1024;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 
-/** Lists files named by a cluster that this process cannot read or use. In a fleet, these files are on the hosts of the services. */
+/** Warns about files in a cluster's spec that this process cannot read or use. In a fleet, these files are on the hosts of the services. */
 export async function clusterFileWarnings(spec: ClusterSpec): Promise<LocalizedText[]> {
   const { tls = {}, auth, maintenanceAuth, encryption, store, destinations = [] } = spec;
   return [
@@ -81,14 +81,14 @@ async function tlsWarnings(where: string, { caFile, certFile, keyFile }: TlsFile
   }
   if ((certFile === undefined) !== (keyFile === undefined)) {
     warnings.push({
-      en: `${where}: a certificate and its key are needed together; one of certFile and keyFile is missing`,
+      en: `${where}: certFile and keyFile must be given together, but one of them is missing`,
       zh: `${where}：证书与私钥必须同时提供；缺少 certFile 或 keyFile`,
     });
   }
   return warnings;
 }
 
-/** Returns undefined where no file is named, or where it cannot be used; the latter adds a warning. */
+/** Reads a PEM file. Returns undefined if no path is given. If the file is unusable, adds a warning and returns undefined. */
 async function pemOf(
   where: string,
   path: string | undefined,
@@ -111,13 +111,13 @@ function certificatesOf(where: string, text: string, warnings: LocalizedText[]):
     try {
       found.push(new X509Certificate(block));
     } catch {
-      warnings.push({ en: `${where} holds a certificate that cannot be read`, zh: `${where} 中有无法读取的证书` });
+      warnings.push({ en: `${where} contains a certificate that cannot be read`, zh: `${where} 中有无法读取的证书` });
     }
   }
   const ended = found.find(({ validTo }) => Date.parse(validTo) < Date.now());
   if (ended !== undefined) {
     warnings.push({
-      en: `${where} holds a certificate that ended on ${ended.validTo}`,
+      en: `${where} contains a certificate that expired on ${ended.validTo}`,
       zh: `${where} 中的证书已于 ${ended.validTo} 过期`,
     });
   }
@@ -128,7 +128,7 @@ function keyOf(where: string, text: string, warnings: LocalizedText[]): KeyObjec
   try {
     return createPrivateKey(text);
   } catch {
-    warnings.push({ en: `${where} holds no private key that can be read`, zh: `${where} 中没有可读取的私钥` });
+    warnings.push({ en: `${where} contains no readable private key`, zh: `${where} 中没有可读取的私钥` });
     return undefined;
   }
 }
@@ -151,7 +151,7 @@ async function secretWarnings(where: string, path: string | undefined): Promise<
   return warnings;
 }
 
-/** Returns undefined where no file is named, or where it cannot be read; the latter adds a warning. */
+/** Reads a file. Returns undefined if no path is given. If the file is unreadable, adds a warning and returns undefined. */
 async function read(where: string, path: string | undefined, warnings: LocalizedText[]): Promise<Buffer | undefined> {
   if (path === undefined) return undefined;
   try {

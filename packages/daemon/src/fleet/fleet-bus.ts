@@ -12,19 +12,18 @@ export interface FleetBusOptions extends NatsOptions {
 }
 
 /**
- * Connects to the NATS of a fleet, or of the daemon of a state directory.
+ * Connects to the NATS of a fleet, or to the private NATS of the daemon that uses a given state directory.
  * @throws EtcdOpsError BUS_UNREACHABLE.
  */
 export async function connectFleet(options: FleetBusOptions): Promise<Bus> {
   const access = natsAccess(options) ?? (await localDaemon(await daemonDirectory(options)));
-  // A role may subscribe only below its own inbox, so the prefix must match the user: a read-only user is not the operator.
+  // A role may subscribe only to its own inbox, so the inbox prefix must match the NATS user. A read-only user cannot use the operator's
+  // prefix.
   const role = options.natsUser ?? 'operator';
   return await connectBus({ ...access, name: 'etcd-ops cluster', inboxPrefix: inboxPrefix(role) });
 }
 
-/**
- * Finds the local daemon's state directory. `etcd-ops up` keeps its own under the name `up`; `etcd-ops snapshot` uses the cluster's name.
- */
+/** Finds the local daemon's state directory. It is named `up` for `etcd-ops up`, and after the cluster for `etcd-ops snapshot`. */
 export async function daemonDirectory(options: FleetBusOptions): Promise<string> {
   const { stateDir, storageProvider, bucket, clusterName } = options;
   if (stateDir !== undefined) return stateDir;
@@ -43,7 +42,7 @@ export async function readReplicas(bus: Bus): Promise<number> {
     return (await jsm.streams.info(TASKS_STREAM)).config.num_replicas;
   } catch (error) {
     throw new EtcdOpsError('BUS_FAILED', {
-      message: { en: 'This NATS server has no streams of etcd-ops', zh: '该 NATS 服务器上没有 etcd-ops 的 stream' },
+      message: { en: 'This NATS server has no etcd-ops streams', zh: '该 NATS 服务器上没有 etcd-ops 的 stream' },
       cause: error,
       remedy: {
         en: 'Create them with `etcd-ops apply`, or with `etcd-ops fleet rebuild` from the store.',

@@ -1,8 +1,8 @@
 import { type PresetName, RECOMMENDED } from '@etcd-ops/texts/parse';
 
 /**
- * Defaults for many clusters. The scheduler takes a full as soon as the deltas would make a restore slow, so the schedule only limits the
- * age of the newest full; the scheduler spreads the fulls of a fleet over time.
+ * The defaults for the clusters of a fleet. The scheduler requests a full snapshot as soon as the deltas would make a restore slow, so this
+ * schedule only limits the age of the newest full snapshot. The scheduler spreads the snapshots of a fleet over time.
  */
 const FLEET_DEFAULTS: Record<string, unknown> = { version: 1, snapshots: { schedule: '@daily' } };
 
@@ -17,7 +17,7 @@ const PRESETS: Readonly<Record<PresetName, Record<string, unknown>>> = {
   none: {},
 };
 
-/** Returns the spec of a new cluster in the fleet; `defaults` and `preset` are those of its file. */
+/** Returns the spec of a new cluster with the fleet's defaults applied. `defaults` and `preset` come from the fleet file. */
 export function withFleetDefaults(
   written: Record<string, unknown>,
   defaults: Record<string, unknown> = {},

@@ -16,17 +16,17 @@ import type { PresetName } from '@etcd-ops/texts/parse';
 const SECOND_DOCUMENT = {
   problem: { en: 'a second document begins here, after ---', zh: '--- 之后出现了第二个文档' },
   remedy: {
-    en: 'Write all clusters below one `clusters:`, or a file for each document.',
+    en: 'List all clusters under one `clusters:` key, or put each YAML document in its own file.',
     zh: '请把所有集群写在同一个 `clusters:` 下，或每个文档单独存为一个文件。',
   },
 };
 const PLACEHOLDER = {
-  problem: { en: 'CHANGE-ME is left from the template', zh: '模板中的 CHANGE-ME 尚未替换' },
+  problem: { en: 'the placeholder CHANGE-ME has not been replaced', zh: '模板中的 CHANGE-ME 尚未替换' },
   remedy: { en: 'Replace CHANGE-ME with your own value.', zh: '请把 CHANGE-ME 替换为实际的值。' },
 };
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 const CORRECT = {
-  en: 'Correct the value; docs/operations/fleet.md shows a whole file.',
+  en: 'Correct the value; docs/operations/fleet.md shows a complete example.',
   zh: '请更正该值；完整示例见 docs/zh/operations/fleet.md。',
 };
 /** `managedBy` is set by the program that registers a cluster, not by its file. */
@@ -35,16 +35,16 @@ const fileSpecSchema = clusterSpecFields.omit({ managedBy: true }).check(checkCl
 export interface Fleet {
   settings: Omit<FleetFile, 'clusters' | 'defaults' | 'preset'>;
   clusters: ClusterSpec[];
-  /** The clusters for which the file names no `eventBytesMax`. */
+  /** The clusters for which the file does not set `eventBytesMax`. */
   unsized: string[];
 }
 
 type Path = readonly PropertyKey[];
 
 /**
- * Reads the clusters of a YAML file. Relative paths in it start at its folder. `mayBeEmpty` accepts `clusters: []`, and `preset`
- * replaces that of the file.
- * @throws UsageError listing every mistake with its line and remedy; EtcdOpsError CONFIG_INVALID when it cannot be read.
+ * Reads the clusters of a YAML file. Relative paths in the file are resolved against its directory. `mayBeEmpty` accepts `clusters: []`,
+ * and `preset` overrides the file's preset.
+ * @throws UsageError listing every mistake with its line and remedy; EtcdOpsError CONFIG_INVALID when the file cannot be read.
  */
 export async function readFleetFile(
   path: string,
@@ -55,7 +55,7 @@ export async function readFleetFile(
     code: 'CONFIG_INVALID',
     bytesMax: FILE_BYTES_MAX,
     openInput: () => process.stdin,
-    remedy: { en: 'Name the file of the clusters with --config.', zh: '请用 --config 指定集群配置文件。' },
+    remedy: { en: 'Specify the file that lists the clusters with --config.', zh: '请用 --config 指定集群配置文件。' },
   });
   const name = basename(path);
   const line = refusesPlaceholder ? text.split('\n').findIndex((one) => /^[^#]*CHANGE-ME/.test(one)) + 1 : 0;
@@ -70,7 +70,7 @@ export function parseFleet(text: string, place: Place): Fleet {
 }
 
 /**
- * Reads a text with one cluster, or with a whole file of them.
+ * Parses YAML text that contains either one cluster or a whole fleet file.
  * @throws UsageError as readFleetFile.
  */
 export function parseClusters(text: string, place: Place): ClusterSpec[] {
@@ -82,7 +82,7 @@ interface Place {
   name: string;
   /** Base folder of relative paths. */
   directory: string;
-  /** The preset of the command line, which comes before that of the file. */
+  /** The preset given on the command line, which overrides the file's preset. */
   preset?: PresetName | undefined;
 }
 
@@ -92,7 +92,7 @@ function readerOf(text: string, place: Place): FleetReader {
       {
         line: 1,
         problem: { en: 'the file is too large', zh: '文件过大' },
-        remedy: { en: 'Split it.', zh: '请拆分该文件。' },
+        remedy: { en: 'Split it into smaller files.', zh: '请拆分该文件。' },
       },
     ]);
   }
@@ -171,9 +171,9 @@ class FleetReader {
     } else {
       this.#add(
         [],
-        { en: 'this is not a cluster', zh: '这不是集群的配置' },
+        { en: 'this is not a cluster definition', zh: '这不是集群的配置' },
         {
-          en: 'Write name, endpoints and store; docs/operations/fleet.md shows it.',
+          en: 'Give each cluster a name, endpoints and a store; docs/operations/fleet.md shows an example.',
           zh: '请填写 name、endpoints 和 store；示例见 docs/zh/operations/fleet.md。',
         },
       );
@@ -206,7 +206,7 @@ class FleetReader {
     return [];
   }
 
-  /** Reports duplicate names: the name selects the repository, and two clusters in one would destroy each other's history. */
+  /** Reports duplicate names. The name selects the repository, and two clusters in one repository would destroy each other's history. */
   #addDuplicateNames(written: readonly Record<string, unknown>[]): void {
     const names = written.map(({ name }) => name);
     for (const [index, name] of names.entries()) {
@@ -220,7 +220,7 @@ class FleetReader {
           zh: `集群 ${name} 已在第 ${this.#lineOf(['clusters', first, 'name'])} 行定义`,
         },
         remedy: {
-          en: 'Give each cluster a name of its own; it is the name of its repository, too.',
+          en: 'Give each cluster a unique name, because the name also identifies its repository.',
           zh: '请为每个集群使用不同的名称；它同时也是备份仓库的名称。',
         },
       });
@@ -260,7 +260,7 @@ class FleetReader {
     const at = issuePath.map(String).join('.');
     const problem = ofCluster(merged?.written, { en: `there is no setting '${at}'`, zh: `没有 '${at}' 这项设置` });
     this.#add(path, problem, {
-      en: 'Remove it, or correct its spelling; docs/operations/fleet.md shows a whole file.',
+      en: 'Remove the setting, or correct its spelling; docs/operations/fleet.md shows a complete example.',
       zh: '请删除该项或更正拼写；完整示例见 docs/zh/operations/fleet.md。',
     });
   }
@@ -304,20 +304,22 @@ class FleetReader {
   }
 }
 
-/** Removes keys that begin with `x-`: they hold values for YAML anchors, as in files of compose. */
+/** Removes keys that begin with `x-`. They contain values for YAML anchors, as in Docker Compose files. */
 function withoutExtensions(value: unknown = {}): unknown {
   if (!isPlain(value)) return value ?? {};
   return Object.fromEntries(Object.entries(value).filter(([key]) => !key.startsWith('x-')));
 }
 
-/** Extracts the clusters from a file with mistakes in other places. */
+/** Extracts the clusters from a file whose other settings are invalid. */
 function clustersAlone(value: unknown): FleetFile {
   const { clusters, defaults } = isPlain(value) ? value : {};
   const readable = Array.isArray(clusters) && clusters.every(isPlain);
   return { version: 1, clusters: readable ? clusters : [], defaults: isPlain(defaults) ? defaults : {} };
 }
 
-/** YAML converts unquoted text that looks like a number or boolean. */
+/**
+ * Returns the remedy for a schema error. Quotes are suggested because YAML converts unquoted text that looks like a number or a boolean.
+ */
 function remedyOf({ code, message }: z.core.$ZodIssue): LocalizedText {
   if (code === 'invalid_type') {
     if (message.endsWith('expected array, received string')) {

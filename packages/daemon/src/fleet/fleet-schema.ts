@@ -9,15 +9,15 @@ const clustersSchema = z.array(z.record(z.string(), z.unknown())).max(10_000);
 /** Schema of the fleet file that `up` and `apply` read. `clusterSpecSchema` describes each cluster in it. */
 export const fleetFileSchema = z.strictObject({
   version: z.literal(1).default(1),
-  /** Folder of the private NATS and the spool. */
+  /** The state directory, which contains the private NATS and the spool. */
   stateDir: pathSchema.exactOptional(),
   /** host:port that serves /livez, /readyz and /metrics. */
   http: z.string().min(3).max(256).exactOptional(),
-  /** Folders below which restores requested over NATS may write. */
+  /** The directories to which restores that are requested over NATS may write. */
   restoreRoots: z.array(pathSchema).max(64).exactOptional(),
-  /** Key files that open encrypted backups, for restores and proofs of this daemon. */
+  /** Key files that decrypt backups for this daemon's restores and test restores. */
   identityFiles: z.array(pathSchema).max(64).exactOptional(),
-  /** As `--identity-command`. It is a setting of this process, never of a cluster, whose configuration others can change. */
+  /** The same as `--identity-command`. It is never a setting of a cluster, because other users can change a cluster's configuration. */
   identityCommand: z.string().min(1).max(4096).exactOptional(),
   /** Receivers of notifications about failures. */
   notifications: notificationsSchema.exactOptional(),
@@ -36,14 +36,14 @@ export const fleetFileSchema = z.strictObject({
       keyFile: pathSchema.exactOptional(),
     })
     .exactOptional(),
-  /** Settings that apply where neither `defaults` nor a cluster names others. */
+  /** A named set of settings that apply unless `defaults` or a cluster overrides them. */
   preset: z.enum(PRESET_NAMES).exactOptional(),
   /** Defaults for every cluster, merged by key. */
   defaults: z.record(z.string(), z.unknown()).default({}),
   clusters: clustersSchema.min(1),
 });
 
-/** For a fleet whose clusters are all registered in other ways. */
+/** The schema of a fleet file that may list no clusters, for a fleet whose clusters are all registered in other ways. */
 export const emptyFleetFileSchema = fleetFileSchema.extend({ clusters: clustersSchema });
 
 export type FleetFile = z.infer<typeof fleetFileSchema>;

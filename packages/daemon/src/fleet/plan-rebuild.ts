@@ -25,7 +25,10 @@ export interface RebuildOptions extends NatsOptions, OpsOptions {
   replicas?: number;
 }
 
-/** A cluster that NATS lacks is added, a known one is left unchanged, and an unreadable one must be added by hand. */
+/**
+ * The action for one cluster. A cluster that is missing from NATS is added, and a registered cluster is left unchanged. A cluster whose
+ * saved spec is unreadable must be added by hand.
+ */
 export interface RebuildStep {
   cluster: string;
   action: 'add' | 'known' | 'unreadable';
@@ -78,8 +81,8 @@ function planStep(
   }
   if (!options.thisStore && !isSamePlace(spec.store, place)) {
     warnings.push({
-      en: `it stores in ${describeStoreSpec(spec.store)}, not where its record was found; see --this-store`,
-      zh: `它的备份位于 ${describeStoreSpec(spec.store)}，而非找到其记录的位置；参见 --this-store`,
+      en: `it is configured to back up to ${describeStoreSpec(spec.store)}, not to the store in which its configuration was found; see --this-store`,
+      zh: `它配置为备份到 ${describeStoreSpec(spec.store)}，而非找到其配置的存储；参见 --this-store`,
     });
   }
   const rebuilt: ClusterSpec = { ...(options.thisStore ? storingIn(spec, place) : spec), managedBy: 'operator' };

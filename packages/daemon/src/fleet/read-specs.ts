@@ -18,7 +18,7 @@ export interface StoredSpec {
   unknown?: readonly UnknownField[];
 }
 
-/** A spec from another version may be unreadable for this one; then only its name is known. */
+/** A registered cluster. If this version cannot read a spec that another version wrote, only the cluster's name is known. */
 export type ListedSpec = Pick<StoredSpec, 'name'> & Partial<StoredSpec> & { problem?: string };
 
 /**
@@ -51,10 +51,12 @@ export async function readFleetSpec(bus: Bus, name: string): Promise<StoredSpec>
   const nearest = nearestName(name, names);
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: { en: `There is no cluster ${name}`, zh: `没有名为 ${name} 的集群` },
-    cause: new Error(names.length === 0 ? 'No cluster is managed.' : `${names.length} others are managed.`),
+    cause: new Error(
+      names.length === 0 ? 'No cluster is registered.' : `${names.length} other clusters are registered.`,
+    ),
     remedy:
       nearest === undefined
-        ? { en: 'List them with `etcd-ops cluster list`.', zh: '请用 `etcd-ops cluster list` 列出所有集群。' }
+        ? { en: 'List the clusters with `etcd-ops cluster list`.', zh: '请用 `etcd-ops cluster list` 列出所有集群。' }
         : {
             en: `Did you mean --cluster-name ${nearest}? \`etcd-ops cluster list\` shows them all.`,
             zh: `是否想写 --cluster-name ${nearest}？\`etcd-ops cluster list\` 可列出所有集群。`,

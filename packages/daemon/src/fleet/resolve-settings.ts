@@ -24,7 +24,7 @@ function resolveNats(nats: Nats, at: (path: string) => string): Nats {
   return { url, ...(user === undefined ? {} : { user }), ...Object.fromEntries(resolved) } as Nats;
 }
 
-/** The program of a command is searched in PATH unless it is a path. */
+/** Makes the paths in the notification settings absolute. A program name that is not a path is left for the lookup in PATH. */
 function resolveNotifications(notifications: Notifications, at: (path: string) => string): Notifications {
   const { webhook, command, heartbeat } = notifications;
   const { urlFile, headersFile, secretFile } = webhook ?? {};

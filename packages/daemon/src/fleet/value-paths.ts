@@ -1,6 +1,6 @@
 export type Path = readonly PropertyKey[];
 
-/** Returns the value with `map` applied to each of its texts. */
+/** Returns the value with `map` applied to each string in it. */
 export function mapTexts(value: unknown, path: Path, map: (text: string, path: Path) => unknown): unknown {
   if (typeof value === 'string') return map(value, path);
   if (Array.isArray(value)) return value.map((one, index) => mapTexts(one, [...path, index], map));
@@ -8,7 +8,7 @@ export function mapTexts(value: unknown, path: Path, map: (text: string, path: P
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, mapTexts(one, [...path, key], map)]));
 }
 
-/** Returns undefined where the path does not exist. */
+/** Returns the value at a path, or undefined if the path does not exist. */
 export function valueAt(value: unknown, path: Path): unknown {
   return path.reduce<unknown>(
     (inner, key) =>
@@ -19,7 +19,7 @@ export function valueAt(value: unknown, path: Path): unknown {
   );
 }
 
-/** Returns a copy with another value at an existing path. */
+/** Returns a copy of `value` in which the value at an existing path is replaced. */
 export function withValueAt(value: unknown, [key, ...rest]: Path, inner: unknown): unknown {
   if (key === undefined) return inner;
   if (Array.isArray(value)) return value.map((one, index) => (index === key ? withValueAt(one, rest, inner) : one));

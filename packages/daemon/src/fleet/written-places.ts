@@ -50,7 +50,8 @@ function parseStoreLocation(
       zh: `${text} 指的是本机目录，而其他设置属于远程存储；请写 ${intended}。`,
     });
   }
-  // Earlier versions took a text such as `~/b` literally. If backups exist in that literal folder, the new meaning would hide them.
+  // Earlier versions treated a path such as `~/b` literally. If backups exist in that literal directory, expanding the path would hide
+  // them.
   const old = provider === 'Local' ? oldBucket(written, resolve(directory, bucket), directory) : undefined;
   if (old !== undefined) {
     const { message, remedy } = old;
@@ -58,13 +59,13 @@ function parseStoreLocation(
   }
   if (folder !== undefined && prefix !== undefined) {
     throw new ValueError({
-      en: `${written} names a folder of the bucket, and so does prefix; keep one of them.`,
+      en: `${written} includes a folder in the bucket, and prefix is set too; use only one of them.`,
       zh: `${written} 中包含 bucket 内的目录，prefix 也是；请只保留一个。`,
     });
   }
   if (account !== undefined && (givenAccount ?? account) !== account) {
     throw new ValueError({
-      en: `${written} names the account ${account}, and account names another; keep one of them.`,
+      en: `${written} includes the account ${account}, but the setting account names a different one; use only one of them.`,
       zh: `${written} 中的账户是 ${account}，而 account 指定了另一个；请只保留一个。`,
     });
   }

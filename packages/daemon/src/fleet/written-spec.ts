@@ -22,8 +22,8 @@ const VERBATIM = /^(?:labels|notifications|clusters|defaults)(?:\.|$)/;
 const ROUNDS_MAX = 4;
 
 /**
- * Reads a spec written by hand, in a file or as `--set`. Values may have the spelling of flags (`10s`, `10 MB`, `yes`, `a:1; b:1`). Reports
- * all mistakes together. Relative paths start at `directory`.
+ * Reads a spec that a user wrote, in a file or with `--set`. Values may be written as they are in flags (`10s`, `10 MB`, `yes`, `a:1;
+ * b:1`). All mistakes are reported together. Relative paths are resolved against `directory`.
  */
 export function readWrittenSpec(
   schema: z.ZodType<ClusterSpec>,
@@ -36,7 +36,7 @@ export function readWrittenSpec(
   const faults = [...places.faults, ...others];
   const read = readSpecOrFaults(schema, value);
   if (faults.length === 0) return read;
-  // A refused location leaves its store without a provider, which must not be reported as a second error.
+  // An invalid location leaves its store without a provider, which must not be reported as a second error.
   const providers = places.faults.map(({ path }) => [...path.slice(0, -1), 'provider']);
   const reported = new Set([...faults.map(({ path }) => path), ...providers].map((path) => path.join('.')));
   const isUnreported = ({ path }: { path: Path }): boolean => !reported.has(path.join('.'));
@@ -44,7 +44,7 @@ export function readWrittenSpec(
   return { issues: issues.filter(isUnreported), schedules: [...faults, ...schedules.filter(isUnreported)] };
 }
 
-/** Checks that folders and subjects can contain the name; otherwise the first backup would fail. */
+/** Checks that the name is valid in directory names and NATS subjects. Otherwise the first backup would fail. */
 function parseName(text: string): string {
   const name = parseClusterName(text);
   try {
@@ -106,7 +106,7 @@ function hasSamePath(one: SpecFault, other: SpecFault): boolean {
   return one.path.join('.') === other.path.join('.');
 }
 
-/** Accepts one text with all endpoints, or a list. */
+/** Accepts the endpoints either as one string or as a list. */
 function withEndpoints(
   value: unknown,
   attempt: (path: Path, text: string, parse: (text: string) => unknown) => unknown,
@@ -122,8 +122,8 @@ function withEndpoints(
 }
 
 /**
- * Converts a text to the type that the schema expects, with the parsers of the flags. Returns undefined where the text cannot represent
- * such a value.
+ * Converts a string to the type that the schema expects, with the parsers of the flags. Returns undefined if the string cannot represent a
+ * value of that type.
  * @throws ValueError that describes a valid value.
  */
 function typedValue(issue: z.core.$ZodIssue, text: string): unknown {
@@ -149,7 +149,7 @@ function parseByFieldUnit(key: string, text: string): number {
   return /bytes/i.test(key) ? parseBytes(text) : parseCount(text);
 }
 
-/** Ignores case, as flags do. */
+/** Finds the word that equals `text`. Case is ignored, as it is in flags. */
 function findIgnoringCase(words: readonly unknown[], text: string): unknown {
   return words.find((word) => typeof word === 'string' && word.toLowerCase() === text.toLowerCase());
 }

@@ -12,9 +12,9 @@ import {
 } from '@kubernetes/client-node';
 import type { NatsSecrets, WantedSecret } from './nats-secrets.ts';
 
-/** Each conflict means that another writer has stored the secret, which the next reading finds. */
+/** A few attempts are enough, because a conflict means that another process has stored the secret, which the next read finds. */
 const ATTEMPTS_MAX = 3;
-/** What the client dials if it finds no configuration (`loadFromDefault`). */
+/** The address that the Kubernetes client uses if it finds no configuration (`loadFromDefault`). */
 const NO_CONFIGURATION = 'http://localhost:8080';
 
 /**
@@ -52,7 +52,7 @@ function connect(): CoreV1Api {
   try {
     config.loadFromDefault();
   } catch (error) {
-    // The message of a YAML error quotes the file, which has credentials.
+    // Omit the error's message, because a YAML error quotes the file, which contains credentials.
     const reason = error instanceof Error && 'code' in error ? ` (${String(error.code)})` : '';
     throw noCluster({ en: `The kubeconfig cannot be read${reason}`, zh: `无法读取 kubeconfig${reason}` });
   }
@@ -73,8 +73,9 @@ function noCluster(message: { en: string; zh: string }): UsageError {
 }
 
 /**
- * Writes by server-side apply, because RBAC can limit that to certain names, and a POST cannot be limited. A manager of its own makes the
- * second of two writers fail with a conflict, instead of replacing a secret that is in use.
+ * Reads a secret, or stores a new one. It writes with server-side apply, because RBAC can restrict that to specific names, which is
+ * impossible for a POST. Each writer uses its own field manager, so the second of two writers fails with a conflict instead of replacing a
+ * secret that is in use.
  */
 async function readOrStore(
   api: CoreV1Api,
@@ -113,7 +114,7 @@ function statusOf(error: unknown): number | undefined {
 }
 
 function failed(place: string, error: unknown): EtcdOpsError {
-  // The client's own message has the whole answer with its headers.
+  // Use only the reason, because the client's own message contains the whole response with its headers.
   const cause = error instanceof ApiException ? new Error(reasonOf(error.body) ?? `HTTP ${error.code}`) : error;
   return new EtcdOpsError('NATS_SECRETS_FAILED', {
     message: `Cannot read or create the ${place}`,

@@ -8,7 +8,7 @@ export interface WantedSecret {
   owner: string;
   name: 'user.nk' | 'password';
   create: () => string;
-  /** Replaces an existing one. */
+  /** Whether to replace an existing secret. */
   rotate: boolean;
 }
 

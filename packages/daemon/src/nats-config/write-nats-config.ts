@@ -43,9 +43,9 @@ const COMMENT = [
 ];
 
 /**
- * Writes the configuration for nats-server, and one secret for each role. Existing secrets stay, so that a second run after an update
+ * Writes the configuration for nats-server, and one secret for each role. Existing secrets are kept, so running it again after an upgrade
  * changes only the permissions.
- * @param onRefused Gets each role that is left out, because this installation has no place for its secret.
+ * @param onRefused Called for each role that is skipped because this installation has no volume or RBAC rule for its secret.
  * @throws EtcdOpsError USAGE, DISK_FAILED, NATS_SECRETS_FAILED.
  */
 export async function writeNatsConfig(
@@ -82,7 +82,7 @@ export async function writeNatsConfig(
     hasPool: options.routePool ?? true,
   };
   const accounts = renderAccounts({ credentialOf: (role) => credentials.get(role), comment: COMMENT });
-  // With passwords the file is secret; public keys may be readable for all.
+  // The file is private if it contains passwords. With public keys only, every user may read it.
   await replaceFile(join(dir, 'accounts.conf'), accounts, auth === 'password' ? 0o600 : 0o644);
   for (const node of nodes) {
     const server = renderServer({
@@ -112,7 +112,7 @@ function parseNode(text: string): Node {
   throw new EtcdOpsError('USAGE', {
     message: { en: `${JSON.stringify(text)} is not a node`, zh: `${JSON.stringify(text)} 不是节点` },
     remedy: {
-      en: 'Give each as name=host: --node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3.',
+      en: 'Write each node as name=host, for example --node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3.',
       zh: '请把每个节点写成 name=host：--node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3。',
     },
   });
@@ -138,7 +138,7 @@ function tlsOf({ tlsCa, tlsCert, tlsKey, verifyClients }: NatsConfigOptions): Tl
       zh: 'TLS 需要同时给出 --tls-ca、--tls-cert 与 --tls-key',
     },
     remedy: {
-      en: 'Give all three as paths on the hosts of NATS; {name} in them is the name of the node.',
+      en: 'Give all three flags, with paths on the NATS hosts. {name} in a path is replaced with the name of the node.',
       zh: '三者都是 NATS 主机上的路径；其中的 {name} 表示节点名称。',
     },
   });
@@ -153,7 +153,7 @@ async function openSecrets({ dir, usersDir, secretsNamespace }: NatsConfigOption
   if (secretsNamespace === undefined) return secretsInFolder(usersDir ?? join(dir, 'users'));
   if (usersDir !== undefined) {
     const message = {
-      en: '--users-dir and --secrets-namespace name two places for the secrets',
+      en: '--users-dir and --secrets-namespace specify two different locations for the secrets',
       zh: '--users-dir 和 --secrets-namespace 为密钥指定了两个位置',
     };
     throw new UsageError([{ message, remedy: { en: 'Give one of them.', zh: '请只指定其中一个。' } }]);

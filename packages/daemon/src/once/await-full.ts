@@ -3,7 +3,7 @@ import { OUTAGE_MS_MAX, type Attempt, type ClusterSpec, type Failure, type LastD
 import { EtcdOpsError, isRecovery, monotonicMs, systemClock, type Clock, type Remedy } from '@etcd-ops/core';
 
 const POLL_MS = 50;
-/** While a full is taken, pauses grow with the time it has taken so far: each check costs CPU time here and in NATS. */
+/** The pause between two status checks grows by this share of the elapsed time, because each check costs CPU time here and in NATS. */
 const POLL_SHARE = 0.01;
 const POLL_MS_MAX = 1_000;
 const GRACE_MS = 60_000;
@@ -22,11 +22,11 @@ const FORKED_REMEDY: Remedy = (say) => ({
 export interface FullTasks {
   /** Requests a full snapshot. The answer is `accepted` if a task will follow. */
   ask: () => Promise<string>;
-  /** Returns the last task that has ended. */
+  /** Returns the most recently finished task. */
   newest: () => Promise<LastDone | undefined>;
-  /** Returns the same, but undefined if NATS is too busy to answer in time. */
+  /** Like `newest`, but returns undefined if NATS is too busy to respond in time. */
   newestUnlessBusy: () => Promise<LastDone | undefined>;
-  /** Returns the attempts at the task in the queue. One that waits for its store does not end while the outage lasts. */
+  /** Returns the status of the queued task's attempts. A task that is waiting for its store does not finish until the outage is over. */
   readAttempt: () => Promise<Pick<Attempt, 'failure' | 'waitingFor'> | undefined>;
 }
 
@@ -39,8 +39,8 @@ interface AwaitFullOptions {
 }
 
 /**
- * Waits for a full snapshot that reaches `head`, the cluster's revision at the start. A snapshot that is already under way may end below
- * that revision. The queue refuses a second request meanwhile, so the request is repeated until it is accepted.
+ * Waits for a full snapshot that includes `head`, the cluster's revision at the time of the call. A snapshot that is already in progress
+ * may end below that revision. The queue rejects a second request during that snapshot, so the request is repeated until it is accepted.
  */
 export async function awaitFull(
   { ask, newest, newestUnlessBusy, readAttempt }: FullTasks,
@@ -50,7 +50,7 @@ export async function awaitFull(
   const startedMs = monotonicMs(clock);
   const deadline = startedMs + cluster.timeouts.snapshotMs + GRACE_MS;
   let accepted = false;
-  /** When each task was first seen to have failed because the cluster's history forked. */
+  /** When each task was first seen to have failed because the cluster's history diverged. */
   const forked = new Map<string, number>();
   for (;;) {
     accepted ||= (await ask()) === 'accepted';
@@ -62,7 +62,7 @@ export async function awaitFull(
     if (done !== undefined && done.taskId !== before?.taskId) {
       if (done.ok && reaches(done, head, cluster)) return done;
       const failure = done.ok ? undefined : asFailure(cluster.name, done.summary['failure']);
-      // The watcher also notices the fork, begins a new timeline, and requests its full.
+      // The watcher also detects the diverged history, begins a new timeline, and requests a full snapshot for it.
       if (failure?.code === 'CLUSTER_FORKED') {
         // If the watcher requests no snapshot in time, this call requests one, at most `FORKS_MAX` times.
         const failedMs = forked.get(done.taskId) ?? monotonicMs(clock);
@@ -90,14 +90,14 @@ export async function awaitFull(
 }
 
 /**
- * Whether the failure is that of another full, so that this request still gets its turn. A lost repository refuses only
- * the fulls that the services order themselves, and a recovery has more room than those.
+ * Returns whether the failure belongs to a different snapshot task, so that this request may still succeed. A missing repository blocks
+ * only the snapshots that the services request themselves, and a recovery may use more disk space than those snapshots.
  */
 function sparesRequest({ code, facts }: EtcdOpsError): boolean {
   return code === 'REPOSITORY_GONE' || (isRecovery() && facts['purpose'] === 'routine');
 }
 
-/** With `allowStale`, the user accepts a snapshot of any revision. */
+/** Returns whether the snapshot includes the revision `head`. With `allowStale`, a snapshot of any revision is accepted. */
 function reaches({ summary }: LastDone, head: number | undefined, { snapshots }: ClusterSpec): boolean {
   return head === undefined || snapshots.allowStale === true || Number(summary['revision']) >= head;
 }

@@ -15,7 +15,7 @@ import { storedByServices, takeFull } from '@etcd-ops/actions/backup';
 export interface BackupFirstOptions extends NatsOptions, OpsOptions {
   stateDir: string;
   progress: FullProgress;
-  /** Called when the repository has refused the full, with the folder that has it instead. */
+  /** Called when the full snapshot could not be written to the repository, with the local directory in which it was saved instead. */
   onKeptLocally?: (bucket: string) => void;
 }
 
@@ -36,13 +36,13 @@ export async function backupFirst(
   const { auth: __, maintenanceAuth: ___, ...withoutUser } = given;
   const cluster: ClusterSpec = {
     ...(isWithoutUser ? withoutUser : given),
-    // Whatever the configuration says, no other backup may be stale.
+    // Only the caller can allow a stale snapshot. `allowStale` in the configuration is ignored.
     snapshots: isStale ? { ...snapshots, allowStale: true } : snapshots,
     ...(isStale && endpoints !== undefined ? { endpoints: [...endpoints] } : {}),
   };
   const { progress } = options;
   try {
-    // Services take no full from a cluster without a quorum.
+    // The services cannot take a full snapshot of a cluster without a quorum, so a stale snapshot bypasses them.
     const { stateDir } = options;
     const healthyEndpoints = isStale ? undefined : endpoints;
     if (options.nats !== undefined && !isStale && healthyEndpoints === undefined) {
@@ -59,7 +59,7 @@ export async function backupFirst(
       return { ...full, captured: await capturedHere(cluster, full.revision, once) };
     } catch (thrown) {
       const error = firstFailure(thrown);
-      // The last state of a cluster without a quorum is restored from the repository, so it must be there.
+      // A stale snapshot must be in the repository, because the last state of a cluster without a quorum is restored from there.
       if (isStale || !isEtcdOpsError(error, 'REPOSITORY_IN_USE')) throw error;
       return await keepLocally(withEndpoints(once, healthyEndpoints), options);
     }
@@ -68,7 +68,7 @@ export async function backupFirst(
   }
 }
 
-/** Takes a full through this host's daemon, beside the daemon of another host (`runAsGuest`), or without any daemon. */
+/** Takes a full snapshot through this host's daemon, alongside another host's daemon (`runAsGuest`), or without any daemon. */
 export async function takeFullHere(once: OnceOptions, healthyEndpoints?: readonly string[]): Promise<LastDone> {
   const { cluster, stateDir } = once;
   const isLeftToDaemon = healthyEndpoints === undefined && (await readConnectionFile(stateDir)) !== undefined;
@@ -83,8 +83,8 @@ async function isWrittenByOther({ cluster: { name: cluster, store: place }, sign
 }
 
 /**
- * Takes the safety backup into the state directory instead of the repository. The writer of the repository may follow the very member that
- * is to be repaired, so its refusal must not block the repair.
+ * Saves the safety snapshot in the state directory instead of the repository. The active daemon may be backing up the very member that is
+ * to be repaired, so a repository that is in use must not block the repair.
  */
 async function keepLocally(once: OnceOptions, { onKeptLocally }: BackupFirstOptions): Promise<TakenFull> {
   const bucket = resolve(once.stateDir, 'safety-backups');

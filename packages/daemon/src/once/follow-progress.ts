@@ -3,13 +3,13 @@ import { tryParseJson } from '@etcd-ops/core';
 
 export interface FullProgress {
   update(phase: string, bytesDone: number, bytesTotal: number): void;
-  /** No update follows for now. */
+  /** Called when no further progress update is expected for now. */
   clear(): void;
 }
 
 /**
- * Passes on the progress of a cluster's full, as its worker reports it on the bus, until the scope ends. Lost or unreadable messages are
- * skipped.
+ * Forwards the progress of a cluster's full snapshot, which the uploader publishes on NATS, until the result is disposed. Lost or
+ * unreadable messages are skipped.
  */
 export function followProgress(bus: Bus, cluster: string, receiver: FullProgress): Disposable {
   const subject = progressSubject('full', cluster, 'any').replace(/(?<![^.])[^.]+$/, '*');

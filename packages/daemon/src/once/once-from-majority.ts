@@ -12,7 +12,7 @@ import { runOnce, type OnceOptions } from './run-once.ts';
  */
 export async function runOnceFromMajority(options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, signal } = options;
-  // The uploader compares, too, but hashes only small databases, and cannot choose other endpoints than the given ones.
+  // The uploader also compares the members, but it hashes only small databases, and can use only the endpoints that it was given.
   const majority = await chooseBackupMembers(etcdAccess(cluster), { hash: 'always', signal });
   if (majority === undefined) return await runOnce(options);
   logger.warn(
@@ -22,7 +22,9 @@ export async function runOnceFromMajority(options: OnceOptions): Promise<LastDon
   return await runOnceFrom(majority.endpoints, options);
 }
 
-/** Takes one full snapshot from these endpoints. It runs with its own state directory, because a fleet or daemon would choose any member. */
+/**
+ * Takes one full snapshot from these endpoints. It runs with its own state directory, because a fleet or daemon might choose any member.
+ */
 export async function runOnceFrom(endpoints: readonly string[], options: OnceOptions): Promise<LastDone> {
   const { cluster, signal } = options;
   const stateDir = join(options.stateDir, 'sound-members');
@@ -35,8 +37,8 @@ export async function runOnceFrom(endpoints: readonly string[], options: OnceOpt
 }
 
 /**
- * Stores the cluster's settings beside its backups again, because the snapshot has stored them with only the chosen endpoints. A failure
- * does no lasting harm, since the next full snapshot stores them, too.
+ * Saves the cluster's settings in the repository again, because the snapshot has saved them with only the chosen endpoints. A failure does
+ * no lasting harm, since the next full snapshot also saves the settings.
  */
 async function recordAllEndpoints(cluster: ClusterSpec, signal: AbortSignal): Promise<void> {
   await using store = await openStore(cluster.store);

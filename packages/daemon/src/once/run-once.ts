@@ -43,10 +43,10 @@ import { followProgress, type FullProgress } from './follow-progress.ts';
 const LEAVE_TIMEOUT_MS = 3_000;
 
 const POLL_MS = 50;
-/** Timeout for the watch to reach the revision of the full; the next run captures what is missing then. */
+/** Timeout for the watch to reach the revision of the full snapshot. After a timeout, the next run captures the missing changes. */
 const CATCH_UP_TIMEOUT_MS = 30_000;
 const FIRST_FULL_GRACE_MS = 10_000;
-/** Maximum time between another process locking the state directory and its accepting requests. */
+/** How long another process may take to accept requests after it has locked the state directory. */
 const START_GRACE_MS = 15_000;
 
 export interface OnceOptions {
@@ -59,11 +59,11 @@ export interface OnceOptions {
 }
 
 /**
- * Implements `snapshot --once`. Takes one full snapshot, and stores the changes since the last backup as deltas, so that no revision
- * between two runs is lost. If a daemon runs on the state directory, it is asked for the snapshot; otherwise services start in this
- * process.
- * With `--allow-stale` the daemon is bypassed, because it lacks that setting and its endpoints may be the dead members.
- * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, else the failure of the full.
+ * Implements `snapshot --once`. Takes one full snapshot, and uploads the changes since the last backup as deltas, so that no revision
+ * between two runs is lost. If a daemon is using the state directory, the snapshot is requested from that daemon. Otherwise the services
+ * start in this process.
+ * With `--allow-stale`, the daemon is bypassed, because it does not have that setting and its endpoints may be the failed members.
+ * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, or the error with which the snapshot failed.
  */
 export async function runOnce(options: OnceOptions): Promise<LastDone> {
   const { cluster, nats, stateDir } = options;
@@ -83,9 +83,9 @@ export async function runOnce(options: OnceOptions): Promise<LastDone> {
 }
 
 /**
- * Takes one full beside a daemon or fleet that cannot be asked from here. It captures nothing, and leaves the state directory to a daemon
- * that stands by there.
- * @throws EtcdOpsError as `runOnce`; REPOSITORY_IN_USE when the full cannot be shown to continue the stored history.
+ * Takes one full snapshot while a daemon or fleet that this host cannot contact is backing up the cluster. It captures no changes, and does
+ * not use the state directory, which may belong to a standby.
+ * @throws EtcdOpsError as `runOnce`; REPOSITORY_IN_USE when it cannot be verified that the snapshot continues the stored history.
  */
 export async function runAsGuest(options: OnceOptions): Promise<LastDone> {
   const head = await readHead(options.cluster, options.signal);
@@ -97,7 +97,7 @@ export async function runAsGuest(options: OnceOptions): Promise<LastDone> {
   }
 }
 
-/** Starts the services, or returns the daemon that runs on the state directory. */
+/** Starts the services, or returns the connection details of the daemon that is already using the state directory. */
 async function startOrFind(options: OnceOptions, services: ServiceSet): Promise<Daemon | ConnectionFile> {
   const { nats, signal, stateDir } = options;
   const deadline = performance.now() + START_GRACE_MS;
@@ -151,7 +151,7 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
   }
 }
 
-/** Takes the full with services of this process. */
+/** Takes the full snapshot with services that run in this process. */
 async function runAlone(
   started: Daemon,
   head: number | undefined,
@@ -164,7 +164,7 @@ async function runAlone(
   using _ = followProgress(bus, cluster.name, options.progress);
   const work = async (): Promise<LastDone> => {
     const isFirst = services === 'capture' && (await hasNoFull(cluster));
-    // Deltas first: revisions that only the full holds may be compacted before the next run.
+    // Capture the deltas first, because etcd may compact revisions that only the full snapshot contains before the next run.
     if (services === 'capture' && !isFirst && (await caughtUp(bus, cluster.name, head!, options))) {
       const reason = (await flushEvents(bus, cluster.name))?.reason;
       if (reason !== undefined) {
@@ -184,12 +184,15 @@ async function runAlone(
   } finally {
     if (services !== 'capture' && options.nats === undefined) await leaveRepository(bus, cluster, logger);
   }
-  // Stopping flushes what was captured.
+  // Stopping the daemon uploads the changes that were captured.
   await daemon.stop();
   return done;
 }
 
-/** A watcher that begins a history requests the first full itself; a second request would make an equal one. */
+/**
+ * Returns a function that requests the snapshot. For a cluster's first backup it waits, because the watcher requests that snapshot itself
+ * and a second request would create a duplicate.
+ */
 function askUnlessFirst(bus: Bus, cluster: string, isFirst: boolean): () => Promise<string> {
   const startedMs = performance.now();
   return async () => {
@@ -204,12 +207,12 @@ async function hasNoFull(cluster: ClusterSpec): Promise<boolean> {
 }
 
 /**
- * The revision of the cluster's head; undefined for a cluster without a quorum from which a stale full is wanted.
- * @throws EtcdOpsError when it cannot be read.
+ * Returns the cluster's current revision, or undefined if the cluster has no quorum and a stale snapshot is allowed.
+ * @throws EtcdOpsError when the revision cannot be read.
  */
 async function readHead(cluster: ClusterSpec, signal: AbortSignal): Promise<number | undefined> {
   const access = etcdAccess(cluster);
-  // Endpoints of two clusters: the wrong one may answer first.
+  // Also wait for the other endpoints: if they belong to two different clusters, the wrong cluster may respond first.
   const othersMsMax = Math.min(cluster.timeouts.connectMs, POLL_TIMEOUT_MS_MAX);
   await using etcd = await EtcdCluster.connect(access, { signal, othersMsMax });
   try {
@@ -266,8 +269,9 @@ async function caughtUp(bus: Bus, cluster: string, revision: number, options: On
 }
 
 /**
- * Ends the writer record of a single backup without deltas. The uploader writes it for a few minutes, and the watcher of a daemon renews it;
- * here there is no watcher, and the next backup from another host or container would be refused meanwhile.
+ * Marks the writer record as ended after a single backup without deltas. The uploader writes a record that is valid for a few minutes, and
+ * a daemon's watcher normally maintains it. No watcher runs here, so the record would block the next backup from another host or container
+ * until it expires.
  */
 async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, logger: Logger): Promise<void> {
   const signal = responseTimeout(LEAVE_TIMEOUT_MS);
@@ -279,9 +283,9 @@ async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, 
 }
 
 /**
- * Makes sure that the given endpoints lead to the cluster that a daemon backs up: it takes the backup from its own endpoints. Clusters may
- * have equal ids, but the revisions of one cluster never go back between reads in turn. A cluster that cannot be reached is left to the
- * daemon to report.
+ * Checks that the given endpoints belong to the cluster that the running daemon backs up, because the daemon takes the snapshot from its
+ * own endpoints. Two clusters may have the same ID, so the check also reads from both in turn: within one cluster, the revision never
+ * decreases. If a cluster is unreachable, the check is skipped and the daemon reports the error.
  * @throws EtcdOpsError ETCD_WRONG_CLUSTER.
  */
 async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSignal): Promise<void> {
@@ -297,11 +301,11 @@ async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSign
   if (isOne) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `The daemon that runs here backs up another cluster as ${given.name}: that at ${others}, not that at ${own}`,
+      en: `The daemon on this host backs up a different cluster under the name ${given.name}: the cluster at ${others}, not the cluster at ${own}`,
       zh: `本机运行的守护进程以 ${given.name} 的名称备份的是另一个集群：位于 ${others}，而不是 ${own}`,
     },
     remedy: {
-      en: 'For a backup of the cluster at these endpoints, name its own repository with --cluster-name; for one of the other cluster, leave --endpoints away.',
+      en: "To back up the cluster at these endpoints, give it its own repository with --cluster-name. To back up the daemon's cluster, omit --endpoints.",
       zh: '要备份这些 endpoints 上的集群，请用 --cluster-name 指定单独的仓库；要备份另一个集群，请去掉 --endpoints。',
     },
   });

@@ -3,8 +3,8 @@ import type { DesiredFleet } from '../fleet/apply/observe-fleet.ts';
 import { reconcileFleet, type ClusterChanges } from '../fleet/apply/reconcile-fleet.ts';
 
 /**
- * Registers a daemon's clusters in NATS, and removes the unlisted ones for which `isOurs` is true. A stream that holds more than its new
- * limit keeps the old limit instead of being refused, because this daemon may be the one that has to empty it.
+ * Registers a daemon's clusters in NATS, and removes the unlisted clusters for which `isOurs` is true. A stream that contains more data
+ * than its new limit keeps the old limit instead of causing an error, because this daemon may be the one that has to upload that data.
  */
 export async function applyClusters(
   bus: Bus,

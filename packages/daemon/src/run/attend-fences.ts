@@ -8,12 +8,13 @@ import type { Daemon, DaemonOptions } from './start-daemon.ts';
 type Options = Pick<DaemonOptions, 'stateDir' | 'logger'>;
 
 const POLL_MS = 5_000;
-/** Each review lists the repository. */
+/** The interval between two reviews of a fence. It is longer than the poll interval, because each review lists the repository. */
 const REVIEW_PERIOD_MS = 30_000;
 
 /**
- * Reviews the fences of this process until the signal is aborted. While a cluster is in a dispute, a second set of services backs it up
- * apart from its rival, so that no change of either side is lost before a person has chosen.
+ * Regularly reviews whether this process must stay fenced, until the signal is aborted. While two hosts have diverged histories, a second
+ * set of services backs up the fenced host's etcd to a separate directory. So neither host loses changes before an operator chooses one of
+ * them.
  */
 export async function attendFences(
   clusters: () => readonly ClusterSpec[],
@@ -54,7 +55,10 @@ export async function attendFences(
   await Promise.allSettled([...apart.values()].map((daemon) => daemon.stop()));
 }
 
-/** These services call no receiver, copy to no destination, and do not maintain etcd. */
+/**
+ * Starts the services that back up a fenced cluster separately. They send no notifications, make no copies, and do not defragment or
+ * compact etcd.
+ */
 async function startApart(spec: ClusterSpec, timeline: number, { stateDir, logger }: Options): Promise<Daemon> {
   const { destinations: _destinations, defrag: _defrag, compaction: _compaction, ...kept } = spec;
   return await startLastingDaemon({

@@ -3,7 +3,7 @@ import { firstFailure, isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core'
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 
-/** Long enough for a busy etcd, and short enough that a daemon still starts without one. */
+/** This timeout is long enough for a busy etcd, and short enough that a daemon still starts promptly while etcd is down. */
 export const POLL_TIMEOUT_MS_MAX = 5_000;
 /** Backups are impossible without these calls. */
 const NEEDED_CALLS = ['Range', 'Watch', 'Snapshot'];
@@ -24,7 +24,7 @@ export async function checkEtcd(spec: ClusterSpec): Promise<EtcdOpsError | undef
     for (const { calls, error } of await cluster.checkRights()) {
       if (calls.some((call) => NEEDED_CALLS.includes(call))) throw error;
     }
-    // Without deltas nothing is watched, and a snapshot passes such a proxy unchanged.
+    // Only the watch needs the whole key space. A snapshot passes unchanged through a proxy that shows only part of it.
     if (spec.snapshots.deltaPeriodMs > 0) await (await cluster.pickForWatch()).requireWholeKeySpace();
     await cluster.pickForSnapshot();
     return undefined;

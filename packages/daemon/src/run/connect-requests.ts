@@ -13,7 +13,7 @@ export async function connectRequests(options: NatsOptions & OpsOptions): Promis
   const access = natsAccess(asked);
   if (access === undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: '--nats names no server', zh: '--nats 没有指明服务器' },
+      message: { en: 'No NATS server was specified with --nats', zh: '--nats 没有指明服务器' },
     });
   }
   const role = inboxRole(asked, 'operator-ops');

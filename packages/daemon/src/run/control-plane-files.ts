@@ -4,9 +4,10 @@ import { processEnvironment } from '@etcd-ops/service-kit';
 import { sealFiles, type SealedFiles } from './sealed-files.ts';
 
 /**
- * Reads and encrypts (seals) the Kubernetes control-plane files of this host. The list of files is derived anew each time, because a
- * manifest may name a new one. While a recovery is under way on this host, the `previous` result is kept.
- * @throws EtcdOpsError HOST_FILES_REFUSED, also on a host that has lost its manifests, whose remains must not become the newest backup.
+ * Reads and encrypts (seals) the Kubernetes control-plane files of this host. The list of files is rebuilt each time, because a manifest
+ * may refer to a new file. While a recovery is in progress on this host, the `previous` result is kept.
+ * @throws EtcdOpsError HOST_FILES_REFUSED, also if the host has lost its manifests, because the remaining files must not become the newest
+ * backup.
  */
 export async function sealControlPlaneFiles(
   { withFiles = [], filesExclude }: { withFiles?: string[]; filesExclude?: string[] },
@@ -21,7 +22,7 @@ export async function sealControlPlaneFiles(
   if (found === undefined || found.isRecovering) {
     throw new EtcdOpsError('HOST_FILES_REFUSED', {
       message: {
-        en: `No manifest or unit starts an API server on ${hostname()}`,
+        en: `No static pod manifest or systemd unit starts an API server on ${hostname()}`,
         zh: `${hostname()} 上没有启动 API server 的清单或 unit`,
       },
       remedy: {

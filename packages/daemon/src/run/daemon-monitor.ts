@@ -28,7 +28,7 @@ import type { Daemon, DaemonOptions } from './start-daemon.ts';
 import { DiskObserver } from './disk-observer.ts';
 
 export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | 'notifications' | 'logger' | 'nats'> {
-  /** The only cluster of `snapshot`, whose repository other daemons may share. */
+  /** The single cluster of `etcd-ops snapshot`. Other daemons may share its repository. */
   cluster?: ClusterSpec;
   isStandby?: boolean;
   /** Supplies the flags for the commands that alerts suggest, so that those commands reach the right cluster. */
@@ -37,11 +37,14 @@ export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | '
 
 /** Timeout for the final alert that a failed daemon sends before it exits. */
 const LAST_MESSAGE_MS = 20_000;
-/** At the end, the shared log of alerts gets this long. */
+/** Timeout for writing the shared alert log to the store during shutdown. */
 const STORE_WAIT_MS = 3_000;
-/** NATS may hang on a full disk, so an observation waits only this long for it there. */
+/** Timeout for querying NATS while the disk is full, because NATS may hang in that state. */
 const FULL_DISK_WAIT_MS = 3_000;
-/** The members of clusters without deltas are asked this often, and less often where that would exceed two clusters a second. */
+/**
+ * How often the members of clusters without deltas are polled. The interval grows if needed, so that at most two clusters are polled per
+ * second.
+ */
 const MEMBER_POLL_MS = { min: 10_000, each: 500 };
 
 /**
@@ -95,7 +98,8 @@ export class DaemonMonitor implements AsyncDisposable {
         const observed = await (this.#ofHost?.addTo(() => this.#observe(confirm), role) ?? this.#observe(confirm));
         return await this.#disk.addTo(this.#markExpected(observed), this.#stop.signal);
       },
-      // Identifies the current role as the sender of alerts: the running daemon, or 'standby'. Undefined while this host is no sender.
+      // Identifies the role in which this host sends alerts: the running daemon, or 'standby'. It is undefined while this host sends no
+      // alerts.
       term: () => this.#daemon ?? (sendsAsStandby() ? 'standby' : undefined),
       notificationLog,
       reach,
@@ -115,7 +119,7 @@ export class DaemonMonitor implements AsyncDisposable {
     ]);
   }
 
-  /** Serves the metrics of problems, invariants and the last backups while no scheduler does. */
+  /** Serves the metrics for problems, health checks and the last backups while no scheduler is running to serve them. */
   addTo(metrics: Metrics): void {
     const [{ cluster }, writers] = [this.#options, this.shared?.writers];
     const health = cluster && writers && new StandbyHealth(() => readStandbyFacts(cluster, writers), systemClock);
@@ -134,7 +138,7 @@ export class DaemonMonitor implements AsyncDisposable {
   async startDaemon(options: DaemonOptions): Promise<Daemon> {
     const monitoring: Monitoring = { reach: this.#options.reach, monitor: this.#running && this.#monitor };
     const daemon = await startLastingDaemon({ ...options, monitoring }).catch((error: unknown) => {
-      // The other failures of a start are mistakes in the command, such as a second daemon on one state directory.
+      // Alert only on NATS and disk errors. Other startup errors are usage mistakes, such as a second daemon on one state directory.
       if (isEtcdOpsError(error) && /^(?:BUS|DISK)_/.test(error.code)) this.#failure = error;
       throw error;
     });
@@ -188,7 +192,7 @@ export class DaemonMonitor implements AsyncDisposable {
         const report = line.cluster === cluster?.name ? { ...line, failures: [...ofHost, ...line.failures] } : line;
         const spec = daemon.specOf(line.cluster);
         this.#disk.noteDatabase(line.cluster, databaseBytes(line.capture?.etcd) ?? line.last['full']?.plainBytes);
-        // Without deltas, no watcher asks the members. While NATS takes no writes, its answers do not arrive.
+        // Poll the members directly if no watcher does (deltas are off), or if its reports cannot arrive because NATS rejects writes.
         const isUnwatched = spec?.snapshots.deltaPeriodMs === 0 || line.watcher === undefined || isDiskFull;
         if (spec !== undefined && isUnwatched) return { report, members: this.#membersOf(spec) };
         this.#asked.delete(line.cluster);
@@ -200,7 +204,7 @@ export class DaemonMonitor implements AsyncDisposable {
     if (observed !== undefined && (await this.#hasLostItsCluster(daemon))) {
       return { ...observed, findings: [{ problem: { id: 'no-daemon', facts: { state: 'removed' } } }] };
     }
-    // NATS does not answer, which must not hide an outage of etcd.
+    // NATS does not respond. Check etcd directly, so that an outage of etcd is still reported.
     const ofEtcd = daemon.specs().flatMap((spec) =>
       judgeHealth({ members: this.#membersOf(spec) }, { nowMs: Date.now() }).map((problem) => ({
         cluster: spec.name,
@@ -211,7 +215,10 @@ export class DaemonMonitor implements AsyncDisposable {
     return { ...others, findings: [...others.findings, ...ofEtcd] };
   }
 
-  /** `cluster remove` leaves the daemon of one cluster running, with nothing to back up and nothing to report. */
+  /**
+   * Returns whether `cluster remove` has removed this daemon's only cluster. The daemon then keeps running, with nothing to back up or
+   * report.
+   */
   async #hasLostItsCluster(daemon: Daemon): Promise<boolean> {
     const { cluster } = this.#options;
     if (cluster === undefined || daemon.specOf(cluster.name) !== undefined) return false;
@@ -220,7 +227,7 @@ export class DaemonMonitor implements AsyncDisposable {
       .catch(() => false);
   }
 
-  /** Returns the last answers of the members, and asks again when that is due. */
+  /** Returns the last known status of the members, and starts a new poll when one is due. */
   #membersOf(spec: ClusterSpec): Assessment | undefined {
     const pauseMs = Math.max(MEMBER_POLL_MS.min, this.#asked.size * MEMBER_POLL_MS.each);
     const asked = this.#asked.get(spec.name) ?? { dueMs: monotonicMs() + this.#asked.size * MEMBER_POLL_MS.each };

@@ -11,17 +11,17 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export interface RegisteredDaemon {
   pid: number;
   stateDir: string;
-  /** It is absent if the daemon runs a private nats-server. */
+  /** The external NATS. It is absent if the daemon runs a private nats-server. */
   nats?: NatsAccess | undefined;
   identityFiles?: readonly string[] | undefined;
-  /** The configuration file, with a digest of each setting that it had at the start. */
+  /** The configuration file, with a digest of each setting as it was when the daemon started. */
   config?: { file: string; digests: Record<string, string> } | undefined;
-  /** The daemon's ETCD_OPS_DISK_RESERVE_BYTES, which the shell of a command may lack. */
+  /** The daemon's ETCD_OPS_DISK_RESERVE_BYTES, which may not be set in the shell that runs a command. */
   reserveBytes?: number | undefined;
 }
 
 interface Entry extends RegisteredDaemon {
-  /** Start time of the process, which tells the daemon from a later process with the same pid. */
+  /** The start time of the process, which distinguishes the daemon from a later process with the same pid. */
   started: string | undefined;
   /** Identifies the host and PID namespace in which `pid` is valid. */
   place: string;
@@ -29,15 +29,18 @@ interface Entry extends RegisteredDaemon {
   standbyOn?: string | undefined;
 }
 
-/** What a daemon leaves in its state directory, for the time in which it cannot be asked: it stands by, hangs or has stopped. */
+/**
+ * The record that a daemon keeps in its state directory. Commands read it when they cannot query the daemon, because it is a standby, hangs
+ * or has stopped.
+ */
 export interface DaemonRecord extends RegisteredDaemon {
-  /** The specs with which it started. They may be of another version, so a reader checks them. */
+  /** The cluster specs with which the daemon started. Another version may have written them, so readers must validate them. */
   clusters: unknown[];
-  /** It is also false if the process is in another container, where it cannot be checked. */
+  /** Whether the process has exited. It is false if the process is in another container, where this cannot be checked. */
   hasEnded: boolean;
-  /** A standby of this host has ended, or has not started since the last boot. */
+  /** Whether this host's standby has exited, or has not started since the last boot. */
   isDeadStandby: boolean;
-  /** A standby of this host runs. It answers no requests until it takes over. */
+  /** Whether a standby is running on this host. A standby answers no requests until it becomes active. */
   isLiveStandby: boolean;
 }
 
@@ -56,7 +59,7 @@ export function registerDaemon(
   const entry: Entry = {
     pid,
     stateDir,
-    // An address with a password is left out.
+    // Do not record a NATS address that contains a password.
     nats: [daemon.nats?.url ?? []].flat().some((url) => url.includes('@')) ? undefined : daemon.nats,
     identityFiles: daemon.identityFiles?.map((file) => resolve(file)),
     reserveBytes: attempt(configuredReserve),
@@ -64,7 +67,7 @@ export function registerDaemon(
     place: placeOfPids(),
     standbyOn: daemon.isStandby === true ? hostname() : undefined,
   };
-  // A second daemon on this directory is about to be refused, and must not replace the record of the first.
+  // If another daemon is using this state directory, this daemon is about to fail, and must not replace the other daemon's record.
   const holder = readEntry(join(stateDir, RECORD));
   if (holder === undefined || holder.pid === pid || !isRunning(holder)) {
     write(stateDir, RECORD, { ...entry, clusters: daemon.clusters, config: daemon.config });
@@ -72,7 +75,7 @@ export function registerDaemon(
   const directory = registerDirectory(environment);
   if (directory === undefined) return;
   for (const old of entriesIn(directory)) {
-    // A process that cannot be seen from here may run on another host.
+    // Keep the entry of a process that is not visible from here, because it may be running on another host.
     const isOver = old.place === entry.place && !isRunning(old);
     if (isOver && !isLastOfDirectory(old)) attempt(() => rmSync(join(directory, `${old.pid}.json`)));
   }
@@ -84,24 +87,29 @@ export function registeredDaemons(environment: Environment): RegisteredDaemon[] 
   return entriesIn(registerDirectory(environment)).filter(isRunning);
 }
 
-/** Returns the daemons of this user that have run on this host, and whose state directories are still there. */
+/** Returns this user's stopped daemons on this host whose state directories still exist. */
 export function stoppedDaemons(environment: Environment): RegisteredDaemon[] {
   return entriesIn(registerDirectory(environment)).filter((entry) => !isRunning(entry) && isLastOfDirectory(entry));
 }
 
-/** Returns undefined where no daemon has left a record that this user can read. Versions up to 0.4 left none. */
+/**
+ * Reads the daemon's record in a state directory. Returns undefined if there is no record that this user can read. Versions up to 0.4 wrote
+ * none.
+ */
 export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
   const entry = readEntry(join(stateDir, RECORD));
   if (entry === undefined || !('clusters' in entry) || !Array.isArray(entry.clusters)) return undefined;
   const hasEnded = entry.place === placeOfPids() && !isRunning(entry);
-  // A place begins with the id of the boot.
+  // `place` begins with the boot ID.
   const isDeadStandby =
     entry.standbyOn === hostname() && (hasEnded || !placeOfPids().startsWith(entry.place.split(' ')[0]!));
   const isLiveStandby = entry.standbyOn !== undefined && isRunning(entry);
   return { ...entry, clusters: entry.clusters, hasEnded, isDeadStandby, isLiveStandby };
 }
 
-/** Returns the folder in which daemons register, following the XDG Base Directory Specification. A missing home is not created. */
+/**
+ * Returns the directory in which daemons register, following the XDG Base Directory Specification. A missing home directory is not created.
+ */
 function registerDirectory({ XDG_STATE_HOME: state, HOME: home }: Environment): string | undefined {
   if (state !== undefined && isAbsolute(state)) return join(state, 'etcd-ops', 'daemons');
   return home !== undefined && existsSync(home) ? join(home, '.local', 'state', 'etcd-ops', 'daemons') : undefined;
@@ -133,7 +141,7 @@ function isLastOfDirectory({ stateDir, pid }: Entry): boolean {
 
 function isRunning({ pid, started, place }: Entry): boolean {
   if (place !== placeOfPids()) return false;
-  // Without /proc, as on macOS, only the id is known.
+  // Without /proc, as on macOS, only the pid can be checked, not the start time.
   return started === undefined ? attempt(() => process.kill(pid, 0)) === true : processStart(pid) === started;
 }
 

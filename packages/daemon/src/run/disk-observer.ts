@@ -16,10 +16,10 @@ import { readDatabaseBytes } from './storage-estimate.ts';
 
 /** A standby asks etcd for the size of its database at this interval. */
 const SIZE_POLL_MS = 300_000;
-/** The disks of the members are judged at the first interval, and at the second while one is low or unknown. */
+/** How often the members' disks are checked. `worried` applies while a disk is low on space or its state is unknown. */
 const MEMBER_POLL_MS = { usual: 300_000, worried: 60_000 };
 
-/** Observes the disks of the state directory and of etcd. It needs neither NATS nor the store, which may be stuck there. */
+/** Monitors the disks of the state directory and of etcd. It needs neither NATS nor the store, because both may hang on a full disk. */
 export class DiskObserver {
   /** The id of the problem that was observed last. */
   problem: string | undefined;
@@ -47,13 +47,13 @@ export class DiskObserver {
     if (cluster !== undefined && disk?.reserveBytes !== 0 && monotonicMs() >= this.#sizeDueMs) {
       this.noteDatabase(cluster.name, await readDatabaseBytes(cluster, signal));
     }
-    // A member that hangs must not delay the other findings.
+    // Poll in the background, so that an unresponsive member does not delay the other findings.
     if (cluster !== undefined && disk !== undefined) void this.#pollMembers(cluster, disk, signal);
     const ofMembers = this.#ofMembers;
     const problems = [...judgeDisk(disk, Math.max(0, ...this.#databaseBytes.values())), ...(ofMembers?.problems ?? [])];
     problems.push(...(await readStateProblems(this.#stateDir)));
     this.problem = problems[0]?.id;
-    // On a full disk, the advice to check NATS would mislead.
+    // On a full disk, omit the problem `no-daemon`, because its advice to check NATS would be misleading.
     const others = observation.findings.filter(
       ({ problem }) => problem.id !== 'no-daemon' || this.problem !== 'disk-full',
     );
@@ -71,7 +71,7 @@ export class DiskObserver {
   async #pollMembers(cluster: ClusterSpec, disk: HostDisk, signal: AbortSignal): Promise<void> {
     if (monotonicMs() < this.#membersDueMs) return;
     this.#membersDueMs = Infinity;
-    // Other problems report a failure, such as an unreadable certificate. Here it leaves the disks unknown.
+    // An error, such as an unreadable certificate, is reported by other checks. Here it only makes the state of the disks unknown.
     const judged = await this.#judgeMembers(cluster, disk, signal).catch(() => undefined);
     this.#ofMembers = judged;
     const isWell = judged?.isKnown === true && judged.problems.length === 0;

@@ -4,9 +4,9 @@ import type { Observation } from '@etcd-ops/scheduler';
 import { WriterWait, type ServiceContext } from '@etcd-ops/service-kit';
 
 /**
- * Returns a function that marks the problems which the daemon's own `WriterWait` explains. After a long power failure the backups are late
- * from the start, and would raise an alert before that wait ends. A store that keeps failing begins the wait anew, so the marks end after
- * the time that is allowed for a slow store.
+ * Returns a function that marks problems as expected while the daemon is waiting for permission to write (`WriterWait`). After a long power
+ * failure, the backups are already late at startup, and would trigger an alert before that wait ends. A store that keeps failing restarts
+ * the wait, so problems are marked only for as long as a slow store is tolerated.
  */
 export function markingExpectedDelay(
   uploadHold: ServiceContext['uploadHold'],
@@ -22,7 +22,7 @@ export function markingExpectedDelay(
       const needsUpload = ruleOf(problem).group === 'storing' || ['copy-late', 'full-old'].includes(problem.id);
       return needsUpload ? { ...finding, isExpected: true } : finding;
     });
-    // No task runs during the wait, so it is unknown whether an earlier failure has ended.
+    // No task runs during the wait, so it is unknown whether an earlier task failure has been resolved.
     const wouldShow: Observation['wouldShow'] = (alert) =>
       !['backup-fails', 'task-fails'].includes(alert.id) && observation.wouldShow(alert);
     return { ...observation, findings, wouldShow };

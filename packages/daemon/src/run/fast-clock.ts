@@ -3,19 +3,21 @@ import { join } from 'node:path';
 import { writeFileAtomic } from '@etcd-ops/core';
 
 const FILE = 'fast-clock.json';
-/** A smaller error lets no writer record seem expired. */
+/** A smaller clock error is ignored, because it cannot make a writer record appear expired. */
 const AHEAD_MS_MIN = 60_000;
-/** A standby renews the note at each poll. */
+/** An older note is ignored, because a running standby renews the note at each poll. */
 const AGE_MS_MAX = 60_000;
 
-/** Notes how far this host's clock is ahead of the store's. A standby learns that over time, and `status` cannot. */
+/** Records how far this host's clock is ahead of the store's clock. A standby can measure that over time, but `status` cannot. */
 export async function noteFastClock(stateDir: string, aheadMs: number, atMs = Date.now()): Promise<void> {
   if (aheadMs < AHEAD_MS_MIN) return;
-  // A full disk must not keep a standby from watching.
+  // Ignore write errors, because a full disk must not stop a standby from monitoring the active daemon.
   await writeFileAtomic(join(stateDir, FILE), Buffer.from(JSON.stringify({ aheadMs, atMs }))).catch(() => undefined);
 }
 
-/** Returns 0 unless a standby has just noted a fast clock, and the clock was not set back since. */
+/**
+ * Returns how far the clock is ahead, if a standby has recently recorded that and the clock was not set back since. Otherwise returns 0.
+ */
 export async function readFastClockMs(stateDir: string, nowMs = Date.now()): Promise<number> {
   try {
     const { aheadMs, atMs } = JSON.parse(await readFile(join(stateDir, FILE), 'utf8')) as Record<

@@ -8,16 +8,17 @@ interface FinalDeltaOptions {
   bus: Bus;
   clusters: () => string[];
   logger: Logger;
-  /** The state directory, if it has the event streams. */
+  /** The state directory, if it contains the event streams (that is, with a private NATS). */
   stateDir?: string | undefined;
   /** It is aborted when the daemon no longer waits for its stores. */
   signal?: AbortSignal;
 }
 
 /**
- * On shutdown, makes a last delta of each cluster with all captured events. It is ordered between watcher and uploader: services stop in
- * reverse order, so the watcher has ended by then and the uploader still works. If it fails, nothing is lost: the events stay in the stream
- * and become a delta when the daemon starts again. Until then, an `UnflushedMark` tells restores of them.
+ * Creates a service that uploads all captured events of each cluster as a last delta on shutdown. It is placed between the watcher and the
+ * uploader. Services stop in reverse order, so the watcher has stopped by then and the uploader is still running.
+ * If the upload fails, nothing is lost: the events stay in the stream and become a delta when the daemon starts again. Until then, an
+ * `UnflushedMark` lets restores detect them.
  */
 export function createFinalDelta(options: FinalDeltaOptions): Service {
   const { clusters } = options;
@@ -43,7 +44,7 @@ async function flushOne(cluster: string, options: FinalDeltaOptions): Promise<vo
   const unstored = await flushEvents(bus, cluster, { timeoutMs: FLUSH_TIMEOUT_MS, isStopping: true, signal }).catch(
     (error: unknown) => {
       if (signal?.aborted !== true) throw error;
-      return { reason: 'the store did not take it in time' };
+      return { reason: 'the upload to the store timed out' };
     },
   );
   if (unstored === undefined) {

@@ -4,7 +4,10 @@ import { makeDirectories, tryReadJson } from '@etcd-ops/core';
 import { failureOf, standingFailureSchema, type StandingFailure } from '@etcd-ops/bus';
 import type { Metrics } from '@etcd-ops/service-kit';
 
-/** In the state directory. Only the process on the host knows of its files, so the failure does not go through NATS. */
+/**
+ * The file in the state directory that records the failure. It is not sent through NATS, because only this process handles the host's
+ * files.
+ */
 const FAILURE_FILE = 'host-files-failure.json';
 
 export function createHostFilesMetrics(metrics: Metrics) {
@@ -17,7 +20,7 @@ export function createHostFilesMetrics(metrics: Metrics) {
   };
 }
 
-/** Tells Prometheus and `status` that the files of this host cannot be backed up. */
+/** Reports to Prometheus and `status` that the files of this host cannot be backed up. */
 export class HostFilesAlert {
   readonly #cluster: string;
   readonly #stateDir: string;
@@ -32,7 +35,7 @@ export class HostFilesAlert {
     return this.#isRaised;
   }
 
-  /** A daemon has new metrics after each restart, and while it stands by. */
+  /** Adds the gauge to a metrics registry. A daemon creates a new registry after each restart, and while it is a standby. */
   readonly addTo = (metrics: Metrics): void => {
     const { failing } = createHostFilesMetrics(metrics);
     metrics.onScrape(() => Promise.resolve(failing.set({ cluster: this.#cluster }, this.#isRaised ? 1 : 0)));
@@ -53,7 +56,7 @@ export class HostFilesAlert {
   }
 }
 
-/** Returns the standing failure of the daemon of a state directory, if it has one. */
+/** Returns the unresolved failure that is recorded in a daemon's state directory, if there is one. */
 export async function readHostFilesFailures(stateDir: string): Promise<StandingFailure[]> {
   const failure = standingFailureSchema.safeParse(await tryReadJson(join(stateDir, FAILURE_FILE))).data;
   return failure === undefined ? [] : [failure];

@@ -25,14 +25,17 @@ import type { HostFilesAlert } from './host-files-alert.ts';
 import { readSealedFiles, sealFiles, type SealedFiles } from './sealed-files.ts';
 
 const POLL_PERIOD_MS = 30_000;
-/** Each host pays for its listings, so a bucket whose newest full is old and has these files is listed only at every fourth poll. */
+/**
+ * Limits the cost of listings, which every host makes. If the newest full snapshot is old and already has these files, the bucket is listed
+ * only at every fourth poll.
+ */
 const RARE_FULLS = { ageMs: 3_600_000, polls: 4 };
-/** While there is no full yet: the first one follows soon. */
+/** The poll interval until the first full snapshot exists. It is short, because that snapshot is expected soon. */
 const FIRST_POLLS_MS = 2_000;
 /** Linux has the same limit for host names. */
 const HOST_BYTES_MAX = 64;
 
-/** Named like the flags of `snapshot`. */
+/** The options for backing up host files, named after the flags of `snapshot`. */
 export interface HostFilesOptions {
   controlPlaneFiles?: boolean;
   /** Path of the control-plane files that root has already read and encrypted (sealed) for this daemon. */
@@ -47,7 +50,7 @@ export interface HostFilesOptions {
 export interface StoredHostFiles {
   key: string;
   host: string;
-  /** Files and links, without folders. */
+  /** The number of files and links, not counting directories. */
   count: number;
   bytes: number;
 }
@@ -81,7 +84,8 @@ export class HostFilesBackup {
   }
 
   /**
-   * Returns undefined when no files were named. Reads none of them, because no file may stop the backups of etcd.
+   * Creates the backup job, or returns undefined if no files are configured. The files are not read here, because an unreadable file must
+   * not stop the backups of etcd.
    * @throws EtcdOpsError CONFIG_INVALID.
    */
   static async open(options: HostFilesOptions, context: HostFilesContext): Promise<HostFilesBackup | undefined> {
@@ -100,10 +104,10 @@ export class HostFilesBackup {
     return new HostFilesBackup(options, host, recipients, context);
   }
 
-  /** Stores the files beside this full. */
+  /** Uploads the host's files next to the given full snapshot. */
   async storeBeside(fullKey: string): Promise<StoredHostFiles> {
     const full = parseObjectKey(fullKey);
-    if (full?.kind !== 'full') throw new Error(`${fullKey} is no full`);
+    if (full?.kind !== 'full') throw new Error(`${fullKey} is not a full snapshot`);
     const { body, count, changedAtMs } = await this.#seal();
     const host = this.#host;
     const key = hostFilesKey({ ...full, host, ...(this.#options.controlPlaneFiles === true && { changedAtMs }) });
@@ -138,7 +142,7 @@ export class HostFilesBackup {
     return this.#isStoredBeside(full) && Date.now() - full.createdAtMs > RARE_FULLS.ageMs;
   }
 
-  /** Stores the files beside each new full, whichever host takes it, until this object is disposed. */
+  /** Uploads the host's files next to each new full snapshot, whichever host takes it, until this object is disposed. */
   async follow(
     alert: HostFilesAlert,
     { pollPeriodMs = POLL_PERIOD_MS }: { pollPeriodMs?: number } = {},
@@ -150,7 +154,7 @@ export class HostFilesBackup {
     let full: NewestFull | undefined;
     for (let poll = 0; !this.#stopping.signal.aborted; poll++) {
       try {
-        // A wrong path, and its correction, show at once and not only at the next full.
+        // Read the files now, so that a wrong path or its correction is reported immediately, and not only at the next full snapshot.
         if (poll === 0 || alert.isRaised || this.#options.controlPlaneFiles === true) {
           await this.#seal();
         }
@@ -176,7 +180,9 @@ export class HostFilesBackup {
     }
   }
 
-  /** Checks that a full is of this host's etcd, because this host may be a clone, or of another cluster with the same name. */
+  /**
+   * Checks that a full snapshot is of this host's etcd, because this host may be a clone, or belong to another cluster with the same name.
+   */
   async #isOurs(fullKey: string): Promise<boolean> {
     const { cluster, fenceFiles } = this.#context;
     if ((await fenceFiles?.readFencing()) !== undefined) return false;
@@ -184,7 +190,8 @@ export class HostFilesBackup {
     const { clusterId } = decodeManifest(await store.get(manifestKey(fullKey)));
     await using etcd = await EtcdCluster.connect(etcdAccess(cluster), { signal: this.#stopping.signal });
     if (etcd.clusterId.toString(16) !== clusterId) return false;
-    // A clone gets here before it is fenced. Without a quorum nothing can be compared, and the files are then needed most.
+    // A cloned host gets here before it is fenced, so compare its etcd with the backups. Without a quorum the comparison fails, which is
+    // ignored because the files are then needed most.
     const end = await compareStoredEnd(store, cluster, { signal: this.#stopping.signal }).catch(() => undefined);
     return end?.rows !== 'other';
   }
@@ -199,8 +206,8 @@ export class HostFilesBackup {
 }
 
 /**
- * Reads the recipients for the host files. They are separate from those of the backups, whose keys restorers hold, because the files give
- * access to the whole control plane.
+ * Reads the encryption recipients for the host files. The files give access to the whole control plane, so they are not encrypted to the
+ * recipients of the backups, whose private keys the restorers have.
  * @throws EtcdOpsError CONFIG_INVALID
  */
 async function ownRecipients(
@@ -211,17 +218,17 @@ async function ownRecipients(
     const flag = controlPlaneFiles ? '--control-plane-files' : '--with-files';
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: `${flag} needs --files-recipients: certificates and keys are stored encrypted only`,
+        en: `${flag} needs --files-recipients, because certificates and keys are never stored unencrypted`,
         zh: `${flag} 需要 --files-recipients：证书与密钥只能加密保存`,
       },
       remedy: {
-        en: 'Run `age-keygen -o files-key.txt` on a machine that makes no backups, and give the public key.',
+        en: 'Run `age-keygen -o files-key.txt` on a machine that takes no backups, and pass the public key to --files-recipients.',
         zh: '请在不做备份的机器上运行 `age-keygen -o files-key.txt`，并给出其公钥。',
       },
     });
   }
   const recipients = await readRecipients({ recipients: filesRecipients, recipientsFile: filesRecipientsFile });
-  // The recovery key of `init` is a recipient of both, and no service holds it.
+  // The recovery key from `init` may be a recipient of both the files and the backups, because no service has its private key.
   const ofBackup =
     cluster.encryption === undefined || controlPlaneFiles
       ? []
@@ -233,15 +240,15 @@ async function ownRecipients(
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: ofBackup.includes(shared)
       ? {
-          en: `--files-recipients: ${shared}... is a recipient of the backup, too, and services that restore may hold its key`,
+          en: `--files-recipients: ${shared}... is also a recipient of the etcd backups, so the services that restore backups may have its private key`,
           zh: `--files-recipients：${shared}... 同时也是备份的接收者，而负责恢复的服务可能持有其密钥`,
         }
       : {
-          en: `--files-recipients: --identity-file gives the services the key of ${shared}...`,
+          en: `--files-recipients: --identity-file gives the services the private key of ${shared}...`,
           zh: `--files-recipients：--identity-file 把 ${shared}... 的密钥交给了各服务`,
         },
     remedy: {
-      en: 'Make a key for the files alone, and keep it away from the services: `age-keygen -o files-key.txt`.',
+      en: 'Create a separate key for the files, and do not give it to the services: `age-keygen -o files-key.txt`.',
       zh: '请为文件单独生成密钥，且不要交给各服务：`age-keygen -o files-key.txt`。',
     },
   });

@@ -18,7 +18,7 @@ export interface HostProblemsOptions {
   clock: Clock;
 }
 
-/** This host stays a sender for this long after its last problem, so that it can send the resolved alert. */
+/** This host keeps sending alerts for this long after its last problem, so that it can send the resolved notification. */
 const ENDING_MS = 180_000;
 const RECIPIENTS_PERIOD_MS = 60_000;
 const TIMEOUT_MS = 5_000;
@@ -31,7 +31,7 @@ export async function readFenceProblems(files: FenceFiles): Promise<HealthProble
   return [{ id: 'not-captured', since: String(refusal.facts['at']), facts: { failure } }];
 }
 
-/** Returns the failure of a standby to read its files. Failures of the store and of etcd are left to the active daemon. */
+/** Returns a problem if a standby cannot read its host files. Errors of the store and of etcd are reported by the active daemon. */
 export async function readHostFilesProblems(stateDir: string | undefined): Promise<HealthProblem[]> {
   const failures = stateDir === undefined ? [] : await readHostFilesFailures(stateDir);
   return failures
@@ -79,7 +79,7 @@ export class HostProblems {
       recovery,
     )
       .map((problem, index) => ({ ...(others.findings[index] ?? { cluster: cluster.name }), problem }))
-      // All hosts have the record, so a recovery without an outage is left to the active daemon.
+      // Every host has the record of an unfinished recovery, so only the active daemon reports it unless there is an outage.
       .filter(({ problem }) => !isStandby || problem.id !== 'recovery-unfinished');
     return {
       ...others,
@@ -88,7 +88,10 @@ export class HostProblems {
     };
   }
 
-  /** Checks that this host encrypts to just the recorded recipients. While the store is unreachable, the last result is kept. */
+  /**
+   * Checks that this host encrypts to exactly the recipients recorded in the repository. While the store is unreachable, the last result is
+   * kept.
+   */
   async #compareRecipients(): Promise<HealthProblem[]> {
     const { cluster, writers, clock } = this.#options;
     if (monotonicMs(clock) >= this.#recipientsDueMs) {

@@ -8,8 +8,8 @@ const POLL_MS = 50;
 const CAPTURE_TIMEOUT_MS = 2_000;
 
 /**
- * On shutdown, waits until everything that the clusters had acknowledged by then is captured: a write may still be in flight to the
- * watcher, which stops next. Anything that arrives after the timeout is captured at the next start.
+ * Creates a service that waits on shutdown until all writes that etcd has acknowledged so far are captured. A write may still be on its way
+ * to the watcher, which stops next. Writes that arrive after the timeout are captured at the next start.
  */
 export function createLastWrites(context: ServiceContext): Service {
   return {

@@ -6,7 +6,10 @@ import { startDaemon, type Daemon, type DaemonOptions } from './start-daemon.ts'
  * Retry policy for a restart, because a full disk that killed NATS may still be full. After the deadline the process exits with the error.
  */
 const RESTARTS = { delayMs: 1_000, delayMsMax: 5_000, deadlineMs: 600_000 };
-/** A store is unusable if its server fails this often in a row, each time this soon after its start. */
+/**
+ * The data directory of the private NATS counts as unusable if the server fails `failures` times in a row, each time within `withinMs` of
+ * starting.
+ */
 const UNUSABLE = { failures: 4, withinMs: 90_000 };
 
 type Start = (options: DaemonOptions) => Promise<Daemon>;
@@ -35,11 +38,11 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
         );
       } catch (error) {
         if (!daemon.hasLostServer) throw error;
-        // The loss was detected during shutdown: no restart.
+        // Do not restart if the loss was detected during shutdown.
         if (isStopping) return;
         failures =
           isEtcdOpsError(error, 'BUS_FAILED') && monotonicMs() - startedMs < UNUSABLE.withinMs ? failures + 1 : 0;
-        // If the empty store goes on failing, the cause lies elsewhere.
+        // Set the NATS data aside only once. If the server still fails with an empty data directory, the cause is elsewhere.
         if (failures === UNUSABLE.failures) keepsFailing = error;
         options.logger.warn({ error }, 'The daemon lost its NATS server and is restarting');
       }
@@ -57,7 +60,7 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
     }
   };
   const ended = run();
-  // Awaited by `stop` or by the caller; until then a rejection must not count as unhandled.
+  // `stop` or the caller awaits this promise later. Until then, a rejection must not count as unhandled.
   ended.catch(() => {});
   const stop = async (): Promise<void> => {
     isStopping = true;

@@ -5,8 +5,8 @@ import { readConnectionFile } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 
 /**
- * Returns the connection to the private NATS of a running daemon.
- * @throws EtcdOpsError BUS_UNREACHABLE when none runs there, or it belongs to another user.
+ * Returns the address and token of a running daemon's private NATS.
+ * @throws EtcdOpsError BUS_UNREACHABLE when no daemon is using the state directory, or the directory belongs to another user.
  */
 export async function localDaemon(stateDir: string): Promise<{ url: string; token: string }> {
   const connection = await readConnectionFile(stateDir);
@@ -14,15 +14,18 @@ export async function localDaemon(stateDir: string): Promise<{ url: string; toke
   if (await isForbidden(join(stateDir, 'nats.json'))) {
     throw new EtcdOpsError('BUS_UNREACHABLE', {
       message: {
-        en: `The state directory ${stateDir} belongs to another user, so its daemon cannot be asked`,
-        zh: `状态目录 ${stateDir} 属于另一个用户，因此无法询问其守护进程`,
+        en: `The state directory ${stateDir} belongs to another user, so this command cannot connect to its daemon`,
+        zh: `状态目录 ${stateDir} 属于另一个用户，因此本命令无法连接其守护进程`,
       },
-      remedy: { en: 'Ask as the user who runs `etcd-ops snapshot`.', zh: '请以运行 `etcd-ops snapshot` 的用户执行。' },
+      remedy: {
+        en: 'Run this command as the user who runs `etcd-ops snapshot`.',
+        zh: '请以运行 `etcd-ops snapshot` 的用户执行。',
+      },
     });
   }
   throw new EtcdOpsError('BUS_UNREACHABLE', {
     message: `No daemon runs on the state directory ${stateDir}`,
-    cause: new Error('No NATS server of an etcd-ops daemon runs there.'),
+    cause: new Error("The daemon's private NATS server is not running there."),
     facts: { path: stateDir },
     remedy: {
       en: 'Start `etcd-ops snapshot`, or name its state directory with --state-dir.',

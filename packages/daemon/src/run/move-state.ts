@@ -15,22 +15,23 @@ import { processEnvironment } from '@etcd-ops/service-kit';
 import { registeredDaemons } from './daemon-register.ts';
 import { isInStore, MOVE_NOTE, readNote } from './state-directory.ts';
 
-/** The note gets this name once the copy is durable, so that a half-removed source is never copied again. */
+/** The move note is renamed to this once the copy is durable, so that a partly deleted source is never copied again. */
 const COPIED_NOTE = 'copied-from';
-/** These files describe a process that has ended. */
+/** Matches the files that are not copied, because they describe a process that has exited. */
 const OF_PROCESS = /^(?:daemon\.lock\.\d+|daemon\.json|nats\.json)$/;
 
 /**
- * Moves an earlier state directory here, if `init` has left a note that asks for it. The daemon does this itself when it starts, because
- * nothing writes then, and the files get its user. Returns the directory to use, which is the earlier one while a daemon still runs there.
+ * Moves a previous state directory to `stateDir`, if `init` has left a note that requests the move. The daemon does this itself at startup,
+ * because nothing is writing to the files then, and the daemon's user becomes their owner. Returns the directory to use, which is the
+ * previous directory while a daemon is still running there.
  * @throws EtcdOpsError DISK_FAILED, STATE_DIR_LOCKED. The next call continues the move.
  */
 export async function finishStateMove(stateDir: string, store: StoreSpec): Promise<string> {
-  // Others could write a note there.
+  // Ignore a note inside a local store, because other users may be able to write there.
   if (isInStore(stateDir, store)) return stateDir;
   const source = readNote(stateDir, MOVE_NOTE) ?? readNote(stateDir, COPIED_NOTE);
   if (source === undefined) return stateDir;
-  // A standby holds no lock.
+  // Check the registered daemons too, because a standby does not lock its state directory.
   if (registeredDaemons(processEnvironment()).some((daemon) => daemon.stateDir === source)) return source;
   try {
     await using locks = new AsyncDisposableStack();
@@ -44,7 +45,7 @@ export async function finishStateMove(stateDir: string, store: StoreSpec): Promi
         await syncDirectory(stateDir);
       }
       await rm(source, { recursive: true });
-      // The parent stays if it has the state of another cluster.
+      // The parent directory is kept if it contains the state of another cluster.
       await rmdir(dirname(source)).catch(() => undefined);
     }
     for (const note of [MOVE_NOTE, COPIED_NOTE]) await rm(join(stateDir, note), { force: true });
@@ -61,7 +62,10 @@ export async function finishStateMove(stateDir: string, store: StoreSpec): Promi
   }
 }
 
-/** Links and notes are left out, because others may have put them on the share. */
+/**
+ * Copies a directory and syncs the copy. Links and move notes are skipped, because other users of a shared directory may have put them
+ * there.
+ */
 async function copyDurably(source: string, target: string): Promise<void> {
   await makeDirectories(target, 0o700);
   for (const entry of await readdir(source, { withFileTypes: true })) {

@@ -15,7 +15,7 @@ export interface NatsOptions {
 }
 
 /**
- * Returns the connection settings of an existing NATS if one is named; undefined for a private one.
+ * Returns the connection settings of an external NATS, or undefined if none is specified and the private NATS is used.
  * @throws EtcdOpsError CONFIG_INVALID.
  */
 export function natsAccess(options: NatsOptions): NatsAccess | undefined {
@@ -27,7 +27,7 @@ export function natsAccess(options: NatsOptions): NatsAccess | undefined {
     if (!given) return undefined;
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: 'There are credentials for NATS, but --nats names no server',
+        en: 'NATS credentials were given, but no server was specified with --nats',
         zh: '给出了 NATS 的凭证，但 --nats 没有指明服务器',
       },
       remedy: {
@@ -68,8 +68,8 @@ export function natsOptionsOf({ url, tls, ...access }: NatsAccess): Record<keyof
 }
 
 /**
- * Returns the role that names the NATS inbox prefix, because a user may subscribe only below its own. A key or credentials file does not
- * name the role, so `usual` applies then. Returns undefined without any of these credentials.
+ * Returns the role that determines the NATS inbox prefix, because a user may subscribe only to its own inbox. An nkey or credentials file
+ * does not reveal the role, so `usual` is returned for those. Returns undefined if none of these credentials is given.
  */
 export function inboxRole({ natsUser, natsNkey, natsCreds }: NatsOptions, usual: string): string | undefined {
   return natsUser ?? (natsNkey === undefined && natsCreds === undefined ? undefined : usual);

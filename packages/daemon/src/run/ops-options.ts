@@ -21,8 +21,8 @@ export function opsOptions(options: OpsOptions): NatsOptions | undefined {
 }
 
 /**
- * Connection settings for requests about restores and facts: the same servers and certificates, and the user of the OPS account where NATS
- * has two accounts.
+ * Returns the connection settings for restore and status requests. If NATS has two accounts, they use the same servers and certificates,
+ * but the user of the OPS account.
  */
 export function requestOptions(options: NatsOptions & OpsOptions): NatsOptions {
   const user = opsOptions(options);

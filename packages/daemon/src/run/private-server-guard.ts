@@ -7,14 +7,15 @@ import { hasRoomForNats } from './private-store.ts';
 
 const POLL_PERIOD_MS = 5_000;
 /**
- * Writes count as failing when `failedMax` of the last `kept` probes failed. A single probe may fail on a busy host, and a stuck
- * nats-server 2.9 answers now and then, so the failures need not be consecutive.
+ * Writes count as failing when `failedMax` of the last `kept` probes failed. A single probe may fail on a busy host. The failures need not
+ * be consecutive, because a stuck nats-server 2.9 still responds occasionally.
  */
 const PROBES = { kept: 8, failedMax: 3 };
 
 /**
- * Ends the services when the private NATS server or its data directory is gone, or when it takes no writes although its disk has
- * room. A server whose files were removed forgets the clusters a few minutes later: the daemon would keep running and back up nothing.
+ * Stops the services when the private NATS server or its data directory is gone, or when the server rejects writes although its disk has
+ * free space. A server whose files were deleted loses its clusters a few minutes later, so the daemon would otherwise keep running without
+ * backing up anything.
  */
 export function createPrivateServerGuard(options: {
   server: Pick<PrivateServer, 'exited'>;
@@ -30,7 +31,7 @@ export function createPrivateServerGuard(options: {
     health: () => ({
       live: true,
       ready: !writes.isFailing,
-      detail: writes.isFailing ? 'the private NATS server takes no writes' : 'watches over the private NATS server',
+      detail: writes.isFailing ? 'the private NATS server rejects writes' : 'monitoring the private NATS server',
     }),
     async run(signal) {
       let hasEnded = false;
@@ -41,7 +42,7 @@ export function createPrivateServerGuard(options: {
         if (hasEnded) {
           onLost();
           throw new EtcdOpsError('BUS_FAILED', {
-            message: { en: 'The private nats-server of this daemon ended', zh: '此守护进程的私有 nats-server 已退出' },
+            message: { en: 'The private nats-server of this daemon exited', zh: '此守护进程的私有 nats-server 已退出' },
             remedy: {
               en: `See ${join(stateDir, 'nats', 'nats.log')}.`,
               zh: `请查看 ${join(stateDir, 'nats', 'nats.log')}。`,
@@ -57,7 +58,7 @@ export function createPrivateServerGuard(options: {
             },
             facts: { path: stateDir },
             remedy: {
-              en: 'Stop the daemon before its state directory is removed.',
+              en: 'Stop the daemon before you remove its state directory.',
               zh: '删除状态目录之前，请先停止守护进程。',
             },
           });
@@ -66,7 +67,7 @@ export function createPrivateServerGuard(options: {
           onLost();
           throw new EtcdOpsError('BUS_FAILED', {
             message: {
-              en: 'The private nats-server of this daemon takes no writes',
+              en: 'The private nats-server of this daemon rejects writes',
               zh: '此守护进程的私有 nats-server 无法写入',
             },
             remedy: {
@@ -80,7 +81,7 @@ export function createPrivateServerGuard(options: {
   };
 }
 
-/** Detects a server that rejects writes although its disk has room again. Only some versions recover from that without a restart. */
+/** Detects a server that rejects writes although its disk has free space again. Only some versions recover from that without a restart. */
 class WriteCheck {
   isFailing = false;
   readonly #stateDir: string;
@@ -101,7 +102,7 @@ class WriteCheck {
     const failed = this.#probes.filter((wasTaken) => !wasTaken).length;
     this.isFailing = (await this.#hasDiskErrors()) || (!isTaken && failed >= PROBES.failedMax);
     const hadRoom = this.#hadRoom;
-    // Without room, a restart would not help.
+    // While the disk is still full, a restart would not help.
     this.#hadRoom = await hasRoomForNats(this.#stateDir);
     return this.isFailing && hadRoom && this.#hadRoom;
   }

@@ -1,6 +1,8 @@
 /**
- * Opens the private NATS of a state directory. A store that stays unusable is set aside and never deleted, because it may hold the only
- * copy of some changes. The daemon then begins with an empty one, and catches up from the backups and from etcd.
+ * Opens the private NATS server of a state directory. In this file, "store" means that server's JetStream data directory.
+ *
+ * A store that remains unusable is moved aside, but never deleted, because it may contain the only copy of some changes. The daemon then
+ * starts with an empty store, and catches up from the backups and from etcd.
  */
 import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
@@ -28,29 +30,35 @@ export interface PrivateBus extends AsyncDisposable {
 interface Options {
   stateDir: string;
   logger: Logger;
-  /** The failure with which this store has ended one daemon after the other. */
+  /** The error that has stopped several daemons in a row with this NATS data directory, if any. */
   keepsFailing?: unknown;
 }
 
-/** nats-server frees the files of a stream in blocks of up to 8 MB, and a drained stream keeps its last one. */
+/**
+ * The free disk space that NATS needs. nats-server frees a stream's files in blocks of up to 8 MB, and a drained stream keeps its last
+ * block.
+ */
 const ROOM_BYTES_MIN = 16 * 1024 * 1024;
 const PROBE_BYTES = 1024 * 1024;
 const STARTS = { attemptsMax: 3, delayMs: 200 };
 
-/** A disk that cannot be measured is given the benefit of the doubt. */
+/** Returns whether the disk has enough free space for NATS. If the free space cannot be measured, it is assumed to be enough. */
 export async function hasRoomForNats(stateDir: string): Promise<boolean> {
   return ((await readDiskSpace(stateDir).catch(() => undefined))?.freeBytes ?? Infinity) >= ROOM_BYTES_MIN;
 }
 
 /**
- * Opens it for work that answers no requests.
+ * Opens the private NATS for a task that does not serve requests from other processes.
  * @throws EtcdOpsError BINARY_MISSING, STATE_DIR_LOCKED, DISK_FAILED, BUS_...
  */
 export function openPrivateBus(options: Options): Promise<PrivateBus> {
   return onUsableStore(options, () => startPrivateBus({ ...options, once: true }));
 }
 
-/** Calls `open`, which starts the private server and stops it again if it fails. */
+/**
+ * Calls `open`, and retries with an empty store if the existing store is unusable. `open` must start the private server, and stop it again
+ * on failure.
+ */
 export async function onUsableStore<Result>(options: Options, open: () => Promise<Result>): Promise<Result> {
   const { stateDir, logger } = options;
   const store = privateStorePath(stateDir);
@@ -71,7 +79,7 @@ export async function onUsableStore<Result>(options: Options, open: () => Promis
     logger.error({ path, error }, 'The store of the private NATS server was unusable, and is set aside');
     return opened;
   } catch {
-    // An empty store fails, too, so the cause lies elsewhere.
+    // An empty store fails too, so the cause is elsewhere. Put the original store back.
     await move(stateDir, path, store);
     throw error;
   }
@@ -93,7 +101,10 @@ function isOfNats(error: unknown): boolean {
   return isEtcdOpsError(error) && error.code.startsWith('BUS_');
 }
 
-/** A store that fails on a full or read-only disk works again afterwards. Only a write shows a quota. */
+/**
+ * Checks that the disk is writable, because a store that fails on a full or read-only disk works again once the disk is fixed. Only a test
+ * write detects an exceeded quota.
+ */
 async function isDiskSound(stateDir: string): Promise<boolean> {
   if (!(await hasRoomForNats(stateDir))) return false;
   const path = join(stateDir, 'disk-probe');

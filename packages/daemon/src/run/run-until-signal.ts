@@ -19,7 +19,7 @@ export interface RunOptions {
   announce: object;
 }
 
-/** Runs a daemon until it ends or a signal drains it. A second signal forces the exit. Returns whether a signal arrived. */
+/** Runs a daemon until it ends or a signal shuts it down gracefully. A second signal forces the exit. Returns whether a signal arrived. */
 export async function runUntilSignal(
   daemon: Pick<Daemon, 'ended' | 'httpPort' | 'stop'>,
   { logger, announce }: RunOptions,

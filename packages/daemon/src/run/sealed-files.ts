@@ -13,25 +13,28 @@ import {
 } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/** etcd-ops-host-files.timer runs every five minutes. */
+/** An older file is overdue, because etcd-ops-host-files.timer renews it every five minutes. */
 const AGE_MS_MAX = 30 * 60_000;
 
 const sealedSchema = z.object({
-  /** The object for the store, in base64. */
+  /** The encrypted archive to upload, in base64. */
   body: z.string(),
   /** The number of files and links. */
   count: z.int(),
-  /** Covers the files and the recipients, because two encryptions of the same files differ. */
+  /** A digest of the files and the recipients. It detects changes, which `body` cannot do because each encryption gives different bytes. */
   digest: z.string(),
   changedAtMs: z.int(),
   checkedAtMs: z.int(),
 });
 const handoverSchema = z.object({ sealed: sealedSchema.optional(), failure: failureSchema.optional() });
 
-/** The encrypted files of a control plane. Root hands them to the daemon in a file, so that the daemon never sees the keys of the CA. */
+/**
+ * The encrypted files of a control plane. A job that runs as root passes them to the daemon in a file, so that the daemon never sees the
+ * CA's private keys.
+ */
 export type SealedFiles = z.infer<typeof sealedSchema>;
 
-/** Encrypts the files, unless `previous` holds the same ones. */
+/** Encrypts the files, unless `previous` already contains the same files. */
 export async function sealFiles(
   files: readonly HostFile[],
   recipients: Recipients,
@@ -46,7 +49,8 @@ export async function sealFiles(
   if (previous?.digest === digest) {
     return { ...previous, checkedAtMs: nowMs };
   }
-  // A restore to a point in time needs the time of the change, not that of this check. Versions stay in order if the clock is set back.
+  // A point-in-time restore needs the time at which the files changed, not the time of this check. Versions stay in order even if the clock
+  // is set back.
   const modifiedMs = Math.floor(Math.max(...files.map(({ mtime }) => mtime * 1_000)));
   const isDated = previous !== undefined && modifiedMs > previous.checkedAtMs && modifiedMs < nowMs;
   return {
@@ -58,7 +62,7 @@ export async function sealFiles(
   };
 }
 
-/** Renews the file that the daemon reads. A failure is written there, too, so that the daemon reports it. */
+/** Renews the file that the daemon reads. An error is also written to that file, so that the daemon reports it. */
 export async function renewSealedFiles(
   path: string,
   seal: (previous: SealedFiles | undefined) => Promise<SealedFiles>,

@@ -1,6 +1,7 @@
 /**
- * Folders beside the store of the private NATS, with data that the daemon no longer uses and never deletes: a whole store that was
- * unusable, or the event stream of one cluster whose changes were not found in the backups.
+ * Manages the directories with NATS data that has been set aside, which the daemon no longer uses but never deletes. They are next to the
+ * data directory of the private NATS. Each contains either a whole data directory that was unusable, or the event stream of one cluster
+ * whose changes were not found in the backups.
  */
 import { copyFile, link, readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
@@ -23,8 +24,8 @@ export function setAsidePath(stateDir: string): string {
 }
 
 /**
- * Keeps the files of a cluster's event stream in a new folder, which nats-server can open as a store, and returns its path. Hard links
- * take no space on a disk that may be etcd's. They outlast the deletion of the stream, which only unlinks its files.
+ * Preserves the files of a cluster's event stream in a new directory that nats-server can open, and returns its path. It uses hard links,
+ * which take no additional space on a disk that etcd may share. The links survive the deletion of the stream, which only unlinks its files.
  */
 export async function setAsideEvents(stateDir: string, cluster: string): Promise<string> {
   const path = setAsidePath(stateDir) + OF_BACKLOG;
@@ -41,7 +42,10 @@ export async function setAsideEvents(stateDir: string, cluster: string): Promise
   return path;
 }
 
-/** Returns a problem for a day after data was set aside, or until the user has removed it. A backlog is named before a store. */
+/**
+ * Returns a problem for one day after data was set aside, or until the user deletes that data. An event stream is reported in preference to
+ * a whole data directory.
+ */
 export async function readSetAsideProblems(stateDir: string, nowMs = Date.now()): Promise<HealthProblem[]> {
   const store = privateStorePath(stateDir);
   const prefix = basename(store) + SET_ASIDE;

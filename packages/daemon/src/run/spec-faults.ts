@@ -4,13 +4,16 @@ import { scheduleProblems } from '@etcd-ops/service-kit/schedules';
 import type { z } from 'zod';
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** A mistake that a schema cannot detect: an invalid schedule, or a value in no known spelling. */
+/** A mistake that a schema cannot detect: an invalid schedule, or a value in an unknown format. */
 export interface SpecFault {
   path: readonly PropertyKey[];
   message: LocalizedText;
 }
 
-/** A valid cluster spec, or its mistakes: `issues` from the zod schema, and in `schedules` all others, chiefly invalid cron schedules. */
+/**
+ * A valid cluster spec, or its mistakes. `issues` has the errors from the zod schema, and `schedules` has all others, mostly invalid cron
+ * schedules.
+ */
 export type ReadSpec =
   | { spec: ClusterSpec }
   | { spec?: never; issues: readonly z.core.$ZodIssue[]; schedules: readonly SpecFault[] };
@@ -41,7 +44,7 @@ export function faultsOf({ issues, schedules }: Exclude<ReadSpec, { spec: Cluste
 
 type Schedules = Parameters<typeof scheduleProblems>[0];
 
-/** Returns the valid fields of the schedules, with defaults for the others. */
+/** Returns the schedule fields that are valid, and defaults in place of the invalid fields. */
 function schedulesOf(value: unknown): Schedules {
   const { snapshots, proof, defrag, timezone } = clusterSpecFields.shape;
   const given = objectOf(value);
@@ -60,7 +63,7 @@ function schedulesOf(value: unknown): Schedules {
   };
 }
 
-/** Checks conflicts between stores, each of which must be valid by itself. */
+/** Checks for conflicts between the cluster's stores. The check requires that each store is valid by itself. */
 function storeConflictIssues(value: unknown): z.core.$ZodIssue[] {
   const { shape } = clusterSpecFields;
   const given = objectOf(value);

@@ -3,10 +3,13 @@ import { join, resolve } from 'node:path';
 import { describeError, makeDirectories } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 
-/** The image names this folder for the services of a fleet. A daemon's container often has no volume there. */
+/** The container image sets this spool directory for the services of a fleet. A daemon's container often has no volume mounted there. */
 const OF_IMAGE = '/spool';
 
-/** Returns the spool of a daemon or a single backup. Up to 0.8 they ignored the variable, so a wrong one stops none. */
+/**
+ * Returns the spool directory of a daemon or a single backup. An unusable ETCD_OPS_SPOOL_DIR causes only a warning, because versions up to
+ * 0.8 ignored this environment variable.
+ */
 export async function chooseSpoolFolder(
   stateDir: string,
   { ETCD_OPS_SPOOL_DIR: named = '' }: Readonly<Record<string, string | undefined>>,

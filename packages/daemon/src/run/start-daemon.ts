@@ -40,18 +40,18 @@ import { StreamGuard } from './stream-guard.ts';
 import { chooseSpoolFolder } from './spool-folder.ts';
 
 const DRAIN_TIMEOUT_MS = 30_000;
-/** A stop waits this long for the stores. That covers the last delta, and leaves the services time to end. */
+/** How long a shutdown waits for the stores. This is enough for the last delta, and leaves the services time to stop. */
 const STORE_WAIT_MS = 20_000;
 const REVIEW_TIMEOUT_MS = 30_000;
-/** This is short, because nothing is captured until then. */
+/** Timeout for comparing the backlog with the backups at startup. It is short, because capture starts only afterwards. */
 const BACKLOG_TIMEOUT_MS = 5_000;
 const ONCE_ATTEMPTS_MAX = 2;
 
 /**
- * Which services a daemon starts. All sets but `all` serve a single backup:
+ * Which services a daemon starts. Every set except `all` is for a single backup:
  * - `capture`: the watcher and the uploader, for a full snapshot and deltas.
  * - `full`: only the uploader, when deltas are off or the cluster has no quorum.
- * - `guest`: only the uploader, which adds a full snapshot to a repository that another daemon writes.
+ * - `guest`: only the uploader, which adds a full snapshot to a repository to which another daemon writes.
  */
 export type ServiceSet = 'all' | 'capture' | 'full' | 'guest';
 
@@ -67,11 +67,11 @@ export interface DaemonOptions {
   services?: ServiceSet;
   /** Restores requested over NATS write only below these directories. */
   restoreRoots: readonly string[];
-  /** age identities that open encrypted backups for restores, proofs and merges. */
+  /** Files with age identities (private keys) that decrypt backups for restores, test restores and merges. */
   identityFiles?: readonly string[] | undefined;
   /** A program that prints further identities. */
   identityCommand?: string | undefined;
-  /** What scheduled proofs do with the restored database: the restorer's settings of these names. */
+  /** Controls what scheduled test restores do with the restored database. These are the restorer's settings of the same names. */
   proofEtcd?: string | undefined;
   proofCommand?: string | undefined;
   /** Receivers of notifications about failures. */
@@ -79,17 +79,17 @@ export interface DaemonOptions {
   monitoring?: Monitoring | undefined;
   /** The tool whose metric names are served in addition to our own. */
   metricsCompat?: MetricsCompat | undefined;
-  /** Adds metrics of the process that are not those of a service. */
+  /** Adds process-wide metrics that do not belong to a service. */
   addMetrics?: ((metrics: Metrics) => void) | undefined;
   logger: Logger;
-  /** Address that serves /livez, /readyz and /metrics; port 0 takes a free one. */
+  /** The address that serves /livez, /readyz and /metrics. Port 0 selects a free port. */
   http: { host: string; port: number };
-  /** An existing NATS instead of the private one. */
+  /** An external NATS to use instead of the private one. */
   nats?: NatsAccess | undefined;
   /** True if the standby election has started this daemon. */
   isElected?: boolean;
   uploadHold?: ServiceContext['uploadHold'];
-  /** The failure with which the private NATS has ended one daemon after the other. Its store is then set aside. */
+  /** The error with which the private NATS has stopped several daemons in a row. If it is set, the NATS data directory is set aside. */
   keepsFailing?: unknown;
 }
 
@@ -97,7 +97,10 @@ export interface Daemon extends AsyncDisposable {
   readonly bus: Bus;
   readonly natsUrl: string;
   readonly httpPort: number;
-  /** Returns the settings of a cluster. On an existing NATS only those that this daemon gave, because others can write there. */
+  /**
+   * Returns the settings of a cluster. With an external NATS, it returns only the settings that this daemon registered, because other users
+   * can write to that NATS.
+   */
   specOf(name: string): ClusterSpec | undefined;
   specs(): readonly ClusterSpec[];
   /** Replaces the set of clusters that this daemon backs up. */
@@ -106,9 +109,9 @@ export interface Daemon extends AsyncDisposable {
   readonly ended: Promise<void>;
   /** Whether each cluster with deltas has an open watch. */
   readonly isWatching: boolean;
-  /** Whether they ended because the private NATS server or its files are gone. */
+  /** Whether the services stopped because the private NATS server or its files are gone. */
   readonly hasLostServer: boolean;
-  /** Whether they ended because the state directory is older than a repository. The next start mends that. */
+  /** Whether the services stopped because the state directory is older than a repository. The next start fixes that. */
   readonly isOutdated?: boolean;
   /** Drains the services in reverse order, then stops the private server. */
   stop(): Promise<void>;
@@ -136,11 +139,11 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       ? starting.use(await startPrivateBus({ stateDir, once: isSingleBackup }))
       : { server: undefined, bus: await connectExisting(options.nats, starting) };
   const nats = options.nats ?? server!;
-  // A single backup has no later review, and a daemon would begin with failed tasks.
+  // Review existing fences now, because a single backup gets no later review, and a daemon's first tasks would fail.
   const reviewing = responseTimeout(REVIEW_TIMEOUT_MS);
   for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
   if (server !== undefined) await discardBacklogs(bus, options);
-  // A private server holds only our clusters; an existing one may also hold those of other daemons.
+  // A private NATS contains only this daemon's clusters. An external NATS may also contain the clusters of other daemons.
   const ours = new Set<string>();
   let current: string[] = [];
   let given = options.clusters;
@@ -171,7 +174,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     machine: server === undefined && !isSingleBackup ? hostname() : undefined,
   });
   starting.use(context);
-  // On a private server this includes clusters that were added at run time: no other process makes their last delta.
+  // With a private NATS, this includes clusters that were added at run time, because no other process uploads their last delta.
   const known = (): string[] => (options.nats === undefined ? context.clusters.all().map(({ name }) => name) : current);
   const stopping = new AbortController();
   let isOutdated = false;
@@ -180,7 +183,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stopping.abort();
   };
   const fenceOptions = { signal: stopping.signal, onOutdated: isSingleBackup ? undefined : onOutdated };
-  // On an existing server, several processes share the writer's id by design.
+  // With an external NATS, several processes share one writer id by design.
   const fenced =
     server === undefined
       ? context
@@ -212,14 +215,14 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     drainTimeoutMs: DRAIN_TIMEOUT_MS,
     isLasting: !isSingleBackup,
   });
-  // Awaited by `stop` or by the caller; until then a rejection must not count as unhandled.
+  // `stop` or the caller awaits this promise later. Until then, a rejection must not count as unhandled.
   ended.catch(() => {});
   const guarding = guard?.run(stopping.signal);
   const resources = starting.move();
   let stopped: Promise<void> | undefined;
   const end = async (): Promise<void> => {
     stopping.abort();
-    // A daemon that holds its uploads has nothing to wait for.
+    // A daemon whose uploads are paused has nothing to wait for.
     if (uploadHold?.() === undefined) await withTimeout(ended, STORE_WAIT_MS).catch(() => {});
     leavingStores.abort();
     await ended.catch(() => {});
@@ -251,7 +254,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   };
 }
 
-/** A daemon that has never reached its store is not ready, so that a rollout with wrong credentials stops. */
+/** Reports a daemon that has never reached its store as not ready, so that a rollout with wrong credentials stops. */
 function healthOfHold(hold: NonNullable<DaemonOptions['uploadHold']>): Service {
   return {
     name: 'uploads',
@@ -291,7 +294,7 @@ async function createServices(
   const fence = options.isElected === true && options.nats === undefined ? 'file' : 'record';
   const watcher = createWatcherService(context, { ...watcherSettings.parse({}), ...renewal }, fence);
   if (services === 'capture') return [uploader, finalDelta, watcher];
-  // Loaded only here: a single backup does not need them.
+  // These services are loaded only here, because a single backup does not need them.
   const [
     { createGarbageCollectorService, garbageCollectorSettings },
     { createMaintainerService, maintainerSettings },
@@ -319,7 +322,7 @@ async function createServices(
     }),
     finalDelta,
     watcher,
-    // On an existing server, other watchers continue with these clusters.
+    // With an external NATS, the last writes are not awaited, because other watchers continue to capture these clusters.
     ...(options.nats === undefined ? [createLastWrites(context)] : []),
     createSchedulerService(
       context,
@@ -333,7 +336,10 @@ async function createServices(
   ];
 }
 
-/** Discards the changes in the private NATS that must not be uploaded. The standby election has already checked for a later writer. */
+/**
+ * Discards the changes in the private NATS that must not be uploaded. With --standby, the election has already checked whether another
+ * daemon has written since.
+ */
 async function discardBacklogs(bus: Bus, options: DaemonOptions): Promise<void> {
   const { stateDir, logger, identityFiles: files = [], identityCommand: command } = options;
   const discard = async (cluster: ClusterSpec): Promise<void> => {

@@ -2,12 +2,16 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { encodeClusterName, type StoreSpec } from '@etcd-ops/core';
 
-/** A file in a new state directory. It has the path of the earlier one, until `finishStateMove` has copied that. */
+/**
+ * The name of a file in a new state directory. It contains the path of the previous state directory, until `finishStateMove` has copied
+ * that directory.
+ */
 export const MOVE_NOTE = 'move-from';
 
 /**
- * Returns the default state directory. For a local store it is next to the repositories, so that it needs no flag and a full can be renamed
- * into place instead of copied. If the file of settings gives the daemon another one (`daemonStateDir`), all commands follow it.
+ * Returns the default state directory. For a local store, it is next to the repositories, so that it needs no flag and a full snapshot can
+ * be renamed into place instead of copied. If the settings file sets a state directory for the daemon (`daemonStateDir`), all commands use
+ * that directory.
  */
 export function stateDirectory(
   options: { storageProvider: string; bucket: string; clusterName: string; daemonStateDir?: string },
@@ -20,11 +24,12 @@ export function stateDirectory(
       ? join(resolve(options.bucket), '.etcd-ops', cluster)
       : (readNote(saved, MOVE_NOTE) ?? saved);
   }
-  // A bucket is not a local folder. The store's naming rules, checked before this, exclude names that lead to another path.
+  // A remote store has no local directory, so use the working directory. The bucket name was validated earlier, so it cannot point to
+  // another path.
   return join(resolve(workingDirectory, '.etcd-ops'), encodeClusterName(options.bucket), cluster);
 }
 
-/** Returns whether a path lies in the folder of a local store, where others may read and write it. */
+/** Returns whether a path is inside the directory of a local store, where other users may be able to read and write it. */
 export function isInStore(path: string, { provider, bucket }: StoreSpec): boolean {
   const real = (one: string): string => (existsSync(one) ? realpathSync(one) : resolve(one));
   return (

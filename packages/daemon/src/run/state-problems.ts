@@ -1,4 +1,5 @@
-// What a daemon has had to give up leaves no trace in its health a moment later, so the state directory keeps it.
+// Records in the state directory that a daemon had to drop or set aside data. The daemon looks healthy again right afterwards, so the event
+// would otherwise go unreported.
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { HealthProblem } from '@etcd-ops/health';
@@ -7,16 +8,16 @@ import { z } from 'zod';
 import { readSetAsideProblems } from './set-aside.ts';
 
 const DROP_FILE = 'last-drop.json';
-/** This is long enough for the alert. A lasting loss then shows as a gap. */
+/** How long a dropped backlog is reported. This is long enough to send the alert. After that, a permanent loss is reported as a gap. */
 const DROP_REPORT_MS = 600_000;
 const dropSchema = z.object({ bytes: z.number(), atMs: z.number() });
 
-/** Never fails, because the log has the drop, too. */
+/** Records that a backlog was dropped. Write errors are ignored, because the drop is also logged. */
 export async function noteDrop(stateDir: string, drop: z.infer<typeof dropSchema>): Promise<void> {
   await writeFileAtomic(join(stateDir, DROP_FILE), Buffer.from(JSON.stringify(drop))).catch(() => undefined);
 }
 
-/** Returns the problems of a recent drop of waiting changes, and of data of the private NATS that was set aside. */
+/** Returns the problems for a recently dropped backlog, and for data of the private NATS that was set aside. */
 export async function readStateProblems(stateDir: string, nowMs = Date.now()): Promise<HealthProblem[]> {
   const drop = dropSchema.safeParse(await tryReadJson(join(stateDir, DROP_FILE))).data;
   const problems = await readSetAsideProblems(stateDir, nowMs);

@@ -5,13 +5,13 @@ import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
 import { formatBytes } from '@etcd-ops/texts';
 
 const DEFAULT_FULLS = 240;
-/** A large fleet is not asked for its sizes, because that would open a second connection to every cluster at once. */
+/** With more clusters than this, database sizes are not measured, because that would open a second connection to every cluster at once. */
 const MEASURED_CLUSTERS_MAX = 16;
 const TIMEOUT_MS = 5_000;
 
 /**
- * Logs how much the clusters will store that keep the default of 240 uncompressed fulls, and names the preset. It asks etcd in the
- * background, so that the daemon starts at once; disposing of the result cancels that.
+ * Logs how much storage the clusters will use if they keep the default of 240 uncompressed full snapshots, and suggests a preset. It
+ * queries etcd in the background, so that the daemon starts immediately. Disposing of the result cancels the queries.
  */
 export function announceDefaultStorage(clusters: readonly ClusterSpec[], logger: Logger): Disposable {
   const cancel = new AbortController();
@@ -34,7 +34,7 @@ export function keepsDefaultFulls({ snapshots, retention }: ClusterSpec): boolea
   return snapshots.codec === 'none' && isDefaultPolicy;
 }
 
-/** Gives a figure only if the size of every database is known. */
+/** Estimates the storage. It returns a number of bytes only if the size of every database is known. */
 export function estimateStorage(sizes: readonly (number | undefined)[]): { willStore: string; fullsBytes?: number } {
   const known = sizes.filter((size) => size !== undefined);
   if (known.length === 0 || known.length < sizes.length) return { willStore: `${DEFAULT_FULLS} times each database` };

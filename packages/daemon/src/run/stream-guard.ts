@@ -1,12 +1,16 @@
 /**
- * Keeps the changes that wait in the private NATS from filling a disk that may be etcd's own. As the disk fills:
+ * Prevents the backlog (captured changes that are not yet uploaded) in the private NATS from filling a disk that etcd may also use. As the
+ * disk fills, these steps are taken in turn:
  *
- * 1. Caches are removed.
- * 2. At the reserve, the capture pauses. A short stream goes on, because it does not grow while the store works.
- * 3. Just above the space of one WAL file, a short stream pauses, too.
- * 4. When etcd is about to lack its next WAL file, the waiting changes are dropped, but only if that gives it one.
+ * 1. Caches are deleted.
+ * 2. When only the reserved disk space is left, capture pauses. It continues for a short event stream, because such a stream does not grow
+ *    while uploads succeed.
+ * 3. When the free space is only slightly more than one WAL file of etcd, capture pauses for short streams too.
+ * 4. When etcd is about to run out of space for its next WAL file, the backlog is dropped, but only if that frees enough space for the
+ *    file.
  *
- * The watcher then catches up from etcd or from a full. What etcd has compacted meanwhile is reported as a gap.
+ * Afterwards, the watcher catches up from etcd or from a full snapshot. Revisions that etcd has compacted in the meantime are reported as a
+ * gap.
  */
 import { lastEvent, streamFacts, trimEvents, type ClusterSpec } from '@etcd-ops/bus';
 import {
@@ -22,19 +26,19 @@ import {
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { noteDrop } from './state-problems.ts';
 
-/** The streams of all clusters may together take this much of the reserve. */
+/** The event streams of all clusters together may use this much of the reserved disk space. */
 const SHORT_BYTES = 8 * 1024 * 1024;
-/** A paused capture needs this much room to resume, because each new watch costs etcd a catch-up. */
+/** A paused capture resumes only with this much free space, because each new watch makes etcd resend the missed changes. */
 const RESUME_BYTES = 16 * 1024 * 1024;
-/** On a disk that is known to hold no etcd, this replaces the default reserve. */
+/** The reserved disk space on a disk that etcd is known not to use. It replaces the default. */
 const WITHOUT_ETCD_BYTES = 64 * 1024 * 1024;
-/** A short stream leaves this much. It is more than a WAL file, so that changes are not captured only to be dropped. */
+/** The free space at which a short stream pauses too. It is more than a WAL file, so that changes are not captured only to be dropped. */
 const FLOOR_BYTES = WAL_FILE_BYTES + SHORT_BYTES;
-/** A write that fails stops the stream until NATS is restarted, so a disk without etcd has a floor, too. */
+/** The same limit for a disk that etcd does not use. It is needed because a failed write stops the stream until NATS is restarted. */
 const FLOOR_WITHOUT_ETCD_BYTES = 1024 * 1024;
-/** Others may write this much between two polls. */
+/** A margin for what other processes may write to the disk between two polls. */
 const MARGIN_BYTES = 32 * 1024 * 1024;
-/** Changes get two delta periods, and at most this time, to be stored before they may be dropped. */
+/** Before a backlog may be dropped, it gets two delta periods to be uploaded, but no more than this time. */
 const STORING_MS_MAX = 20_000;
 const POLL_MS = 500;
 const WARN_EVERY_MS = 60_000;
@@ -45,7 +49,10 @@ interface Backlog {
   sequence: number;
 }
 
-/** Returns whether etcd is about to lack a WAL file, and gets one by the drop. A small backlog buys little time, so it goes later. */
+/**
+ * Returns whether etcd is about to run out of space for a WAL file, and dropping the backlog would free enough. A small backlog is dropped
+ * later, because dropping it gains little time.
+ */
 export function dropSavesEtcd(freeBytes: number, waitingBytes: number): boolean {
   return (
     freeBytes < WAL_FILE_BYTES + Math.min(waitingBytes, MARGIN_BYTES) && freeBytes + waitingBytes >= WAL_FILE_BYTES
@@ -56,7 +63,7 @@ export class StreamGuard {
   readonly #context: ServiceContext;
   readonly #readRoom: (directory: string, bytes: number) => Promise<FreeSpace>;
   readonly #holdsEtcd: typeof holdsEtcd;
-  /** The size of the frame that was refused, for each paused cluster. */
+  /** For each paused cluster, the size of the frame that could not be written. */
   readonly #refusedBytes = new Map<string, number>();
   #warnedMs = -Infinity;
 
@@ -72,7 +79,7 @@ export class StreamGuard {
     const refusedBytes = this.#refusedBytes.get(cluster);
     const frameBytes = refusedBytes ?? bytes;
     const neededBytes = frameBytes + (refusedBytes === undefined ? 0 : RESUME_BYTES);
-    // The guard of the private server reports a state directory that is gone.
+    // Ignore errors here, because `private-server-guard.ts` reports a missing state directory.
     const room = await this.#readRoom(stateDir, neededBytes).catch(() => undefined);
     const hasNoEtcd = (): boolean => this.#holdsEtcd(stateDir) === 'no';
     const fits =
@@ -85,12 +92,12 @@ export class StreamGuard {
     this.#refusedBytes.set(cluster, frameBytes);
     throw new EtcdOpsError('DISK_FAILED', {
       message: {
-        en: `The disk of ${stateDir} is full up to the reserve that is kept for etcd`,
+        en: `The disk of ${stateDir} is full, except for the space that is reserved for etcd`,
         zh: `${stateDir} 所在的磁盘只剩下为 etcd 预留的空间`,
       },
       remedy: {
-        en: 'Free space there, or repair the store if changes wait for it. The capture then resumes by itself.',
-        zh: '请腾出空间；若变更正在等待存储，请修复存储。之后捕获会自动继续。',
+        en: 'Free up space on that disk. If uploads are failing, fix the access to the store. Capture then resumes automatically.',
+        zh: '请释放该磁盘的空间；若上传失败，请修复对存储的访问。之后捕获会自动继续。',
       },
       facts: { path: stateDir },
     });
@@ -110,7 +117,7 @@ export class StreamGuard {
     logger.warn({ error }, 'Could not check or drop the changes that wait on this disk');
   }
 
-  /** Drops the waiting changes of one cluster after the other, for as long as etcd needs their room. */
+  /** Drops the backlog of one cluster after another, for as long as etcd needs the disk space. */
   async relieveDisk(signal: AbortSignal): Promise<void> {
     const { bus, clusters, stateDir, clock, logger } = this.#context;
     const readFreeBytes = async (): Promise<number> => (await this.#readRoom(stateDir, 0)).freeBytes;
@@ -130,7 +137,7 @@ export class StreamGuard {
     }
   }
 
-  /** Returns the waiting changes of a cluster, if it can do without them. */
+  /** Returns a cluster's backlog, if it is safe to drop. */
   async #findBacklog(spec: ClusterSpec, signal: AbortSignal): Promise<Backlog[]> {
     const { bus, etcd, clock } = this.#context;
     const facts = await streamFacts(bus, spec.name);
@@ -139,12 +146,12 @@ export class StreamGuard {
     await using loan = await etcd.borrow(spec, { signal });
     const last = await lastEvent(bus, spec.name);
     const { head } = await loan.cluster.chooseForWatch({ signal });
-    // If etcd is lost or was replaced, the stream may hold the only copy of these changes.
+    // If etcd is lost or was replaced, the stream may contain the only copy of these changes.
     if (last?.clusterId !== head.clusterId || head.revision < last.last) return [];
     return [{ cluster: spec.name, bytes: facts.bytes, sequence: last.sequence }];
   }
 
-  /** A drained stream keeps its last message, whatever its size. */
+  /** Returns whether a stream counts as short. A fully uploaded stream still keeps its last message, however large it is. */
   #isShort({ bytes, messages }: { bytes: number; messages: number }): boolean {
     return messages <= 1 || bytes < SHORT_BYTES / this.#context.clusters.size;
   }

@@ -4,8 +4,8 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * An empty file in the state directory, which says that changes of a cluster may wait there. It is set at the start and
- * removed after the last flush, so it also outlasts a crash, and a stop on a full disk. No method fails.
+ * An empty file in the state directory, which marks that a cluster may have a backlog there. It is created at startup and removed after the
+ * last upload, so it remains after a crash, or after a shutdown on a full disk. No method throws.
  */
 export class UnflushedMark {
   readonly #path: string;
@@ -14,7 +14,7 @@ export class UnflushedMark {
     this.#path = join(stateDir, `unflushed-${createHash('sha256').update(cluster).digest('hex').slice(0, 12)}`);
   }
 
-  /** Returns when it was last set, or undefined if it is not. */
+  /** Returns when the mark was last set, or undefined if it is not set. */
   read(): string | undefined {
     try {
       return statSync(this.#path).mtime.toISOString();

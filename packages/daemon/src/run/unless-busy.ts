@@ -2,8 +2,8 @@ import type { Bus } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 
 /**
- * Awaits a NATS request of a caller that polls, and turns a timeout on a live connection into undefined. A busy host may need longer than
- * the timeout of two seconds.
+ * Awaits a NATS request for a caller that polls. Returns undefined if the request times out while NATS is connected, because a busy host
+ * may need longer than the timeout of two seconds.
  */
 export async function unlessBusy<Answer>(
   bus: Pick<Bus, 'connected'>,

@@ -2,7 +2,10 @@ import { mistakenFolders, type ClusterSpec } from '@etcd-ops/bus';
 import type { Logger } from '@etcd-ops/service-kit';
 import { describeMistakenFolder } from '@etcd-ops/texts/parse';
 
-/** Warns of local stores in a fleet file whose paths look like remote locations. For flags, the command line does that. */
+/**
+ * Warns about local stores in a fleet file whose paths look like remote locations. The CLI does the same for stores that are given by
+ * flags.
+ */
 export function warnOfLocalStores(cluster: ClusterSpec, logger: Logger): void {
   for (const { folder, mistakenFor } of mistakenFolders(cluster)) {
     const reason = describeMistakenFolder(folder, mistakenFor).whole.en;

@@ -16,10 +16,16 @@ import { etcdAccess, loadServiceConfig, processEnvironment } from '@etcd-ops/ser
 import { watcherSettings } from '@etcd-ops/watcher';
 import { findDiskLack } from './find-lack.ts';
 
-/** These count the renewals of a writer, which are minutes by default. Seven are left for a reboot. */
+/**
+ * Intervals, in multiples of the active daemon's renewal interval (one minute by default). The TTL exceeds the period by seven, which
+ * allows for a reboot.
+ */
 const RENEWALS = { period: 3, ttl: 10, headCheck: 1 / 12 };
 
-/** Renews this host's standby record until the signal is aborted. The record stays after that, because a stopped daemon is missed too. */
+/**
+ * Renews this host's standby record until the signal is aborted. The record is kept after that, so that a stopped standby is also reported
+ * as missing.
+ */
 export async function announceStandby(
   cluster: ClusterSpec,
   { writers, fenceFiles, stateDir }: { writers: WriterPoll; fenceFiles: FenceFiles; stateDir: string },
@@ -37,7 +43,7 @@ export async function announceStandby(
     ofDisk = await findDiskLack(stateDir);
     const answer = await findMember(cluster, signal).catch(() => undefined);
     isMemberAway = answer === undefined;
-    // A daemon can take over while its own member is down, so the member that was known last counts then.
+    // A standby can become active while its own member is down, so use the last known member in that case.
     const found = answer ?? member;
     if (found === 'alone') return true;
     const store = await writers.openStore();
@@ -65,7 +71,10 @@ export async function announceStandby(
   }
 }
 
-/** A lone etcd on loopback is `alone`: a second host of it can only be a clone, which must store nothing. */
+/**
+ * Returns the ID of this host's etcd member, or `alone` for a single-member etcd on loopback. A second host of such an etcd can only be a
+ * clone, which must not write to the store.
+ */
 async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<string> {
   using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));
   const { memberId } = await member.linearizableRead({ signal });
@@ -73,7 +82,10 @@ async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<st
   return isAlone ? 'alone' : memberId.toString(16);
 }
 
-/** Returns the member under which this host is recorded, with what it saw before its start. Without a member, it is not to be recorded yet. */
+/**
+ * Returns the member under which this host is recorded, and the etcd revision (`seen`) that it recorded before this start. If no member is
+ * returned, the host must not be recorded yet.
+ */
 async function enrol(
   store: ObjectStore,
   cluster: ClusterSpec,
@@ -84,14 +96,18 @@ async function enrol(
   const own = records.find(({ host }) => host === hostname());
   if (own !== undefined || member === undefined) return { member: member ?? own?.member, seen: own?.seen };
   if ((await compareStoredEnd(store, cluster, { signal }))?.rows === 'other') return undefined;
-  // A recreated container has a new name, so it replaces the others of its member. Those that run write their records again.
+  // A recreated container has a new host name, so remove the other records for the same member. Standbys that are still running write their
+  // records again.
   for (const { host } of records.filter((one) => one.member === member || !isOfOneMember(cluster))) {
     await retireStandby(store, cluster.name, host).catch(() => undefined);
   }
   return { member };
 }
 
-/** A name may lead to another member at each connection, as that of a Kubernetes Service does. */
+/**
+ * Returns whether the first endpoint always leads to the same member. A DNS name, such as that of a Kubernetes Service, may lead to a
+ * different member for each connection.
+ */
 function isOfOneMember({ endpoints: [first = ''] }: ClusterSpec): boolean {
   return dialsOwnHost(first) || /(?:^|\/\/)(?:\[|[\d.]+(?::|$))/.test(first);
 }

@@ -11,9 +11,12 @@ import { findLack } from './find-lack.ts';
 export interface CandidateOptions extends TakeoverOptions, Pick<DiscardOptions, 'identities'> {
   stateDir: string;
   logger: Logger;
-  /** An existing NATS has no fence, so its daemon neither captures nor stores before it has taken over. */
+  /**
+   * Whether the daemon uses an external NATS. That setup has no fencing, so the daemon neither captures nor uploads until it becomes
+   * active.
+   */
   hasExternalNats?: boolean;
-  /** The last daemon of this process could not capture. */
+  /** Whether the previous daemon of this process handed over to a standby because it could not capture changes. */
   hasYielded: boolean;
 }
 
@@ -36,12 +39,12 @@ export class Candidate {
     this.backlog = new Backlog(options);
   }
 
-  /** Why the store has not confirmed this host as the last writer. */
+  /** The error that prevents confirming in the store that this host was the last to write. */
   get doubt(): EtcdOpsError | undefined {
     return this.#lastWriter?.doubt;
   }
 
-  /** Never fails. */
+  /** Observes the current situation. It never throws: an error is recorded in `health`. */
   async observe(): Promise<Situation> {
     const { stateDir, writers, fenceFiles } = this.#options;
     const situation: Situation = {};

@@ -12,7 +12,10 @@ export async function findDiskLack(stateDir: string): Promise<Lack | undefined> 
   return space !== undefined && space.freeBytes < space.reserveBytes ? 'reserve' : undefined;
 }
 
-/** Returns what keeps this host from capturing. A watch that runs shows that it has an etcd, and has caught up. */
+/**
+ * Returns what prevents this host from capturing changes, if anything. A running watch shows that the host can reach etcd and has caught
+ * up.
+ */
 export async function findLack(
   { cluster, stateDir, signal }: HandoverHost,
   isWatching: boolean,

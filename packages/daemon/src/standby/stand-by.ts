@@ -22,23 +22,23 @@ export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' |
   start: (options: Pick<DaemonOptions, 'isElected' | 'uploadHold'>) => Promise<Daemon>;
   /** Runs a started daemon until it ends or is stopped. Returns whether a signal arrived. */
   run: (daemon: Daemon) => Promise<boolean>;
-  /** Called for each wait, which its signal ends. */
+  /** Called before each wait. The returned signal ends that wait. */
   cancelOnSignal: () => { signal: AbortSignal } & Disposable;
   /** Default: 10 s. */
   pollPeriodMs?: number;
 }
 
-/** One wait as a standby, and the run of the daemon that follows it. Its signal ends both. */
+/** One period as a standby, and the run of the daemon that follows it. `signal` ends both. */
 type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal' | 'hasYielded'> & { pollPeriodMs: number };
 
 const POLL_PERIOD_MS = 10_000;
-/** A daemon that holds its uploads polls this many times as often, so that it resumes before a standby takes over. */
+/** A daemon whose uploads are paused polls this many times as often, so that it resumes before a standby becomes active. */
 const HOLDING_POLLS = 5;
 const STORE_TIMEOUT_MS = 30_000;
 
 /**
- * Leader election among the daemons of one cluster: it polls the situation, and plays the roles of daemon-roles.ts.
- * Settles when a signal arrives, or when the daemon ends by itself.
+ * Runs the leader election among the daemons of one cluster. It polls the situation, and switches between the roles that daemon-roles.ts
+ * defines. Returns when a signal arrives, or when the daemon stops by itself.
  */
 export async function runWhenElected(options: StandbyOptions): Promise<void> {
   for (let hasYielded = false; ;) {
@@ -61,7 +61,7 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
   }
 }
 
-/** Returns undefined when a signal arrived. */
+/** Waits as a standby until this host should start its daemon. Returns undefined if a signal arrived first. */
 async function waitForTurn(
   term: Term,
   over: AbortController,
@@ -78,7 +78,7 @@ async function waitForTurn(
   return cancel.signal.aborted ? undefined : { role, candidate };
 }
 
-/** Plays the roles without a daemon, and returns the first that needs one. */
+/** Runs the roles that need no running daemon, and returns the first role that needs one. */
 async function standBy(candidate: Candidate, term: Term): Promise<Role> {
   const { cluster, http, logger, pollPeriodMs, clock, signal } = term;
   const { backlog } = candidate;
@@ -119,12 +119,12 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
   return role;
 }
 
-/** Plays the roles with a daemon. Returns undefined unless that has stopped in order to stand by. */
+/** Runs the roles that need a running daemon. Returns undefined unless the daemon stopped in order to become a standby. */
 async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise<{ hasYielded: boolean } | undefined> {
   const { cluster, stateDir, writers, logger, pollPeriodMs, signal } = term;
   const [rivals, handover] = [new RivalWatch(term), new Handover(term, findLack)];
   const inTime = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
-  // The hold also lasts through the stop of a daemon that was never active, whose last delta must not be stored.
+  // Uploads stay paused during the shutdown of a daemon that was never active, because its last delta must not be uploaded.
   const now = { role: first, isHeld: first !== 'active', hasYielded: false, own: '', saved: '' };
   const daemon = await term.start({
     isElected: true,
@@ -138,13 +138,13 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
   const observeAsActive = async (): Promise<Situation> => {
     const rival = now.own === '' ? undefined : await rivals.find(now.own, inTime());
     const successor = rival === undefined ? await handover.findSuccessor(daemon) : undefined;
-    // Nobody can take over while the store refuses writes.
+    // Check that the store accepts writes, because no standby can become active otherwise.
     if (successor !== undefined) await probeWriting(await writers.openStore(), cluster.name, inTime());
     return { rival, successor };
   };
   const poll = async (): Promise<void> => {
     if (now.role === 'standby') return;
-    // A full disk must not keep this daemon from yielding.
+    // Ignore write errors, because a full disk must not prevent this daemon from handing over.
     await noteWriterId().catch(() => undefined);
     const situation = now.isHeld ? await candidate.observe() : await observeAsActive();
     const role = nextRole(now.role, situation);
@@ -170,12 +170,13 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
     await daemon.stop();
   };
   void noteWriterId().catch(() => undefined);
-  // Without the store nothing can be decided; the services report it.
+  // Errors of a poll are ignored: no decision is possible while the store is unreachable, and the services report that.
   const everyMs = (): number => (now.isHeld ? pollPeriodMs / HOLDING_POLLS : pollPeriodMs);
   void repeatEvery(() => poll().catch(() => undefined), { everyMs, signal });
   const isSignalled = await term.run(daemon).catch((thrown: unknown) => {
     const error = firstFailure(thrown);
-    // On a full disk, NATS may keep the services from ending in time, and the watcher from ending its record.
+    // Ignore shutdown errors during a handover. On a full disk, NATS may keep the services from stopping in time, and the watcher from
+    // ending its writer record.
     if (!now.hasYielded || !isEtcdOpsError(error)) throw error;
     return false;
   });

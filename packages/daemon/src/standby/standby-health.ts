@@ -77,7 +77,7 @@ export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): 
     assess(spec, new QuotaCache()),
   ]);
   const backups = await readBackupFacts(store, { inventory, proofs, nowMs: Date.now(), signal });
-  // A repair may bring back objects anywhere in the chain.
+  // Expire the cached listing, because a repair may restore objects anywhere in the chain.
   if (backups.chain?.isSound !== true || backups.later !== undefined) cache.expire();
   const compared = await compareChain(spec, members, backups);
   return { backups, members, compared, ...(await readRemoteFacts(store, spec.name, entries)) };

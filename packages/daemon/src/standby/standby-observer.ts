@@ -17,12 +17,12 @@ import type { WriterPoll } from '@etcd-ops/writer';
 const READ_EVERY_MS = 20_000;
 const PROBE_EVERY_MS = 10_000;
 const TIMEOUT_MS = 5_000;
-/** A takeover after a crash is over in this time, counted from the first missed renewal. */
+/** The time within which a failover after a crash should complete, counted from the first missed renewal. */
 const TAKEOVER_MS = 150_000;
 
 /**
- * Observes the cluster from a standby while no daemon renews its writer record. No standby takes over during an outage of etcd,
- * so a lost quorum that includes the active daemon's host would otherwise go unreported.
+ * Monitors the cluster from a standby while no daemon is renewing its writer record. No failover happens during an outage of etcd, so a
+ * loss of quorum that includes the active daemon's host would otherwise go unreported.
  */
 export class StandbyObserver {
   readonly #spec: ClusterSpec;
@@ -31,7 +31,7 @@ export class StandbyObserver {
   readonly #etcd;
   #probeDueMs = -Infinity;
   #hasNoQuorum = false;
-  /** Since when no daemon has been backing the cluster up (it is unattended); undefined while one does. An outage restarts the count. */
+  /** The time since which no daemon has been backing up the cluster, or undefined while a daemon is active. An outage resets this time. */
   #unattendedSinceMs: number | undefined;
 
   constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock, etcd = { assess, lacksLeader }) {
@@ -54,13 +54,14 @@ export class StandbyObserver {
 
   async observe(): Promise<Observation> {
     const problems: HealthProblem[] = [];
-    // While the store is unreachable, the last result is kept. The daemon that was active then alerts on the store.
+    // While the store is unreachable, the last result is kept. The daemon that was active sends the alert about the store.
     await this.#readWriters().catch((error: unknown) => {
       problems.push({ id: 'store-unreadable', facts: { failure: failureOf(error) } });
     });
     const sinceMs = this.#unattendedSinceMs;
     if (sinceMs === undefined) {
-      // Without the store, this daemon could not see that the active one has sent the problem.
+      // Skip the check while the store is unreachable, because this daemon could not see whether the active daemon has already sent the
+      // alert.
       const lost = problems.length === 0 ? await this.#checkQuorum() : [];
       this.#hasNoQuorum = lost.length > 0;
       return partialObservation(lost.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })));
@@ -80,7 +81,10 @@ export class StandbyObserver {
     return partialObservation(isStuck ? [...findings, { problem: { id: 'no-daemon', facts: {} } }] : findings);
   }
 
-  /** Probes the quorum even while a daemon seems active. It may have died with the majority, which its record shows only after a minute. */
+  /**
+   * Checks the quorum even while a daemon seems to be active. That daemon may have failed together with the majority of members, and its
+   * writer record shows this only after a minute.
+   */
   async #checkQuorum(): Promise<HealthProblem[]> {
     const nowMs = monotonicMs(this.#clock);
     if (!this.#hasNoQuorum) {
@@ -88,7 +92,8 @@ export class StandbyObserver {
       this.#probeDueMs = nowMs + PROBE_EVERY_MS;
       if (!(await this.#etcd.lacksLeader(this.#spec).catch(() => false))) return [];
     }
-    // A member that is only cut off cannot prove the loss, so it raises no alarm while another daemon is at work.
+    // Report only a confirmed loss of quorum. A member that is merely partitioned cannot confirm it, so it triggers no alert while another
+    // daemon is active.
     return judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
       ({ id }) => id === 'no-quorum',
     );
@@ -104,12 +109,13 @@ export class StandbyObserver {
   }
 }
 
-/** Asks all members. Unlike `askMembers`, it also assesses a cluster of which none answers. */
+/** Queries all members. Unlike `askMembers`, it also assesses a cluster in which no member responds. */
 export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<Assessment | undefined> {
   const access = await readAccessWithRecord(spec);
   const cluster = await surveyCluster(access, undefined, 'never', quotas).catch(() => undefined);
   if (cluster?.facts.failure === undefined || cluster.facts.elsewhere !== undefined) return cluster;
-  // The survey above falls back to the recorded members only if a majority runs. A lone survivor also shows that etcd is not dead.
+  // The query above falls back to the recorded members only if a majority is running. Try them here too, because even one surviving member
+  // shows that etcd is not entirely down.
   const endpoints = urlsFromHere(
     access.recorded?.members.flatMap(({ clientUrls }) => clientUrls) ?? [],
     access.endpoints,
@@ -118,7 +124,7 @@ export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<As
   return others === undefined || others.facts.failure !== undefined ? cluster : others;
 }
 
-/** It asks the last endpoint, because the first one has the polls of the active daemon. */
+/** Returns whether etcd has no leader. It queries the last endpoint, because the active daemon already polls the first. */
 async function lacksLeader(spec: ClusterSpec): Promise<boolean> {
   using member = new EtcdMember(spec.endpoints.at(-1)!, etcdAccess(spec));
   return (await member.status({ timeoutMs: TIMEOUT_MS })).leaderId === 0n;

@@ -9,7 +9,10 @@ import { openPrivateBus } from '../run/private-store.ts';
 import { UnflushedMark } from '../run/unflushed-mark.ts';
 import { discardBacklog, type DiscardOptions } from '../backlog/discard-backlog.ts';
 
-/** The file with the writer id of the daemon that ran here last. Its record is still valid after a crash, but is no reason to wait. */
+/**
+ * The file with the writer id of the daemon that last ran on this host. After a crash, that daemon's writer record is still valid, but this
+ * host need not wait for it to expire.
+ */
 const FILE = 'writer-id';
 const WRITER_ID = /^[0-9a-f]{16}$/;
 
@@ -18,13 +21,13 @@ interface Host extends DiscardOptions {
 }
 
 /**
- * Returns the id under which this host wrote last, or an empty text. A fenced host gives it up with its events, because both may be
- * copies.
+ * Returns the writer id that this host used last, or an empty string. A fenced host discards its id and its events, because both may have
+ * been cloned from another host.
  */
 export async function recallWriterId(host: Host): Promise<string> {
   const { cluster, stateDir, fenceFiles, logger } = host;
   const path = join(stateDir, FILE);
-  // A directory that cannot be made is reported by the daemon that needs it.
+  // If the directory cannot be created, the daemon that needs it reports the error.
   await makeDirectories(stateDir, 0o700).catch(() => undefined);
   if ((await fenceFiles.readRefusal()) !== undefined) {
     if (existsSync(privateStorePath(stateDir))) {
@@ -38,7 +41,7 @@ export async function recallWriterId(host: Host): Promise<string> {
   const saved = await readFile(path, 'utf8').catch(() => undefined);
   if (saved !== undefined && WRITER_ID.test(saved)) return saved;
   if (!existsSync(privateStorePath(stateDir))) return '';
-  // A single backup, or a daemon without --standby, leaves only the state of the fence.
+  // A single backup, or a daemon without --standby, saves its writer id only in the fencing state.
   const state = await fenceFiles.readState();
   if (state?.wrote?.host === hostname()) return state.writer;
   if (saved === undefined) return '';

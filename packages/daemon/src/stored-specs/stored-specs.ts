@@ -24,11 +24,11 @@ export interface StoredConfiguration {
   spec?: ClusterSpec;
   /** Time when the spec was written. */
   specAt?: string;
-  /** Fields of a later version, which `spec` lacks. */
+  /** Fields that a later version wrote, which are not in `spec`. */
   unknown?: string[];
   /** Why there is no spec. */
   problem?: string;
-  /** The store denies access, so the folder may as well belong to another team. */
+  /** Set if the store denies access to the folder, which may therefore belong to another team. */
   denial?: EtcdOpsError;
 }
 
@@ -53,7 +53,7 @@ export async function readStoredSpecs(store: ObjectStore): Promise<StoredConfigu
 }
 
 /**
- * Reads the configuration from one repository; undefined when the folder has neither a record nor a full.
+ * Reads the configuration from one repository. Returns undefined if the folder has neither a cluster record nor a full snapshot.
  * @throws EtcdOpsError of the store.
  */
 export async function readStoredSpec(store: ObjectStore, cluster: string): Promise<StoredConfiguration | undefined> {
@@ -82,7 +82,10 @@ export async function readStoredSpec(store: ObjectStore, cluster: string): Promi
   }
 }
 
-/** Only the folders of timelines are listed, because another program's folder in the bucket may be huge. */
+/**
+ * Returns whether the repository has a full snapshot. Only timeline folders are listed, because another program's folder in the bucket may
+ * be huge.
+ */
 async function hasFull(store: ObjectStore, cluster: string): Promise<boolean> {
   const prefix = clusterPrefix(cluster);
   for await (const { key } of store.list(prefix, { after: `${prefix}t0` })) {

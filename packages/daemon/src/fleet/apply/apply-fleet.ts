@@ -43,14 +43,15 @@ export interface ExplainedPlan {
 }
 
 const ROOM_UNKNOWN = {
-  en: 'This NATS does not show its free room. `apply` reserves all streams before it changes a cluster.',
+  en: 'This NATS does not report its free storage. `apply` reserves storage for all streams before it changes any cluster.',
   zh: '无法得知该 NATS 的剩余空间。`apply` 会先为所有流预留空间，再更改集群。',
 };
 
 /**
- * Implements `etcd-ops apply`: makes the clusters and streams in NATS match a fleet file. `onPlan` gets the plan before any change, and a
- * new one if the state in NATS turned out to differ. "Room" is the JetStream storage that can still be reserved.
- * @throws NatsCapacityError, also with `plan`; EtcdOpsError of the bus.
+ * Implements `etcd-ops apply`: makes the clusters and streams in NATS match a fleet file. `onPlan` is called with the plan before any
+ * change, and again with a new plan if the state in NATS turns out to differ. In identifiers, "room" is the JetStream storage that can
+ * still be reserved.
+ * @throws NatsCapacityError, even with the option `plan`; EtcdOpsError of the bus.
  */
 export async function applyFleet(
   options: ApplyFleetOptions,
@@ -73,7 +74,7 @@ export async function applyFleet(
   };
   const stores = new StoreInspector();
   const review = async (plan: FleetPlan, more: LocalizedText[] = []): Promise<void> => {
-    // No host could encrypt to a mistyped recipient.
+    // Validate the encryption recipients here, because a mistyped recipient would make the backups fail on every host.
     for (const { after } of plan.clusters.filter(isWrite)) {
       if (after?.encryption?.recipients !== undefined) await checkRecipients(after.encryption.recipients);
     }
@@ -88,7 +89,7 @@ export async function applyFleet(
     requireNatsRoom(plan);
     return changesOf(plan.clusters);
   }
-  // The streams of an earlier version may differ in more than their size.
+  // Streams that an earlier version created may have other outdated settings besides their size.
   const onReserved = async (): Promise<void> => {
     if (ops !== undefined) await ensureTopology(ops, { part: 'ops' });
     await ensureTopology(core, { part: ops === undefined ? 'all' : 'core' });
@@ -96,13 +97,16 @@ export async function applyFleet(
   };
   const changes = await reconcileFleet({ core, ops }, desired, { review, onReserved });
   await recordApply(core).catch((error: unknown) => {
-    // The rights of 0.7 do not allow this record.
+    // The NATS permissions of version 0.7 do not allow writing this record.
     if (!isNotPermitted(error)) throw error;
   });
   return changes;
 }
 
-/** Makes a failure a problem of the fleet until an `apply` succeeds. The file may be unreadable, so flags name NATS. */
+/**
+ * Records a failed `apply`, which the fleet reports as a problem until an `apply` succeeds. The NATS address comes from the flags, because
+ * the fleet file may be unreadable.
+ */
 export async function recordApplyFailure(options: ApplyFleetOptions, failure: LastApply['failure']): Promise<void> {
   const empty: Fleet = { settings: { version: 1 }, clusters: [], unsized: [] };
   await using core = await connectForApply(options, empty);
@@ -112,7 +116,7 @@ export async function recordApplyFailure(options: ApplyFleetOptions, failure: La
   await recordApply(core, failure);
 }
 
-/** Connects with the role that `apply` has in the account of the events. */
+/** Connects to NATS as the role that `apply` has in the account that contains the event streams. */
 export async function connectForApply(options: NatsOptions, fleet: Fleet): Promise<Bus> {
   return await connect(options, fleet, 'operator');
 }
@@ -121,7 +125,7 @@ async function connect(options: NatsOptions, fleet: Fleet, role: string): Promis
   const access = natsAccess(options) ?? natsOfFile(fleet);
   if (access === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: 'No NATS is named', zh: '没有指定 NATS' },
+      message: { en: 'No NATS server was specified', zh: '没有指定 NATS' },
       remedy: {
         en: 'Add --nats nats://host:4222, or `nats: { url: ... }` to the file.',
         zh: '请加上 --nats nats://host:4222，或在文件中写 `nats: { url: ... }`。',
@@ -131,7 +135,7 @@ async function connect(options: NatsOptions, fleet: Fleet, role: string): Promis
   return await connectBus({ ...access, name: `etcd-ops apply (${role})`, inboxPrefix: inboxPrefix(role) });
 }
 
-/** Returns the connection settings for the OPS account: the same servers and certificates, and a user of its own. */
+/** Returns the connection settings for the OPS account, which uses the same servers and certificates but a different user. */
 function opsAccess(options: ApplyFleetOptions, { settings: { nats } }: Fleet): NatsOptions {
   const { natsCacert = nats?.caFile, natsCert = nats?.certFile, natsKey = nats?.keyFile } = options;
   const urls = options.nats ?? (nats === undefined ? undefined : [nats.url].flat());

@@ -8,7 +8,10 @@ export interface FieldChange {
   after?: unknown;
 }
 
-/** Lists every field that differs. A list is one value, but destinations are matched by their names. */
+/**
+ * Lists every field that differs between two specs. A list is compared as a whole, except `destinations`, whose entries are matched by
+ * name.
+ */
 export function compareSpecs(before: ClusterSpec, after: ClusterSpec): FieldChange[] {
   return compare(withNamedDestinations(before), withNamedDestinations(after), []);
 }

@@ -6,7 +6,7 @@ import { compareSpecs, type FieldChange } from './compare-specs.ts';
 import { explainChange, explainLeftBehind, type SpecChange } from './field-consequences.ts';
 import { growthOf, type ClusterStep, type FleetPlan, type StreamStep } from './plan-fleet.ts';
 
-/** Clusters whose stores and members are asked at the same time. */
+/** The maximum number of clusters whose stores and members are queried concurrently. */
 const READS_MAX = 16;
 
 /** One paragraph of the plan that `apply` prints: a cluster, or a group of NATS streams that get the same change. */
@@ -18,13 +18,13 @@ export interface PlanEntry {
   consequences: LocalizedText[];
 }
 
-/** Lists each change of a plan with what follows from it. */
+/** Lists each change of a plan together with its consequences. */
 export async function explainPlan(plan: FleetPlan, stores: SpecChange['stores']): Promise<PlanEntry[]> {
   const entries = explainStreams(plan);
   const outside = plan.clusters.filter(({ after }) => after === undefined);
   const explain = async (step: ClusterStep): Promise<PlanEntry[]> => {
     const { name, action, before, after } = step;
-    // A cluster of `cluster add` or of the operator is in no file by design.
+    // A cluster that `cluster add` or the operator registered is not expected to be in the file.
     if (action === 'none' || (action === 'keep' && before?.spec?.managedBy === 'operator')) return [];
     const fields = before?.spec !== undefined && after !== undefined ? compareSpecs(before.spec, after) : [];
     for (const { path, value } of after === undefined ? [] : (before?.unknown ?? [])) {
@@ -58,13 +58,16 @@ async function explainCluster(
   if (action === 'keep') {
     const place = describeStoreSpec(before.store);
     return [
-      { en: `It is still backed up to ${place}. --prune ends that.`, zh: `它仍会备份到 ${place}。加 --prune 可停止。` },
+      {
+        en: `It is still backed up to ${place}. Add --prune to stop backing it up.`,
+        zh: `它仍会备份到 ${place}。加 --prune 可停止。`,
+      },
     ];
   }
   const texts = [{ en: 'It is no longer backed up.', zh: '不再备份该集群。' }];
   if (before.managedBy === 'operator') {
     texts.push({
-      en: 'It came from `cluster add` or `fleet rebuild`, not from a file.',
+      en: 'It was registered by `cluster add` or `fleet rebuild`, not by a file.',
       zh: '它由 `cluster add` 或 `fleet rebuild` 登记，并非来自文件。',
     });
   }
@@ -74,7 +77,7 @@ async function explainCluster(
   return texts;
 }
 
-/** A cluster with the endpoints of one that the file lacks was probably renamed. */
+/** Warns of a probable rename: a cluster in the file has the endpoints of a registered cluster that is missing from the file. */
 function explainProbableRename(spec: ClusterSpec, outside: readonly ClusterStep[]): LocalizedText[] {
   return outside.flatMap(({ name, action, before }) => {
     if (before?.spec === undefined || sharedEndpoints(spec, [before.spec]).length === 0) return [];
@@ -83,7 +86,7 @@ function explainProbableRename(spec: ClusterSpec, outside: readonly ClusterStep[
         ? { en: ', so this etcd is backed up twice', zh: '，因此该 etcd 会被备份两次' }
         : { en: '', zh: '' };
     return {
-      en: `It shares endpoints with ${name}${twice.en}. Backups do not follow a new name: the earlier ones stay under ${name}.`,
+      en: `It shares endpoints with ${name}${twice.en}. Backups are not moved when a cluster is renamed: the existing backups stay under ${name}.`,
       zh: `它与 ${name} 有相同的 endpoint${twice.zh}。备份不会随名称迁移：此前的备份仍在 ${name} 名下。`,
     };
   });
@@ -112,8 +115,8 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
     if (reduced !== undefined) {
       const [count, value] = [numberOf(reduced.clusters.length, 'cluster'), `${reduced.bytesMax / 2 ** 20}MiB`];
       texts.push({
-        en: `It lacks the room for the default of 1GiB, so eventBytesMax is ${value} for ${count.en}.`,
-        zh: `其空间不足以使用默认的 1GiB，因此 ${count.zh}的 eventBytesMax 为 ${value}。`,
+        en: `NATS has too little storage for the default of 1GiB, so eventBytesMax is ${value} for ${count.en}.`,
+        zh: `NATS 的存储空间不足以使用默认的 1GiB，因此 ${count.zh}的 eventBytesMax 为 ${value}。`,
       });
     }
     add('add', created, [], texts);
@@ -122,7 +125,7 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
   for (const [before, steps] of Map.groupBy(scaled, (step) => step.before!.replicas)) {
     add('change', steps, [{ path: ['replicas'], before, after: replicas }], [explainReplicas(replicas)]);
   }
-  // The entry of a cluster shows a new eventBytesMax. Any other size was set from outside.
+  // A changed eventBytesMax is already shown in the cluster's entry. Any other difference in size was made outside etcd-ops.
   const resized = new Set(
     clusters
       .filter(({ before, after }) => before?.spec?.eventBytesMax !== after?.eventBytesMax)
@@ -137,7 +140,7 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
       'change',
       [step],
       [{ path: ['bytesMax'], before: before.bytesMax, after: after.bytesMax }],
-      [{ en: 'The stream gets its configured size again.', zh: '该流恢复为配置的大小。' }],
+      [{ en: 'The stream is reset to its configured size.', zh: '该流恢复为配置的大小。' }],
     );
   }
   return entries;
@@ -148,7 +151,7 @@ function explainReplicas(replicas: number): LocalizedText {
   return spare === 0
     ? { en: 'The loss of ONE NATS node can then stop the backups.', zh: '此后只要一个 NATS 节点故障，备份就可能停止。' }
     : {
-        en: `Once the copies are current, the backups survive the loss of ${spare} of their ${replicas} nodes.`,
+        en: `Once the replicas are in sync, backups continue after the loss of ${spare} of the ${replicas} NATS nodes.`,
         zh: `副本同步完成后，${replicas} 个节点中有 ${spare} 个故障，备份仍可继续。`,
       };
 }

@@ -15,10 +15,10 @@ export interface SpecChange {
 type Explain = (change: SpecChange) => LocalizedText[] | Promise<LocalizedText[]>;
 
 const appliesFromNextTask: Explain = () => [
-  { en: 'The services use the new settings from their next task on.', zh: '各服务从下一个任务起使用新设置。' },
+  { en: 'The services use the new settings starting with their next task.', zh: '各服务从下一个任务起使用新设置。' },
 ];
 
-/** A new field of the spec does not compile until it has its line here. */
+/** Explains a change of each field of the spec. The type makes the compiler require an entry for every new field. */
 const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Explain> = {
   endpoints: explainConnection,
   tls: explainConnection,
@@ -31,7 +31,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
     identityFile === undefined
       ? { en: 'The restorers need this key file on their hosts.', zh: 'restorer 所在的主机上需要有该密钥文件。' }
       : {
-          en: `The restorers no longer read ${identityFile}. Backups that only its keys open cannot be restored, proved or merged without them.`,
+          en: `The restorers no longer read ${identityFile}. Backups that only the keys in this file can decrypt cannot be restored, verified or merged without those keys.`,
           zh: `restorer 不再读取 ${identityFile}。只能用其中密钥打开的备份，缺少这些密钥就无法恢复、验证或合并。`,
         },
   ],
@@ -40,20 +40,20 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   defrag: explainToggle(
     'defrag',
     {
-      en: 'The members are defragmented on this schedule, and each is blocked meanwhile.',
+      en: 'The members are defragmented on this schedule. Each member is blocked while it is being defragmented.',
       zh: '各成员将按该计划整理碎片，整理期间该成员会被阻塞。',
     },
     {
-      en: 'The members are no longer defragmented, so their files do not shrink.',
+      en: 'The members are no longer defragmented, so their database files do not shrink.',
       zh: '不再整理成员的碎片，其文件不会缩小。',
     },
   ),
   proof: explainToggle(
     'proof',
-    { en: 'The restorers prove the backups on this schedule.', zh: 'restorer 将按该计划验证备份。' },
+    { en: 'The restorers run test restores on this schedule.', zh: 'restorer 将按该计划执行恢复测试。' },
     {
-      en: 'Scheduled proofs end, so a damaged backup may go unnoticed until a restore.',
-      zh: '定时验证停止，损坏的备份可能到恢复时才被发现。',
+      en: 'Scheduled test restores stop, so a damaged backup may go unnoticed until you need to restore it.',
+      zh: '定时恢复测试停止，损坏的备份可能到恢复时才被发现。',
     },
   ),
   merging: explainToggle(
@@ -67,21 +67,24 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   compaction: ({ after }) => [
     after.compaction === undefined
       ? {
-          en: 'The fleet no longer compacts this etcd, whose history grows unless something else does.',
+          en: 'The fleet no longer compacts this etcd. Its history keeps growing unless another program compacts it.',
           zh: '不再压缩该 etcd 的历史；若没有其他程序压缩，历史将持续增长。',
         }
       : {
-          en: 'The fleet compacts older history in etcd once it is stored. Clients cannot read or watch it after that.',
+          en: 'The fleet compacts older history in etcd once that history is backed up. After that, clients cannot read or watch the compacted revisions.',
           zh: '更早的历史写入存储后即在 etcd 中压缩，此后客户端无法再读取或监听。',
         },
   ],
   deletionAlarm: () => [
-    { en: 'These rules decide which later deletions raise an alarm.', zh: '此后的删除是否告警，由这些规则决定。' },
+    {
+      en: 'From now on, these rules decide which deletions raise an alarm.',
+      zh: '此后的删除是否告警，由这些规则决定。',
+    },
   ],
   timeouts: appliesFromNextTask,
   timezone: async ({ before, after, stores }) => [
     {
-      en: `Schedules, and the days that retention counts, follow ${after.timezone}.`,
+      en: `Schedules and the calendar days of the retention policy use the time zone ${after.timezone}.`,
       zh: `各计划以及保留策略的日期按 ${after.timezone} 计算。`,
     },
     ...(await explainRetention(before, after, stores)),
@@ -90,30 +93,33 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
     const size = formatBytes(after.eventBytesMax);
     return [
       {
-        en: `While the store is away, capture pauses after ${size} of changes. A larger revision cannot be captured.`,
+        en: `While the store is unreachable, capture pauses once the backlog reaches ${size}. A single revision larger than that cannot be captured.`,
         zh: `存储不可用时，变更累积到 ${size} 后捕获暂停。大于该值的 revision 无法捕获。`,
       },
     ];
   },
   takeOver: ({ after: { takeOver } }) => [
     takeOver === undefined
-      ? { en: 'A takeover that has happened is not undone.', zh: '已经完成的接管不会被撤销。' }
+      ? {
+          en: 'If this cluster has already taken over the repository, that is not undone.',
+          zh: '已经完成的接管不会被撤销。',
+        }
       : {
-          en: `If this cluster has the fence ${takeOver}, it takes the repository once the other writer has stopped.`,
-          zh: `若本集群的隔离标识为 ${takeOver}，则在另一个写入者停止后接管该仓库。`,
+          en: `If this cluster is fenced with the ID ${takeOver}, it takes over the repository once the other daemon or fleet has stopped writing to it.`,
+          zh: `若本集群的隔离标识为 ${takeOver}，则在另一个守护进程或多集群部署停止写入后接管该仓库。`,
         },
   ],
   labels: () => [
-    { en: 'Whatever selects clusters by label follows the new labels.', zh: '按标签选择集群的地方将使用新标签。' },
+    { en: 'Everything that selects clusters by label uses the new labels.', zh: '按标签选择集群的地方将使用新标签。' },
   ],
   managedBy: ({ before }) => [
     backupOfCluster(before) === undefined
       ? {
-          en: 'The file takes this cluster over from `cluster add` or `fleet rebuild`.',
+          en: 'This cluster was registered by `cluster add` or `fleet rebuild`. From now on, the file manages it.',
           zh: '该集群原由 `cluster add` 或 `fleet rebuild` 登记，现改由此文件管理。',
         }
       : {
-          en: 'The file takes this cluster over from its EtcdBackup, which the operator then refuses.',
+          en: 'This cluster was registered by an EtcdBackup resource. From now on, the file manages it, and the operator rejects that resource.',
           zh: '该集群原由 EtcdBackup 登记，现改由此文件管理；operator 随后会拒绝该资源。',
         },
   ],
@@ -130,7 +136,7 @@ export async function explainChange(change: SpecChange): Promise<LocalizedText[]
   return [...texts.values()];
 }
 
-/** For `cluster edit`, which warns only of backups that stay behind or need another key. */
+/** Describes the consequences of `cluster edit`, which warns only about backups that are left behind or that need a different key. */
 export async function explainEdit(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after } = change;
   return [
@@ -139,7 +145,7 @@ export async function explainEdit(change: SpecChange): Promise<LocalizedText[]> 
   ];
 }
 
-/** Says where the backups stay that the fleet no longer looks after, and which keys open them. */
+/** Describes where the backups that the fleet no longer manages remain, and which keys decrypt them. */
 export async function explainLeftBehind(spec: ClusterSpec, stores: SpecChange['stores']): Promise<LocalizedText[]> {
   const stored = await stores.readBackups(spec);
   const count = stored && fullsAndDeltas(stored.fulls, stored.deltas);
@@ -147,10 +153,12 @@ export async function explainLeftBehind(spec: ClusterSpec, stores: SpecChange['s
   const keys = keyNames([...(stored?.recipients ?? []), await readFingerprints(spec)]);
   return [
     {
-      en: `The backups of ${spec.name}${count ? ` (${count.en})` : ''} stay in ${place}, without retention or proofs. To restore them, name that store to \`etcd-ops restore\`.`,
+      en: `The backups of ${spec.name}${count ? ` (${count.en})` : ''} stay in ${place}, but retention and test restores no longer apply to them. To restore them, pass that store to \`etcd-ops restore\`.`,
       zh: `${spec.name} 的备份${count ? `（${count.zh}）` : ''}留在 ${place}，不再清理或验证。要恢复它们，请向 \`etcd-ops restore\` 指定该存储。`,
     },
-    ...(keys === undefined ? [] : [{ en: `They need the key of ${keys.en}.`, zh: `它们需要 ${keys.zh} 的密钥。` }]),
+    ...(keys === undefined
+      ? []
+      : [{ en: `To decrypt them, you need the key of ${keys.en}.`, zh: `解密它们需要 ${keys.zh} 的密钥。` }]),
   ];
 }
 
@@ -164,13 +172,13 @@ function explainToggle(field: 'defrag' | 'proof' | 'merging', on: LocalizedText,
 async function explainConnection({ before, after }: SpecChange): Promise<LocalizedText[]> {
   const texts = [
     {
-      en: 'The services connect anew, and continue the same backups if they reach the same etcd.',
+      en: 'The services reconnect, and continue the existing backups if they reach the same etcd cluster.',
       zh: '各服务将重新连接；若仍是同一个 etcd，则接着原有备份继续。',
     },
   ];
   if (!after.endpoints.some((endpoint) => before.endpoints.includes(endpoint))) {
     texts.push({
-      en: 'No endpoint stays. If this is another etcd, give it another name, because a repository belongs to one cluster.',
+      en: 'All endpoints are replaced. If this is a different etcd cluster, give it a different name, because a repository belongs to one cluster.',
       zh: '原有的 endpoint 全部被替换。若这是另一个 etcd，请换一个名称，因为一个备份仓库只属于一个集群。',
     });
   }
@@ -185,7 +193,7 @@ async function explainStore(change: SpecChange): Promise<LocalizedText[]> {
   const isStillUsed = after.destinations?.some(({ store }) => storePlace(store) === storePlace(before.store)) === true;
   return [
     {
-      en: `New backups go to ${place}, and nothing is moved there. The fleet can restore again once that store has a full snapshot.`,
+      en: `New backups go to ${place}, and existing backups are not moved there. The fleet can restore again once the new store has a full snapshot.`,
       zh: `新的备份写入 ${place}，已有备份不会迁移。该存储有了全量备份之后，各服务才能再次恢复。`,
     },
     ...(promoted === undefined
@@ -202,10 +210,10 @@ async function explainSnapshots(change: SpecChange): Promise<LocalizedText[]> {
   return [
     after.deltaPeriodMs === 0
       ? {
-          en: 'Deltas end, so from now on only the moments of full snapshots can be restored.',
-          zh: '增量备份停止，此后只能恢复到各全量备份的时刻。',
+          en: 'Deltas are turned off, so from now on you can restore only to the points in time of full snapshots.',
+          zh: '增量备份停止，此后只能恢复到各全量备份的时间点。',
         }
-      : { en: `Changes reach the store every ${period}.`, zh: `变更每 ${period} 写入存储一次。` },
+      : { en: `Changes are uploaded to the store every ${period}.`, zh: `变更每 ${period} 上传到存储一次。` },
   ];
 }
 
@@ -215,11 +223,11 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   const texts = [
     after.encryption === undefined
       ? {
-          en: 'New backups are NOT ENCRYPTED, beginning with a full snapshot that the scheduler orders now.',
+          en: 'New backups are NOT ENCRYPTED, beginning with a full snapshot that the scheduler requests immediately.',
           zh: '新的备份不再加密；scheduler 会立即安排一次全量备份。',
         }
       : {
-          en: 'The scheduler orders a full snapshot for the new recipients. The restorers need the key of one of them.',
+          en: 'The scheduler requests a full snapshot that is encrypted to the new recipients. The restorers need the private key of one of these recipients.',
           zh: 'scheduler 会为新的接收者安排一次全量备份。restorer 需要其中一个接收者的密钥。',
         },
   ];
@@ -231,11 +239,11 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   }
   const next = await readFingerprints(after);
   const used = [...((await stores.readBackups(before))?.recipients ?? []), await readFingerprints(before)];
-  // A restorer may hold any one of the new keys, so an old set counts unless each of them opens it.
+  // A restorer may have any one of the new keys. So the old keys are still needed for a backup unless every new key can decrypt it.
   const keys = keyNames(used.filter((set) => next.length === 0 || !next.every((one) => set.includes(one))));
   if (keys !== undefined) {
     texts.push({
-      en: `Earlier backups still need the old key of ${keys.en}. Keep it, also on the restorers, until they are removed.`,
+      en: `Earlier backups still need the old key of ${keys.en}. Keep that key, also on the restorers, until those backups are deleted.`,
       zh: `此前的备份仍需要 ${keys.zh} 的旧密钥。在这些备份删除之前，请保留它，restorer 上也要保留。`,
     });
   }
@@ -270,7 +278,7 @@ async function explainRetention(
   if (removed === undefined) {
     return [
       {
-        en: `Backups in ${place} that the new retention does not keep are deleted for good. Their number is unknown, because this host can read none there.`,
+        en: `Backups in ${place} that the new retention policy does not keep are deleted permanently. Their number is unknown, because this host cannot read any backups there.`,
         zh: `${place} 中新保留策略不再保留的备份将被永久删除。本机读不到那里的备份，因此数量未知。`,
       },
     ];
@@ -278,7 +286,7 @@ async function explainRetention(
   if (removed.fulls + removed.deltas === 0) {
     return [
       {
-        en: `Of today's backups in ${place}, the new retention deletes none that the old one keeps.`,
+        en: `Of the current backups in ${place}, the new retention policy keeps all that the old policy keeps.`,
         zh: `${place} 的现有备份中，原策略保留的备份，新策略也都保留。`,
       },
     ];
@@ -286,7 +294,7 @@ async function explainRetention(
   const count = fullsAndDeltas(removed.fulls, removed.deltas);
   return [
     {
-      en: `The new retention DELETES ${count.en} in ${place} that the old one keeps.`,
+      en: `The new retention policy DELETES ${count.en} in ${place} that the old policy keeps.`,
       zh: `新的保留策略将永久删除 ${place} 中原本保留的 ${count.zh}。`,
     },
   ];
@@ -301,7 +309,7 @@ async function explainDestinations(change: SpecChange): Promise<LocalizedText[]>
     if (holderIn(after, store) !== undefined) continue;
     const place = describeStoreSpec(store);
     texts.push(
-      { en: `Copying to ${place} ends.`, zh: `停止复制到 ${place}。` },
+      { en: `Backups are no longer copied to ${place}.`, zh: `停止复制到 ${place}。` },
       ...(await explainLeftBehind({ ...before, store }, stores)),
     );
   }
@@ -310,7 +318,7 @@ async function explainDestinations(change: SpecChange): Promise<LocalizedText[]>
     const place = describeStoreSpec(store);
     if (old === undefined || old === before) {
       texts.push({
-        en: `The backups are copied to ${place}, where the retention of that destination applies.`,
+        en: `The backups are copied to ${place}, where the retention policy of that copy destination applies.`,
         zh: `备份将复制到 ${place}，并按该副本位置的保留策略清理。`,
       });
     }

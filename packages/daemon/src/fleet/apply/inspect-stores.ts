@@ -14,7 +14,7 @@ import {
   type StoreSpec,
 } from '@etcd-ops/core';
 
-/** Limit for each question to a store. The host of `apply` needs no access to the stores, so their silence must not hold it up. */
+/** The timeout for each query of a store. `apply` does not require access to the stores, so an unreachable store must not block it. */
 const READ_TIMEOUT_MS = 8_000;
 const FIRST_ANSWER_MS = 1_000;
 const RECORD_BYTES_MAX = 1024 * 1024;
@@ -28,10 +28,10 @@ export type RetainedStore = Pick<ClusterSpec, 'name' | 'store' | 'retention' | '
 
 /** Reads the facts about stored backups that the plan of `apply` shows. Each result is undefined if this host cannot read the store. */
 export class StoreInspector {
-  /** A store that has failed is not asked again for each of its clusters. */
+  /** The stores that have failed. They are not queried again for each of their clusters. */
   readonly #failed = new Set<string>();
 
-  /** Returns the backups of a cluster, and the fingerprints of the recipients of its fulls. */
+  /** Returns the backups of a cluster, and the fingerprints of the recipients to which its full snapshots are encrypted. */
   readBackups({
     name,
     store,
@@ -39,7 +39,7 @@ export class StoreInspector {
     return this.#read(store, async (opened, signal) => {
       const { timelines } = await readInventory(opened, name, { signal });
       const fulls = timelines.flatMap((timeline) => timeline.fulls);
-      // An empty folder here says nothing about the one that the services have.
+      // An empty directory on this host means "unknown", because the services may see a different directory at the same path.
       if (fulls.length === 0) return undefined;
       return {
         fulls: fulls.length,
@@ -49,7 +49,7 @@ export class StoreInspector {
     });
   }
 
-  /** Counts the backups that the old retention keeps, and the new one removes. */
+  /** Counts the backups that the old retention policy keeps and the new policy deletes. */
   countRemovals(before: RetainedStore, after: RetainedStore): Promise<StoredBackups | undefined> {
     return this.#read(after.store, async (store, signal) => {
       const collect = ({ name: cluster, retention, timezone: timeZone }: RetainedStore) => {
@@ -73,7 +73,7 @@ export class StoreInspector {
     });
   }
 
-  /** Lists the repositories of a store, apart from the known ones. */
+  /** Lists the repositories of a store, except those in `known`. */
   listOthers(store: StoreSpec, known: ReadonlySet<string>): Promise<string[] | undefined> {
     return this.#read(store, async (opened, signal) => {
       const found: string[] = [];

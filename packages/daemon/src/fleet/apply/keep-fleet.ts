@@ -6,17 +6,17 @@ import { readSpecs } from '../read-specs.ts';
 const CHECK_PERIOD_MS = 5_000;
 
 export interface KeepFleetOptions {
-  /** Applies the file, together with these clusters, which commands had added. */
+  /** Applies the fleet file, and also registers the `added` clusters, which commands such as `cluster add` had registered. */
   setUp: (added: readonly ClusterSpec[]) => Promise<void>;
-  /** Is told of each failure. The next check tries again. */
+  /** Called for each failure. The next check retries. */
   onFailure: (error: unknown) => void;
   clock?: Clock;
   signal: AbortSignal;
 }
 
 /**
- * Sets NATS up again whenever it has lost its data, until the signal is aborted. A NATS with data is never changed,
- * because this process may have an older file than the last `apply`.
+ * Sets up NATS again whenever it has lost its data, until the signal is aborted. A NATS that still has its data is never changed, because
+ * this process may have an older fleet file than the last `apply` used.
  */
 export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<void> {
   const { setUp, onFailure, clock = systemClock, signal } = options;
@@ -29,12 +29,13 @@ export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<vo
       return 'kept';
     } catch (error) {
       if (!isStreamMissing(error)) throw error;
-      // The second look leaves a new installation to its own `apply`, and a node of NATS the time to catch up.
+      // NATS counts as empty only at the second check. This gives the first `apply` of a new installation time to run, and a NATS node time
+      // to catch up.
       return state === 'kept' ? 'suspect' : 'empty';
     }
   };
   const check = async (): Promise<void> => {
-    // A set-up that failed may have made the streams, and not yet the clusters.
+    // Repeat a failed setup without checking again, because it may have created the streams but not yet registered the clusters.
     if (state !== 'empty') state = await look();
     if (state !== 'empty') return;
     await setUp(seen.added);
@@ -43,7 +44,10 @@ export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<vo
   await repeatEvery(() => check().catch(onFailure), { everyMs: CHECK_PERIOD_MS, clock, atOnce: true, signal });
 }
 
-/** The operator registers its EtcdBackups again by itself. */
+/**
+ * Returns the clusters that commands have registered. Clusters of EtcdBackup resources are skipped, because the operator registers them
+ * again.
+ */
 async function readAdded(bus: Bus): Promise<ClusterSpec[]> {
   const specs = (await readSpecs(bus)).flatMap(({ spec }) => spec ?? []);
   return specs.filter((spec) => spec.managedBy === 'operator' && backupOfCluster(spec) === undefined);

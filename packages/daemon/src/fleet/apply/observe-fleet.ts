@@ -14,7 +14,7 @@ import {
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { readSpecs, type ListedSpec } from '../read-specs.ts';
 
-/** Connections to the NATS accounts of a fleet. `core` is that of the backup services; `ops` carries operators' requests. */
+/** Connections to the NATS accounts of a fleet. `core` is the account of the backup services, and `ops` carries operators' requests. */
 export interface Accounts {
   core: Bus;
   /** The connection to the OPS account. It is unset if NATS has one account, or no OPS user was given. */
@@ -24,18 +24,18 @@ export interface Accounts {
 /** The desired state of a fleet, from its file and the flags. */
 export interface DesiredFleet {
   clusters: readonly ClusterSpec[];
-  /** The clusters whose `eventBytesMax` is only the default. */
+  /** The clusters that have no explicit `eventBytesMax`, and so use the default. */
   unsized?: readonly string[] | undefined;
   /** The number of replicas of each stream. If it is unset, streams keep their current number. */
   replicas?: number | undefined;
   /** The settings of the streams that belong to no cluster. If it is unset, those streams are left as they are. */
   fixed?: { hasConsole: boolean };
-  /** Returns whether to remove a registered cluster that `clusters` lacks. `spec` is undefined if it is invalid. */
+  /** Returns whether to remove a registered cluster that is missing from `clusters`. `spec` is undefined if the stored spec is invalid. */
   isPruned: (name: string, spec: ClusterSpec | undefined) => boolean;
 }
 
 export interface ObservedFleet {
-  /** The registered clusters, except those of a later version, which this version must leave alone. */
+  /** The registered clusters, except those that a later version registered, which this version must not change. */
   clusters: ListedSpec[];
   streams: { core: Map<string, ObservedStream>; ops?: Map<string, ObservedStream> };
   /** The event streams of removed clusters, whose reserved JetStream storage can be released. */

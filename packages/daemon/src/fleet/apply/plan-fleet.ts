@@ -40,11 +40,11 @@ export interface FleetPlan {
   streams: StreamStep[];
   /** The number of replicas of a new stream. */
   replicas: number;
-  /** What NATS has to reserve in addition. */
+  /** The additional storage that NATS has to reserve. */
   neededBytes: number;
-  /** The clusters that now get less than the default `eventBytesMax`. */
+  /** The clusters for which this plan reduces `eventBytesMax` below the default. */
   reduced?: { clusters: string[]; bytesMax: number };
-  /** The streams that keep their size, because they hold more than the desired one. */
+  /** The streams that keep their size, because they contain more data than the desired size allows. */
   overfull: { cluster: string; bytes: number }[];
   /** Set if the plan needs more than the `roomBytes` available. It would fit with an `eventBytesMax` of `fittingBytes` per cluster. */
   shortage?: { roomBytes: number; fittingBytes: number };
@@ -70,7 +70,7 @@ export function isWrite({ action }: ClusterStep): boolean {
   return action !== 'keep' && action !== 'none';
 }
 
-/** Returns what a step adds to the reservation. A stream without a limit has -1, and reserves nothing. */
+/** Returns how much additional storage a step reserves. A stream without a limit has the size -1, and reserves nothing. */
 export function growthOf({ before, after }: StreamStep): number {
   return Math.max(0, after.bytesMax) - Math.max(0, before?.bytesMax ?? 0);
 }
@@ -143,7 +143,8 @@ function planClusters(
     const before = others.get(name);
     others.delete(name);
     if (before === undefined) return { name, action: 'add', after };
-    // An unchanged file keeps fields that a later version has added; a changed one replaces the whole spec.
+    // If the cluster is unchanged in the file, the stored spec keeps fields that a later version has added. A change replaces the whole
+    // spec.
     return { name, action: isDeepStrictEqual(before.spec, after) ? 'none' : 'change', before, after };
   });
   for (const [name, before] of others) {

@@ -21,7 +21,7 @@ export interface Unregistered {
   clusters: string[];
 }
 
-/** Searches the stores of a fleet for forgotten clusters, and warns of a store that is new to it and cannot be read. */
+/** Searches the stores of a fleet for repositories of unregistered clusters. Also warns about each new store that cannot be read. */
 export async function findUnregistered(
   bus: Bus,
   { clusters, observed }: FleetPlan,
@@ -47,14 +47,14 @@ export async function findUnregistered(
     if (listed[index] !== undefined || inUse.has(JSON.stringify(store))) continue;
     const place = describeStoreSpec(store);
     warnings.push({
-      en: `${place} cannot be read from here, so it is unknown whether it works and what it holds.`,
+      en: `${place} cannot be read from this host, so it is unknown whether the store works and what it contains.`,
       zh: `本机无法读取 ${place}，因此不知道它是否可用、存有什么。`,
     });
   }
   return { unregistered, warnings };
 }
 
-/** Warns of what the plan leaves undone in NATS. */
+/** Warns about the things in NATS that the plan does not handle. */
 export function natsWarnings(
   bus: Bus,
   { observed, replicas, streams }: FleetPlan,
@@ -64,10 +64,11 @@ export function natsWarnings(
   const warnings: LocalizedText[] = [];
   const isNew = !core.has(TASKS_STREAM);
   const changesCopies = streams.some(({ before, after }) => before !== undefined && before.replicas !== after.replicas);
-  // Only the lack of this bucket points to a second account, and the first run without its user creates the bucket here.
+  // A missing jobs bucket is the only sign of a second account. The sign appears once: a run without the OPS user creates the bucket in
+  // this account.
   if (!isNew && ops === undefined && (changesCopies || !core.has(bucketStream(JOBS_BUCKET)))) {
     warnings.push({
-      en: 'If this fleet has a second account, its streams keep their sizes and copies. Add --nats-ops-nkey to include them.',
+      en: 'If this fleet has a second NATS account, the streams in that account keep their current sizes and replica counts. Add --nats-ops-nkey to update them too.',
       zh: '若这套服务还有第二个账户，其中各流的大小与副本数保持不变。加上 --nats-ops-nkey 可一并处理。',
     });
   }
@@ -77,26 +78,26 @@ export function natsWarnings(
   if (bus.nc.info?.cluster === undefined) return warnings;
   if (hasOneCopy) {
     warnings.push({
-      en: 'NATS has several nodes, but streams have only one copy. With --replicas 3, the backups survive the loss of a node.',
+      en: 'NATS has several nodes, but some streams have only one replica. With --replicas 3, backups continue after the loss of a node.',
       zh: 'NATS 有多个节点，但有的流只有一个副本。加上 --replicas 3 后，一个节点故障时备份仍可继续。',
     });
   }
   if (isNew) {
     warnings.push({
-      en: 'This NATS has no fleet yet. If it replaces another, run `etcd-ops fleet rebuild` for each store with clusters that are not in this file.',
+      en: 'This NATS has no fleet yet. If it replaces an earlier NATS, run `etcd-ops fleet rebuild` for each store that contains clusters that are not in this file.',
       zh: '该 NATS 上还没有任何集群。若它取代了另一个 NATS，且有集群不在此文件中，请对其所在的每个存储执行 `etcd-ops fleet rebuild`。',
     });
   }
   return warnings;
 }
 
-/** Warns of the settings of a file that belong to a process, and so do not reach the services through NATS. */
+/** Warns about settings in the fleet file that configure a process, and so are not passed to the services through NATS. */
 export function ignoredSettings({ version: _version, nats: _nats, ...others }: Fleet['settings']): LocalizedText[] {
   const names = Object.keys(others);
   if (names.length === 0) return [];
   return [
     {
-      en: `Only \`up\` reads ${names.join(', ')} from this file. Separate services take such settings from their variables.`,
+      en: `Only \`up\` reads ${names.join(', ')} from this file. Services that run as separate processes read these settings from their environment variables.`,
       zh: `此文件中的 ${names.join('、')} 只有 \`up\` 会读取。独立运行的服务从各自的环境变量读取这类设置。`,
     },
   ];

@@ -1,11 +1,12 @@
 /**
- * Brings the clusters and streams of a fleet to a desired state, for `apply` and for the daemons.
+ * Reconciles the clusters and streams of a fleet with a desired state. Both `apply` and the daemons use it.
  *
- * 1. The fleet is read (`observe-fleet.ts`) and compared with that state (`plan-fleet.ts`).
- * 2. The caller reviews the plan, and may refuse it.
- * 3. All streams get their room, or none does (`reserve-streams.ts`).
- * 4. Each spec is written if it still has the revision that the plan has seen.
- * 5. The fleet is read again. If another writer came between, all steps are repeated, so two runs end as if one had followed the other.
+ * 1. Read the fleet's state from NATS (`observe-fleet.ts`), and compare it with the desired state to get a plan (`plan-fleet.ts`).
+ * 2. Let the caller review the plan. The caller may reject it.
+ * 3. Reserve JetStream storage for all streams, or for none (`reserve-streams.ts`).
+ * 4. Write each cluster spec, provided that it still has the revision that the plan was based on.
+ * 5. Read the fleet's state again. If another process has changed it in the meantime, repeat all steps. So two concurrent runs have the
+ *    same result as two consecutive runs.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { clusterKey, clusterSpecs, ensureEventStream, releaseRemovedStreams, type Bus } from '@etcd-ops/bus';
@@ -16,7 +17,7 @@ import { requireNatsRoom } from './refusals.ts';
 import { planWithinRoom, reserveStreams } from './reserve-streams.ts';
 
 const ROUNDS_MAX = 6;
-/** The pause after a conflict is random and grows, so that one of two runs gets through. */
+/** The base of the pause after a conflict. The pause is random and grows, so that one of two concurrent runs succeeds. */
 const CONFLICT_PAUSE_MS = 500;
 
 export interface ClusterChanges {
@@ -26,15 +27,15 @@ export interface ClusterChanges {
 }
 
 export interface ReconcileHooks {
-  /** Gets each plan before anything of it is done, and throws to refuse it. */
+  /** Called with each plan before any part of it is applied. It throws to reject the plan. */
   review?: (plan: FleetPlan) => Promise<void>;
   /** Runs when the streams exist, before the first spec is written. */
   onReserved?: () => Promise<void>;
 }
 
 /**
- * Runs the steps above until the observed state equals the desired one, and returns the changed clusters.
- * @throws NatsCapacityError; EtcdOpsError CLUSTER_SPEC_CHANGED when other writers keep changing the fleet.
+ * Runs the steps above until the observed state equals the desired state, and returns the changed clusters.
+ * @throws NatsCapacityError; EtcdOpsError CLUSTER_SPEC_CHANGED when other processes keep changing the fleet.
  */
 export async function reconcileFleet(
   accounts: Accounts,
@@ -57,7 +58,7 @@ export async function reconcileFleet(
       left.clusters.find((step) => isWrite(step) && step.before?.revision !== (revisions.get(step.name) ?? 0)) ??
       left.streams[0];
     if (open === undefined) {
-      // This brings the other settings of the streams of an earlier version up to date.
+      // Update the remaining settings of streams that an earlier version created.
       for (const { name, after } of left.clusters) {
         if (after !== undefined) await ensureEventStream(accounts.core, name, { bytesMax: after.eventBytesMax });
       }
@@ -69,7 +70,7 @@ export async function reconcileFleet(
   }
 }
 
-/** Does the steps 1 to 3, and returns the plan whose streams are in place. @throws NatsCapacityError */
+/** Runs steps 1 to 3, and returns the plan for which the streams have been reserved. @throws NatsCapacityError */
 export async function reserveFleet(
   accounts: Accounts,
   desired: DesiredFleet,
@@ -92,7 +93,10 @@ export function changesOf(steps: readonly ClusterStep[]): ClusterChanges {
   return { added: named('add'), changed: named('change'), removed: named('remove') };
 }
 
-/** Returns the new revision, 0 after a removal, or undefined when another writer was faster. An invalid spec has no revision to compare. */
+/**
+ * Writes or removes one spec. Returns its new revision, 0 after a removal, or undefined if another process changed the spec first. An
+ * invalid spec has no revision to compare.
+ */
 async function write(bus: Bus, { name, before, after }: ClusterStep): Promise<number | undefined> {
   const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
   if (after === undefined) return (await specs.delete(key, before?.revision)) ? 0 : undefined;
@@ -103,8 +107,8 @@ async function write(bus: Bus, { name, before, after }: ClusterStep): Promise<nu
 function keepsChanging(name: string): EtcdOpsError {
   return new EtcdOpsError('CLUSTER_SPEC_CHANGED', {
     message: {
-      en: `Another writer keeps changing ${name}, so not everything was applied`,
-      zh: `另一个写入者在不断更改 ${name}，因此未能全部应用`,
+      en: `Another process keeps changing ${name}, so not all changes were applied`,
+      zh: `另一个进程在不断更改 ${name}，因此未能全部应用`,
     },
     remedy: {
       en: 'Let the other `apply` or `up` finish, and repeat this command.',

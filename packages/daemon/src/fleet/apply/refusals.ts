@@ -4,7 +4,7 @@ import type { FleetPlan } from './plan-fleet.ts';
 
 const MIB = 1024 * 1024;
 
-/** NATS cannot hold what a plan asks for, and waiting for it does not help. */
+/** NATS does not have the capacity that a plan needs. Retrying does not help. */
 export class NatsCapacityError extends EtcdOpsError {
   constructor({ en, zh }: LocalizedText, remedy: LocalizedText) {
     super('BUS_FAILED', { message: { en: `${en}; no cluster was changed`, zh: `${zh}；未更改任何集群` }, remedy });
@@ -12,8 +12,8 @@ export class NatsCapacityError extends EtcdOpsError {
 }
 
 /**
- * Refuses a plan whose streams need more storage than JetStream can reserve.
- * @throws NatsCapacityError with a size that fits.
+ * Rejects a plan whose streams need more storage than JetStream can reserve.
+ * @throws NatsCapacityError, whose remedy suggests a size that fits.
  */
 export function requireNatsRoom({ shortage, neededBytes, clusters }: FleetPlan): void {
   if (shortage === undefined) return;
@@ -29,11 +29,11 @@ export function requireNatsRoom({ shortage, neededBytes, clusters }: FleetPlan):
         };
   throw new NatsCapacityError(
     {
-      en: `NATS has to reserve ${needed} more, and has room for ${room}`,
+      en: `NATS needs to reserve ${needed} more storage, but only ${room} is available`,
       zh: `NATS 还需预留 ${needed}，但只剩 ${room}`,
     },
     {
-      en: `${lower.en}, or raise max_file_store of NATS (\`nats-config --max-file-store\`).`,
+      en: `${lower.en}, or increase max_file_store of NATS (\`nats-config --max-file-store\`).`,
       zh: `${lower.zh}，或调高 NATS 的 max_file_store（\`nats-config --max-file-store\`）。`,
     },
   );
@@ -46,12 +46,12 @@ export function requireNoLoss({ overfull }: Pick<FleetPlan, 'overfull'>): void {
   const value = `${Math.ceil(Math.max(...overfull.map(({ bytes }) => bytes)) / MIB)}MiB`;
   throw new NatsCapacityError(
     {
-      en: `The new eventBytesMax would drop changes that wait in NATS: ${held}`,
-      zh: `新的 eventBytesMax 会丢弃仍在 NATS 中等待的变更：${held}`,
+      en: `The new eventBytesMax would drop changes in NATS that are not yet uploaded: ${held}`,
+      zh: `新的 eventBytesMax 会丢弃 NATS 中待上传的变更：${held}`,
     },
     {
-      en: `Wait until they are stored, or set eventBytesMax to at least ${value}.`,
-      zh: `请等待这些变更写入存储，或把 eventBytesMax 设为至少 ${value}。`,
+      en: `Wait until these changes are uploaded, or set eventBytesMax to at least ${value}.`,
+      zh: `请等待这些变更上传完成，或把 eventBytesMax 设为至少 ${value}。`,
     },
   );
 }
@@ -59,11 +59,11 @@ export function requireNoLoss({ overfull }: Pick<FleetPlan, 'overfull'>): void {
 export function impossibleReplicas(replicas: number, replicasMax: number): NatsCapacityError {
   return new NatsCapacityError(
     {
-      en: `${replicasMax === 1 ? 'A single NATS server keeps one copy' : `NATS keeps 1 to ${replicasMax} copies`} of a stream, not ${replicas}`,
+      en: `${replicasMax === 1 ? 'A single NATS server keeps one replica' : `NATS keeps 1 to ${replicasMax} replicas`} of a stream, not ${replicas}`,
       zh: `${replicasMax === 1 ? '单台 NATS 的每个流只有 1' : `NATS 的每个流可有 1 至 ${replicasMax}`} 个副本，不能是 ${replicas} 个`,
     },
     {
-      en: 'Leave out --replicas. docs/operations/apply.md shows the way from one NATS server to three.',
+      en: 'Omit --replicas. docs/operations/apply.md explains how to go from one NATS server to three.',
       zh: '请去掉 --replicas。从一台 NATS 扩展到三台的步骤见 docs/zh/operations/apply.md。',
     },
   );

@@ -21,7 +21,7 @@ const MEASUREMENTS_MAX = 10;
 
 /**
  * Plans a fleet within the storage that JetStream can still reserve, and changes nothing.
- * @throws NatsCapacityError for a number of copies that NATS cannot keep.
+ * @throws NatsCapacityError if NATS cannot keep the requested number of replicas.
  */
 export async function planWithinRoom(
   accounts: Accounts,
@@ -35,7 +35,7 @@ export async function planWithinRoom(
     const roomBytes = await measureRoom(accounts.core, plan.neededBytes, plan.replicas);
     if (roomBytes === undefined) return { ...plan, isRoomUnknown: true };
     if (roomBytes >= plan.neededBytes) break;
-    // Another run may have used the room for the same streams meanwhile.
+    // A concurrent run may have used the missing storage to create these same streams, so plan again.
     const again = planFleet(await observeFleet(accounts, desired), desired);
     if (again.neededBytes === plan.neededBytes || count === MEASUREMENTS_MAX) {
       return planFleet(again.observed, desired, roomBytes);
@@ -61,14 +61,15 @@ export async function reserveStreams(
       await ensureStreamSize(accounts[step.account]!, step.name, step.after);
       done.push(step);
     } catch (error) {
-      // A request that failed may have had its effect on some nodes.
+      // Roll back the failed step too, because its request may have taken effect on some nodes.
       await rollBackStep(accounts[step.account]!, step).catch(() => undefined);
       const isFull = isLackOfRoom(error) && growthOf(step) > 0;
       const left = isFull ? await measureRoom(accounts.core, growthOf(step), replicas).catch(() => 0) : 0;
       try {
         for (const one of done.toReversed()) await rollBackStep(accounts[one.account]!, one);
       } catch {
-        // NATS is away. The next run finds these streams, and the first failure names the cause.
+        // The rollback failed because NATS is unreachable. The next run finds these streams, so report the original error, which names the
+        // cause.
         throw error;
       }
       if (!isFull) throw error;
@@ -83,7 +84,10 @@ export async function reserveStreams(
   return undefined;
 }
 
-/** Orders the steps. Shrinking comes first to make room, and replicas are given up only when everything else has worked. */
+/**
+ * Returns the sort order of a step. Streams shrink first to free storage, and replicas are removed last, when everything else has
+ * succeeded.
+ */
 function rankOf(step: StreamStep): number {
   if (growthOf(step) < 0) return 0;
   return step.after.replicas < (step.before?.replicas ?? 0) ? 2 : 1;
