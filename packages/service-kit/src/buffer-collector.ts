@@ -3,15 +3,15 @@ import { processMemory } from './process-memory.ts';
 const MIB = 1024 * 1024;
 
 export interface BufferCollectorOptions {
-  /** A full garbage collection; absent unless node was started with `--expose-gc`: then nothing is done. */
+  /** Runs a full garbage collection. It is undefined unless Node was started with `--expose-gc`, and the collector then does nothing. */
   collect?: (() => unknown) | undefined;
-  /** A collection of young objects only, which is much cheaper and tried first. */
+  /** Collects young objects only, which is much cheaper and is tried first. */
   collectYoung?: () => unknown;
-  /** Bytes that buffers hold now, including garbage. */
+  /** Returns the bytes that buffers currently use, including garbage. */
   bufferBytes?: () => number;
-  /** Growth since the last collection that triggers the next one. */
+  /** How much the buffers may grow since the last garbage collection before the next one is triggered. */
   growthBytesMax?: number;
-  /** Interval of checks at rest, and while buffers are in heavy use. Each check reads a file of /proc. */
+  /** The intervals between checks while idle, and while buffers are in heavy use. Each check reads a file in /proc. */
   pollMs?: number;
   busyPollMs?: number;
   /** CPU time of this process. */
@@ -19,16 +19,17 @@ export interface BufferCollectorOptions {
 }
 
 /**
- * Full collections take at most one part in this many of the process's CPU time. A limit in wall time would delay them on a busy machine
+ * Full garbage collections may use at most 1/TIME_SHARE of the process's CPU time. A limit in wall time would delay them on a busy machine
  * while buffers keep arriving.
  */
 const TIME_SHARE = 5;
-/** A faster change means that buffers are in heavy use. */
+/** If the buffer memory changes faster than this, buffers are in heavy use. */
 const BUSY_BYTES_PER_MS = (10 * MIB) / 1_000;
 
 /**
- * Triggers garbage collections early, so that dead buffers do not pile up. By itself V8 waits for 64 MB outside its heap, which is more
- * than a service holds at a time. A cheap collection of young objects comes first, and a full one follows only if that was not enough.
+ * Triggers V8's garbage collection early, so that unused buffers do not pile up. By default, V8 waits until 64 MB are allocated outside its
+ * heap, which is more than a service needs at any one time. A cheap collection of young objects runs first, and a full collection follows
+ * only if that was not enough.
  */
 export function startBufferCollector(options: BufferCollectorOptions = {}): Disposable {
   const {
@@ -51,7 +52,7 @@ export function startBufferCollector(options: BufferCollectorOptions = {}): Disp
     const isBusy = Math.abs(bytes - previousBytes) > BUSY_BYTES_PER_MS * pauseMs;
     if (bytes - baselineBytes >= growthBytesMax) {
       collectYoung();
-      // `baselineBytes` stays as it is; otherwise the leftovers of such collections would add up.
+      // Keep `baselineBytes` unchanged. Otherwise the garbage that each young collection leaves behind would accumulate.
       bytes = bufferBytes();
       const begun = cpuMs();
       if (bytes - baselineBytes >= growthBytesMax / 2 && begun >= nextFullAtCpuMs) {
@@ -63,7 +64,7 @@ export function startBufferCollector(options: BufferCollectorOptions = {}): Disp
       }
     }
     previousBytes = bytes;
-    // Heavy use has short breaks, so the pause grows step by step.
+    // Lengthen the pause gradually, because even heavy use has short breaks.
     pauseMs = isBusy ? busyPollMs : Math.min(pollMs, 4 * pauseMs);
     timer = setTimeout(poll, pauseMs).unref();
   };

@@ -6,7 +6,9 @@ import { orCancelled } from './or-cancelled.ts';
 /** Returns the source from which `ClusterRegistry` lists and watches the cluster specs in their KV bucket. */
 export function busSpecSource(bus: Bus): SpecSource {
   const documents = clusterSpecs(bus);
-  /** Revisions of what was read last, by key: a watch begins with all existing keys. An unreadable spec has 0. */
+  /**
+   * The revision last read for each key, needed because a watch begins by reporting all existing keys. An unreadable spec has revision 0.
+   */
   const revisions = new Map<string, number>();
   const read = async (key: string): Promise<ReadSpec> => {
     const name = decodeClusterName(key) ?? key;
@@ -32,7 +34,7 @@ export function busSpecSource(bus: Bus): SpecSource {
   };
   return {
     async list() {
-      // Reading a key that has vanished forgets its revision, which a new bucket would not reach.
+      // Also read keys that have disappeared. That clears their remembered revision, which a recreated bucket would not reach.
       const keys = new Set([...(await documents.keys()), ...revisions.keys()]);
       const found = await fetchAll([...keys], read, BUS_READS);
       return new Map(found.flatMap(({ name, spec }) => (spec === 'gone' ? [] : [[name, spec] as const])));
@@ -40,14 +42,14 @@ export function busSpecSource(bus: Bus): SpecSource {
     read,
     async watch(onChange, signal) {
       while (!signal.aborted) {
-        // A watch that survives the restart of its server notices only after some 15 s that it must be reopened.
+        // Reopen the watch on each reconnect, because a watch needs about 15 s to detect by itself that its server has restarted.
         const reconnected = new AbortController();
         const stopListening = bus.onStatus(({ type }) => {
           if (type === 'reconnected') reconnected.abort();
         });
         const until = AbortSignal.any([signal, reconnected.signal]);
         try {
-          // An abort while the watch is being opened must end the waiting, too.
+          // An abort must also end the wait while the watch is still being opened.
           await orCancelled(watchOnce(onChange, until), until);
         } catch (error) {
           if (!until.aborted) throw error;

@@ -10,9 +10,9 @@ export interface ClusterJobsOptions {
   registry: ClusterRegistry;
   logger: Logger;
   signal: AbortSignal;
-  /** The job of one cluster. Its spec never changes: after a change, the job is aborted, awaited and started again. */
+  /** The job for one cluster. Its spec never changes while it runs: after a change, the job is aborted, awaited and restarted. */
   job: (spec: ClusterSpec, signal: AbortSignal) => Promise<void>;
-  /** Filter for the clusters of this process; default: all. */
+  /** Selects the clusters for this process. By default, all clusters are selected. */
   accepts?: (spec: ClusterSpec) => boolean;
   clock?: Clock;
 }
@@ -26,8 +26,8 @@ interface Job {
 }
 
 /**
- * Runs one job per cluster, through additions, changes and removals, until the signal is aborted and all jobs have ended. A failed job is
- * logged and restarted after a growing pause; it never stops the others.
+ * Runs one job per cluster, and follows added, changed and removed clusters until the signal is aborted and all jobs have ended. A failed
+ * job is logged and restarted with backoff. It never stops the other jobs.
  */
 export async function runClusterJobs(options: ClusterJobsOptions): Promise<void> {
   const { registry, signal } = options;
@@ -70,7 +70,7 @@ async function keepRunning(
         }
         return;
       }
-      // After a long successful run, the pause is short again.
+      // Reset the backoff after a long successful run.
       if (monotonicMs(clock) - startedMs > RESTART_DELAY_MS_MAX) attempt = 1;
       const delayMs = retryDelayMs(attempt, { delayMs: RESTART_DELAY_MS, delayMsMax: RESTART_DELAY_MS_MAX });
       logger.error({ cluster: spec.name, error, delayMs }, 'The job of a cluster failed and is restarted');

@@ -8,9 +8,9 @@ import { retry } from './retry.ts';
 
 /** The source of specs: the clusters bucket on the bus, or a list in a test. */
 export interface SpecSource {
-  /** All current specs; for an unreadable one, the reason. */
+  /** Returns all current specs. An unreadable spec is returned as an error. */
   list(): Promise<Map<string, ClusterSpec | EtcdOpsError>>;
-  /** One current spec, by the key that `watch` reported. Without this function, everything is read at each change. */
+  /** Reads the current spec for a key that `watch` reported. Without this function, all specs are read after each change. */
   read?: (key: string) => Promise<ReadSpec>;
   /** Reports every change until the signal is aborted; rejects when it cannot continue. Without a key, any spec may have changed. */
   watch(onChange: (key?: string) => void, signal: AbortSignal): Promise<void>;
@@ -18,7 +18,7 @@ export interface SpecSource {
 
 export interface ReadSpec {
   name: string;
-  /** `gone`: the spec does not exist. An error: it violates its schema, or a later version wrote it. */
+  /** The spec, or `gone` if it does not exist. It is an error if the spec violates its schema, or a later version wrote it. */
   spec: ClusterSpec | EtcdOpsError | 'gone';
 }
 
@@ -34,19 +34,19 @@ export interface ClusterRegistryOptions {
   logger: Logger;
   metrics?: Metrics;
   clock?: Clock;
-  /** Interval of full comparisons beside the watch, which correct whatever a watch missed in an outage. */
+  /** How often all specs are reread in addition to the watch, to pick up changes that the watch missed during an outage. */
   compareEveryMs?: number;
 }
 
 const COMPARE_EVERY_MS = 30_000;
 /** Up to this many clusters, all specs are reread in every interval. A fleet of 300 is reread in every third interval. */
 const COMPARED_AT_FULL_RATE = 100;
-/** Maximum number of changed specs read one by one; beyond it, all are read. */
+/** The maximum number of changed specs that are read individually. If more have changed, all specs are read. */
 const CHANGED_MAX = 1_000;
 
 /**
- * The clusters that the fleet backs up, as recorded on the bus. While the bus is down, the last known specs stay in force, and an
- * unreadable spec keeps its last readable version: a typing error stops no backup.
+ * The clusters that the fleet backs up, as registered in NATS. While NATS is down, the last known specs remain in use. If a spec becomes
+ * unreadable, its last readable version is kept, so a typo stops no backups.
  */
 export class ClusterRegistry {
   readonly #options: Required<Omit<ClusterRegistryOptions, 'metrics'>> & { metrics: Metrics | undefined };
@@ -56,7 +56,7 @@ export class ClusterRegistry {
   #refreshing: Promise<void> | undefined;
   /** The specs to read once the current read has ended. */
   #pending: 'all' | Set<string> = new Set();
-  /** A read failed, so changes may be missing: everything is read soon. */
+  /** Whether a read has failed. Changes may then be missing, so all specs are reread soon. */
   #hasFailed = false;
 
   constructor(options: ClusterRegistryOptions) {
@@ -67,7 +67,7 @@ export class ClusterRegistry {
     return this.#specs.get(name);
   }
 
-  /** Sorted by name, so that all readers go through them in the same order. */
+  /** Returns all specs, sorted by name so that all callers process them in the same order. */
   all(): ClusterSpec[] {
     return [...this.#specs.values()].sort((left, right) => (left.name < right.name ? -1 : 1));
   }
@@ -100,7 +100,7 @@ export class ClusterRegistry {
     }
   }
 
-  /** Follows the source until the signal is aborted, also through outages. */
+  /** Follows the source until the signal is aborted, and retries during outages. */
   async run(signal: AbortSignal): Promise<void> {
     const { source, clock, logger, compareEveryMs } = this.#options;
     const watching = retry(
@@ -125,7 +125,7 @@ export class ClusterRegistry {
     await this.#refreshing;
   }
 
-  /** One reading at a time; further requests join the next one. */
+  /** Schedules a read. Only one read runs at a time, and requests made in the meantime are combined into the next read. */
   #refreshSoon(key?: string): void {
     if (key === undefined || this.#options.source.read === undefined) this.#pending = 'all';
     else if (this.#pending !== 'all') this.#pending = this.#pending.size < CHANGED_MAX ? this.#pending.add(key) : 'all';

@@ -1,5 +1,6 @@
-// Rules of one kind compare by their amounts. Rules of different kinds, such as the newest 7 fulls and one of each of 30 days,
-// compare only under a schedule: by how far back they reach, and how far apart their fulls lie.
+// Compares retention policies. Rules of the same kind are compared by their amounts. Rules of different kinds, such as "the newest 7 full
+// snapshots" and "one per day for 30 days", can be compared only for a given schedule: by how far back they reach, and by the time between
+// the snapshots that they keep.
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { retentionPolicyOf, type RetentionPolicy, type RetentionRule } from '@etcd-ops/core';
@@ -11,7 +12,7 @@ type Retention = ClusterSpec['retention'];
 const DAY_MS = 86_400_000;
 const PERIOD_MS = { hour: DAY_MS / 24, day: DAY_MS, week: 7 * DAY_MS, month: 30 * DAY_MS, year: 365 * DAY_MS };
 
-/** The backups were taken with the settings `before`, and further ones are taken with those of `now`. */
+/** The existing backups were taken with the settings `before`, and future backups are taken with the settings `now`. */
 export interface Schedules {
   before: ClusterSpec['snapshots'];
   now: ClusterSpec['snapshots'];
@@ -28,10 +29,11 @@ export function isSameRetention(left: Retention, right: Retention): boolean {
 }
 
 /**
- * Returns whether a retention may remove what an earlier one kept. Without `schedules`, no rule stands in for one of another kind.
- * With `windowReplacesCount`, a longer window stands in for any number of fulls. That is the default after the default retention,
- * which a single backup records although nobody has chosen it. With `ignoresCount`, a number of fulls stands in for no other rule,
- * because backups on request use it up.
+ * Returns whether a retention policy may delete backups that an earlier policy kept.
+ * - Without `schedules`, a rule never compensates for a rule of a different kind.
+ * - With `windowReplacesCount`, a longer point-in-time window compensates for any number of full snapshots. This is on by default if the
+ *   earlier policy is the default policy, which a single backup records even though the user has not chosen it.
+ * - With `ignoresCount`, a number of full snapshots compensates for no other rule, because on-demand backups use up that number.
  */
 export function isShorter(
   retention: Retention,
@@ -65,7 +67,7 @@ function covers(rule: RetentionRule, other: RetentionRule): boolean {
 
 function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: Schedules): boolean {
   const intervalMs = intervalOf(schedules.before);
-  // More frequent fulls use up a count sooner.
+  // Use the shorter interval, because more frequent full snapshots use up a count sooner.
   const shorterIntervalMs = Math.min(intervalMs, intervalOf(schedules.now));
   if (shorterIntervalMs === 0) return false;
   const hasDeltas = schedules.before.deltaPeriodMs > 0;
@@ -81,7 +83,7 @@ function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: 
   );
 }
 
-/** A rule of the calendar reaches least far at the beginning of a period, and most far at its end. */
+/** Returns the spans that a rule keeps. A calendar rule reaches back the least at the start of a period, and the most at its end. */
 function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | 'most'): Span[] {
   const ofEach = (periodMs: number, count: number): Span => {
     const stepMs = Math.max(periodMs, intervalMs);
@@ -106,7 +108,10 @@ function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | '
   }
 }
 
-/** With UTC and a fixed start, neither summer time nor the date changes a verdict. It is 0 for a schedule of a later version. */
+/**
+ * Returns the mean interval of a schedule, or 0 if only a later version can parse it. It uses UTC and a fixed start, so that the result
+ * depends on neither daylight saving time nor today's date.
+ */
 function intervalOf({ schedule }: ClusterSpec['snapshots']): number {
   try {
     return meanIntervalMs(parseSchedule(schedule, 'UTC'), Date.UTC(2025, 0));

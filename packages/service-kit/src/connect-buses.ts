@@ -9,9 +9,12 @@ import { retry } from './retry.ts';
 const OPS_SUFFIX = '-ops';
 
 export interface Buses extends AsyncDisposable {
-  /** The NATS connection on which the services work with each other. */
+  /** The NATS connection over which the services communicate with each other. */
   bus: Bus;
-  /** The connection to the OPS account of NATS, in which people send requests. Same as `bus` unless that account is configured. */
+  /**
+   * The connection to the OPS account of NATS, which carries requests from users. It is the same as `bus` unless that account is
+   * configured.
+   */
   ops: Bus;
 }
 
@@ -51,7 +54,7 @@ export async function connectBuses(settings: BaseSettings, options: ConnectBuses
 /** A user of NATS, with its secret in a file. */
 export interface NatsUser {
   name: string;
-  /** Default: the server of the service. */
+  /** By default, the service's own NATS server is used. */
   url?: string | undefined;
   tokenFile: string | undefined;
   user: string | undefined;
@@ -60,7 +63,7 @@ export interface NatsUser {
   nkeyFile: string | undefined;
 }
 
-/** Opens one more connection of a service, as another user. The caller closes it. */
+/** Opens an additional NATS connection for a service, as a different user. The caller closes it. */
 export type ConnectAs = (user: NatsUser) => Promise<Bus>;
 
 function opsOf(settings: BaseSettings): Omit<NatsUser, 'name'> | undefined {

@@ -13,14 +13,14 @@ export function clusterOfBackup({ namespace, name }: BackupName): string {
   return `${namespace}_${name}`;
 }
 
-/** Returns the EtcdBackup that declares a cluster; undefined for a cluster of a file or a command. */
+/** Returns the EtcdBackup that declares a cluster, or undefined if a file or a command registered the cluster. */
 export function backupOfCluster({ name, labels, managedBy }: ClusterSpec): BackupName | undefined {
   const namespace = labels?.[NAMESPACE_LABEL];
   if (managedBy !== 'operator' || namespace === undefined || !name.startsWith(`${namespace}_`)) return undefined;
   return { namespace, name: name.slice(namespace.length + 1) };
 }
 
-/** The Secret with which restorers may write to the etcd of a backup. It exists only while a task needs it. */
+/** Returns the name of the Secret with which restorers may write to an EtcdBackup's etcd. The Secret exists only while a task needs it. */
 export function writerSecretOf({ namespace, name }: BackupName): BackupName {
   return { namespace, name: `etcd-ops-writer-${name}` };
 }

@@ -5,25 +5,30 @@ import { orCancelled } from './or-cancelled.ts';
 import type { Logger } from './logger.ts';
 import { Pace } from './pace.ts';
 
-/** A borrowed connection to a cluster. Disposing returns it without closing it. */
+/** A borrowed connection to a cluster. Disposing of the loan returns the connection without closing it. */
 export interface EtcdLoan extends AsyncDisposable {
   readonly cluster: EtcdCluster;
 }
 
 interface Entry {
-  /** The access data of the connection; when they change, a new one is made. */
+  /** Identifies the connection settings. When they change, a new connection is opened. */
   fingerprint: string;
   connecting: Promise<EtcdCluster>;
   loans: number;
-  /** Replaced or forgotten: closed with its last loan. */
+  /** Whether the connection was replaced or forgotten. It is then closed when its last loan is returned. */
   retired: boolean;
-  /** Runs while the connection is not in use. */
+  /** The timer that closes the connection. It runs while the connection is not in use. */
   idle: NodeJS.Timeout | undefined;
 }
 
-/** Idle connections are closed after this time: a daily full is no reason to keep a thousand of them open. */
+/**
+ * Idle connections are closed after this time, so that a thousand clusters with daily snapshots do not keep a thousand connections open.
+ */
 const IDLE_MS = 60_000;
-/** Interval between permission checks. A watcher that takes over a hundred clusters has more urgent requests to send. */
+/**
+ * The interval between permission checks. They are spread out, because a watcher that starts on a hundred clusters has more urgent
+ * requests.
+ */
 const RIGHTS_PERIOD_MS = 250;
 
 type Connect = (access: EtcdAccess) => Promise<EtcdCluster>;
@@ -31,8 +36,8 @@ type Connect = (access: EtcdAccess) => Promise<EtcdCluster>;
 type Locate = (path: string) => Promise<string>;
 
 /**
- * One connection per etcd cluster, shared by the whole process. After a change of access data, the next `borrow` makes a new one, and the
- * old one closes with its last loan. Connections reconnect by themselves.
+ * Keeps one connection per etcd cluster, which the whole process shares. After the connection settings change, the next `borrow` opens a
+ * new connection, and the old one is closed when its last loan is returned. Connections reconnect automatically.
  */
 export class EtcdConnections implements AsyncDisposable {
   readonly #entries = new Map<string, Entry>();
@@ -40,9 +45,9 @@ export class EtcdConnections implements AsyncDisposable {
   readonly #connect: Connect;
   readonly #idleMs: number;
   readonly #locate: Locate;
-  /** Maps each cluster to the access data whose permissions were checked. */
+  /** Maps each cluster to the connection settings whose permissions were checked. */
   readonly #rightsChecked = new Map<string, string>();
-  /** By cluster: the endpoints that are used in place of the configured ones. */
+  /** For each cluster, the endpoints that are used instead of the configured endpoints. */
   readonly #fallbacks = new Map<string, { configured: string; endpoints: string[] }>();
   readonly #rightsPace = new Pace({ periodMs: RIGHTS_PERIOD_MS });
   readonly #closing = new AbortController();
@@ -88,7 +93,7 @@ export class EtcdConnections implements AsyncDisposable {
       await this.#giveBack(spec.name, borrowed);
     };
     try {
-      // The connection is shared: one borrower's signal ends its own waiting, not the connecting.
+      // The connection is shared, so a borrower's signal cancels only that borrower's wait, not the connection attempt.
       const cluster = await orCancelled(borrowed.connecting, options.signal);
       return { cluster, [Symbol.asyncDispose]: giveBack };
     } catch (error) {
@@ -98,8 +103,8 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /**
-   * Runs repeatable work with a borrowed connection. A connection refuses every cluster id but its first, and a restored cluster has a new
-   * one, so after such a refusal the work runs once more on a new connection.
+   * Runs idempotent work with a borrowed connection. A connection rejects any cluster ID other than the first that it saw, and a restored
+   * cluster has a new ID. So after such a rejection, the work is retried once on a new connection.
    */
   async use<Result>(
     spec: ClusterSpec,
@@ -118,7 +123,8 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /**
-   * Reads from etcd as one of the spec's users. It takes a new connection, because the shared one outlives its files.
+   * Tests a read from etcd as one of the spec's users. It opens a new connection, because the shared connection keeps working after its
+   * credential files are gone.
    * @throws EtcdOpsError ETCD_*
    */
   async tryAccess(spec: ClusterSpec, user: 'auth' | 'maintenanceAuth', signal: AbortSignal): Promise<void> {
@@ -129,7 +135,7 @@ export class EtcdConnections implements AsyncDisposable {
     await cluster.chooseForWatch({ signal });
   }
 
-  /** Returns the access to a cluster, with the Secrets that it refers to as local files. @throws EtcdOpsError SECRET_UNREADABLE */
+  /** Returns a cluster's connection settings, with references to Secrets resolved to local files. @throws EtcdOpsError SECRET_UNREADABLE */
   async accessOf(spec: ClusterSpec): Promise<EtcdAccess> {
     const access = etcdAccess(spec);
     const { tls = {}, auth, maintenanceAuth } = access;
@@ -142,19 +148,25 @@ export class EtcdConnections implements AsyncDisposable {
     return access;
   }
 
-  /** Returns the endpoints of other members through which a cluster is reached, or undefined while the configured ones are used. */
+  /** Returns the fallback endpoints through which a cluster is reached, or undefined while the configured endpoints are used. */
   fallbackEndpoints({ name, endpoints }: ClusterSpec): string[] | undefined {
     const fallback = this.#fallbacks.get(name);
     return fallback?.configured === endpoints.join() ? fallback.endpoints : undefined;
   }
 
-  /** Makes later loans use these endpoints, until the configured ones change. Undefined returns to the configured ones. */
+  /**
+   * Makes later loans use these endpoints, until the configured endpoints change. Passing undefined switches back to the configured
+   * endpoints.
+   */
   setFallback(spec: ClusterSpec, endpoints: string[] | undefined): void {
     if (endpoints === undefined) this.#fallbacks.delete(spec.name);
     else this.#fallbacks.set(spec.name, { configured: spec.endpoints.join(), endpoints });
   }
 
-  /** Makes the next `borrow` open a new connection: after a wrong cluster, changed certificates, or a removed spec. */
+  /**
+   * Makes the next `borrow` open a new connection. This is needed after reaching the wrong cluster, a change of certificates, or a removed
+   * spec.
+   */
   forget(name: string): void {
     const entry = this.#entries.get(name);
     this.#rightsChecked.delete(name);
@@ -172,7 +184,9 @@ export class EtcdConnections implements AsyncDisposable {
     return this.close();
   }
 
-  /** Logs a warning for each permission that the etcd user lacks. It runs in the background, once for each set of access data. */
+  /**
+   * Logs a warning for each permission that the etcd user is missing. It runs in the background, once for each set of connection settings.
+   */
   async #warnOfMissingRights(connecting: Promise<EtcdCluster>, name: string, logger: Logger): Promise<void> {
     try {
       const cluster = await connecting;
@@ -181,7 +195,7 @@ export class EtcdConnections implements AsyncDisposable {
         logger.warn({ credential, calls, error }, 'A permission is missing in etcd');
       }
     } catch (error) {
-      // There is no connection, or it broke: its borrowers get the error, and the next connection is tried.
+      // The connection failed or broke. Its borrowers get the error, and the permissions are checked on the next connection.
       this.#rightsChecked.delete(name);
       logger.debug({ error }, 'Could not check the permissions in etcd');
     }
@@ -219,7 +233,7 @@ export class EtcdConnections implements AsyncDisposable {
   }
 }
 
-/** Each call meets the same problem again; it is logged once. */
+/** Returns a function that logs a problem as a warning only once, because every call to etcd runs into the same problem. */
 function warnOnce(logger: Logger): (error: EtcdOpsError) => void {
   let lastMessage = '';
   return (error) => {
@@ -234,7 +248,7 @@ async function connectLazily(access: EtcdAccess): Promise<EtcdCluster> {
   return client.EtcdCluster.connect(access);
 }
 
-/** Returns a copy of the parts of a spec that define the access to etcd. Passwords stay in their files. */
+/** Returns a copy of the etcd connection settings in a spec. Passwords stay in their files. */
 export function etcdAccess(spec: ClusterSpec): EtcdAccess {
   return {
     endpoints: [...spec.endpoints],

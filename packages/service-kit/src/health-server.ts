@@ -9,9 +9,9 @@ import type { Metrics } from './metrics.ts';
 import type { Service, ServiceHealth } from './service.ts';
 
 export interface HealthServerOptions {
-  /** Default 127.0.0.1, because the daemon of a command is not meant for other hosts. A service process takes ETCD_OPS_HTTP_HOST. */
+  /** The default is 127.0.0.1, because a daemon is not meant to be reached from other hosts. A service process uses ETCD_OPS_HTTP_HOST. */
   host?: string;
-  /** 0 takes any free port. */
+  /** Port 0 selects a free port. */
   port: number;
   services: readonly Service[];
   metrics: Metrics;
@@ -29,9 +29,10 @@ const REQUEST_TIMEOUT_MS = 5_000;
 const CONNECTIONS_MAX = 100;
 
 /**
- * `/livez` and `/readyz` answer 200 or 503 with one JSON object naming each service; `/healthz` is `/readyz`; `/metrics` is for Prometheus.
- * `/readyz?exclude=clusters` judges the process alone.
- * @throws EtcdOpsError CONFIG_INVALID when the address cannot be listened on.
+ * Starts the HTTP server for health checks and metrics. `/livez` and `/readyz` respond with 200 or 503, and a JSON object that lists each
+ * service. `/healthz` is an alias of `/readyz`, and `/metrics` is for Prometheus. `/readyz?exclude=clusters` checks only the process, and
+ * ignores the state of its clusters.
+ * @throws EtcdOpsError CONFIG_INVALID when it cannot listen on the address.
  */
 export async function startHealthServer(options: HealthServerOptions): Promise<HealthServer> {
   const { host = '127.0.0.1', logger } = options;
@@ -72,7 +73,9 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
   return { host, port, url: `http://${shownHost}:${port}`, close, [Symbol.asyncDispose]: close };
 }
 
-/** Leaves the address for the health check of the image, whose entry point names the file (deploy/etcd-ops.sh). */
+/**
+ * Writes the address to a file for the container image's health check. The image's entry point (deploy/etcd-ops.sh) sets the file's path.
+ */
 async function recordAddress(host: string, port: number, logger: HealthServerOptions['logger']): Promise<void> {
   const path = processEnvironment()['HEALTH_ADDRESS_FILE'];
   if (path === undefined) {

@@ -3,17 +3,19 @@ import { processMemory } from './process-memory.ts';
 const MIB = 1024 * 1024;
 
 export interface HeapCollectorOptions {
-  /** A full garbage collection; absent unless node was started with `--expose-gc`: then nothing is done. */
+  /** Runs a full garbage collection. It is undefined unless Node was started with `--expose-gc`, and the collector then does nothing. */
   collect?: (() => unknown) | undefined;
   /** A collection that also compacts the heap and returns memory to the system. It takes twice as long. */
   compact?: () => unknown;
-  /** Memory of this process now; `heapUsed` includes garbage. */
+  /** Returns the current memory usage of this process. `heapUsed` includes garbage. */
   memory?: () => Pick<NodeJS.MemoryUsage, 'rss' | 'heapTotal' | 'heapUsed'>;
-  /** Growth of objects since the last collection that triggers the next one. */
+  /** How much the heap may grow since the last garbage collection before the next one is triggered. */
   growthBytesMax?: number;
-  /** Growth of all memory since the last compaction that triggers the next one, at most once per `compactPauseMs`. */
+  /**
+   * How much the resident memory may grow since the last compaction before the next one is triggered, at most once per `compactPauseMs`.
+   */
   residentGrowthBytesMax?: number;
-  /** The same for unused heap. */
+  /** How much unused heap triggers a compaction, with the same limit on frequency. */
   emptyBytesMax?: number;
   compactPauseMs?: number;
   pollMs?: number;
@@ -22,7 +24,10 @@ export interface HeapCollectorOptions {
   cpuMs?: () => number;
 }
 
-/** A collection is followed by a pause of this many times its own length, in CPU time: a busy machine adds wall time but no garbage. */
+/**
+ * The pause after a garbage collection, as a multiple of its duration. Both are CPU time, because a busy machine adds wall time but no
+ * garbage.
+ */
 const TIME_SHARE = 50;
 /** After this many times `compactPauseMs`, a heap that was collected meanwhile is compacted even without growth, to return freed pages. */
 const PAUSES_MAX = 2;
@@ -30,9 +35,9 @@ const PAUSES_MAX = 2;
 const EMPTY_SHARE = 4;
 
 /**
- * Keeps the heap of a long-running service small by triggering garbage collections early. V8 lets the heap of a process with a large limit
- * grow to several times its live size, which every replica of a service would hold for nothing. It also keeps free and half-empty pages
- * until memory is short: after a busy time, half of what a calm service holds.
+ * Keeps the heap of a long-running service small by triggering garbage collections early. With a large heap limit, V8 lets the heap grow to
+ * several times its live size, which wastes memory in every replica of a service. V8 also keeps free and half-empty pages until memory is
+ * short. After a busy period, those pages make up half of an idle service's memory.
  */
 export function startHeapCollector(options: HeapCollectorOptions = {}): Disposable {
   const {

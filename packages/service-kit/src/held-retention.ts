@@ -1,7 +1,11 @@
-// A shorter retention deletes backups, so it needs an order: an edit that shortens it in the NATS that supplied the recorded
-// settings, or a confirmation. Any other one may come from an outdated file, so the recorded retention is held for a week.
-// So it is after an edit that cuts a duration below a day, which is more often a wrong unit than an order.
-// The schedule decides none of this, because backups on request add full snapshots that no schedule shows.
+// Decides when a shorter retention policy takes effect. A shorter policy deletes backups, so it must be intentional. It applies at once if
+// the user confirms it, or if it was edited in the same NATS that supplied the recorded settings.
+//
+// Any other shorter policy may come from an outdated file. It becomes a pending retention change, and the recorded policy stays in force
+// for a week. The code calls this a "hold". An edit that cuts a duration to less than a day also starts a hold, because it is often a
+// mistake in the unit.
+//
+// The schedule plays no part in this decision, because on-demand backups add full snapshots that no schedule shows.
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import {
@@ -41,24 +45,24 @@ export interface SpecArrival {
   atMs: number;
   host: string;
   source?: ClusterRecord['specSource'] | undefined;
-  /** The record in a destination. It knows the earlier retention there if the first store has lost its own record. */
+  /** The cluster record in a copy destination. It still has that destination's earlier policy if the primary store has lost its record. */
   copied?: ClusterRecord | undefined;
 }
 
-/** The retentions of one store when settings arrive. */
+/** The retention policies of one store at the time when new settings arrive. */
 interface Change {
   arriving: Retention;
-  /** That of the settings which are replaced. */
+  /** The policy in the settings that are being replaced. */
   recorded: Retention;
-  /** That of the recorded hold, which may be over. */
+  /** The policy that the recorded hold keeps in force. The hold may have expired. */
   held: Retention | undefined;
-  /** The recorded one, together with a hold that still stands. */
+  /** The recorded policy, combined with the policy of a hold that has not expired. */
   inForce: Retention;
-  /** The settings come from the same NATS as the recorded ones. */
+  /** Whether the new settings come from the same NATS as the recorded settings. */
   isEdit: boolean;
 }
 
-/** The first case that applies decides what becomes of the hold. */
+/** The first case that applies decides what happens to the hold. */
 const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begins' | 'stays' | 'ends' | 'none' }> = {
   unchanged: {
     applies: ({ arriving, recorded }) => isSameRetention(arriving, recorded),
@@ -76,7 +80,7 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
     applies: ({ arriving, held }) => held === undefined || !isShorter(arriving, held, { windowReplacesCount: false }),
     hold: 'none',
   },
-  // An edit that keeps more in any respect may be an incomplete correction, so it confirms nothing.
+  // An edit that keeps more backups in any respect may be an incomplete correction, so it does not confirm the pending change.
   keepsSomethingMore: {
     applies: ({ arriving, recorded }) => isShorter(recorded, arriving, { windowReplacesCount: false }),
     hold: 'stays',
@@ -87,12 +91,12 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
   },
 };
 
-/** Returns whether settings come from the NATS that supplied the recorded ones, and not from an earlier state of it. */
+/** Returns whether new settings come from the same NATS as the recorded settings, and not from an older state of that NATS. */
 export function continuesRecord({ specSource }: ClusterRecord, source: SpecArrival['source']): boolean {
   return source !== undefined && source.fleet === specSource?.fleet && source.sequence >= specSource.sequence;
 }
 
-/** Returns the `heldRetentions` of a record once `spec` replaces its settings. */
+/** Returns the `heldRetentions` that a record has after `spec` replaces its settings. */
 export function findHeldRetentions(record: ClusterRecord, spec: ClusterSpec, arrival: SpecArrival): HeldRetention[] {
   const { copied } = arrival;
   const isBegunAnew = copied !== undefined && copied.createdAt !== record.createdAt;
@@ -144,7 +148,7 @@ function withoutDestination(held: HeldRetention): Hold {
   return hold;
 }
 
-/** Returns whether a duration is new or lower, and less than a day. A number of fulls has no unit that could be mistaken. */
+/** Returns whether a duration is new or lower, and less than a day. Snapshot counts are ignored, because they have no unit to get wrong. */
 function cutsBelowDay(arriving: Retention, recorded: Retention): boolean {
   return (['keepWithinMs', 'pointInTimeWindowMs'] as const).some((key) => {
     const ms = arriving[key] ?? 0;
@@ -152,7 +156,9 @@ function cutsBelowDay(arriving: Retention, recorded: Retention): boolean {
   });
 }
 
-/** Returns the retention that applies to the first store or a destination: its own, together with a held one. */
+/**
+ * Returns the retention policy in force for the primary store or a copy destination: its own policy, combined with that of an active hold.
+ */
 export function retentionInForce(
   record: ClusterRecord,
   { retention, destination }: { retention: Retention; destination?: string | undefined },
@@ -163,10 +169,11 @@ export function retentionInForce(
 }
 
 /**
- * Ends these held retentions and their warnings, in one write. One that has been recorded since the caller read them stays.
+ * Confirms these pending retention changes, by ending their holds and warnings in one write. A hold that was recorded after the caller read
+ * the list is kept.
  *
- * With `allWarningsAtMs`, it also ends the other warnings of a shorter retention or a removed destination that stand at that time, and
- * returns whether there were any. What is held stays held, with its own warning.
+ * With `allWarningsAtMs`, it also ends the other warnings about a shorter retention or a removed destination that are active at that time,
+ * and returns whether there were any. Holds that are not in the list remain, with their own warnings.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED
  */
 export async function endHeldRetentions(
@@ -183,7 +190,7 @@ export async function endHeldRetentions(
   return record !== released;
 }
 
-/** Returns the same record if there is nothing to end. */
+/** Returns the record with the confirmed holds ended, or the same object if there is nothing to end. */
 function withoutHolds(record: ClusterRecord, confirmed: readonly HeldRetention[]): ClusterRecord {
   if (record.heldRetentions === undefined || confirmed.length === 0) return record;
   const heldRetentions = record.heldRetentions.map((held) =>
@@ -196,24 +203,27 @@ function withoutHolds(record: ClusterRecord, confirmed: readonly HeldRetention[]
   return { ...record, heldRetentions, weakened };
 }
 
-/** Returns the same record if no such warning stands. */
+/** Returns the record with its retention warnings ended, or the same object if none is active. */
 function withoutRetentionWarnings(record: ClusterRecord, nowMs: number): ClusterRecord {
   const standing = standingWeakenings(record, nowMs);
   const weakened = standing.filter(({ what }) => what !== 'retention' && what !== 'destinations');
   return weakened.length === standing.length ? record : { ...record, weakened };
 }
 
-/** Returns the first store of a cluster, and then its destinations. */
+/** Returns the primary store of a cluster, followed by its copy destinations. */
 export function storesOf({ store, retention, destinations = [] }: ClusterSpec): RetainedStore[] {
   return [{ store, retention }, ...destinations.map((one) => ({ ...one, destination: one.name }))];
 }
 
-/** A hold that has ended stays in the record, or else the older record in a destination would begin it again. */
+/** Marks a hold as ended. It stays in the record, because otherwise the older record in a copy destination would start it again. */
 function ended(held: HeldRetention): HeldRetention {
   return { ...held, until: held.at };
 }
 
-/** A destination may have been renamed or become the first store, and hosts may reach one store by different addresses. */
+/**
+ * Finds a store in the recorded settings. A copy destination may have been renamed or have become the primary store, and hosts may reach
+ * one store at different addresses.
+ */
 function findRecorded(record: ClusterRecord, { store, destination }: RetainedStore): RetainedStore | undefined {
   const spec = parseRecordedSpec(record.spec);
   const stores = spec === undefined ? [] : storesOf(spec);
@@ -224,8 +234,9 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
 }
 
 /**
- * Returns whether a hold needs no warning, because the new rules reach at least as far back under the schedule. The recorded schedule says
- * nothing of the fulls of an earlier hold. Neither does the default one, which a single backup records however seldom it runs.
+ * Returns whether a hold needs no warning, because the new rules reach at least as far back with the current schedule. The recorded
+ * schedule does not describe the snapshots of an earlier hold. The default schedule is not reliable either, because a single backup records
+ * it no matter how seldom that backup runs.
  */
 function reachesAsFar({ arriving, recorded, inForce }: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
   const before = parseRecordedSpec(record.spec);
@@ -235,13 +246,13 @@ function reachesAsFar({ arriving, recorded, inForce }: Change, record: ClusterRe
   return !isShorter(arriving, recorded, { schedules: schedulesOf(spec, before), ignoresCount: true });
 }
 
-/** Rules that this version cannot read may keep anything. */
+/** Parses a recorded policy. Rules that this version cannot read are assumed to keep everything. */
 export function parseRetention(recorded: unknown): Retention {
   const schema = clusterSpecSchema.shape.retention;
   return schema.safeParse(recorded).data ?? schema.parse({ policy: 'KeepAlways' });
 }
 
-/** Returns a retention that keeps all that either one keeps. */
+/** Returns a policy that keeps every backup that either policy keeps. */
 function combine(own: Retention, held: Retention): Retention {
   const both = [own, held];
   const combined: Retention = { ...own, policy: 'KeepRules' };

@@ -21,12 +21,15 @@ import type { Logger } from './logger.ts';
 import { findWeakenings } from './weakened-settings.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
-/** The fingerprints that this process last compared, by cluster. Another kind of task may have recorded settings that are undone since. */
+/**
+ * For each cluster, the fingerprint that this process last compared with the repository. It is needed because another kind of task may have
+ * recorded settings that have since been reverted.
+ */
 const compared = new Map<string, string>();
 
 export interface KeepSpecOptions {
   store: ObjectStore;
-  /** The NATS from which the spec comes. Without it, a shorter retention is no order. */
+  /** The NATS from which the spec comes. Without it, a shorter retention policy never counts as an intentional edit. */
   bus?: Bus;
   /** The previous task of the same kind. If it stored the same configuration, the repository is not read again. */
   lastDone?: LastDone | undefined;
@@ -35,7 +38,7 @@ export interface KeepSpecOptions {
    * endpoints, so it must not replace a stored spec.
    */
   isStale?: boolean;
-  /** The task runs without the claim to the repository, so it leaves the record to another writer that has it. */
+  /** Whether the task runs without having claimed the repository. It then leaves the record to the daemon that has the claim. */
   isUnclaimed?: boolean;
   clock: Clock;
   logger: Logger;
@@ -66,17 +69,17 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
     await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isUnclaimed, logger, signal });
     return isStale ? {} : kept;
   } catch (error) {
-    // The first full or delta creates the record.
+    // No record exists yet. The first full snapshot or delta creates it.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return {};
     logger.warn({ cluster: spec.name, error }, 'Could not store the configuration of the cluster beside its backups');
-    // A store that allows no replacement (WORM) keeps the first record: retrying with every delta would not help.
+    // A write-once (WORM) store keeps the first record, so do not retry with every delta.
     return isEtcdOpsError(error) && !error.retriable ? kept : {};
   }
 }
 
 /**
- * Returns whether NATS is known to have another retention by now. A task may have begun before an edit, and to record
- * its spec would undo that edit, with its hold or its confirmation.
+ * Returns whether the retention policy in NATS is known to differ from the one in `spec`. A task may have started before an edit. Recording
+ * the task's spec would undo that edit, along with its pending or confirmed retention change.
  */
 export async function hasOutdatedRetention(bus: Bus, spec: ClusterSpec): Promise<boolean> {
   const current = await clusterSpecs(bus)
@@ -87,8 +90,9 @@ export async function hasOutdatedRetention(bus: Bus, spec: ClusterSpec): Promise
 }
 
 /**
- * Writes the configuration to the cluster's `cluster.json` if it differs; that of a stale full only if there is none. Specs hold no
- * secrets. With two writers at once, the last one wins, and the next full corrects it. Weaker settings are logged and recorded.
+ * Writes the configuration to the cluster's `cluster.json` if it differs. The configuration of a stale snapshot is written only if none is
+ * recorded. Specs contain no secrets. If two processes write at once, the last write wins, and the next full snapshot corrects it. Settings
+ * that protect the backups less are logged and recorded.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, LIMIT_EXCEEDED
  */
 export async function recordSpec(
@@ -108,8 +112,8 @@ export async function recordSpec(
 }
 
 /**
- * Records a spec before it deletes anything, and returns the retention in force for its first store or a destination.
- * The result does not depend on the write, which a full or locked store refuses.
+ * Records a spec before its retention policy deletes anything, and returns the policy in force for the primary store or a copy destination.
+ * The result is the same if the write fails, as it does on a store that is full or locked.
  * @throws EtcdOpsError STORE_... if a record cannot be read.
  */
 export async function settleRetention(
@@ -159,7 +163,7 @@ function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptio
   if (!isChanged) return next;
   const specAt = new Date(atMs).toISOString();
   const weakened = findWeakenings(record, spec, arrival);
-  // The log comes first, because a locked store refuses the record.
+  // Log first, because a locked store rejects the write of the record.
   for (const { what } of weakened.filter(({ at }) => at === specAt)) {
     logger?.warn({ cluster: spec.name, what }, 'These settings protect the backups less than the recorded ones');
   }
@@ -167,7 +171,7 @@ function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptio
   return { ...next, spec, specAt, ...(weakened.length > 0 && { weakened }) };
 }
 
-/** The schema gives fields a fixed order. Labels in another order only cost one comparison. */
+/** Returns a hash of the spec. The schema gives fields a fixed order. Labels in a different order only cause one unnecessary comparison. */
 function fingerprintOf(spec: ClusterSpec): string {
   return createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 16);
 }

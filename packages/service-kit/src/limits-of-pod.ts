@@ -6,7 +6,7 @@ const LOG_BYTES = 50 * 2 ** 20;
 
 type Settings = Pick<BaseSettings, 'spoolDir' | 'spoolSizeLimit' | 'ephemeralStorageLimit'>;
 
-/** Returns the limits that a manifest has told a service, each with the value of the chart that sets it. */
+/** Returns the limits that the pod's manifest passes to a service, each with the Helm chart value that sets it. */
 export function limitsOfPod(
   service: string,
   { spoolDir: folder, spoolSizeLimit, ephemeralStorageLimit }: Settings,
@@ -22,7 +22,7 @@ export function limitsOfPod(
     volumes.push({
       bytes: Math.max(ephemeralStorageLimit - LOG_BYTES, ephemeralStorageLimit / 2),
       advice: {
-        en: `${en} If it is not set, the limit is that of a LimitRange or of the node.`,
+        en: `${en} If that value is not set, the limit comes from a LimitRange or from the node.`,
         zh: `${zh}若未设置该值，则上限来自 LimitRange 或节点。`,
       },
     });
@@ -33,5 +33,5 @@ export function limitsOfPod(
 }
 
 function raise(value: string): LocalizedText {
-  return { en: `Raise the chart's value ${value}.`, zh: `请调大 chart 的 ${value}。` };
+  return { en: `Increase the chart's value ${value}.`, zh: `请调大 chart 的 ${value}。` };
 }

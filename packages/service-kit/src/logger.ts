@@ -18,18 +18,19 @@ import { formatForTerminal } from './terminal-log.ts';
 const NOT_IN_PRETTY_LINE = new Set(['level', 'time', 'name', 'service', 'msg', 'pid', 'hostname']);
 
 /**
- * One event, one line: a fixed message that is named in `log-events`, and everything variable as fields. `error` holds what was thrown.
- * Levels: error = needs a person, warn = recovers by itself but should be rare, info = a change.
+ * The logger. Each event is one line, with a fixed message that is listed in `log-events`, and all variable data as fields. The field
+ * `error` contains what was thrown.
+ * The level `error` means that an operator must act, `warn` is for rare problems that resolve themselves, and `info` reports a change.
  */
 export type Logger = PinoLogger;
 
 export interface LoggerOptions {
   level: LogLevel;
-  /** The process: `scheduler`, or `etcd-ops` when all services share one. */
+  /** The name of the process, such as `scheduler`, or `etcd-ops` when all services share one process. */
   name: string;
-  /** Lines for terminals instead of JSON. */
+  /** Whether to write human-readable lines instead of JSON. */
   pretty?: boolean;
-  /** With `pretty`: sentences in this language, without the steps of the routine. The levels debug and trace show everything. */
+  /** With `pretty`, writes sentences in this language and omits routine events. The levels debug and trace show everything. */
   forPeople?: Language | undefined;
   redaction?: Redaction;
   /** Default: standard error, written synchronously so that the last line before an exit is never lost. */
@@ -63,7 +64,10 @@ export function createLogger(options: LoggerOptions): Logger {
   );
 }
 
-/** Adds the event's name, which the table knows by the message, so that calls stay short. Folds repeated warnings. */
+/**
+ * Adds the event's name to each line, by looking up the message in the event table, so that log calls stay short. Also suppresses repeated
+ * warnings.
+ */
 function withEvents(warnings: RepeatedWarnings) {
   return function (this: PinoLogger, args: Parameters<LogFn>, method: LogFn, level: number): void {
     const [first, second] = args as unknown[];
@@ -85,11 +89,11 @@ function serializeError(thrown: unknown): object {
   return { ...withCauses(thrown), ...(cleanUp.length > 0 && { cleanUp }) };
 }
 
-/** Operational errors have code, message and remedy; only bugs get a stack. */
+/** Converts an error for the log. Operational errors have a code, a message and a remedy. Only bugs get a stack trace. */
 function withCauses(thrown: unknown, depth = 0): object {
   const error = firstFailure(thrown);
   if (!(error instanceof Error)) {
-    // A failure that was recorded, such as the outage that has ended a task, is a plain object.
+    // A recorded failure, such as the outage that ended a task, is a plain object instead of an Error.
     const { code, message = String(error), remedy } = (error ?? {}) as Record<string, unknown>;
     return { code, message, remedy };
   }

@@ -5,7 +5,7 @@ export const METRICS_COMPAT = ['off', 'seed', 'gardener'] as const;
 export type MetricsCompat = (typeof METRICS_COMPAT)[number];
 
 const KINDS = { full: 'Full', delta: 'Incr' } as const;
-/** A kind of those tools that does not exist here, so it stays at zero. */
+/** A snapshot kind that those tools have but etcd-ops does not, so its series stay at zero. */
 const CHUNK = 'Chunk';
 
 interface Names {
@@ -18,7 +18,7 @@ interface Names {
   deltas: string;
   deltaRevisions: string;
   failure: string;
-  /** Only in gardener's tool. */
+  /** This metric exists only in gardener's tool. */
   restoration?: string;
 }
 
@@ -49,9 +49,9 @@ export const COMPAT_NAMES: Readonly<Record<Exclude<MetricsCompat, 'off'>, Names>
 };
 
 /**
- * Serves the metrics of the Go etcd-ops, or of gardener's etcd-backup-restore, beside ours, translated at each scrape, so that existing
- * dashboards and alerts keep working. Those tools serve one cluster per process and have no label for it; with several clusters, each
- * series also has the label `cluster`.
+ * Also serves the metrics of the Go etcd-ops, or of gardener's etcd-backup-restore, so that existing dashboards and alerts keep working.
+ * They are derived from our own metrics at each scrape. Those tools serve one cluster per process and have no cluster label. With several
+ * clusters, each series gets the additional label `cluster`.
  */
 export function serveCompatMetrics(metrics: Metrics, compat: MetricsCompat): void {
   if (compat === 'off') return;
@@ -67,7 +67,7 @@ interface Sample {
   value: number;
 }
 
-/** One scrape: our values, and the resulting text. */
+/** Builds the text of one scrape from the current values of our own metrics. */
 class CompatPage {
   readonly #source: Metrics;
   readonly #names: Names;
@@ -106,16 +106,21 @@ class CompatPage {
       ),
       ...this.#zeroPerCluster({ kind: CHUNK }),
     ];
-    this.#write(revision, 'gauge', 'Revision of the newest snapshot of a kind.', ofKinds('last_revision'));
+    this.#write(revision, 'gauge', 'Revision of the newest snapshot of each kind.', ofKinds('last_revision'));
     const made = ofKinds('last_success_timestamp_seconds');
-    this.#write(timestamp, 'gauge', 'When the newest snapshot of a kind was made.', made);
-    this.#write(required, 'gauge', '1 while etcd has revisions that no snapshot of the kind holds.', this.#required());
-    this.#write(deltas, 'gauge', 'Deltas since the newest full.', this.#relabel('chain_deltas', {}, {}));
+    this.#write(timestamp, 'gauge', 'When the newest snapshot of each kind was taken.', made);
+    this.#write(
+      required,
+      'gauge',
+      '1 while etcd has revisions that no snapshot of this kind contains.',
+      this.#required(),
+    );
+    this.#write(deltas, 'gauge', 'Deltas since the newest full snapshot.', this.#relabel('chain_deltas', {}, {}));
     const revisions = this.#relabel('chain_delta_revisions', {}, {});
-    this.#write(deltaRevisions, 'gauge', 'Revisions in deltas since the newest full.', revisions);
+    this.#write(deltaRevisions, 'gauge', 'Revisions in deltas since the newest full snapshot.', revisions);
   }
 
-  /** Reports for each kind of snapshot whether etcd has revisions that it lacks. A full also covers the deltas before it. */
+  /** Reports for each kind of snapshot whether etcd has newer revisions. A full snapshot also covers the deltas before it. */
   #required(): Sample[] {
     return this.#source.clusters.flatMap((cluster) => {
       const one = (ourMetric: string, labels: LabelMap = {}): number =>
@@ -148,7 +153,7 @@ class CompatPage {
     });
     this.#write(gc, 'counter', 'Snapshots that retention removed.', collected);
     const failures = this.#find('task_failures_total', {}).filter(({ value }) => value > 0);
-    this.#write(failure, 'counter', 'Attempts that failed, by the code of the failure.', [
+    this.#write(failure, 'counter', 'Failed attempts, by error code.', [
       { suffix: '', labels: { error: '' }, value: 0 },
       ...failures.map(({ labels, value }) => ({ suffix: '', labels: { error: labels['code'] ?? '' }, value })),
     ]);

@@ -8,8 +8,8 @@ import { etcdOpsVersion } from './version.ts';
 export const METRICS_PREFIX = 'etcdops_';
 
 /**
- * Possible values of a label. `cluster` stands for the clusters of the fleet, `destination` and `endpoint` for those of a cluster's spec; all
- * change over time. A metric with one of the last two is set anew at each scrape, after a `reset`.
+ * The possible values of a label. `cluster` means the clusters of the fleet, and `destination` and `endpoint` mean those in a cluster's
+ * spec. All three change over time. A metric with a `destination` or `endpoint` label is `reset` and set again at each scrape.
  */
 export type LabelValues = readonly string[] | 'cluster' | 'destination' | 'endpoint';
 export type Labels = Readonly<Record<string, LabelValues>>;
@@ -18,7 +18,7 @@ export type LabelsOf<L extends Labels> = {
 };
 
 export interface MetricOptions<L extends Labels> {
-  /** Without the prefix. Counters end in `_total`, durations in `_seconds`, sizes in `_bytes`. */
+  /** The name without the prefix. Counters end in `_total`, durations in `_seconds`, and sizes in `_bytes`. */
   name: string;
   help: string;
   labels: L;
@@ -30,7 +30,7 @@ export interface MetricOptions<L extends Labels> {
 }
 
 interface Expecting<L extends Labels> {
-  /** Starts the series with these values at zero: of one cluster, or without `cluster` of every current and future one. */
+  /** Initializes the series with these label values to zero. Without `cluster`, this applies to every current and future cluster. */
   expect(labels: Partial<LabelsOf<L>>): void;
 }
 
@@ -51,10 +51,10 @@ export interface HistogramMetric<L extends Labels> {
   observe(labels: LabelsOf<L>, value: number): void;
 }
 
-/** Seconds, from a quick call to a large restore. */
+/** The histogram buckets in seconds, which range from a quick call to a large restore. */
 const DURATION_BUCKETS = [0.01, 0.05, 0.1, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600];
 
-/** Facts about a metric without values, for documentation and for tests of queries. */
+/** Describes a metric without its values, for the documentation and for tests of queries. */
 export interface MetricDescription {
   name: string;
   type: 'counter' | 'gauge' | 'histogram';
@@ -69,17 +69,17 @@ interface Registered extends Omit<MetricDescription, 'name'> {
 }
 
 /**
- * The metrics of one process, shared by its services. Every label is bounded. Series that alerts and rates need exist at zero as soon as
- * metric and cluster are known, and disappear with the cluster.
+ * The metrics of one process, shared by its services. Every label has a bounded set of values. Series that alerts and rates need are
+ * exported as zero as soon as the metric and the cluster are known, and are removed with the cluster.
  */
 export class Metrics {
   readonly registry: Registry;
   readonly #metrics = new Map<string, Registered>();
   readonly #clusters = new Set<string>();
-  /** Work that still ran for a cluster when it was removed must not bring its series back. */
+  /** The removed clusters. Work that was still running for a removed cluster must not recreate its series. */
   readonly #removed = new Set<string>();
   readonly #collectors = new Set<() => Promise<void> | void>();
-  /** Additional text after our own metrics: names that other tools expect. */
+  /** Returns additional text that follows our own metrics, with the metric names that other tools use. */
   #appendix: (() => Promise<string>) | undefined;
 
   constructor(registry: Registry) {
@@ -147,7 +147,9 @@ export class Metrics {
     for (const metric of this.#metrics.values()) metric.removeCluster(cluster);
   }
 
-  /** Called at each scrape, for gauges that are computed then; after a failure the old values stay. Returns a function that removes it. */
+  /**
+   * Registers a callback that computes gauges at each scrape. If it fails, the old values are kept. Returns a function that unregisters it.
+   */
   onScrape(collect: () => Promise<void> | void): () => void {
     this.#collectors.add(collect);
     return () => this.#collectors.delete(collect);
@@ -157,7 +159,7 @@ export class Metrics {
     this.#appendix = appendix;
   }
 
-  /** The text for Prometheus, in pieces: that of a thousand clusters is megabytes. */
+  /** Yields the text for Prometheus in chunks, because it is several megabytes for a thousand clusters. */
   async *exposition(): AsyncGenerator<string> {
     await Promise.allSettled([...this.#collectors].map(async (collect) => await collect()));
     const all: readonly { name: string }[] = this.registry.getMetricsAsArray();
@@ -200,7 +202,7 @@ export class Metrics {
       return created.facade;
     }
     if (known.type === type && isDeepStrictEqual(known.labels, labels)) return known.facade as Facade;
-    throw new Error(`The metric ${name} is already there with other labels`);
+    throw new Error(`The metric ${name} is already registered with different labels`);
   }
 
   #series<L extends Labels>(
@@ -218,15 +220,15 @@ export class Metrics {
   }
 }
 
-/** Its labels are facts of the build, one series a process. */
+/** The metric whose labels describe the build. Each process has one series. */
 export const BUILD_INFO: MetricDescription = {
   name: `${METRICS_PREFIX}build_info`,
   type: 'gauge',
-  help: 'Always 1; the labels have the versions.',
+  help: 'Always 1. The labels contain the versions.',
   labels: { name: ['of the process'], version: ['of etcd-ops'], node: ['of Node.js'] },
 };
 
-/** One registry for the process, with the build's facts and the process's own metrics (CPU, memory, event loop). */
+/** Creates the metrics registry of a process, with the build information and the process metrics (CPU, memory, event loop). */
 export function createMetrics(name: string): Metrics {
   const registry = new Registry();
   const buildInfo = new Gauge({
@@ -245,13 +247,16 @@ export function createMetrics(name: string): Metrics {
 /** The lag of the event loop is sampled every 10 ms, and has no mean before the second sample. */
 const FIRST_SAMPLES_MS = 30;
 
-/** That sampling is most of the CPU time of an idle service, so it waits for the first scrape. */
+/**
+ * Starts the process metrics. This is delayed until the first scrape, because sampling the event loop takes most of an idle service's CPU
+ * time.
+ */
 async function startProcessMetrics(registry: Registry): Promise<void> {
   const { user, system } = process.cpuUsage();
-  // The library cannot leave out the utilization of the event loop, which is not among our metrics, so its timer is put off.
+  // The library cannot turn off the event loop utilization metric, which is not needed here, so its timer gets the longest possible delay.
   collectDefaultMetrics({ register: registry, eventLoopUtilizationTimeout: SLEEP_MS_MAX });
   for (const kind of ['summary', 'histogram']) registry.removeSingleMetric(`nodejs_eventloop_utilization_${kind}`);
-  // These counters begin at their registration.
+  // These counters start at zero when they are registered, so add the CPU time that was used before.
   for (const [name, micros] of Object.entries({ cpu: user + system, cpu_user: user, cpu_system: system })) {
     (registry.getSingleMetric(`process_${name}_seconds_total`) as PromCounter).inc(micros / 1e6);
   }
@@ -274,7 +279,7 @@ function combinations(labels: Labels, wanted: Partial<Record<string, string>> = 
   return rows;
 }
 
-/** A value outside a label's list is a bug, and would make the number of series unbounded. */
+/** Checks label values. A value outside a label's list is a bug, and would make the number of series unbounded. */
 function checked(metric: string, labels: Labels, values: Record<string, string>): Record<string, string> {
   for (const [name, allowed] of Object.entries(labels)) {
     const value = values[name];

@@ -14,7 +14,7 @@ const OWN_SETTINGS = {
   zh: '异地存储由 --offsite-bucket、--offsite-endpoint 与 --offsite-credentials-file 设置。',
 };
 
-/** Rewrites the remedy of a failure of the off-site store to name its flags. Any other failure is returned as it is. */
+/** Rewrites the remedy of an error from the off-site store, so that it names the --offsite flags. Other errors are returned unchanged. */
 export function withOffsiteFlags<Thrown>(
   thrown: Thrown,
   destination: Pick<DestinationSpec, 'name' | 'replica' | 'store'> | undefined,
@@ -24,7 +24,7 @@ export function withOffsiteFlags<Thrown>(
   const { code, message, facts, cause, retriable } = error;
   if (facts['store'] !== storePlace(destination.store) || facts['failedStore'] !== undefined) return thrown;
   const remedy = (say: Surface): LocalizedText => {
-    // The usual remedies for credentials name variables and profiles, which serve the first store.
+    // The usual remedies for credentials name environment variables and profiles, which apply only to the primary store.
     if (code === 'STORE_CREDENTIALS') return GIVE_CREDENTIALS;
     const given = failureTexts(error, say).remedy;
     const renamed = inEachLanguage((language) =>

@@ -2,8 +2,8 @@ import { cancelled, systemClock, type Clock } from './clock.ts';
 import { isSaturated } from './saturation.ts';
 
 /**
- * The factor by which the interval grows while the process lacks CPU. The polls of a thousand clusters take a third of a core. At full
- * rate, a process with little more would never catch up.
+ * The factor by which the interval grows while the process is short of CPU. Polling a thousand clusters takes a third of a core, so at the
+ * normal rate, a process with little more CPU than that would never catch up.
  */
 const SATURATED_PERIODS = 8;
 
@@ -15,13 +15,13 @@ export interface PaceOptions {
 }
 
 /**
- * Admits one caller per interval, first come first served, for work that can wait. The interval is longer while the process lacks CPU, and
- * turns that a stall has cost are not made up for.
+ * A rate limiter for work that can wait. It admits one caller per interval, in order of arrival. The interval is longer while the process
+ * is short of CPU, and turns that were missed during a stall are skipped.
  */
 export class Pace {
   readonly #options: Required<PaceOptions>;
   readonly #waiting = new Set<() => void>();
-  /** Ends the timer when the last caller gives up, so that it does not keep the process alive. */
+  /** Stops the timer when the last caller cancels, so that the timer does not keep the process alive. */
   #admitting: AbortController | undefined;
   #nextMs = 0;
 
@@ -30,7 +30,7 @@ export class Pace {
   }
 
   /**
-   * The first caller is admitted at once.
+   * Waits for the caller's turn. The first caller is admitted immediately.
    * @throws EtcdOpsError CANCELLED
    */
   async turn(signal?: AbortSignal): Promise<void> {

@@ -2,9 +2,9 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { readRecipients, type Packing } from '@etcd-ops/core';
 
 /**
- * Returns compression and encryption of a cluster's snapshots. A recipients file is read each time, so that a key rotation needs no
- * restart.
- * @throws EtcdOpsError CONFIG_INVALID when encryption is configured without a valid recipient: nothing is stored unencrypted then.
+ * Returns the compression and encryption settings for a cluster's snapshots. A recipients file is read each time, so that a key rotation
+ * needs no restart.
+ * @throws EtcdOpsError CONFIG_INVALID when encryption is configured without a valid recipient, so that nothing is uploaded unencrypted.
  */
 export async function packingOf({ snapshots, encryption }: ClusterSpec): Promise<Packing> {
   const { codec, compressionLevel } = snapshots;

@@ -20,8 +20,8 @@ const URL_USER_INFO = /:\/\/[^\s/@"'\\]+@/g;
 const SECRET_LENGTH_MIN = 6;
 
 /**
- * The last filter before a line leaves the process: removes user info in URLs and all secrets that this process has read, whatever key or
- * message they are in.
+ * The last filter before a log line is written. It removes the credentials in URLs, and every secret that this process has read, in
+ * whichever field or message they appear.
  */
 export class Redaction {
   readonly #secrets = new Set<string>();
@@ -30,7 +30,7 @@ export class Redaction {
   add(secret: string | undefined): void {
     if (secret === undefined || secret.length < SECRET_LENGTH_MIN) return;
     this.#secrets.add(secret);
-    // As it appears inside a JSON string.
+    // Also register the secret in its JSON-escaped form.
     this.#secrets.add(JSON.stringify(secret).slice(1, -1));
   }
 

@@ -1,17 +1,17 @@
 import { firstFailure } from '@etcd-ops/core';
 
 const WINDOW_MS = 60_000;
-/** How many equal warnings are logged per window. It is enough to show every attempt of a task. */
+/** How many identical warnings are logged per time window. It is enough to show every attempt of a task. */
 const LINES_MAX = 5;
 const KINDS_MAX = 10_000;
 
-/** Suppresses repeated warnings in the log, as from a loop that keeps meeting the same failure. */
+/** Suppresses repeated warnings in the log, for example from a loop that keeps hitting the same failure. */
 export class RepeatedWarnings {
   readonly #windows = new Map<string, { sinceMs: number; count: number }>();
 
   /**
-   * Returns undefined for a warning that is left out, and otherwise how many equal ones were left out before it. Warnings are equal when
-   * they differ only in numbers, such as a delay. One without an `error` or a `reason` is never left out.
+   * Returns undefined if a warning is suppressed. Otherwise returns how many identical warnings were suppressed before it. Warnings count
+   * as identical if they differ only in numbers, such as a delay. A warning without an `error` or a `reason` is never suppressed.
    */
   admit(message: string, facts: Readonly<Record<string, unknown>>, nowMs: number): number | undefined {
     if (facts['error'] === undefined && facts['reason'] === undefined) return 0;

@@ -2,8 +2,8 @@ import { failureSchema, lastDone, lastDoneKey, type Bus, type ClusterSpec } from
 import { clusterPrefix, EtcdOpsError, parseObjectKey, type ObjectStore } from '@etcd-ops/core';
 
 /**
- * Notices that a local repository has gone. When its disk is unmounted, the empty mount point still takes every write, so no write fails.
- * A remote store that goes away fails its requests by itself.
+ * Detects that a local repository has disappeared. When its disk is unmounted, writes to the empty mount point still succeed, so no error
+ * reveals the loss. A remote store needs no such check, because its requests fail when it is unreachable.
  */
 export class RepositoryPresence {
   readonly #bus: Bus;
@@ -24,7 +24,7 @@ export class RepositoryPresence {
     const summary = await this.#lastFull(spec);
     const wasRefused = failureSchema.safeParse(summary['failure']).data;
     const lastStore = wasRefused?.code === 'REPOSITORY_GONE' ? wasRefused.facts?.['store'] : summary['store'];
-    // A cluster that was given another store begins there with an empty folder.
+    // A cluster that was moved to a different store starts there with an empty directory, which is not a loss.
     if (this.#seen.has(repositoryId(spec, store)) || lastStore === store.description) throw repositoryGone(spec, store);
   }
 
@@ -56,8 +56,8 @@ function repositoryId({ name }: ClusterSpec, { description }: ObjectStore): stri
 }
 
 /**
- * Finds an object whose presence shows that the repository's disk is mounted. A timeline record counts too, so that a deleted full can be
- * replaced.
+ * Finds an object whose presence shows that the repository's disk is mounted. A timeline record counts too, so that a deleted full snapshot
+ * can be replaced.
  */
 async function findLastingKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
   let newest: string | undefined;

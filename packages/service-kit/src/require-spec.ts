@@ -2,7 +2,10 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ServiceContext } from './service-context.ts';
 
-/** Returns the spec of a task's cluster. The fact `unmanaged` lets `status` end the failure when the cluster is back. */
+/**
+ * Returns the spec of a task's cluster, or throws if it is not registered. The fact `unmanaged` lets `status` clear the failure once the
+ * cluster is registered again.
+ */
 export function requireSpec(
   { clusters }: ServiceContext,
   cluster: string,
@@ -11,7 +14,7 @@ export function requireSpec(
   const spec = clusters.get(cluster);
   if (spec !== undefined) return spec;
   throw new EtcdOpsError(code, {
-    message: { en: `The cluster ${cluster} is not managed`, zh: `集群 ${cluster} 未被管理` },
+    message: { en: `The cluster ${cluster} is not registered`, zh: `集群 ${cluster} 未登记` },
     facts: { unmanaged: cluster },
   });
 }

@@ -19,19 +19,22 @@ import type { Service } from './service.ts';
 import { listenForSignals } from './signals.ts';
 
 export interface MainOptions<Shape extends z.ZodRawShape> {
-  /** As in the image and in the logs: `garbage-collector`. */
+  /** The service's name in the container image and in the logs, such as `garbage-collector`. */
   name: string;
-  /** The service's own settings, read from `ETCD_OPS_*` beside the common ones. */
+  /** The service's own settings, which are read from `ETCD_OPS_*` environment variables in addition to the common settings. */
   settings: z.ZodObject<Shape>;
   create: (context: ServiceContext, settings: z.output<z.ZodObject<Shape>>, connectAs: ConnectAs) => Service;
-  /** False for a service whose user may not read the configurations of clusters. Default: true. */
+  /** False for a service whose NATS user may not read the cluster specs. Default: true. */
   readsClusters?: boolean;
   environment?: Environment;
 }
 
 /**
- * The whole life of a service process; `main.ts` calls nothing else. Exit codes: 0 after a drain, the error's own code (see `ERROR_CODES`)
- * when it could not start or failed, 1 for a bug or a drain timeout, 143 or 130 when a second signal forced the end.
+ * Runs a service process from start to exit. A service's `main.ts` calls nothing else. The exit codes are:
+ * - 0 after a graceful shutdown.
+ * - The error's own exit code (see `ERROR_CODES`) when the service failed or could not start.
+ * - 1 for a bug or a shutdown timeout.
+ * - 143 or 130 when a second signal forced the exit.
  */
 export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<Shape>): Promise<never> {
   const redaction = new Redaction();
@@ -54,7 +57,8 @@ export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<
   try {
     const environment = options.environment ?? processEnvironment();
     const schema = baseSettings.extend(options.settings.shape);
-    // Checks all settings together, so that every error is reported at once; then each half with its own type.
+    // Validate all settings together first, so that every error is reported at once. Then load the common and the service's settings
+    // separately, each with its own type.
     loadServiceConfig(environment, schema);
     const common = loadServiceConfig(environment, baseSettings);
     const own = loadServiceConfig(environment, options.settings);
@@ -103,7 +107,7 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   const metrics = createMetrics(name);
   serveCompatMetrics(metrics, common.metricsCompat);
   const running: { service?: Service } = {};
-  // Served from the start, so that a process that waits for its bus is live but not ready.
+  // Health is served from the start, so that a process that is waiting for NATS is live but not ready.
   const waiting: Service = {
     name,
     run: () => Promise.resolve(),
@@ -119,7 +123,7 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   await using buses = await connectBuses(common, { name, logger, redaction, signal });
   const { bus, ops } = buses;
   const { stateDir, spoolDir, secretsDir, secretsRefreshMs } = common;
-  // Pods that read Secrets all have the same files.
+  // Pods that read Secrets all have the same files, so they need no machine name for peer checks.
   const machine = secretsDir === undefined ? hostname() : undefined;
   const places = { machine, stateDir, spoolDir, secretsDir, secretsRefreshMs };
   await using context = await orCancelled(

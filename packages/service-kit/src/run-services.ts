@@ -7,25 +7,26 @@ import { whenAborted } from './when-aborted.ts';
 
 export interface RunServicesOptions {
   logger: Logger;
-  /** Abort it to drain. */
+  /** Aborting this signal shuts the services down gracefully (drains them). */
   signal: AbortSignal;
-  /** Total time for all services to drain, in reverse order; the error names those that did not finish. */
+  /** The total time for all services to shut down. After a timeout, the error names the services that did not finish. */
   drainTimeoutMs: number;
-  /** The process may run for months, so its heap is kept small, too. Default: true. */
+  /** Whether the process may run for months, in which case its heap is also kept small. Default: true. */
   isLasting?: boolean;
 }
 
 interface Running {
   service: Service;
   stop: AbortController;
-  /** Never rejects. */
+  /** Resolves when the service has ended. It never rejects. */
   ended: Promise<void>;
   hasEnded: boolean;
 }
 
 /**
- * Runs services in one process: started in the given order, stopped in reverse. The first that fails, or ends unasked, stops all others.
- * @throws the first failure, after everything has ended; EtcdOpsError STOP_TIMED_OUT naming the services that did not drain in time.
+ * Runs services in one process. They are started in the given order, and stopped in reverse order. If one service fails or ends
+ * unexpectedly, all others are stopped.
+ * @throws the first failure, after all services have ended; EtcdOpsError STOP_TIMED_OUT naming the services that did not stop in time.
  */
 export async function runServices(services: readonly Service[], options: RunServicesOptions): Promise<void> {
   const { logger, signal, isLasting = true } = options;
@@ -39,7 +40,7 @@ export async function runServices(services: readonly Service[], options: RunServ
     if (signal.aborted || failures.length > 0) break;
     running.push(start(service, { logger, onFailure: (error) => failures.push(error), onEnd: onFirstEnd }));
     logger.info({ service: service.name }, 'Service started');
-    // A service that fails at once keeps the following ones from starting.
+    // Yield to the event loop, so that a service that fails immediately prevents the following services from starting.
     await new Promise((resolve) => setImmediate(resolve));
   }
   await Promise.race([firstEnd, whenAborted(signal), ...(running.length === 0 ? [Promise.resolve()] : [])]);
@@ -50,7 +51,7 @@ export async function runServices(services: readonly Service[], options: RunServ
   const [seconds, names] = [options.drainTimeoutMs / 1000, late.join(', ')];
   throw new EtcdOpsError('STOP_TIMED_OUT', {
     message: {
-      en: `Stopping took longer than ${seconds} s, so these services were cut off: ${names}`,
+      en: `Stopping took longer than ${seconds} s, so these services were aborted: ${names}`,
       zh: `停止耗时超过 ${seconds} 秒，以下服务被中止：${names}`,
     },
   });
@@ -68,7 +69,7 @@ function start(
       throw new Error(`The service ${service.name} ended unexpectedly`);
     } catch (thrown) {
       const error = firstFailure(thrown);
-      // Cancellation during a drain is no failure.
+      // A cancellation during shutdown is not a failure.
       if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) return;
       hooks.logger.error({ service: service.name, error }, 'Service failed');
       hooks.onFailure(error);
@@ -82,7 +83,7 @@ function start(
   return running;
 }
 
-/** Minimum time for services whose turn came late because another one hung. */
+/** The minimum time that a service gets to stop, even if another service has hung and used up the timeout. */
 const LAST_CALL_MS = 250;
 
 /** Stops services in reverse order, one after the other. Returns the names of those that had not ended in time. */

@@ -6,9 +6,9 @@ type LabelMap = Readonly<Record<string, string>>;
 interface Group {
   /** All labels but `cluster`. */
   labels: LabelMap;
-  /** By cluster; a metric without that label has its one value under the key ''. */
+  /** The value for each cluster. A metric without the label `cluster` has its single value under the key ''. */
   values: Map<string, number>;
-  /** Every cluster has a series, at zero without a value. */
+  /** Whether every cluster has a series, which is zero until a value is set. */
   isExpected: boolean;
 }
 
@@ -25,9 +25,9 @@ export interface SeriesOptions {
 const PIECE_LENGTH = 64 * 1024;
 
 /**
- * A counter or gauge in the library's registry that keeps one number per series, nothing for expected series at zero, and writes its text
- * in pieces. The library keeps two objects and a text for each, and builds all lines before it sends the first: with 1,000 clusters, that
- * takes 20 to 60 MB a process and three times the CPU, and delays capture.
+ * A memory-efficient counter or gauge for the metrics library's registry. It keeps one number per series, keeps nothing for expected series
+ * that are zero, and writes its text in chunks. The library's own metrics keep two objects and a string per series, and build all lines
+ * before sending the first. With 1,000 clusters, that takes 20 to 60 MB per process and three times the CPU, and delays capture.
  */
 export class Series {
   readonly name: string;
@@ -96,14 +96,14 @@ export class Series {
     return { name, help, type: type as never, aggregator: 'sum', collect: () => undefined, values };
   }
 
-  /** Source of the format: Prometheus, docs/instrumenting/exposition_formats.md. */
+  /** Yields the metric in the text format of Prometheus (docs/instrumenting/exposition_formats.md in its repository). */
   *text(): Generator<string> {
     const { name, help, type } = this;
     let piece = `# HELP ${name} ${escaped(help)}\n# TYPE ${name} ${type}\n`;
     for (const group of this.#groups.values()) {
       const others = Object.entries(group.labels).map(([label, value]) => `${label}="${labelValue(value)}"`);
       const labels = (this.#hasCluster ? ['cluster="\n"', ...others] : others).join(',');
-      // No escaped value has a line break, so it marks the place of the cluster.
+      // An escaped value never contains a line break, so a line break can mark where the cluster's name goes.
       const [before = '', after = ''] = `${name}${labels === '' ? '' : `{${labels}}`} `.split('\n');
       const lineOf = (cluster: string, value: number): string => `${before}${labelValue(cluster)}${after}${value}\n`;
       for (const line of this.#mapSamples(group, lineOf)) {

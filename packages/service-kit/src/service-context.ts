@@ -12,10 +12,10 @@ import { StoreBreakers } from './store-breakers.ts';
 import { StoreConnections } from './store-connections.ts';
 import { whenAborted } from './when-aborted.ts';
 
-/** What every service gets. One per process: all its services share the connections. */
+/** The resources that every service gets. There is one context per process, so all its services share the connections. */
 export interface ServiceContext extends AsyncDisposable {
   readonly bus: Bus;
-  /** Connection for requests from people and the queue of restores: a separate account, or the same bus. */
+  /** The connection for user requests and the restore queue. It uses a separate NATS account, or is the same as `bus`. */
   readonly ops: Bus;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -23,24 +23,29 @@ export interface ServiceContext extends AsyncDisposable {
   readonly clusters: ClusterRegistry;
   readonly etcd: EtcdConnections;
   readonly openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>;
-  /** Counts the successes of this process on a store of `openStore`. The spec is no key, because its Secrets are resolved first. */
+  /**
+   * Counts this process's successful operations on a store from `openStore`. It takes the store instead of its spec, because the spec's
+   * Secrets are resolved before the store is opened.
+   */
   readonly successesOf: (store: ObjectStore) => number;
   readonly breakers: StoreBreakers;
   /** Throws if the event stream may not grow by `bytes`. It is set where NATS keeps its files on this host's disk. */
   readonly requireStreamRoom?: (cluster: string, bytes: number) => Promise<void>;
-  /** Returns why this daemon may not write to its store yet. It captures meanwhile, and its tasks wait. */
+  /**
+   * Returns the reason why this daemon may not write to its store yet, if there is one. Capture continues in the meantime, and tasks wait.
+   */
   readonly uploadHold?: (() => EtcdOpsError | undefined) | undefined;
-  /** The name of this machine, where others with their own files may share the work. */
+  /** The name of this machine. It is set if other machines, which have their own files, may share the work. */
   readonly machine?: string | undefined;
   /** The other instances of the service, as `withPeers` adds them. */
   readonly peers?: Peers | undefined;
-  /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
+  /** The Kubernetes Secrets that specs refer to. `etcd` and `openStore` resolve their Secrets automatically. */
   readonly secrets: SecretFiles;
-  /** The memory that a service may plan with. It is undefined if the process has no limit. */
+  /** The memory budget of a service. It is undefined if the process has no memory limit. */
   readonly memoryBytes?: number | undefined;
-  /** Data that must survive the process. */
+  /** The directory for data that must survive a restart of the process. */
   readonly stateDir: string;
-  /** Temporary files of transfers. */
+  /** The directory for temporary files during uploads and downloads. */
   readonly spoolDir: string;
 }
 
@@ -57,9 +62,9 @@ export interface ServiceContextOptions {
   secretsRefreshMs?: number;
   machine?: string | undefined;
   clock?: Clock;
-  /** The share of the memory limit that each service may plan with. The default of 1 is for a process with one service. */
+  /** The share of the memory limit that is each service's budget. The default of 1 is for a process with one service. */
   memoryShare?: number;
-  /** Ends all requests to the stores, so that a silent one cannot hold up a stop. */
+  /** Cancels all requests to the stores, so that an unresponsive store cannot delay a shutdown. */
   storeSignal?: AbortSignal;
   /** If false, the context reads no cluster specs. The default is true. */
   readsClusters?: boolean;
@@ -71,14 +76,15 @@ const NO_CLUSTERS: SpecSource = {
 };
 
 /**
- * Creates the directories, reads the clusters and follows them until the context is disposed. The caller closes the buses.
- * @throws EtcdOpsError DISK_FAILED, or the bus's when the first reading of the clusters fails.
+ * Creates the directories, reads the cluster specs, and follows their changes until the context is disposed. The caller closes the NATS
+ * connections.
+ * @throws EtcdOpsError DISK_FAILED, or a NATS error if the first read of the specs fails.
  */
 export async function createServiceContext(options: ServiceContextOptions): Promise<ServiceContext> {
   const { bus, logger, metrics, clock = systemClock, readsClusters = true, memoryShare = 1 } = options;
   for (const directory of [options.stateDir, options.spoolDir]) {
     await makeDirectories(directory, 0o700).catch((cause: unknown) => {
-      throw new EtcdOpsError('DISK_FAILED', { message: `Cannot make the directory ${directory}`, cause });
+      throw new EtcdOpsError('DISK_FAILED', { message: `Cannot create the directory ${directory}`, cause });
     });
   }
   const clusters = new ClusterRegistry({
@@ -143,7 +149,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
   };
 }
 
-/** Returns the spec of a store with the Secret that it refers to as a local folder. @throws EtcdOpsError SECRET_UNREADABLE */
+/** Returns the spec of a store, with its reference to a Secret resolved to a local directory. @throws EtcdOpsError SECRET_UNREADABLE */
 export async function withLocalCredentials(
   spec: ClusterSpec['store'],
   secrets: SecretFiles,
@@ -158,17 +164,17 @@ export async function withLocalCredentials(
   };
 }
 
-/** Metrics of every process about its surroundings. */
+/** Creates the metrics that every process has for its NATS connections and its known clusters. */
 export function createContextMetrics(metrics: Metrics) {
   return {
     connected: metrics.gauge({
       name: 'nats_connected',
-      help: '1 while connected to NATS, by account; both may be the same connection.',
+      help: '1 while the process is connected to NATS, by account. Both accounts may use the same connection.',
       labels: { account: ['core', 'ops'] },
     }),
     unreadable: metrics.gauge({
       name: 'clusters_unreadable',
-      help: 'Clusters whose configuration was written by a newer version; the last readable one stays in use.',
+      help: 'Clusters whose configuration was written by a newer version. The last readable configuration stays in use.',
       labels: {},
     }),
     clusters: metrics.gauge({ name: 'clusters', help: 'Clusters known to this process.', labels: {} }),

@@ -1,25 +1,25 @@
 import type { Failure } from '@etcd-ops/bus';
 
-/** Health of a service. `detail` is one line for people and never holds a secret. */
+/** The health of a service. `detail` is one human-readable line, and never contains a secret. */
 export interface ServiceHealth {
-  /** False: only a restart helps. */
+  /** False if only a restart can fix the service. */
   live: boolean;
-  /** True: it is doing its work. A service that waits for NATS or etcd is live, but not ready. */
+  /** True if the service is doing its work. A service that is waiting for NATS or etcd is live, but not ready. */
   ready: boolean;
-  /** As `ready`, whatever the state of the clusters that it serves. Default: `ready`. */
+  /** Like `ready`, but ignoring the state of the clusters that the service handles. Default: `ready`. */
   readyWithoutClusters?: boolean;
   detail: string;
-  /** A standby sets it until it has tried to reach the store and etcd. */
+  /** Set by a standby until it has tried to reach the store and etcd. */
   isStarting?: true;
-  /** The error that keeps a standby from taking over. */
+  /** The error that prevents a standby from becoming active. */
   failure?: Failure;
 }
 
 /**
- * A long-running unit. Its constructor does no work.
+ * A long-running component. Its constructor does no work.
  * - `run` MUST settle only when everything that it started has ended.
- * - An aborted `signal` means drain: accept nothing new, finish or hand back current work, then resolve.
- * - `run` rejects only with failures that a restart could cure or a person must see; ordinary outages are waited out.
+ * - An aborted `signal` means drain: accept no new work, finish or return the current work, and then resolve.
+ * - `run` rejects only for failures that a restart could fix or that an operator must see. It waits for ordinary outages to end.
  */
 export interface Service {
   readonly name: string;

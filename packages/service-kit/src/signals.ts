@@ -8,7 +8,9 @@ export interface SignalHooks {
   onForce: (name: StopSignal, exitCode: number) => void;
 }
 
-/** The first SIGTERM or SIGINT starts a drain, the second forces the end. Returns a function that stops listening. */
+/**
+ * Starts a graceful shutdown on the first SIGTERM or SIGINT, and forces the exit on the second. Returns a function that stops listening.
+ */
 export function listenForSignals({ onDrain, onForce }: SignalHooks): () => void {
   let isDraining = false;
   const handlers = STOP_SIGNALS.map((name) => {

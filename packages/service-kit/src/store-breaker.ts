@@ -11,23 +11,31 @@ export interface BreakerOptions {
   signal: AbortSignal;
 }
 
-/** Silence is counted in ticks, not read from the clock, so that a process without CPU does not take its own delay for an outage. */
+/**
+ * Time without a response is counted in timer ticks instead of clock time, so that a process that is starved of CPU does not mistake its
+ * own delay for an outage.
+ */
 const TICK_MS = 1_000;
-/** The store is probed when requests have got no answer for this long. */
+/** The store is probed when requests have had no response for this many ticks. */
 const PROBE_AFTER_TICKS = 2;
-/** A probe without an answer opens the breaker after this many ticks, or later for a store that is always slow. */
+/** A probe without a response opens the breaker after this many ticks, or later for a store that is always slow. */
 const SILENT_TICKS_MIN = 8;
 const FAILED_PROBES_MIN = 2;
 const PROBE_PAUSE_MS_MAX = 4_000;
-/** The probes end when no task has asked for this long, as after the last cluster has left the store. */
+/** Probing stops when no task has needed the store for this long, for example after its last cluster was removed. */
 const UNUSED_MS = 120_000;
 
-/** Whether an error is one of the whole store. A refusal, as of wrong credentials, is an answer. */
+/** Returns whether an error means that the whole store is unavailable. A rejection, such as for wrong credentials, is not an outage. */
 export function isOutage(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error, 'STORE_UNREACHABLE') || isEtcdOpsError(error, 'STORE_BUSY');
 }
 
-/** The circuit breaker of one store. Only its own probe opens it, and any answer closes it. A store that answers is never probed. */
+/**
+ * The circuit breaker of one store. While it is open, tasks that need the store wait instead of failing.
+ *
+ * When requests fail or get no response, the breaker sends a probe request. Only a failed or unanswered probe opens the breaker, and any
+ * response from the store closes it. A store that responds normally is never probed.
+ */
 export class StoreBreaker {
   readonly #options: BreakerOptions;
   #outage: EtcdOpsError | undefined;
@@ -36,7 +44,7 @@ export class StoreBreaker {
   #hasLastFailed = false;
   #askedMs: number;
   #isWatching = false;
-  /** How long the last probe took. A store that is always slow is given three times that. */
+  /** How long the last probe took. A store that is always slow gets three times as long to respond. */
   #latencyTicks = 0;
   #verdict: PromiseWithResolvers<void> | undefined;
 
@@ -51,7 +59,7 @@ export class StoreBreaker {
     return this.#outage;
   }
 
-  /** Returns whether the store is away. After a failed request, it waits for the probes to decide that. */
+  /** Returns whether the store is unreachable. After a failed request, it waits for the probes to decide. */
   async confirmOutage(): Promise<boolean> {
     if (this.outage() === undefined && this.#hasLastFailed && this.#isWatching) {
       await (this.#verdict ??= Promise.withResolvers()).promise;
@@ -59,7 +67,7 @@ export class StoreBreaker {
     return this.#outage !== undefined;
   }
 
-  /** Notes a request to the store, and returns the function that notes its end. */
+  /** Records the start of a request to the store, and returns a function that records its end. */
   noteRequest(): (error?: unknown) => void {
     this.#inFlight++;
     if (!this.#isWatching) void this.#watch();
@@ -80,7 +88,7 @@ export class StoreBreaker {
         if (answers === this.#answers && (this.#inFlight > 0 || this.#hasLastFailed)) await this.#probeUntilAnswered();
       }
     } catch {
-      // The sleeps and the probes throw only when the process ends.
+      // The sleeps and the probes throw only when the process is shutting down.
     } finally {
       this.#isWatching = false;
       this.#verdict?.resolve();
@@ -102,11 +110,14 @@ export class StoreBreaker {
       if (probes >= FAILED_PROBES_MIN) this.#decide(failure);
       await clock.sleep(Math.min(probes * TICK_MS, PROBE_PAUSE_MS_MAX), signal);
     }
-    // A late answer may be the end of a hang, so a second probe measures the usual latency.
+    // A late response may just be the end of a hang, so a second probe measures the usual latency.
     if (this.#latencyTicks >= PROBE_AFTER_TICKS) await this.#probe();
   }
 
-  /** Returns the probe's failure. Silence opens the breaker before that, while the probe waits for as long as the store's timeout allows. */
+  /**
+   * Sends a probe, and returns its error if it fails. If the store does not respond, the breaker opens early, while the probe keeps waiting
+   * until the store's timeout.
+   */
   async #probe(): Promise<EtcdOpsError | undefined> {
     const { store, probe, clock, signal } = this.#options;
     const answers = this.#answers;
@@ -120,7 +131,7 @@ export class StoreBreaker {
     );
     for (let ticks = 0; ; ticks++) {
       if (ticks === silentTicks && answers === this.#answers) {
-        this.#decide(new EtcdOpsError('STORE_UNREACHABLE', { message: `${store} does not answer` }));
+        this.#decide(new EtcdOpsError('STORE_UNREACHABLE', { message: `${store} does not respond` }));
       }
       const end = await Promise.race([ended, clock.sleep(TICK_MS, signal).then(() => 'silent' as const)]);
       if (end === 'silent') continue;

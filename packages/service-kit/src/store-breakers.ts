@@ -22,8 +22,8 @@ export function bucketName(spec: StoreSpec): string {
 }
 
 /**
- * The circuit breakers of one process. Clusters share one if they reach the same bucket with the same settings. Other credentials get
- * another, because they may name their own endpoint, or depend on a token service that is down.
+ * The circuit breakers of one process. Clusters share a breaker if they reach the same bucket with the same settings. Different credentials
+ * get a separate breaker, because they may specify their own endpoint, or depend on a token service that is down.
  */
 export class StoreBreakers implements Disposable {
   readonly #options: BreakersOptions;
@@ -36,7 +36,7 @@ export class StoreBreakers implements Disposable {
     setMaxListeners(0, this.#stop.signal);
   }
 
-  /** Returns the breaker for a task of this cluster. That of a local folder opens when its mount hangs. */
+  /** Returns the breaker for a task of this cluster. The breaker of a local directory opens when its mount hangs. */
   of(spec: StoreSpec, cluster: string): StoreBreaker {
     const found = this.find(spec);
     if (found !== undefined) return found;
@@ -50,7 +50,7 @@ export class StoreBreakers implements Disposable {
           spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: 0, requestsInFlightMax: 1 },
         );
         await opened.stat(clusterRecordKey(cluster)).catch((error: unknown) => {
-          // Every cluster of the store is shown this error, so it must not name the object of one.
+          // This error is shown for every cluster in the store, so it must not name an object of one particular cluster.
           if (isOutage(error)) {
             throw new EtcdOpsError(error.code === 'STORE_BUSY' ? error.code : 'STORE_UNREACHABLE', {
               message: `${store} is unavailable`,
@@ -71,7 +71,7 @@ export class StoreBreakers implements Disposable {
     return breaker;
   }
 
-  /** Returns undefined unless a task has used the store: a process without tasks sends no probes. */
+  /** Returns the store's breaker, or undefined if no task has used the store. So a process without tasks sends no probes. */
   find(spec: StoreSpec): StoreBreaker | undefined {
     return this.#byAccess.get(this.#accessOf(spec));
   }

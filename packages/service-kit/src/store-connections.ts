@@ -10,7 +10,10 @@ import {
 import type { Clock } from './clock.ts';
 import type { Metrics } from './metrics.ts';
 
-/** The stores of one process. Each is opened once, so that its connections and limits are shared, and metered. */
+/**
+ * The stores of one process. Each store is opened only once, so that its connections and limits are shared, and its operations are recorded
+ * in metrics.
+ */
 export class StoreConnections {
   readonly #meterOf: (provider: ClusterSpec['store']['provider']) => StoreMeter;
   readonly #clock: Clock;
@@ -24,20 +27,26 @@ export class StoreConnections {
     this.#meterOf = createStoreMeters(metrics);
   }
 
-  /** The `onRequest` of the first call for a spec stays in use. A call without one gets a store of its own. */
+  /**
+   * Opens a store, or returns the one that is already open. The `onRequest` of the first call for a spec stays in use. A call without
+   * `onRequest` gets a separate instance.
+   */
   async open(spec: ClusterSpec['store'], onRequest?: OpenStoreOptions['onRequest']): Promise<ObjectStore> {
     const name = JSON.stringify([spec, onRequest !== undefined]);
     let store = this.#stores.get(name);
     if (store === undefined) {
       store = this.#connect(spec, onRequest);
       this.#stores.set(name, store);
-      // A store that could not be opened may work later, when credentials or mounts arrive.
+      // Do not cache a failure, because the store may work later, when credentials or mounts become available.
       store.catch(() => this.#stores.delete(name));
     }
     return await store;
   }
 
-  /** Counts the operations of all users of a store that have succeeded. While it grows, a slow request waits in line and is no outage. */
+  /**
+   * Counts the successful operations on a store by all its users. While the count grows, a slow request is only queued, and is not an
+   * outage.
+   */
   successesOf(store: ObjectStore): number {
     return this.#successes.get(store)?.count ?? 0;
   }
@@ -75,7 +84,7 @@ export function createStoreMeters(metrics: Metrics): (provider: ClusterSpec['sto
   });
   const failures = metrics.counter({
     name: 'store_failures_total',
-    help: 'Store operations that failed after all retries; reading a missing object does not count.',
+    help: 'Store operations that failed after all retries. Reading a missing object does not count as a failure.',
     labels,
   });
   const bytes = metrics.counter({

@@ -1,15 +1,16 @@
 import type { RunTasksOptions, TaskKind } from '@etcd-ops/bus';
 
 /**
- * The limits of one worker for one kind of task. `concurrencyMax` is its number of slots, of which `reserved` are kept free for other
- * clusters or stores. `sizeLimits` cap large tasks: `above(16, 8)` allows 8 tasks of more than 16 MiB. `intake` paces the worker: it takes
- * `tasks` at a time, and more once those have run for `patienceMs`.
+ * The limits of one worker for one kind of task.
+ * - `concurrencyMax` is the number of slots, of which `reserved` are kept free for other clusters or stores.
+ * - `sizeLimits` cap large tasks. For example, `above(16, 8)` allows 8 tasks of more than 16 MiB.
+ * - `intake` limits how fast the worker accepts tasks: it takes `tasks` at a time, and takes more once those have run for `patienceMs`.
  */
 type Capacity = Pick<RunTasksOptions<TaskKind>, 'concurrencyMax' | 'reserved' | 'sizeLimits' | 'usesDisk' | 'memory'> &
   Required<Pick<RunTasksOptions<TaskKind>, 'intake'>>;
 
 const MIB = 1024 * 1024;
-/** At this pace a worker gets past 30 slow tasks in two seconds, or in six if it is busy. */
+/** At this rate, a worker gets past 30 slow tasks in two seconds, or in six seconds if it is busy. */
 const FAST_INTAKE = { tasks: 4, patienceMs: 250 };
 
 const DATABASE_TRANSFERS: Capacity = {
@@ -19,7 +20,7 @@ const DATABASE_TRANSFERS: Capacity = {
   intake: FAST_INTAKE,
 };
 
-/** A proof may start an etcd, so few run at once. */
+/** The limits for test restores and merges. Few run at once, because a test restore may start an etcd. */
 const REBUILDS: Capacity = {
   ...slots(4),
   sizeLimits: [above(16, 3), above(256, 2)],
@@ -36,7 +37,7 @@ const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
   merge: REBUILDS,
   gc: { ...slots(8), intake: { tasks: 2, patienceMs: 1_000 } },
   copy: { ...slots(8), intake: { tasks: 4, patienceMs: 1_000 } },
-  // Clusters may share disks, so a second defragmentation begins only beside one that drags on.
+  // Clusters may share disks, so a second defragmentation starts only if the first is taking a long time.
   defrag: { ...slots(4), intake: { tasks: 1, patienceMs: 30_000 } },
   witness: { ...slots(80), intake: { tasks: 64, patienceMs: 1_000 } },
 };
@@ -45,7 +46,7 @@ const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
 const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number }>> = {
   delta: { share: 0.3, min: 1, max: 32 },
   full: { share: 0.4, min: 3, max: 48 },
-  // The size is that of the last full snapshot, and even a small one may have a long chain, which fills a read cache of 32 MiB.
+  // The size is that of the last full snapshot. Even a small snapshot may have a long chain, which fills a read cache of 32 MiB.
   restore: { share: 0.5, min: 40, max: 96 },
   verify: { share: 0.25, min: 48, max: 1_024 },
   merge: { share: 0.15, min: 16, max: 128 },

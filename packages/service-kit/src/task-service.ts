@@ -24,18 +24,18 @@ export interface TaskServiceOptions<K extends Task['kind']> extends Omit<
 > {
   /** The limit that the user has set, if any. */
   concurrencyMax: number | undefined;
-  /** False for a process that ends with its task: an outage of the store then fails the task. */
+  /** False for a process that exits after its task. An outage of the store then fails the task instead of making it wait. */
   waitsForStores?: boolean;
   /** Name of the service in its logs. */
   name: string;
   context: ServiceContext;
-  /** The bus with the service's queue; default: the context's. */
+  /** The NATS connection that has the service's queue. By default, the context's connection is used. */
   bus?: Bus;
 }
 
 const RESULTS = ['done', 'unchanged', 'already-done', 'failed', 'dead', 'released', 'cancelled'] as const;
 type Result = (typeof RESULTS)[number];
-/** All kinds, because several services of one process share the metrics. */
+/** All task kinds are listed, because several services in one process share the metrics. */
 const KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'restore', 'copy'] as const;
 const FAILURE_CODES = [...Object.keys(ERROR_CODES), 'INTERNAL'];
 
@@ -44,9 +44,9 @@ export function createTaskMetrics(metrics: Metrics) {
   return {
     total: metrics.counter({
       name: 'tasks_total',
-      help: 'Tasks by result: failed ones are retried, dead ones were given up, released ones were returned to the queue without using an attempt.',
+      help: 'Tasks by result. Failed tasks are retried, dead tasks were given up, and released tasks were returned to the queue without using an attempt.',
       labels: { kind: KINDS, result: RESULTS, cluster: 'cluster' },
-      // Only the kinds that this process handles.
+      // Export zeros only for the kinds that this process handles.
       zeros: 'expected',
     }),
     seconds: metrics.histogram({
@@ -61,7 +61,7 @@ export function createTaskMetrics(metrics: Metrics) {
     }),
     waiting: metrics.gauge({
       name: 'tasks_waiting',
-      help: 'Tasks that this process has received and cannot start, by what they wait for.',
+      help: 'Tasks that this process has received but cannot start yet, by what they are waiting for.',
       labels: { kind: KINDS, reason: WAIT_REASONS },
     }),
     running: metrics.gauge({
@@ -113,13 +113,13 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
       const { connected } = bus;
       const detail = connected
         ? `${state}, ${telemetry.running} of ${capacity.concurrencyMax} slots in use`
-        : 'NATS is away';
+        : 'NATS is unreachable';
       return { live: state !== 'stopped', ready: state === 'running' && connected, detail };
     },
   };
 }
 
-/** A restore begins with a flush of the waiting changes. */
+/** Returns the purpose of a task that is part of a recovery. A flush counts too, because a restore begins by uploading the backlog. */
 function recoveryOf(task: Task): Purpose | undefined {
   if (task.kind === 'restore') return 'restore';
   return task.cause === 'flush' || (task.kind === 'full' && task.urgent === true) ? 'repair' : undefined;
@@ -129,7 +129,7 @@ function recoveryOf(task: Task): Purpose | undefined {
 class TaskTelemetry {
   /** Subjects of running tasks. */
   readonly #running = new Set<string>();
-  /** Reasons of the waiting tasks. */
+  /** The reason why each waiting task is waiting. */
   readonly #waiting = new Map<Task, WaitReason>();
   readonly #logger: Logger;
   readonly #kind: Task['kind'];
@@ -208,7 +208,7 @@ class TaskTelemetry {
         this.#logger.info({ subject: event.subject }, 'Task returned to the queue');
         return;
       case 'bus-failed':
-        // Another worker may get the next delivery, though this one finished the task.
+        // Another worker may get the next delivery, even though this worker finished the task.
         if (event.subject !== undefined) this.#running.delete(event.subject);
         this.#logger.warn(
           { error: event.error, ...(event.subject === undefined ? {} : { subject: event.subject }) },
@@ -242,7 +242,7 @@ class TaskTelemetry {
     this.#metrics.total.add({ kind: this.#kind, cluster, result });
   }
 
-  /** Counts a message that may hold no readable task. */
+  /** Counts a message by its subject, because it may not contain a readable task. */
   #countOf(subject: string, result: Result): void {
     const cluster = clusterOfTask(subject);
     if (cluster !== undefined) this.#count(cluster, result);

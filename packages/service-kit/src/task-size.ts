@@ -3,8 +3,8 @@ import { lastDone, lastDoneKey, type Bus, type TaskSize } from '@etcd-ops/bus';
 import { bytesBelowLimit, readFreeSpace } from '@etcd-ops/core';
 
 /**
- * Estimates the size of a task as that of the cluster's last full snapshot, which NATS has recorded, so neither etcd nor the store is
- * asked. `roomBytes` in the result is the usable disk space in `directory`.
+ * Estimates the size of a task from the size of the cluster's last full snapshot. NATS has recorded that size, so neither etcd nor the
+ * store is queried. `roomBytes` in the result is the usable disk space in `directory`.
  */
 export async function estimateByLastFull(bus: Bus, cluster: string, directory: string): Promise<TaskSize> {
   const [last, roomBytes] = await Promise.all([
@@ -15,7 +15,10 @@ export async function estimateByLastFull(bus: Bus, cluster: string, directory: s
   return { bytes: typeof bytes === 'number' ? bytes : undefined, roomBytes };
 }
 
-/** Returns the free bytes above the disk's reserve and within a pod's limit. If the directory does not exist yet, its nearest parent is measured. */
+/**
+ * Returns the free bytes that remain after the reserved disk space and a pod's limit. If the directory does not exist yet, its nearest
+ * parent is measured.
+ */
 async function readUsableBytes(directory: string): Promise<number | undefined> {
   try {
     const { freeBytes, reserveBytes } = await readFreeSpace(directory);

@@ -10,8 +10,8 @@ type Context = Pick<ServiceContext, 'clusters' | 'breakers' | 'clock' | 'uploadH
 const RECOUNT_MS = 1_000;
 
 /**
- * Tells the task loop which object stores a task needs, and whether their circuit breakers are open. It looks up the cluster's spec at each
- * call, because the spec may change while the task waits.
+ * Provides the task loop with the stores that a task needs, and whether their circuit breakers are open. It looks up the cluster's spec at
+ * each call, because the spec may change while the task waits.
  */
 export class TaskStores {
   readonly #context: Context;
@@ -27,7 +27,8 @@ export class TaskStores {
   }
 
   outageOf(task: Task): Obstacle | undefined {
-    // A restore only reads. A defragmentation waits, too, because another daemon may be the active one.
+    // While uploads are paused, only restores run, because they only read. Even a defragmentation waits, because another daemon may be
+    // active.
     const hold = task.kind === 'restore' ? undefined : this.#context.uploadHold?.();
     if (hold instanceof WriterWait) return { reason: 'store', message: `${hold.message}.` };
     if (hold !== undefined && (task.kind === 'defrag' || this.#storesOf(task).length > 0)) {
@@ -60,7 +61,7 @@ export class TaskStores {
     return this.#counted.stores > 1;
   }
 
-  /** The first store is the one that the task's slot is counted for. */
+  /** Returns the stores that a task needs. The task's slot is counted against the first store in the list. */
   #storesOf(task: Task): ClusterSpec['store'][] {
     const spec = this.#context.clusters.get(task.cluster);
     if (spec === undefined || task.kind === 'defrag') return [];

@@ -16,7 +16,7 @@ const ROUTINE = new Set([
   'edge-proved',
   'merged',
 ]);
-/** Fields that identify a record for programs. */
+/** The fields that only programs need to identify a record. Terminals do not show them. */
 const IDENTIFIERS = new Set(['level', 'time', 'name', 'service', 'msg', 'event', 'cluster', 'task', 'taskId', 'tick']);
 const LEVELS: Readonly<Record<string, LocalizedText>> = {
   warn: { en: 'Warning: ', zh: '警告：' },
@@ -26,7 +26,7 @@ const LEVELS: Readonly<Record<string, LocalizedText>> = {
 const REMEDY = { en: 'do: ', zh: '处理：' };
 const NAMES_MAX = 5;
 
-/** The events of every run, as sentences. Any other event shows its message and its fields. */
+/** Sentences for the events that occur in every run. Any other event is shown with its message and its fields. */
 const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | undefined>> = {
   'backing-up': ({ clusters, endpoints, httpPort }) => {
     const [what, port] = [shortList(endpoints ?? clusters), String(httpPort)];
@@ -58,7 +58,7 @@ const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | 
   'last-delta-stored': () => ({ en: 'The last changes are stored.', zh: '最后的变更已保存。' }),
 };
 
-/** Formats a log record for a terminal, in the time zone of this host. A routine event gives an empty text. */
+/** Formats a log record for a terminal, in the time zone of this host. Returns an empty string for a routine event. */
 export function formatForTerminal(record: LogRecord, language: Language): string {
   const { event, level, cluster, time, msg } = record;
   if (level === 'info' && ROUTINE.has(String(event))) return '';
@@ -69,14 +69,14 @@ export function formatForTerminal(record: LogRecord, language: Language): string
   const facts = Object.entries(record)
     .filter(([key]) => !IDENTIFIERS.has(key) && key !== 'error')
     .map(([key, value]) => `${key} ${typeof value === 'string' ? value : JSON.stringify(value)}`);
-  // The manual lists events by their names and English messages, so a translation brings the name along.
+  // The manual lists events by their names and English messages, so a translated message includes the event's name.
   const translated = EVENTS_ZH[String(event)];
   const message = { en: String(msg), zh: translated === undefined ? String(msg) : `${translated} [${String(event)}]` };
   const first = `${start}${message[language]}${facts.length === 0 ? '' : ` (${facts.join(', ')})`}`;
   return `${[first, ...errorLines(record['error'], language)].join('\n         ')}\n`;
 }
 
-/** Only a bug has a stack, which its report needs. */
+/** Formats an error. The stack trace is shown only for a bug, because a bug report needs it. */
 function errorLines(error: unknown, language: Language): string[] {
   if (typeof error !== 'object' || error === null) return [];
   const { message, remedy, stack, cause, code } = error as LogRecord;

@@ -3,7 +3,7 @@ import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/b
 import { standingWeakenings, storePlace, type ClusterRecord, type Weakening } from '@etcd-ops/core';
 import { isShorter, type Schedules } from './compare-retentions.ts';
 
-/** After this time, the recipients of a rotation may be those of an outdated file. */
+/** How long a key rotation authorizes its recipients. After that, settings with those recipients may come from an outdated file. */
 const ROTATION_MS = 86_400_000;
 
 const IS_WEAKER: Record<string, (spec: ClusterSpec, before: ClusterSpec) => boolean> = {
@@ -22,9 +22,9 @@ export function schedulesOf(spec: ClusterSpec, before: ClusterSpec): Schedules {
 }
 
 /**
- * Compares a new spec with the one stored beside the backups, and returns how it protects them less: encryption was turned off, a recipient
- * (a public key) or a destination was removed, or retention is shorter. An earlier finding stays until its setting is restored, so that a
- * second change cannot hide the first.
+ * Compares a new spec with the spec stored in the repository, and returns the ways in which the new spec protects the backups less:
+ * encryption was turned off, a recipient (a public key) or a copy destination was removed, or the retention is shorter. An earlier finding
+ * is kept until its setting is restored, so that a second change cannot hide the first.
  */
 export function findWeakenings(
   record: ClusterRecord,
@@ -44,14 +44,17 @@ export function findWeakenings(
   });
 }
 
-/** Returns whether a key of `other` would not open the backups of `spec`. A file of recipients is on its own host, and may hold any key. */
+/**
+ * Returns whether a key of `other` could not decrypt the backups of `spec`. A recipients file is on its own host, so it is assumed to
+ * contain any key.
+ */
 function lacksRecipient({ encryption }: ClusterSpec, other: ClusterSpec): boolean {
   if (encryption === undefined) return other.encryption !== undefined;
   if (encryption.recipientsFile !== undefined) return false;
   return other.encryption?.recipients?.some((one) => encryption.recipients?.includes(one) !== true) === true;
 }
 
-/** Returns undefined for a spec that is absent, or that this version cannot read. */
+/** Parses a recorded spec. Returns undefined if it is absent, or this version cannot read it. */
 export function parseRecordedSpec(recorded: unknown): ClusterSpec | undefined {
   try {
     return readTolerantly(clusterSpecSchema, recorded, 'the recorded configuration').value;
@@ -60,7 +63,7 @@ export function parseRecordedSpec(recorded: unknown): ClusterSpec | undefined {
   }
 }
 
-/** Returns whether `init --rotate-key` has just ordered these recipients. */
+/** Returns whether `init --rotate-key` has recently requested these recipients. */
 function isOrderedRotation({ rotation }: ClusterRecord, { encryption }: ClusterSpec, atMs: number): boolean {
   if (rotation === undefined || atMs - Date.parse(rotation.at) >= ROTATION_MS) return false;
   return isDeepStrictEqual(new Set(rotation.recipients), new Set(encryption?.recipients));

@@ -9,18 +9,22 @@ export type LogLevel = (typeof LOG_LEVELS)[number];
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
 const SIGN_IN =
-  'How to sign in to NATS: a file with the token, a user and a file with the password, a credentials file (`.creds`), or a file with the nkey seed.';
-const SIGN_IN_OPS = 'The same for the OPS account.';
+  'Credentials for NATS. Use one of these: a token file, a user name with a password file, a credentials file (`.creds`), or a file with an nkey seed.';
+const SIGN_IN_OPS = 'Credentials for the OPS account of NATS, in the same forms as for the main account.';
 const POD_LIMITS =
-  "In a pod: the `sizeLimit` of the spool's volume, and the container's limit of `ephemeral-storage`, such as 64Gi. With either, work beyond these or the memory limit is refused.";
-const CERTIFICATES = 'PEM files for NATS: CA of the servers, client certificate, and its key.';
+  "In a pod, the `sizeLimit` of the spool volume and the container's `ephemeral-storage` limit, such as 64Gi. If either is set, the service rejects work that would exceed these limits or the memory limit.";
+const CERTIFICATES =
+  'PEM files for TLS connections to NATS: the CA of the servers, the client certificate, and its private key.';
 
-/** Environment settings common to all services. Secrets come from files only, so that no environment dump shows them. */
+/**
+ * The environment variables that all services share. Secrets are read only from files, so that a dump of the environment does not show
+ * them.
+ */
 export const baseSettings = z.object({
   natsUrl: z
     .string()
     .default('nats://127.0.0.1:4222')
-    .describe('Address of NATS; several addresses are separated by commas.'),
+    .describe('The address of NATS. Separate several addresses with commas.'),
   natsTokenFile: z.string().optional().describe(SIGN_IN),
   natsUser: z.string().optional().describe(SIGN_IN),
   natsPasswordFile: z.string().optional().describe(SIGN_IN),
@@ -33,7 +37,7 @@ export const baseSettings = z.object({
     .string()
     .optional()
     .describe(
-      'Address of NATS for the OPS account, in which people send requests. Without settings of its own, both accounts are the same.',
+      'The address of NATS for the OPS account, which carries requests from users. If no OPS setting is given, the main account is used for those requests too.',
     ),
   natsOpsTokenFile: z.string().optional().describe(SIGN_IN_OPS),
   natsOpsUser: z.string().optional().describe(SIGN_IN_OPS),
@@ -41,36 +45,44 @@ export const baseSettings = z.object({
   natsOpsCredsFile: z.string().optional().describe(SIGN_IN_OPS),
   natsOpsNkeyFile: z.string().optional().describe(SIGN_IN_OPS),
   httpPort: integerSetting({ min: 0, max: 65_535, default: 0 }).describe(
-    'Port of `/livez`, `/readyz` and `/metrics`; 0 takes any free port, which the log names.',
+    'The port that serves `/livez`, `/readyz` and `/metrics`. With 0, a free port is chosen and logged.',
   ),
-  httpHost: z.string().default('0.0.0.0').describe('Address on which they are served.'),
+  httpHost: z
+    .string()
+    .default('0.0.0.0')
+    .describe('The address on which `/livez`, `/readyz` and `/metrics` are served.'),
   metricsCompat: z
     .enum(METRICS_COMPAT)
     .default('off')
-    .describe("Serves the metrics of the Go etcd-ops, or of gardener's etcd-backup-restore, beside our own."),
-  logLevel: z.enum(LOG_LEVELS).default('info').describe('Lowest level that is logged.'),
-  logFormat: z.enum(['json', 'pretty']).default('json').describe('`pretty` is for terminals.'),
+    .describe(
+      "Also serves the metrics under the names of the Go etcd-ops (`seed`), or of gardener's etcd-backup-restore (`gardener`).",
+    ),
+  logLevel: z.enum(LOG_LEVELS).default('info').describe('The lowest level that is logged.'),
+  logFormat: z
+    .enum(['json', 'pretty'])
+    .default('json')
+    .describe('The format of log lines. `pretty` is easier to read in a terminal.'),
   drainTimeoutMs: integerSetting({ min: 0, max: 3_600_000, default: 25_000 }).describe(
-    'Time for work in progress after the first SIGTERM or SIGINT.',
+    'How long work in progress may take to finish after the first SIGTERM or SIGINT.',
   ),
   stateDir: z
     .string()
     .default(join(systemFolderFor('small files'), 'etcd-ops', 'state'))
-    .describe('Data that must survive the process.'),
+    .describe('The directory for data that must survive a restart of the process.'),
   spoolDir: z
     .string()
     .default(join(systemFolderFor('databases'), 'etcd-ops', 'spool'))
-    .describe('Temporary files of transfers.'),
+    .describe('The directory for temporary files during uploads and downloads.'),
   spoolSizeLimit: quantitySetting().describe(POD_LIMITS),
   ephemeralStorageLimit: quantitySetting().describe(POD_LIMITS),
   secretsDir: z
     .string()
     .optional()
     .describe(
-      'Where the Secrets of Kubernetes that clusters refer to are kept as files; it should be in memory. Without it, none is read.',
+      'The directory in which the Kubernetes Secrets that clusters refer to are kept as files. It should be on an in-memory file system. If it is not set, no Secrets are read.',
     ),
   secretsRefreshMs: integerSetting({ min: 100, max: 3_600_000, default: 10_000 }).describe(
-    'Pause before those Secrets are read again, at most ten a second.',
+    'How often those Kubernetes Secrets are read again. At most ten Secrets are read per second.',
   ),
 });
 

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 
 const ENVIRONMENT_PREFIX = 'ETCD_OPS_';
 
-/** Variables with other readers: the launcher's tools, the reserve of the disk, the advised commands, the tests' servers. */
+/** Prefixes of environment variables that other code reads: the launcher, the reserved disk space, suggested commands, and test servers. */
 const FOREIGN_PREFIXES = ['TOOLS_', 'SYSTEM_ROOT', 'DISK_RESERVE_BYTES', 'COMMAND_PREFIX', 'TEST_', 'BENCH_', 'DEMO_'];
 /** A service's own settings begin with its name, so that one environment file can serve the whole fleet without warnings. */
 const SERVICE_PREFIXES = [
@@ -20,9 +20,9 @@ const SERVICE_PREFIXES = [
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Reads the settings of a zod object from the environment: `natsTokenFile` from `ETCD_OPS_NATS_TOKEN_FILE`.
- * An empty variable counts as not set; blanks, quotes and line ends of environment files are no part of a value.
- * @throws EtcdOpsError CONFIG_INVALID naming every wrong variable at once. Values are never repeated: they may be secret.
+ * Reads the settings of a zod object from environment variables, for example `natsTokenFile` from `ETCD_OPS_NATS_TOKEN_FILE`. An empty
+ * variable counts as unset. Spaces, quotes and line endings that come from environment files are stripped from the value.
+ * @throws EtcdOpsError CONFIG_INVALID that lists all invalid variables. It never includes their values, which may be secret.
  */
 export function loadServiceConfig<Shape extends z.ZodRawShape>(
   environment: Environment,
@@ -38,7 +38,7 @@ export function loadServiceConfig<Shape extends z.ZodRawShape>(
   return parsed.data;
 }
 
-/** One line for each `ETCD_OPS_*` variable that the schema of this service does not read and that no other service owns. */
+/** Returns a message for each `ETCD_OPS_*` environment variable that belongs neither to this service nor to another service. */
 export function unknownVariables(environment: Environment, schema: z.ZodObject, service: string): string[] {
   const known = Object.keys(schema.shape).map(environmentName);
   const own = `${service.replaceAll('-', '_').toUpperCase()}_`;
@@ -56,7 +56,7 @@ export function unknownVariables(environment: Environment, schema: z.ZodObject, 
     .map((name) => unknownName(name, known));
 }
 
-/** Converts a setting such as `deltaPeriodMs` to its variable, `ETCD_OPS_DELTA_PERIOD_MS`. */
+/** Converts the name of a setting such as `deltaPeriodMs` to its environment variable, `ETCD_OPS_DELTA_PERIOD_MS`. */
 export function environmentName(key: string): string {
   return ENVIRONMENT_PREFIX + key.replaceAll(/([a-z0-9])([A-Z])/g, '$1_$2').toUpperCase();
 }
@@ -75,7 +75,7 @@ function invalid(error: z.ZodError, environment: Environment): EtcdOpsError {
       zh: `有 ${lines.length} 处设置有误：${joinTexts(lines).zh}`,
     },
     remedy: {
-      en: `Correct ${lines.length === 1 ? 'the variable' : 'the variables'} named and start again.`,
+      en: `Correct ${lines.length === 1 ? 'that environment variable' : 'those environment variables'} and start again.`,
       zh: '请更正所指的环境变量，然后重新启动。',
     },
   });

@@ -1,6 +1,6 @@
 import type { Environment } from './load-config.ts';
 
-/** The only place that reads the environment of the process. */
+/** Returns the environment variables of the process. No other code reads them directly. */
 export function processEnvironment(): Environment {
   return process.env;
 }

@@ -2,18 +2,21 @@ import { rule } from '@etcd-ops/core';
 import { parseBytes } from '@etcd-ops/texts/parse';
 import { z } from 'zod';
 
-/** Building blocks of settings: environment values are texts, so each of these reads a text (or takes the typed value from code). */
+/**
+ * Building blocks for settings schemas. Environment variables are strings, so each block parses a string, or accepts a typed value from
+ * code.
+ */
 
 export function integerSetting(options: { min: number; max: number; default: number }) {
   return wholeNumber(options).default(options.default);
 }
 
-/** A limit of concurrent tasks. Without a value, the limit depends on their sizes. */
+/** A limit on concurrent tasks. If it is not set, the limit depends on the sizes of the tasks. */
 export function concurrencySetting(max: number, { min = 1 } = {}) {
   return wholeNumber({ min, max }).optional();
 }
 
-/** Bytes, also with a unit as Kubernetes writes it. */
+/** A size in bytes, optionally with a Kubernetes unit such as `Gi`. */
 export function quantitySetting() {
   return z
     .string()

@@ -7,16 +7,16 @@ import { readSettingsText } from '../settings-files/settings-text.ts';
 const FILE_BYTES_MAX = 8 * 1024 * 1024;
 
 export interface KubeconfigOptions {
-  /** Default: the current one. */
+  /** By default, the current context is used. */
   context?: string | undefined;
-  /** A person started this process, so a credential plugin may ask them to sign in. */
+  /** Whether a user started this process interactively, so that a credential plugin may prompt for a sign-in. */
   isAttended: boolean;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Reads a kubeconfig like every other file of settings, and returns a client for one of its contexts. It sends nothing.
- * @throws EtcdOpsError CONFIG_INVALID with the line and the cause; UsageError for a file that is no text.
+ * Reads a kubeconfig in the same way as other settings files, and returns a client for one of its contexts. It sends no requests.
+ * @throws EtcdOpsError CONFIG_INVALID with the line and the cause; UsageError if the file is not text.
  */
 export async function openKubeconfig(path: string, { context, ...options }: KubeconfigOptions): Promise<KubernetesApi> {
   const text = await readSettingsText(path, {
@@ -43,7 +43,7 @@ export async function openKubeconfig(path: string, { context, ...options }: Kube
   return await KubernetesApi.open(chosen, { ...options, environment: process.env });
 }
 
-/** Some messages of the parser end with the text that it met, which may be a token. */
+/** Removes the quoted input at the end of some parser messages, because that input may be a token. */
 function withoutQuotation(problem: string): string {
   return problem.replace(/: .*|"[^"]*".*/s, '');
 }
@@ -55,7 +55,7 @@ function contentOf(document: Document, path: string): unknown {
     throw invalidKubeconfig(
       { path },
       {
-        en: 'a value begins with *, and is no usable alias: put it in quotes',
+        en: 'a value begins with *, but is not a valid YAML alias: put the value in quotes',
         zh: '有一个值以 * 开头，但不是可用的别名：请给它加上引号',
       },
     );

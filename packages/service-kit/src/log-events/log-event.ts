@@ -1,6 +1,6 @@
 /**
- * An event: its level (the highest, where it varies), its message, and what it means for operators; `runbook` is a section of
- * docs/operations. The name is what operators search and count by, so it stays when the message is reworded.
+ * A log event: its level (the highest level, if it varies), its message, and an explanation for operators. `runbook` is a section of
+ * docs/operations. Operators search and count by the event's name, so the name must never change.
  */
 export type LogEvent = readonly [
   level: 'fatal' | 'error' | 'warn' | 'info' | 'debug',

@@ -10,26 +10,30 @@ export const MAINTENANCE_EVENTS = {
   'retention-left': [
     'warn',
     'Retention is left to the other writer of this repository',
-    'Another daemon stores backups here: give this cluster a `--cluster-name` of its own.',
+    'Another daemon writes backups to this repository. Give this cluster its own `--cluster-name`.',
   ],
   'removal-refused': [
     'warn',
     'The store refused to delete expired backups; retrying later',
-    'An object lock of the store, or a missing permission.',
+    'The backups are protected by an object lock, or the permission to delete them is missing.',
   ],
   'locks-extended': ['info', 'Extended the locks of backups'],
   'leftovers-removed': ['info', 'Removed leftovers of crashed writers'],
-  'leftovers-kept': ['warn', 'Could not remove leftovers of crashed writers', 'Retried with the next collection.'],
+  'leftovers-kept': [
+    'warn',
+    'Could not remove leftovers of crashed writers',
+    'The next garbage collection tries again.',
+  ],
   'copy-incomplete': [
     'error',
     'COPY: damaged objects of the source were not copied',
-    'The destination holds everything that is intact.',
+    'All intact objects were copied to the destination.',
     'copies-copy',
   ],
   'identity-command-failed': [
     'warn',
     'The identity command failed; backups begin without the private key',
-    'Restores, proofs and merges run the command again, and fail until it succeeds.',
+    'Restores, test restores and merges run the command again, and fail until it succeeds.',
   ],
   merged: ['info', 'Deltas were merged'],
   'interim-stored': ['info', 'A long chain was merged into an interim full'],
@@ -41,23 +45,23 @@ export const MAINTENANCE_EVENTS = {
   'merge-failed': [
     'warn',
     'Could not merge the deltas of a window',
-    'The small deltas stay; the window is skipped for a while.',
+    'The small deltas are kept, and merging skips this time window for a while.',
   ],
   'proof-not-rehearsed': [
     'warn',
     'The proof skipped its test etcd for lack of memory',
-    'The chains were still rebuilt and compared.',
+    'The test restore still rebuilt and compared the backup chains, but did not start etcd on the result.',
   ],
   'chain-proved': [
     'info',
     "Rebuilt a chain and compared it with the cluster's hashes",
-    'Logged as an error when `verdict` is `failed`.',
+    'A test restore has finished. It is logged as an error when `verdict` is `failed`.',
     'what-proof-means',
   ],
   'verify-failed': [
     'error',
     'VERIFY: the backups have a problem',
-    'The line describes it, and so does `verify`.',
+    'The log line describes the problem, and so does `etcd-ops verify`.',
     'what-proof-means',
   ],
   'verify-noted': ['debug', 'Note about the backups'],
@@ -65,7 +69,7 @@ export const MAINTENANCE_EVENTS = {
   'witness-not-stored': [
     'warn',
     'The hash of a member was not stored',
-    '`reason`: the member lags, the cluster was restored, or there is nothing to compare with.',
+    '`reason` gives the cause: the member is lagging, the cluster was restored, or there is nothing to compare the hash with.',
   ],
   'members-disagree': [
     'error',
@@ -77,7 +81,7 @@ export const MAINTENANCE_EVENTS = {
   'member-disk-unknown': [
     'warn',
     'The disk of a member on this host cannot be measured',
-    'Run `etcd-ops init` again as root, and follow its warnings. Until then, watch that disk yourself.',
+    'Run `etcd-ops init` again as root, and follow the advice in its warnings. Until then, monitor that disk yourself.',
   ],
   'leader-moved': ['info', 'Leadership moved'],
   'history-compacted': ['info', 'History compacted'],
@@ -92,7 +96,7 @@ export const MAINTENANCE_EVENTS = {
   'partial-restore-left': [
     'warn',
     'Could not remove a partial restore',
-    'It is tried again. If it keeps failing, remove the directory in `path`.',
+    'The removal is retried. If it keeps failing, remove the directory in `path` yourself.',
   ],
   'expired-restore-removed': ['info', 'Removed an expired restore'],
   'expired-restore-left': ['warn', 'Could not remove an expired restore', 'Remove the directory in `path` yourself.'],
@@ -101,5 +105,5 @@ export const MAINTENANCE_EVENTS = {
   undeleted: ['info', 'Deleted keys were written back'],
   'rolled-back': ['info', 'Keys were rolled back'],
   'change-requested': ['info', 'A change of a running cluster was requested'],
-  'request-failed': ['warn', 'A request failed', 'The NATS API answered with an internal error.'],
+  'request-failed': ['warn', 'A request failed', 'A request to the NATS API was answered with an internal error.'],
 } as const satisfies LogEvents;

@@ -8,7 +8,7 @@ export const MIRROR_EVENTS = {
   'mirror-copy-compacted': [
     'warn',
     'The source compacted the revision that the mirror copies; it copies a newer one',
-    'After five times the mirror ends: compact less often, or copy from a backup.',
+    'If this happens five times, the mirror exits. Compact the source less often, or copy from a backup.',
   ],
   'mirror-replayed': ['info', 'The mirror replayed changes from backups'],
   'mirror-waits': ['info', 'The mirror waits for backups of its source'],
@@ -18,52 +18,52 @@ export const MIRROR_EVENTS = {
   'mirror-contents-differ': [
     'warn',
     'Keys of the target differ from the source',
-    '`etcd-ops mirror status` names them, `mirror compare --repair` writes them again.',
+    '`etcd-ops mirror status` lists the keys, and `mirror compare --repair` writes them again.',
   ],
   'mirror-comparison-failed': [
     'warn',
     'Could not compare the contents of both sides; retrying',
-    'The mirror itself continues.',
+    'Only the comparison failed. Mirroring continues.',
   ],
   'mirror-comparison-waits': [
     'warn',
     'The source compacted the revision that the target has; both sides are compared after the next change',
-    'The mirror is paused, or further behind than the source keeps its history.',
+    'The mirror is paused, or lags by more history than the source keeps.',
   ],
   'mirror-foreign-write': [
     'warn',
     'Another client wrote to the range of the mirror',
-    'By default, the mirror then stops: `--foreign-writes`.',
+    'By default, the mirror then stops. `--foreign-writes` changes this.',
   ],
   'mirror-skips-undone': [
     'warn',
     'The mirror wrote the difference of two states, which includes skipped changes',
-    'The whole range was repaired, or the backups lack the state that the mirror had reached. Undo the changes at the source.',
+    'The whole key range was repaired, or the backups do not contain the state that the mirror had reached. To remove the skipped changes, undo them at the source.',
   ],
   'mirror-leases-lost': [
     'warn',
     'Leases ran out while no mirror renewed them; their keys are written again',
-    'The mirror was stopped for longer than their TTL.',
+    'The mirror was stopped for longer than the TTL of these leases.',
   ],
   'mirror-prefix-empty': [
     'warn',
     'The source has no key with the prefix of the mirror',
-    'Before the first copy. Check `prefix` for a typing error; keys that come later are mirrored.',
+    'This is logged before the first copy. Check `prefix` for a typo. Keys that are created later are mirrored.',
   ],
   'mirror-values-bound': [
     'warn',
     'Values that Kubernetes encrypted are bound to their key, and will be unreadable under the prefix of --to-prefix',
-    '`key` names the first one, encrypted with aesgcm or KMS. No API server can read them under another prefix; mirrored back to their old keys, they are readable again.',
+    '`key` is the first key whose value is encrypted with aesgcm or KMS. No API server can decrypt such values under a different prefix. They become readable again when they are mirrored back to their original keys.',
   ],
   'mirror-ttl-unknown': [
     'warn',
     'The TTL of a lease is unknown; the mirror uses --lease-unknown-ttl',
-    'Such as when the lease was granted before capture began.',
+    'This happens, for example, when the lease was granted before capture began.',
   ],
   'mirror-leases-failed': [
     'warn',
     'Could not renew the leases of the mirror; retrying',
-    'Keys whose lease runs out meanwhile are written again.',
+    'Keys whose lease expires in the meantime are written again.',
   ],
   'mirror-target-failed': [
     'warn',
@@ -73,6 +73,6 @@ export const MIRROR_EVENTS = {
   'mirror-source-failed': [
     'warn',
     'The source of the mirror does not answer; retrying',
-    'Nothing is lost: what the event stream no longer has comes from the repository.',
+    'Nothing is lost: changes that are no longer in the event stream are read from the repository.',
   ],
 } as const satisfies LogEvents;

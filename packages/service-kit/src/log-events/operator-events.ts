@@ -5,40 +5,40 @@ export const OPERATOR_EVENTS = {
   'operator-leads': ['info', 'This replica of the operator leads'],
   'operator-task-advanced': ['info', 'A task of the operator has advanced'],
   'operator-event-failed': ['debug', 'Could not write an event'],
-  'operator-api-awaited': ['warn', 'Waiting for the API server', 'Retried until it succeeds.'],
+  'operator-api-awaited': ['warn', 'Waiting for the API server', 'The operator retries until the API server responds.'],
   'operator-lease-lost': [
     'warn',
     'This replica of the operator lost its Lease',
-    'Backups go on. Tasks continue at their step when a replica leads again.',
+    'Backups continue. Tasks resume at their current step when a replica becomes the leader again.',
   ],
   'operator-lease-failed': [
     'warn',
     'Could not read or renew the Lease of the operator',
-    'The API server is away, or refuses.',
+    'The API server is unreachable, or rejects the request.',
   ],
   'operator-watch-reopened': [
     'warn',
     'Reopening the watch on a kind of resources',
-    "With status 404, the chart's CustomResourceDefinitions are not installed.",
+    "Status 404 means that the chart's CustomResourceDefinitions are not installed.",
   ],
   'operator-reconcile-failed': [
     'warn',
     'Could not bring a resource to its state; retrying',
-    '`kubectl describe` of the resource shows the cause, too.',
+    '`kubectl describe` for the resource also shows the cause.',
   ],
   'operator-status-failed': [
     'warn',
     'Could not write the status of a resource',
-    'It is written again at the next reconciliation.',
+    'The status is written again at the next reconciliation.',
   ],
   'operator-grants-failed': [
     'warn',
     'Could not compare the permissions to read Secrets',
-    'Tried again after a minute.',
+    'The operator retries after a minute.',
   ],
   'operator-fleet-silent': [
     'warn',
     'The restorers do not report the state of the fleet',
-    'The condition Ready of all backups is Unknown until they do.',
+    'The Ready condition of every EtcdBackup is Unknown until the restorers report again.',
   ],
 } as const satisfies LogEvents;

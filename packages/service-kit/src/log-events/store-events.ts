@@ -16,23 +16,23 @@ export const STORE_EVENTS = {
   'deletion-alarm': [
     'warn',
     'DELETED: this may be an accident',
-    'A namespace, a CRD, a Helm release, or a large share of a prefix or kind was deleted. `deletion` is the id for `undelete --deletion`; the id `accident` includes the deletions just before and after it.',
+    'A namespace, a CRD, a Helm release, or a large share of a prefix or kind was deleted. Pass the ID in `deletion` to `undelete --deletion`. The ID in `accident` also includes the deletions just before and after this one.',
     'an-alarm-reports-a-deletion',
   ],
   'deletion-unpinned': [
     'warn',
     'Could not pin the state before a deletion',
-    'The alarm is raised all the same. Only the retention policy keeps that state.',
+    'The alarm is still raised. Without a pin, that state is kept only as long as the retention policy allows.',
   ],
   'deletions-unseen': [
     'warn',
     'Could not look for deletions in a delta',
-    'The delta is stored, and `etcd-ops deleted` lists its deletions, but they may have raised no alarm.',
+    'The delta was uploaded, and `etcd-ops deleted` lists its deletions, but they may not have raised an alarm.',
   ],
   'alarms-unchecked': [
     'warn',
     'Could not look for the keys of alarms in a restored cluster',
-    'The alarms of deletions before the restore stay until the next full snapshot, even if their keys are back.',
+    'Alarms for deletions before the restore stay active until the next full snapshot, even if the deleted keys are back.',
   ],
   'deletions-unasked': ['debug', 'Could not ask the cluster about deleted keys'],
   'summary-unstored': [
@@ -46,7 +46,11 @@ export const STORE_EVENTS = {
     '`what` is `fulls`, `chain` or `records`. The daemon takes a full snapshot, or writes the record again.',
   ],
   'repair-requested': ['info', 'Requested a full snapshot to repair the backups'],
-  'repair-failed': ['warn', 'Could not repair the repository', 'The next reading of the store tries again.'],
+  'repair-failed': [
+    'warn',
+    'Could not repair the repository',
+    'The repair is retried the next time the store is read.',
+  ],
   'origin-unseen': ['debug', 'Could not find the state from which the cluster was restored'],
   'writers-unseen': ['debug', 'Could not check whether another writer uses the repository'],
   'full-stored': ['info', 'A full snapshot was stored'],
@@ -55,39 +59,39 @@ export const STORE_EVENTS = {
   'full-stale': [
     'warn',
     'STALE: this full snapshot comes from a member without quorum; writes acknowledged later may be missing',
-    'Requested with `allowStale`.',
+    'This snapshot was explicitly requested with `allowStale`.',
   ],
   'full-forked': [
     'warn',
     'The cluster forked, and no watcher captures it: this full snapshot begins a new timeline',
-    'Detected by the uploader because deltas are turned off.',
+    "The cluster's history has diverged from the backups. The uploader detected this because deltas are turned off.",
   ],
   'configuration-not-kept': [
     'warn',
     'Could not store the configuration of the cluster beside its backups',
-    'Until the next full, `fleet rebuild` finds an older one.',
+    'Until the next full snapshot, `fleet rebuild` would find an older configuration.',
   ],
   'settings-weakened': [
     'warn',
     'These settings protect the backups less than the recorded ones',
-    '`what` is `encryption` (dropped), `recipients` (one was removed) or `retention` (shorter).',
+    '`what` names the change: `encryption` (turned off), `recipients` (a recipient was removed) or `retention` (shortened).',
   ],
   'position-behind': [
     'warn',
     'The repository is ahead of its recorded position',
-    'NATS lost state; the repository is authoritative.',
+    'NATS has lost some of its state. Backups continue from what the repository contains.',
   ],
   'timeline-followed': ['info', 'The repository switched to a new history'],
   'events-skipped': [
     'error',
     'Ignored messages of the event stream',
-    'Caused by another writer or damage; the line names the sequences.',
+    'Another process wrote these messages, or they are damaged. The log line gives their sequence numbers.',
     'capture-falls-behind',
   ],
   'events-unanchored': [
     'error',
     'Ignored events that do not follow any recorded position',
-    'The repository does not know the beginning of the stream; the watcher repairs this.',
+    'The beginning of the event stream does not connect to the backups in the repository. The watcher repairs this.',
     'capture-falls-behind',
   ],
   'delta-displaced': [
@@ -101,27 +105,27 @@ export const STORE_EVENTS = {
   'edge-open': [
     'warn',
     'Could not run the edge proof of this full snapshot',
-    '`reason` says why; the next full snapshot is compared again.',
+    'The consistency check against the deltas did not run, and `reason` says why. The check runs again for the next full snapshot.',
   ],
   'edge-broken-off': [
     'warn',
     'The edge proof of this full snapshot is undecided',
-    '`problem` says why; the next full snapshot is compared again.',
+    'The consistency check against the deltas had no result, and `problem` says why. The check runs again for the next full snapshot.',
   ],
   'edge-failed': [
     'error',
     'EDGE PROOF FAILED: this full snapshot and the deltas before it hold different rows; see "A proof failed" in the operations guide',
-    'A third witness, another full, is requested.',
+    'The consistency check failed. Another full snapshot is requested, to find out whether the snapshot or the deltas are wrong.',
     'what-proof-means',
   ],
   'leases-differ': [
     'warn',
     'Lease TTLs differ between this full snapshot and the deltas',
-    'Not a failure, because etcd may grant an id again with another TTL.',
+    'This is not a failure, because etcd may grant the same lease ID again with a different TTL.',
   ],
   'stream-kept': [
     'warn',
     'The event stream of a removed cluster stays',
-    'Its last changes could not be stored, or the rights in NATS are those of 0.4. `apply` frees its reservation.',
+    "The cluster's last changes could not be uploaded, or NATS still has the permissions of version 0.4. `apply` releases the storage that the stream reserves.",
   ],
 } as const satisfies LogEvents;

@@ -4,7 +4,10 @@ import type { Clock } from '../clock.ts';
 import type { Logger } from '../logger.ts';
 
 export interface AccessChecksOptions {
-  /** Tries each thing that the service needs for a cluster. Each MUST end in time. With `false`, it lacks that thing on purpose. */
+  /**
+   * Tests each resource that the service needs for a cluster. Each test MUST have a timeout. The result `false` means that the resource is
+   * intentionally missing.
+   */
   check: (spec: ClusterSpec) => Promise<unknown>[];
   clock: Clock;
   logger: Logger;
@@ -13,7 +16,7 @@ export interface AccessChecksOptions {
 interface Checked {
   spec: ClusterSpec;
   atMs: number;
-  /** Another instance was unable when the check began. */
+  /** Whether another instance was unable to serve the cluster when the check began. */
   wasWanted: boolean;
   hasPassed: boolean;
   isLimited: boolean;
@@ -25,8 +28,8 @@ const PERIOD_MS = { inDoubt: 15_000, usual: 120_000, perCluster: 1_000 };
 const RUNNING_MAX = 8;
 
 /**
- * Finds the clusters that this process cannot serve with the files of its machine. Only a check sets and clears that verdict. If failed
- * work set it, a cause that checks cannot see would move the cluster back and forth.
+ * Finds the clusters that this process cannot serve with the files on its machine. Only a check sets and clears that status. If a failed
+ * task could set it, a cause that the checks cannot detect would move the cluster back and forth between instances.
  */
 export class AccessChecks {
   readonly #options: AccessChecksOptions;
@@ -42,7 +45,7 @@ export class AccessChecks {
     return [...this.#checked.values()].flatMap(({ unable }) => unable ?? []);
   }
 
-  /** The clusters that have passed a check since another instance became unable. An earlier one may predate the cause. */
+  /** The clusters that have passed a check since another instance became unable to serve them. An earlier check may predate the cause. */
   get able(): string[] {
     return [...this.#checked]
       .filter(([, one]) => one.wasWanted && one.hasPassed && !one.isLimited)
@@ -53,15 +56,15 @@ export class AccessChecks {
     return this.#checked.get(cluster)?.unable !== undefined;
   }
 
-  /** Brings the next check forward, after work has failed. */
+  /** Schedules the next check earlier, because work for the cluster has failed. */
   suspect(cluster: string): void {
     this.#suspected.add(cluster);
   }
 
   /**
-   * Runs the checks that are due. Calls may overlap, so that a silent server delays no other cluster.
+   * Runs the checks that are due. Calls may overlap, so that an unresponsive server does not delay other clusters.
    * @param wanted The clusters that another instance cannot serve.
-   * @param isRoutine Whether to check those clusters, too, of which nothing bad is known.
+   * @param isRoutine Whether to also check the clusters that have no known problem.
    */
   async runDue(specs: readonly ClusterSpec[], wanted: ReadonlySet<string>, isRoutine: boolean): Promise<void> {
     const names = new Set(specs.map(({ name }) => name));
@@ -99,7 +102,7 @@ export class AccessChecks {
     const error = failed.map(({ reason }): unknown => reason).find(isLocalFailure);
     const hasPassed = failed.length === 0;
     const before = this.#checked.get(cluster)?.unable;
-    // An outage says nothing about the files, so the verdict stays.
+    // An outage does not show whether the files are usable, so keep the previous status.
     let unable = hasPassed ? undefined : before;
     if (error !== undefined) {
       unable = { cluster, since: before?.since ?? new Date(clock.now()).toISOString(), failure: failureOf(error) };

@@ -1,10 +1,12 @@
 /**
- * The instances of a service may run on machines with different files: certificates, passwords, credentials and keys. Each publishes what it
- * cannot do, and leaves that work to its *peers*, the other instances.
+ * Decides which instance of a service does the work for a cluster. Instances may run on machines with different files, such as
+ * certificates, passwords, credentials and keys. Each instance publishes in NATS which clusters it cannot serve, and leaves their work to
+ * its *peers*, the other instances of the same service.
  *
- * - Work is left only to a running peer that is not known to fail, too. Without one, it fails here and is reported as usual.
- * - This only decides who tries. A stale record costs time, but never a change.
- * - An instance without peers checks nothing. One of an older version, or with older rights on NATS, is no peer.
+ * - Work is left only to a running peer that is not known to have the same problem. If there is no such peer, the work fails on this
+ *   instance and is reported as usual.
+ * - This mechanism only decides which instance tries the work. An outdated record causes a delay, but never loses a change.
+ * - An instance without peers runs no checks. An instance of an older version, or with older NATS permissions, is not a peer.
  */
 import { hash, randomUUID } from 'node:crypto';
 import {
@@ -34,7 +36,10 @@ export interface PeersOptions extends AccessChecksOptions {
 }
 
 const RENEW_MS = 4_000;
-/** NATS logs each refusal, and its rights change only with an upgrade. */
+/**
+ * The retry interval after NATS denies the record. It is long, because NATS logs each denial, and the permissions change only with an
+ * upgrade.
+ */
 const REFUSED_RENEW_MS = 600_000;
 const DEPART_MS = 1_000;
 const FAILURES_MAX = 50;
@@ -46,7 +51,7 @@ export class Peers {
   readonly #checks: AccessChecks;
   readonly #recipients = new RecipientsFiles();
   readonly #queues: string[] = [];
-  /** When each task failed here, by its digest. */
+  /** When each task failed on this instance, by the task's digest. */
   readonly #failedTasks = new Map<string, number>();
   #read: { atMs: number; others: Instance[] } = { atMs: 0, others: [] };
   #isRefused = false;
@@ -65,24 +70,30 @@ export class Peers {
     return this.#others.length === 0;
   }
 
-  /** Whether to take no new work of a cluster: this instance cannot do it, and a peer may. */
+  /** Returns whether to accept no new work for a cluster, because this instance cannot do it and a peer might. */
   avoids(cluster: string): boolean {
     return this.#checks.isUnable(cluster) && this.#others.some((other) => !isUnable(other, cluster));
   }
 
-  /** Whether to end running work. That needs a peer's proof, because an open connection may outlive a certificate that all have lost. */
+  /**
+   * Returns whether to stop running work for a cluster. This requires a peer that has passed its check, because an open connection may keep
+   * working after every instance has lost the certificate.
+   */
   givesUp(cluster: string): boolean {
     return this.#checks.isUnable(cluster) && this.#others.some(({ able }) => able.includes(cluster));
   }
 
-  /** As `givesUp`, for work that belongs to no single cluster. One peer must lack nothing, so that not all stand back. */
+  /**
+   * Like `givesUp`, for work that belongs to no single cluster. It requires a peer that can serve every cluster, so that not all instances
+   * give up the work.
+   */
   get standsBack(): boolean {
     return this.#others.some(
       ({ unable, able }) => unable.length === 0 && able.some((one) => this.#checks.isUnable(one)),
     );
   }
 
-  /** Whether some peer cannot serve the cluster, so that it must not be moved to even out the load. */
+  /** Returns whether some peer cannot serve the cluster, in which case the cluster must not be moved for load balancing. */
   isRestricted(cluster: string): boolean {
     return this.#others.some((other) => isUnable(other, cluster));
   }
@@ -103,7 +114,7 @@ export class Peers {
     return this.#checks.isUnable(task.cluster) && untried.some((other) => !isUnable(other, task.cluster));
   }
 
-  /** Notes the failure of a task, and returns whether a peer has yet to try it. That also covers causes which no check sees. */
+  /** Records that a task failed, and returns whether a peer has not tried it yet. This also covers causes that no check detects. */
   async handsOver(task: Task, error: unknown): Promise<boolean> {
     if (!isLocalFailure(error) || this.#isRefused) return false;
     const { clock, logger } = this.#options;
@@ -128,7 +139,7 @@ export class Peers {
       void this.#checks.runDue(specs(), wanted, hasOtherMachine);
     };
     const everyMs = (): number => (this.#isRefused ? REFUSED_RENEW_MS : RENEW_MS);
-    // A silent NATS must not hold up the stop, and the record expires anyway.
+    // An unresponsive NATS must not delay the shutdown, and the record expires anyway.
     await Promise.race([repeatEvery(step, { everyMs, atOnce: true, signal, clock }), whenAborted(signal)]);
     if (!this.#isRefused) await withTimeout(records.delete(this.#key), DEPART_MS).catch(() => undefined);
   }
@@ -142,7 +153,9 @@ export class Peers {
     return this.#others.filter(({ queues, failedTasks }) => queues.includes(queue) && !failedTasks.includes(digest));
   }
 
-  /** Writes the own record and reads the others. Returns false if NATS fails, which the service reports by itself. */
+  /**
+   * Writes this instance's record and reads the records of its peers. Returns false if NATS fails, which the service reports separately.
+   */
   async #exchange(): Promise<boolean> {
     const { records, service, machine, clock } = this.#options;
     for (const [digest, atMs] of this.#failedTasks) {

@@ -6,7 +6,10 @@ import { EtcdOpsError, readRecipients } from '@etcd-ops/core';
 type Spec = Pick<ClusterSpec, 'encryption'>;
 type Peer = Pick<Instance, 'machine' | 'recipients'>;
 
-/** Compares the files of public keys with those of other instances. Of two that differ, the one that was written later counts. */
+/**
+ * Compares this instance's recipients files (public keys) with those of other instances. If two files differ, the newer file is taken as
+ * correct.
+ */
 export class RecipientsFiles {
   readonly #versions = new Map<string, Instance['recipients'][number]>();
 
@@ -34,7 +37,7 @@ export class RecipientsFiles {
     if (newer === undefined) return;
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: `The recipients file ${path} has other keys than the newer one on ${newer.machine}`,
+        en: `The recipients file ${path} contains different keys than the newer file on ${newer.machine}`,
         zh: `接收者文件 ${path} 中的公钥与 ${newer.machine} 上较新的文件不同`,
       },
       facts: { localFile: 'keys' },

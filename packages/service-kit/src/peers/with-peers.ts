@@ -8,18 +8,18 @@ import { Peers } from './peers.ts';
 /** What a service needs from the files of its machine. */
 export interface LocalNeeds {
   service: string;
-  /** The user as whom it works in etcd. */
+  /** The etcd user that the service uses. */
   etcd?: 'auth' | 'maintenanceAuth';
-  /** `all` includes the destinations. */
+  /** `first` is the primary store, and `all` includes the copy destinations. */
   stores?: 'first' | 'all';
   encrypts?: true;
-  /** Throws a local failure if something else is missing, and returns false if that is on purpose. */
+  /** An additional check. It throws a local failure if something is missing, and returns false if that is intentional. */
   check?: (spec: ClusterSpec) => Promise<unknown>;
 }
 
 const CHECK_TIMEOUT_MS = 20_000;
 
-/** Creates a service whose context has `peers`, if other machines may run it, too. */
+/** Creates a service. If other machines may run the same service, its context gets `peers`. */
 export function withPeers(
   context: ServiceContext,
   needs: LocalNeeds,

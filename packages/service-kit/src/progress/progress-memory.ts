@@ -1,7 +1,7 @@
 import { PROGRESS_SUBJECTS, progressSchema, type Bus, type Progress } from '@etcd-ops/bus';
 import { monotonicMs, tryParseJson } from '@etcd-ops/core';
 
-/** Workers report at least every few seconds; a silent task has ended or is waiting. */
+/** Workers report at least every few seconds, so a task without a report for this long has ended or is waiting. */
 const SILENT_MS = 15_000;
 const TASKS_MAX = 1_000;
 
@@ -16,7 +16,7 @@ export class ProgressMemory implements Disposable {
         if (error === null) this.#note(message.string());
       },
     });
-    // A refusal shows in the connection's status; task states are reported without progress.
+    // If NATS denies the subscription, the connection's status shows it, and tasks are reported without progress.
     subscription.closed.catch(() => {});
     this.#stop = () => subscription.unsubscribe();
   }

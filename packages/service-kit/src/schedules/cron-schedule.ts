@@ -5,10 +5,10 @@ import { WallClock } from './wall-clock.ts';
 
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60_000;
-/** Every zone's offset is a multiple of this, so inside one the wall clock runs evenly. */
+/** Every time zone's offset is a multiple of 15 minutes, so the local time never jumps within such a quarter of an hour. */
 const QUARTER_HOUR_MS = 15 * MINUTE_MS;
 const DAY_MS = 86_400_000;
-/** 29 February on a given day of the week comes every 28 years. */
+/** How far to search for the next tick. 29 February falls on a given day of the week only every 28 years. */
 const SEARCH_HORIZON_MS = 29 * 366 * DAY_MS;
 /** The largest value of each field, from seconds to the day of the week. */
 const FIELD_MAXIMA = [59, 59, 23, 31, 12, 6];
@@ -28,11 +28,11 @@ interface TimeOfDay {
 }
 
 /**
- * A cron expression of five fields, or six with seconds first, in the given time zone. node-cron parses it and decides which moments match;
- * its own timers are not used, since they name a tick by when they fired.
- * - Day of month and day of week both restricted means either of them, as in crond (node-cron means both).
- * - A wall time that summer time skips has no tick; a repeated one has two.
- * @throws EtcdOpsError CONFIG_INVALID naming the wrong field.
+ * Creates a schedule from a cron expression in the given time zone. The expression has five fields, or six with seconds first. node-cron
+ * parses it and decides which times match. Its timers are not used, because they identify a tick by the time at which they fired.
+ * - If both the day of the month and the day of the week are restricted, either may match, as in crond. (node-cron requires both.)
+ * - A local time that daylight saving time skips has no tick, and a repeated local time has two.
+ * @throws EtcdOpsError CONFIG_INVALID naming the invalid field.
  */
 export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
   const plain = withRanges(expression);
@@ -71,7 +71,7 @@ export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
   };
 }
 
-/** The moments of a quarter of an hour whose hour, minute and second match; the day is not checked. */
+/** Returns the times within a quarter of an hour whose hour, minute and second match. The day is not checked. */
 function candidatesIn(quarterMs: number, wallClock: WallClock, times: TimeOfDay): number[] {
   const { hour, minute } = wallClock.timeOfDay(quarterMs);
   if (!times.hours.has(hour)) return [];
@@ -107,7 +107,7 @@ function createMatcher(expression: string, timezone: string, shown: string): (da
 function withRanges(expression: string): string {
   const fields = expression.trim().split(/\s+/);
   const maxima = FIELD_MAXIMA.slice(-fields.length);
-  // A first value that is too large stays, to be refused: node-cron would let its range wrap around.
+  // Leave a start value that is too large unchanged, so that it is rejected. As a range, node-cron would let it wrap around.
   const rangeOf = (first: string, last = 0): string => (Number(first) > last ? first : `${first}-${last}`);
   return fields
     .map((field, index) => field.replaceAll(/(?<=^|,)\w+(?=\/)/g, (first) => rangeOf(first, maxima[index])))

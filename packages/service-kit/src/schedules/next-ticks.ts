@@ -4,7 +4,7 @@ import { periodSchedule } from './schedule.ts';
 
 type Schedules = NonNullable<StatusAnswer['clusters'][number]['schedules']>;
 
-/** RFC 3339; absent for a disabled kind. */
+/** The next due time of each kind of work, in RFC 3339 format. A field is absent if that kind is disabled. */
 export interface NextTicks {
   full?: string;
   delta?: string;
@@ -13,8 +13,9 @@ export interface NextTicks {
 }
 
 /**
- * Returns when each kind of work is due next. The times follow from the schedule alone, without a request to the daemon. Work may start
- * earlier (a full stream, a long chain), a little later in a large fleet, or not at all when there is nothing to do.
+ * Returns when each kind of work is due next. The times are computed from the schedule alone, without a request to the daemon. Work may
+ * start earlier (if the event stream is full or a chain is long), slightly later in a large fleet, or not at all when there is nothing to
+ * do.
  */
 export function nextTicks({ timezone, full, deltaPeriodMs, gcPeriodMs, defrag }: Schedules, nowMs: number): NextTicks {
   const ticks = {

@@ -5,7 +5,7 @@ import { periodSchedule, type Schedule } from './schedule.ts';
 import { ValueError } from '@etcd-ops/texts';
 import { parseDuration } from '@etcd-ops/texts/parse';
 
-/** Cron has a resolution of one second; periods above a year are taken for mistakes. */
+/** The limits of a period. Cron has a resolution of one second, and a period of more than a year is assumed to be a mistake. */
 const PERIOD_MS_MIN = 1_000;
 const PERIOD_MS_MAX = 366 * 86_400_000;
 
@@ -20,15 +20,18 @@ const NAMED: Readonly<Record<string, string>> = {
   '@hourly': '0 * * * *',
 };
 
-/** Schedules have no state, and the clusters of a fleet share a few: for a thousand clusters this saves 8 MB. */
+/**
+ * A cache of parsed schedules. They are stateless, and most clusters of a fleet use the same few, so this saves 8 MB for a thousand
+ * clusters.
+ */
 const known = new Map<string, Schedule>();
 const KNOWN_MAX = 1_000;
 
 /**
- * A schedule as an operator writes it: five cron fields, or six with seconds first; `@hourly`, `@daily`, `@weekly`, `@monthly`, `@yearly`;
- * `@every 1h30m`. `CRON_TZ=Asia/Shanghai` (or `TZ=`) in front names the time zone, which else is `timezone`.
+ * Parses a schedule in any of these forms: five cron fields, or six with seconds first; `@hourly`, `@daily`, `@weekly`, `@monthly` or
+ * `@yearly`; or `@every 1h30m`. The prefix `CRON_TZ=Asia/Shanghai` (or `TZ=`) sets the time zone, which defaults to `timezone`.
  *
- * `@every` ticks at whole multiples of the period since 1970, not since a start: every scheduler names the same ticks.
+ * `@every` ticks at whole multiples of the period since 1970, not since the process started, so all schedulers agree on the ticks.
  * @throws EtcdOpsError CONFIG_INVALID saying what is wrong.
  */
 export function parseSchedule(text: string, timezone = 'UTC'): Schedule {
@@ -51,7 +54,7 @@ function readSchedule(text: string, timezone: string): Schedule {
   const expression = NAMED[rest];
   if (expression === undefined) {
     throw invalidSchedule(text, {
-      en: `it is one of ${Object.keys(NAMED).join(', ')}, @every <duration>`,
+      en: `it must be one of ${Object.keys(NAMED).join(', ')}, @every <duration>`,
       zh: `只能是 ${Object.keys(NAMED).join('、')} 或 @every <时长>`,
     });
   }
@@ -64,7 +67,10 @@ interface Scheduled extends Pick<ClusterSpec, 'timezone'> {
   proof: Pick<ClusterSpec['proof'], 'enabled' | 'schedule'>;
 }
 
-/** What is wrong with the schedules of a cluster, with the path of each setting. Otherwise a mistake would show only at the first tick. */
+/**
+ * Returns the errors in a cluster's schedules, with the path of each setting. Without this check, a mistake would appear only at the first
+ * tick.
+ */
 export function scheduleProblems({
   snapshots,
   defrag,
@@ -97,7 +103,10 @@ export function scheduleProblems({
   return problems;
 }
 
-/** The clusters of a fleet usually name one zone. Asking ICU a thousand times takes 0.14 s of CPU and 30 MB. */
+/**
+ * Caches the last valid time zone, because the clusters of a fleet usually share one. A thousand lookups in ICU take 0.14 s of CPU and 30
+ * MB.
+ */
 let lastTimezone: string | undefined;
 
 function isTimezone(name: string): boolean {
@@ -115,7 +124,7 @@ function parsePeriod(written: string, text: string): number {
   const periodMs = durationOrZero(written);
   if (!Number.isInteger(periodMs) || periodMs < PERIOD_MS_MIN || periodMs > PERIOD_MS_MAX) {
     throw invalidSchedule(text, {
-      en: '@every needs a duration from 1s to a year, as 30s, 20m or 1h30m',
+      en: '@every needs a duration between 1s and a year, such as 30s, 20m or 1h30m',
       zh: '@every 需要 1s 到一年之间的时长，如 30s、20m 或 1h30m',
     });
   }

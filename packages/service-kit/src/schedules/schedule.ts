@@ -1,8 +1,8 @@
 /** A series of ticks: the times at which work is due. Ticks do not depend on when a process started, so all schedulers agree on them. */
 export interface Schedule {
-  /** The first tick after `afterMs` (milliseconds since the epoch); undefined when there is none in sight. */
+  /** Returns the first tick after `afterMs` (milliseconds since the epoch), or undefined if there is none within the search horizon. */
   next(afterMs: number): number | undefined;
-  /** The newest tick at or before `atMs`; undefined when there is none in sight. */
+  /** Returns the latest tick at or before `atMs`, or undefined if there is none within the search horizon. */
   last(atMs: number): number | undefined;
 }
 
@@ -30,7 +30,7 @@ export function partOfPeriod(periodMs: number, msMin: number): number {
   return periodMs / parts;
 }
 
-/** The newest tick in (after, at]: of several missed ones, only the newest matters. */
+/** Returns the latest tick in (after, at]. If several ticks were missed, only the latest matters. */
 export function dueTick(schedule: Schedule, afterMs: number, atMs: number): number | undefined {
   const tick = schedule.last(atMs);
   return tick !== undefined && tick > afterMs ? tick : undefined;
@@ -38,7 +38,7 @@ export function dueTick(schedule: Schedule, afterMs: number, atMs: number): numb
 
 const MEAN_SAMPLE = { ticksMax: 500, spanMsMax: 364 * 86_400_000 };
 
-/** Returns the mean time between the next ticks, in which nights and weekends without one count. It is 0 without ticks. */
+/** Returns the mean time between upcoming ticks, including nights and weekends that have none. Returns 0 if there are no ticks. */
 export function meanIntervalMs(schedule: Schedule, afterMs: number): number {
   const ticks: number[] = [];
   const spanMs = (): number => ticks.at(-1)! - ticks[0]!;

@@ -2,12 +2,12 @@ const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 
-/** Some eleven years. */
+/** The cache holds about eleven years. */
 const DAYS_CACHED_MAX = 4_000;
 
 /**
- * The wall clock of a time zone. Intl is a thousand times slower than an addition, so it is called per day, and per hour only on days whose
- * offset changes.
+ * Computes the local time in a time zone. Intl is a thousand times slower than an addition, so it is called once per day, and once per hour
+ * only on days when the offset changes.
  */
 export class WallClock {
   readonly #format: Intl.DateTimeFormat | undefined;

@@ -29,11 +29,11 @@ export interface SecretFilesOptions {
 }
 
 interface ResolveOptions {
-  /** Reads the Secret now. */
+  /** Whether to read the Secret now instead of using the cached files. */
   isFresh?: boolean;
   /** Keeps the files although no spec refers to the Secret. */
   isTransient?: boolean;
-  /** Does the same for this time only. */
+  /** Keeps the files for this long, although no spec refers to the Secret. */
   keepMs?: number;
   /** The provider of the store, if the Secret holds a store's credentials. */
   provider?: string;
@@ -43,15 +43,15 @@ interface CachedSecret {
   reference: SecretReference;
   /** The resourceVersion and the folder of the files, once they are written. */
   written?: { version: string; folder: string } | undefined;
-  /** No spec refers to it: it is kept for as long as it exists. */
+  /** Whether the Secret is kept for as long as it exists, although no spec refers to it. */
   isTransient: boolean;
-  /** By the monotonic clock. */
+  /** Until when the files are kept, by the monotonic clock. */
   keptUntilMs?: number;
   reading?: Promise<void> | undefined;
 }
 
 const REFRESH_MS = 10_000;
-/** A process with a thousand Secrets reads ten a second. */
+/** The pause between two reads, so that even a process with a thousand Secrets reads only ten per second. */
 const READ_PAUSE_MS = 100;
 
 export async function readSecret(
@@ -66,13 +66,13 @@ export async function readSecret(
 }
 
 /**
- * Turns references to Secrets into files, as a kubelet does for a volume. A Secret is read when this process first uses it, and then
- * again and again: the clients of etcd and of stores notice changed files. The service may read these Secrets only, so it cannot watch
- * them with one request. While the API server is away, the files stay.
+ * Turns references to Kubernetes Secrets into files, as a kubelet does for a volume. A Secret is read when this process first uses it, and
+ * is then polled. The etcd and store clients detect changed files. Polling is needed because the service may read only these specific
+ * Secrets, and so cannot watch them with one request. While the API server is unreachable, the files are kept.
  */
 export class SecretFiles implements AsyncDisposable {
   readonly #options: SecretFilesOptions;
-  /** By `relativeSecretPath`. */
+  /** The cached Secrets, keyed by `relativeSecretPath`. */
   readonly #cache = new Map<string, CachedSecret>();
   #root: Promise<string> | undefined;
   #api: KubernetesApi | undefined;
@@ -99,11 +99,11 @@ export class SecretFiles implements AsyncDisposable {
     if (!this.isEnabled) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
-          en: `This process reads no Secrets of Kubernetes, and the cluster refers to ${path}`,
-          zh: `此进程不读取 Kubernetes Secret，而集群引用了 ${path}`,
+          en: `The cluster refers to ${path}, but this process is not configured to read Kubernetes Secrets`,
+          zh: `集群引用了 ${path}，但此进程未配置为读取 Kubernetes Secret`,
         },
         remedy: {
-          en: 'Set ETCD_OPS_SECRETS_DIR for the service; the chart does that with operator.enabled.',
+          en: 'Set ETCD_OPS_SECRETS_DIR for the service. The Helm chart sets it when operator.enabled is true.',
           zh: '请为该服务设置 ETCD_OPS_SECRETS_DIR；chart 在 operator.enabled 时会自动设置。',
         },
       });
@@ -146,7 +146,7 @@ export class SecretFiles implements AsyncDisposable {
     if (this.#root !== undefined) await rm(await this.#root, { recursive: true, force: true });
   }
 
-  /** Processes of one pod may share the directory. */
+  /** Returns this process's own subdirectory, because the processes of one pod may share the directory. */
   #rootFolder(): Promise<string> {
     const { directory = '' } = this.#options;
     return (this.#root ??= makeDirectories(directory, 0o700).then(() => mkdtemp(join(directory, 'p'))));
@@ -163,7 +163,7 @@ export class SecretFiles implements AsyncDisposable {
       secret = await this.#read(reference);
     } catch (error) {
       if (!isKubernetesError(error)) throw error;
-      // The permission was withdrawn: what was read before must not be used either.
+      // The permission was revoked, so the values that were read earlier must not be used either.
       if (error.status === 403) await this.#removeFiles(cached);
       throw unreadable(reference, error.message);
     }
@@ -179,7 +179,7 @@ export class SecretFiles implements AsyncDisposable {
     await makeDirectories(dirname(link));
     const folder = await mkdtemp(`${link}_`);
     for (const [key, value] of values) await writeFile(join(folder, key), value, { mode: 0o600 });
-    // One rename changes all files, so that a certificate never stands beside the key of another one.
+    // One rename replaces all files at once, so that a certificate is never paired with the key of a different certificate.
     await symlink(basename(folder), `${folder}_link`);
     await rename(`${folder}_link`, link);
     cached.written = { version: secret.version, folder };
@@ -205,7 +205,7 @@ export class SecretFiles implements AsyncDisposable {
   async #removeFiles(cached: CachedSecret): Promise<void> {
     const { written } = cached;
     cached.written = undefined;
-    // The link stays without its target: removing it could remove one that was made meanwhile.
+    // Leave the dangling link in place, because removing it could remove a new link that was created in the meantime.
     if (written !== undefined) await rm(written.folder, { recursive: true, force: true });
   }
 }

@@ -1,6 +1,9 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 
-/** A Secret of Kubernetes. With `key`, one of its values as a file; without, the credentials of a store as a folder. */
+/**
+ * A reference to a Kubernetes Secret. With `key`, it stands for one value as a file. Without `key`, it stands for a store's credentials
+ * directory.
+ */
 export interface SecretReference {
   namespace: string;
   name: string;
@@ -9,15 +12,15 @@ export interface SecretReference {
   provider?: string | undefined;
 }
 
-/** Names and keys as Kubernetes allows them, so that none can leave its folder or change the path of a request. */
+/** Matches only names and keys that Kubernetes allows, so that none can escape its directory or change the path of a request. */
 const REFERENCE = /^secret:\/\/([a-z0-9][-a-z0-9]*)\/([a-z0-9][-.a-z0-9]*)(?:\/(\.?[-\w][-.\w]*))?$/;
 
-/** Returns what stands in the spec of a cluster in place of a path: `secret://shop/etcd-client/tls.crt`. */
+/** Returns the reference that a cluster spec contains in place of a path, such as `secret://shop/etcd-client/tls.crt`. */
 export function secretPath({ namespace, name, key }: SecretReference): string {
   return `secret://${namespace}/${name}${key === undefined ? '' : `/${key}`}`;
 }
 
-/** Returns undefined for an ordinary path. */
+/** Parses a reference to a Secret. Returns undefined for an ordinary path. */
 export function parseSecretPath(path: string): SecretReference | undefined {
   const [, namespace, name, key] = REFERENCE.exec(path) ?? [];
   return namespace === undefined || name === undefined ? undefined : { namespace, name, key };
@@ -25,7 +28,7 @@ export function parseSecretPath(path: string): SecretReference | undefined {
 
 export type SecretUse = 'etcd' | 'store' | 'identity';
 
-/** Returns the Secrets that a cluster refers to, by what they are for. */
+/** Returns the Secrets that a cluster refers to, grouped by purpose. */
 export function secretsOf(spec: ClusterSpec): Record<SecretUse, SecretReference[]> {
   const { tls, auth, maintenanceAuth, store, identityFile } = spec;
   const among = (...paths: (string | undefined)[]) => paths.flatMap((path) => parseSecretPath(path ?? '') ?? []);

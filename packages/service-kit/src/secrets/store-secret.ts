@@ -4,9 +4,9 @@ import { EtcdOpsError } from '@etcd-ops/core';
 export type SecretValues = ReadonlyMap<string, Buffer>;
 
 interface StoreKeys {
-  /** Files of the folder, each with the other keys under which a Secret may have it. */
+  /** The files of the credentials directory, each with the alternative keys under which a Secret may contain it. */
   files: Readonly<Record<string, readonly string[]>>;
-  /** One of these must be there: without a key, an adapter may turn to the identity of the pod. */
+  /** At least one of these files is required, because without credentials a store adapter may fall back to the pod's own identity. */
   signsWith: readonly string[];
 }
 
@@ -14,8 +14,8 @@ const GOOGLE_KEY = 'serviceaccount.json';
 const GOOGLE_FIELDS = ['type', 'project_id', 'private_key_id', 'private_key', 'client_email', 'universe_domain'];
 
 /**
- * The keys that each provider may take from a Secret. They are allow-lists, because a folder of credentials can also name files of the pod
- * (`tokenPath`), and Google's configuration of an external account even a command.
+ * The keys that each provider may take from a Secret. These are allow-lists, because a credentials directory can also refer to files in the
+ * pod (`tokenPath`), and Google's configuration for an external account can even run a command.
  */
 const STORE_KEYS: Readonly<Record<string, StoreKeys>> = {
   S3: {
@@ -56,7 +56,9 @@ const STORE_KEYS: Readonly<Record<string, StoreKeys>> = {
   GCS: { files: { [GOOGLE_KEY]: ['credentials.json', 'key.json'] }, signsWith: [GOOGLE_KEY] },
 };
 
-/** Returns the files of a store's folder of credentials. `shown` names the Secret. @throws EtcdOpsError STORE_CREDENTIALS */
+/**
+ * Returns the files for a store's credentials directory. `shown` is the Secret's name in messages. @throws EtcdOpsError STORE_CREDENTIALS
+ */
 export function storeValues(provider: string, secret: SecretValues, shown: string): SecretValues {
   const { files = {}, signsWith = [] } = STORE_KEYS[provider] ?? {};
   const values = new Map<string, Buffer>();
@@ -75,17 +77,17 @@ function serviceAccountKey(value: Buffer, shown: string): Buffer {
     const key = JSON.parse(value.toString().trim()) as { type?: unknown };
     if (key.type === 'service_account') return Buffer.from(JSON.stringify(key, GOOGLE_FIELDS));
   } catch {
-    // The parser's message would quote the key.
+    // Discard the parser's message, because it would quote the private key.
   }
-  throw unusable(`The Secret ${shown} does not hold the key of a service account in JSON`);
+  throw unusable(`The Secret ${shown} does not contain a service account key in JSON format`);
 }
 
 function unusable(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
     remedy: {
-      en: "Put a key of the store into it. Tokens and roles work only as the pods' own identity.",
-      zh: '请把存储的密钥放入其中。token 和角色只能作为 Pod 自身的身份使用。',
+      en: "Put an access key for the store into the Secret. Tokens and roles work only as the pods' own identity, not through a Secret.",
+      zh: '请把存储的访问凭证放入该 Secret。token 和角色只能作为 Pod 自身的身份使用。',
     },
   });
 }

@@ -1,4 +1,4 @@
-/** Blanks that YAML does not treat as such: from web pages, word processors, and Chinese and Japanese keyboards. */
+/** Space characters that YAML does not treat as spaces. They come from web pages, word processors, and Chinese and Japanese keyboards. */
 const ODD_BLANK = String.raw`\u00A0\u1680\u2000-\u200A\u202F\u205F\u3000`;
 const ZERO_WIDTH = /[\u200B-\u200D\u2060\uFEFF]/gu;
 const INDENT = new RegExp(`^[ ${ODD_BLANK}]*(?:-[ ${ODD_BLANK}]+)*`, 'u');
@@ -24,21 +24,21 @@ const FULL_WIDTH: Readonly<Record<string, string>> = {
 };
 
 /**
- * Normalizes a settings file for the YAML parser: replaces odd blanks and full-width colons around keys, and quotes schedules. Keeps values
- * and the number of lines.
+ * Normalizes a settings file for the YAML parser. It replaces unusual spaces and full-width colons around keys, and quotes cron schedules.
+ * Values and the number of lines do not change.
  */
 export function ordinaryYaml(source: string): string {
   return source.split('\n').map(ordinaryLine).join('\n');
 }
 
 function ordinaryLine(line: string): string {
-  // The fence around a block that was copied out of a chat or a README.
+  // Remove the Markdown code fence around a block that was copied from a chat or a README.
   if (/^\s*```[a-z]*\s*$/i.test(line)) return '';
   const [indent = ''] = INDENT.exec(line) ?? [];
   const rest = line.slice(indent.length).replace(/^[\u200B-\u200D\u2060\uFEFF]+/u, '');
   const plainIndent = indent.replaceAll(ZERO_WIDTH, '').replaceAll(/[^ -]/gu, ' ');
   const [found = '', key = '', colon, blanks = ''] = KEY.exec(rest) ?? [];
-  // `http://...` and `a:b` are values; only an odd blank or colon shows that a key was meant.
+  // `http://...` and `a:b` are values. Only an unusual space or a full-width colon shows that a key was meant.
   const isKey = colon === '：' || (blanks !== '' && /[^ ]/u.test(blanks));
   const plain = isKey ? `${key}: ${rest.slice(found.length)}` : rest;
   return `${plainIndent}${plain}`.replaceAll(SCHEDULE, '$1"$2"');

@@ -1,7 +1,7 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 import { isAlias, isCollection, isNode, isPair, type Document } from 'yaml';
 
-/** Explains why a valid YAML document cannot be converted to data; for users. */
+/** An error that explains to the user why a valid YAML document cannot be converted to data. */
 export class NoPlainValue extends Error {
   readonly remedy = {
     en: 'Write the value out where it is needed, instead of *alias and &anchor.',
@@ -15,7 +15,10 @@ export class NoPlainValue extends Error {
   }
 }
 
-/** Far more than a file of 10,000 clusters holds. The limit of the library counts uses of an anchor instead, and ends at 100. */
+/**
+ * This limit is far above what a file with 10,000 clusters needs. The library's own limit is unsuitable, because it allows only 100 uses of
+ * an anchor.
+ */
 const VALUES_MAX = 5_000_000;
 
 /**
@@ -25,14 +28,17 @@ const VALUES_MAX = 5_000_000;
 export function plainValue(document: Document.Parsed): unknown {
   if (sizeOf(document.contents, new Map()) > VALUES_MAX) {
     throw new NoPlainValue({
-      en: 'its aliases multiply each other to an enormous size',
+      en: 'its nested aliases expand to an enormous size',
       zh: '别名层层嵌套，展开后过大',
     });
   }
   return document.toJS({ maxAliasCount: -1 });
 }
 
-/** Counts the values of a node with its aliases written out. `anchors` has the size of each; undefined while it is being counted. */
+/**
+ * Counts the values in a node with its aliases expanded. `anchors` has the size of each anchor, or undefined while that anchor is being
+ * counted.
+ */
 function sizeOf(node: unknown, anchors: Map<string, number | undefined>): number {
   if (isPair(node)) return sizeOf(node.key, anchors) + sizeOf(node.value, anchors);
   if (isAlias(node)) {

@@ -23,7 +23,7 @@ export interface YamlFault {
 export interface ReadYaml {
   document: Document.Parsed;
   lines: LineCounter;
-  /** Only the first fault of each line: the parser often reports one mistake several times. */
+  /** The first error of each line only, because the parser often reports one mistake several times. */
   faults: YamlFault[];
 }
 
@@ -31,8 +31,8 @@ export interface ReadYaml {
 const DEPTH_MAX = 100;
 
 /**
- * Parses all YAML that users write. Empty documents, as after a last `---`, are skipped. A second document is a fault, unless `logLevel` is
- * `silent`.
+ * Parses any YAML that users write. Empty documents, such as one after a final `---`, are skipped. A second document is an error, unless
+ * `logLevel` is `silent`.
  */
 export function readYaml(source: string, options: ParseOptions & DocumentOptions & SchemaOptions): ReadYaml {
   const lines = new LineCounter();

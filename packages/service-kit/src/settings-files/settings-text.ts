@@ -7,14 +7,14 @@ interface SettingsFile {
   bytesMax: number;
   remedy: LocalizedText;
   mayBeEmpty?: boolean;
-  /** What the path `-` stands for. */
+  /** Opens the input that the path `-` stands for. */
   openInput?: () => AsyncIterable<Buffer>;
 }
 
 /**
- * Reads the text of a settings file in any encoding that editors save.
- * @throws UsageError when more than its comments is neither UTF-8 nor UTF-16, or when it is empty and may not be. When it cannot be read,
- * the error with `code`.
+ * Reads the text of a settings file in any encoding that editors commonly use.
+ * @throws UsageError if the text outside comments is neither UTF-8 nor UTF-16, or if the file is empty and must not be. If the file cannot
+ * be read, it throws an error with the given `code`.
  */
 export async function readSettingsText(
   path: string,
@@ -32,12 +32,12 @@ export async function readSettingsText(
         cause,
       });
     });
-  // An empty device means that no file is wanted.
+  // /dev/null is accepted, because it means that the user wants no settings file.
   if (mayBeEmpty || text.trim() !== '' || path === '/dev/null') return text;
   throw new UsageError([{ message: { en: `The file ${path} is empty`, zh: `文件 ${path} 是空的` }, remedy }]);
 }
 
-/** Comments mean nothing to the program, so they may be in any code page. */
+/** Decodes a YAML file. Comments are ignored by the program, so they may be in any encoding. */
 function decodeYaml(bytes: Buffer): string {
   try {
     return decodeLines(bytes);
