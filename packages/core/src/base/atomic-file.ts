@@ -3,15 +3,16 @@ import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /**
- * Writes a small file atomically: after a crash, either the whole old or the whole new content is there. Steps: temporary file in the same
- * directory, fsync, rename, fsync of the directory. The mode is 0600, or 0640 with a `readerGid`. Errors are those of node:fs.
+ * Writes a small file atomically, so that after a crash it has either the whole old or the whole new content. It writes a temporary file in
+ * the same directory, syncs it, renames it, and syncs the directory. The mode is 0600, or 0640 with a `readerGid`. It throws the errors of
+ * node:fs.
  */
 export async function writeFileAtomic(
   path: string,
   bytes: Uint8Array,
   { readerGid }: { readerGid?: number | undefined } = {},
 ): Promise<void> {
-  // A random name, because in containers that share a volume several processes may have the same id.
+  // Use a random name, because processes in containers that share a volume may have the same pid.
   const temporary = `${path}.${randomUUID()}.tmp`;
   try {
     const file = await open(temporary, 'wx', 0o600);

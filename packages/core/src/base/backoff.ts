@@ -8,7 +8,7 @@ export interface Backoff {
 
 /** Returns the delay of an exponential backoff after an attempt, which is counted from 1. It has no jitter. */
 export function backoffMs(attempt: number, { firstMs, maxMs, factor = 2 }: Backoff): number {
-  // The power must stay finite, because a first delay of 0 times Infinity is not a number.
+  // Keep the power finite, because a first delay of 0 times Infinity is NaN.
   return Math.min(firstMs * Math.min(factor ** (attempt - 1), Number.MAX_SAFE_INTEGER), maxMs);
 }
 

@@ -1,6 +1,6 @@
 /**
- * Bytes [start, end) of a buffer, in one object that its owner moves along the buffer. A separate view for each of a million rows would
- * keep the garbage collector busy. Valid only until the owner moves it.
+ * A reusable view of the bytes [start, end) of a buffer, which its owner moves along the buffer. Creating a separate view for each of a
+ * million rows would keep the garbage collector busy. The contents are valid only until the owner moves the view.
  */
 export class ByteSlice {
   bytes: Buffer = Buffer.alloc(0);

@@ -6,10 +6,10 @@ import { zodOptions } from './zod-options.ts';
 
 /** Maximum size of a repository document (manifest, timeline.json, cluster.json). */
 export const DOCUMENT_BYTES_MAX = 1024 * 1024;
-/** Maximum nesting depth. Our documents are flatter; a deeper one could only exhaust the stack. */
+/** The maximum nesting depth. Valid documents are much flatter, and a very deep one would exhaust the stack. */
 const DEPTH_MAX = 32;
 
-/** A later etcd-ops has written the document. It cannot be used here, and MUST NOT be replaced or removed. */
+/** Thrown for a document that a later version of etcd-ops wrote. This version cannot use it, and MUST NOT replace or delete it. */
 export class LaterFormatError extends EtcdOpsError {}
 
 /** A kind of small JSON document that carries its own checksum. */
@@ -22,7 +22,7 @@ export interface DocumentKind<T> {
   damage: SpecificCode;
 }
 
-/** Describes a kind of record in a repository. All of them are still in their first version. */
+/** Describes a kind of record in a repository. All record kinds are at version 1. */
 export function recordKind<T>(name: string, schema: () => z.ZodType<T>): DocumentKind<T> {
   return { name, version: 1, schema, damage: 'MANIFEST_DAMAGED' };
 }
@@ -41,16 +41,16 @@ export function encodeDocument<T extends object>(kind: DocumentKind<T>, value: T
 }
 
 /**
- * Decodes a document. Unknown fields are accepted and dropped; everything else must match the schema and the checksum.
- * @throws EtcdOpsError with the kind's code, naming the rule.
+ * Decodes a document. Unknown fields are accepted and dropped. Everything else must match the schema and the checksum.
+ * @throws EtcdOpsError with the kind's error code, which says which check failed.
  */
 export function decodeDocument<T>(kind: DocumentKind<T>, bytes: Uint8Array): T {
-  if (bytes.length > DOCUMENT_BYTES_MAX) throw damaged(kind, `${bytes.length} bytes are more than it may have`);
+  if (bytes.length > DOCUMENT_BYTES_MAX) throw damaged(kind, `its size of ${bytes.length} bytes exceeds the limit`);
   const parsed = parseJson(kind, bytes);
   const { checksum, ...rest } = parsed;
   const isLater = typeof rest['version'] === 'number' && rest['version'] > kind.version;
   if (typeof checksum !== 'string' && !isLater) throw damaged(kind, 'it has no checksum');
-  // The version is checked first, because a later one may calculate its checksum differently.
+  // The version is checked first, because a later version may calculate its checksum differently.
   if (rest['version'] !== kind.version) throw unknownVersion(kind, rest['version']);
   if (sha256(canonicalJson(rest, kind, 0)) !== checksum) {
     throw damaged(kind, 'its fields do not match its checksum');
@@ -92,7 +92,7 @@ function unknownVersion<T>(kind: DocumentKind<T>, version: unknown): EtcdOpsErro
   return new (version > kind.version ? LaterFormatError : EtcdOpsError)(kind.damage, {
     message: `The ${kind.name} has version ${version}, and this etcd-ops reads version ${kind.version}`,
     remedy: {
-      en: 'If it is sound, a newer etcd-ops wrote it: use that version or a later one.',
+      en: 'Unless the file is damaged, a newer etcd-ops wrote it: use that version or a later one.',
       zh: '若该文件完好，则它是由更新版本的 etcd-ops 写入的：请使用该版本或更新的版本。',
     },
   });

@@ -4,19 +4,19 @@ import { EtcdOpsError } from './errors.ts';
 export interface Clock {
   /** Milliseconds since the epoch, for timestamps, stored expiry dates and cron schedules. Durations use `monotonicMs`. */
   now(): number;
-  /** A clock whose time is never set may leave this out. */
+  /** Returns monotonic milliseconds. A clock whose time never jumps may omit this method. */
   monotonic?(): number;
   /** Resolves after `ms`. @throws EtcdOpsError CANCELLED as soon as the signal is aborted. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
-/** setTimeout fires at once for delays above 2^31 - 1 ms. */
+/** The longest possible timer delay. setTimeout fires immediately for delays above 2^31 - 1 ms. */
 export const SLEEP_MS_MAX = 2 ** 31 - 1;
 
 export const systemClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.timeOrigin + performance.now(),
-  // Written by hand, because the promise of node:timers/promises takes twice the memory, and a fleet has thousands of sleeping tasks.
+  // This does not use node:timers/promises, whose promise takes twice the memory, because a fleet has thousands of sleeping tasks.
   sleep(ms, signal) {
     if (signal?.aborted === true) return Promise.reject(cancelled(signal.reason));
     const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -34,7 +34,7 @@ export const systemClock: Clock = {
   },
 };
 
-/** Reads the time for durations and deadlines. It never jumps, but it may stand still while the machine is suspended. */
+/** Returns the time to use for durations and deadlines. It never jumps, but it may not advance while the machine is suspended. */
 export function monotonicMs(clock: Pick<Clock, 'now' | 'monotonic'> = systemClock): number {
   return clock.monotonic?.() ?? clock.now();
 }
@@ -47,11 +47,11 @@ export function cancelled(cause?: unknown): EtcdOpsError {
 }
 
 /**
- * Sleeps between two polls of a command that can be continued.
- * @throws EtcdOpsError CANCELLED, which says how to continue.
+ * Sleeps between two polls of a command that can be resumed.
+ * @throws EtcdOpsError CANCELLED, whose message says how to resume.
  */
 export async function pause(ms: number, signal?: AbortSignal, clock: Clock = systemClock): Promise<void> {
   await clock.sleep(ms, signal).catch(() => {
-    throw new EtcdOpsError('CANCELLED', { message: 'It was interrupted; the same command continues it' });
+    throw new EtcdOpsError('CANCELLED', { message: 'The command was interrupted; run it again to continue' });
   });
 }

@@ -1,4 +1,6 @@
-/** Compares bytewise; a prefix sorts first. Keys are short and differ early, so a loop is faster than the call of Buffer.compare. */
+/**
+ * Compares bytewise, so a prefix sorts first. A loop is faster here than calling Buffer.compare, because keys are short and differ early.
+ */
 export function compareBytes(
   left: Uint8Array,
   leftStart: number,

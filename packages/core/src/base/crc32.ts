@@ -6,7 +6,7 @@ export const ISO_3309: CrcPolynomial = { reflected: 0xedb88320, multiple: [300, 
 
 /** Below this size, zlib is faster. */
 const LONG_BYTES = 32 * 1024;
-/** WebAssembly is compiled only after this many bytes in long parts, when it is likely to pay. */
+/** The WebAssembly kernel is compiled only after this many bytes of long inputs, when the cost is likely to pay off. */
 const KERNEL_BYTES_MIN = 4 * 1024 * 1024;
 /** On ARM, zlib uses the processor's CRC instructions. */
 const IS_KERNEL_FASTER = process.arch === 'x64';
@@ -24,7 +24,7 @@ export function crc32(bytes: Uint8Array, previous = 0): number {
 /** A cache of x^(8 * 2^n) at index n. Multiplying a CRC by that entry shifts it past 2^n following bytes. */
 const shifts = [1 << 23];
 
-/** Returns the CRC-32 of two parts, one after the other, from that of each. */
+/** Returns the CRC-32 of two concatenated parts, given the CRC-32 of each part. */
 export function joinCrc32(first: number, second: number, secondBytes: number): number {
   for (let bit = 0, left = secondBytes; left > 0; bit++, left = Math.floor(left / 2)) {
     const shift = (shifts[bit] ??= multiply(shifts[bit - 1]!, shifts[bit - 1]!));

@@ -2,7 +2,10 @@ import type { ErrorCode } from './error-codes.ts';
 import { describeError, EtcdOpsError, type FailureFacts, isEtcdOpsError, type SpecificCode } from './errors.ts';
 import type { Remedy, Surface } from './remedy/remedy.ts';
 
-/** A backup object that is damaged or missing, so that a restore may plan again without it. `rule` says which check it failed. */
+/**
+ * The error for a backup object that is damaged or missing. A restore can then make a new plan without the object. `rule` says which check
+ * failed.
+ */
 export class DamagedObjectError extends EtcdOpsError {
   readonly objectKey: string;
 
@@ -33,7 +36,7 @@ export class DamagedObjectError extends EtcdOpsError {
       cause: this.cause,
       facts: { newest: revision, timeline },
       remedy: (say) => ({
-        en: `Without it, revision ${revision} of timeline ${timeline} is the newest that can be restored; ask for it with ${flags(say)}.`,
+        en: `Without this object, revision ${revision} of timeline ${timeline} is the newest that can be restored; select it with ${flags(say)}.`,
         zh: `不使用该对象时，最新可恢复到 revision ${revision}：加上 ${flags(say)}。`,
       }),
     });
@@ -41,8 +44,9 @@ export class DamagedObjectError extends EtcdOpsError {
 }
 
 /**
- * Runs work in layered mode, which reads a local full snapshot in place instead of copying it. Damage then shows only when a page is read.
- * In that case the work is repeated with a copy, whose restore checks the full first and can fall back to other backups.
+ * Runs work in layered mode, which reads a local full snapshot in place instead of copying it. Damage is then detected only when a page is
+ * read. In that case, the work is repeated with a restored copy, because a restore checks the snapshot first and can fall back to other
+ * backups.
  */
 export async function layeredIfSound<Result>(work: (isLayered: boolean) => Promise<Result>): Promise<Result> {
   try {
@@ -53,7 +57,7 @@ export async function layeredIfSound<Result>(work: (isLayered: boolean) => Promi
   }
 }
 
-/** Error codes that prove damaged bytes. Other errors (disk, store, cancellation) say nothing about the object. */
+/** The error codes that mean that the bytes are damaged. Other errors (disk, store, cancellation) say nothing about the object. */
 const DAMAGE_CODES: readonly ErrorCode[] = [
   'BOLT_DAMAGED',
   'MVCC_DAMAGED',
@@ -75,8 +79,9 @@ export async function blaming<Result>(objectKey: string, work: () => Promise<Res
 }
 
 /**
- * Converts the error of a local object that could not be opened. A missing object counts as damaged, so that the plan avoids it. An object
- * without read permission, or temporarily unreadable, is still good: avoiding it would restore less than the repository holds.
+ * Converts the error for a local object that could not be opened. A missing object counts as damaged, so that the restore plan avoids it.
+ * An object without read permission, or one that is temporarily unreadable, is still intact. Avoiding it would restore less than the
+ * repository contains.
  */
 export function asUnopened(objectKey: string, cause: unknown): EtcdOpsError {
   if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') {
@@ -89,7 +94,7 @@ export function asUnopened(objectKey: string, cause: unknown): EtcdOpsError {
   });
 }
 
-/** Wraps an error that proves damage in a `DamagedObjectError` for this object. Returns other errors unchanged. */
+/** Wraps an error that indicates damage in a `DamagedObjectError` for this object. Returns other errors unchanged. */
 export function asDamageOf(objectKey: string, error: unknown): unknown {
   if (error instanceof DamagedObjectError || !isEtcdOpsError(error) || !DAMAGE_CODES.includes(error.code)) return error;
   return new DamagedObjectError(error.code, objectKey, { rule: describeError(error), cause: error });

@@ -4,8 +4,8 @@ const UNITS_MS: Record<string, number> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_
 export const DURATION_PATTERN = /^(\d+(\.\d+)?(ms|s|m|h|d))+$/;
 
 /**
- * Parses `10s`, `1m30s`, `500ms` or `0` into milliseconds; undefined when the text is no duration. The syntax is Go's, as in the flags,
- * which load nothing else from core.
+ * Parses `10s`, `1m30s`, `500ms` or `0` into milliseconds. Returns undefined if the text is not a duration. The syntax is that of Go. The
+ * flag parser uses this file without loading the rest of core.
  */
 export function durationMs(text: string): number | undefined {
   if (text === '0') return 0;

@@ -1,8 +1,8 @@
 const ASSIGNMENT = /^[ \t]*(\w+)[ \t]*=[ \t]*(?:"((?:\\.|[^"\\])*)"|'([^']*)')?[ \t]*((?:\\.|[^\n\\])*)/gms;
 
 /**
- * Returns the names and values of an `EnvironmentFile` in their order, by the rules of systemd.exec(5). Unlike in a shell or for Node's
- * `parseEnv`, blanks and `#` inside a value belong to it, and nothing is expanded.
+ * Returns the names and values in an `EnvironmentFile`, in order, following the rules of systemd.exec(5). Unlike in a shell or in Node's
+ * `parseEnv`, spaces and `#` inside a value are part of the value, and nothing is expanded.
  */
 export function parseEnvironmentFile(text: string): [string, string][] {
   const unescape = (value: string, escaped: RegExp): string =>

@@ -1,8 +1,8 @@
 import type { Remedy } from './remedy/remedy.ts';
 
-/** Description of a failure, independent of where it happens. */
+/** The general description of an error code, which is the same wherever the error occurs. */
 export interface ErrorCodeFacts {
-  /** Process exit code; one per family, so that scripts can distinguish the families. */
+  /** The exit code of the process. Each family of errors has its own, so that scripts can distinguish the families. */
   exit: number;
   cause: string;
   remedy: Remedy<string>;

@@ -5,20 +5,21 @@ import { renderOn, type Surface } from './remedy/remedy.ts';
 import { STORE_ERROR_CODES } from './store-error-codes.ts';
 
 /**
- * Registry of failures: each code with its cause and remedy. Exit codes: 1 unexpected, 2 usage, 3 nothing to do, 4 damaged data, 5 not
- * restorable, 6 no backup, 7 target occupied, 8 etcd, 9 store, 10 bus, 11 proof failed, 12 environment, 13 no key.
+ * All error codes, each with its general cause and remedy. The exit codes are: 1 unexpected error, 2 usage, 3 nothing to do, 4 damaged
+ * data, 5 not restorable, 6 no backup, 7 target occupied, 8 etcd, 9 store, 10 NATS, 11 verification failed, 12 environment, 13 no
+ * decryption key.
  */
 export const ERROR_CODES = {
   USAGE: {
     exit: 2,
     cause: 'The command line or configuration is wrong.',
-    remedy: 'Correct the option named; --help-all lists them all.',
+    remedy: 'Correct the option that the message names; --help-all lists all options.',
     retriable: false,
   },
   CONFIG_INVALID: {
     exit: 2,
     cause: 'A configuration value is missing, unknown or out of range.',
-    remedy: 'Correct the setting named.',
+    remedy: 'Correct the setting that the message names.',
     retriable: false,
   },
   NOTHING_TO_DO: { exit: 3, cause: 'There was nothing to do.', remedy: 'No action is needed.', retriable: false },
@@ -27,9 +28,9 @@ export const ERROR_CODES = {
 
   REVISION_NOT_RESTORABLE: {
     exit: 5,
-    cause: 'No chain of snapshots covers that revision.',
+    cause: 'No backup chain covers that revision.',
     remedy: (say) =>
-      `\`list\` shows the restorable ranges. Revisions from before a restore belong to an earlier timeline: name it with ${say.option('timeline')}.`,
+      `\`list\` shows the restorable ranges. Revisions from before a restore belong to an earlier timeline: select that timeline with ${say.option('timeline')}.`,
     retriable: false,
   },
   TIME_NOT_RESTORABLE: {
@@ -40,99 +41,103 @@ export const ERROR_CODES = {
   },
   NEWEST_NOT_RESTORABLE: {
     exit: 5,
-    cause: 'More was captured than can be restored: objects in between are missing or damaged.',
+    cause:
+      'Newer backups exist but cannot be restored, because objects before them in the chain are missing or damaged.',
     remedy: (say) =>
-      `Bring them back, or accept an older state: ${say.option('revision')}, or ${say.option('allow-older')}.`,
+      `Recover those objects, or accept an older state with ${say.option('revision')} or ${say.option('allow-older')}.`,
     retriable: false,
   },
   LOSS_OPEN: {
     exit: 5,
-    cause: 'etcd came back without its data and was backed up, so the newest backup lacks that data.',
+    cause: 'etcd restarted without its data and was then backed up, so the newest backup does not contain that data.',
     remedy: (say) =>
-      `Choose the state before or after the loss with ${say.option('timeline')}. If the loss was intended, \`unpin\` closes it.`,
+      `Choose the state before or after the loss with ${say.option('timeline')}. If the loss was intended, run \`unpin\` to acknowledge it.`,
     retriable: false,
   },
   NO_BACKUP: {
     exit: 6,
-    cause: 'The repository holds no complete full snapshot.',
-    remedy: 'Check the bucket and the cluster name; start `etcd-ops snapshot` if it never ran.',
+    cause: 'The repository contains no complete full snapshot.',
+    remedy: 'Check the bucket and the cluster name. If no backup was ever taken, start `etcd-ops snapshot`.',
     retriable: false,
   },
   HOST_FILES_MISSING: {
     exit: 6,
-    cause: 'No full before this moment has files of that host beside it.',
-    remedy: (say) => `Back them up with \`snapshot --with-files\`; ${say.command('list')} shows what there is.`,
+    cause: "No full snapshot before this point in time has that host's files stored with it.",
+    remedy: (say) =>
+      `Back up the files with \`snapshot --with-files\`; ${say.command('list')} shows which host files exist.`,
     retriable: false,
   },
   BACKUP_STALE: {
     exit: 6,
-    cause: 'The newest backup, or the newest proof of one, is older than allowed.',
-    remedy: (say) => `Look at ${say.command('status')}; start \`etcd-ops snapshot\` if it does not run.`,
+    cause: 'The newest backup, or the newest verification of a backup, is older than allowed.',
+    remedy: (say) => `Check ${say.command('status')}, and start \`etcd-ops snapshot\` if it is not running.`,
     retriable: false,
   },
   TARGET_OCCUPIED: {
     exit: 7,
-    cause: 'The target directory already holds data.',
+    cause: 'The target directory already contains data.',
     remedy: 'Choose another directory, or move the old one away; etcd-ops never overwrites data.',
     retriable: false,
   },
   TARGET_REFUSED: {
     exit: 7,
-    cause: 'The target directory is not below a root that this restorer may write to.',
-    remedy: 'Ask for a directory below a configured restore root.',
+    cause: 'The target directory is not inside a restore root, so this restorer may not write to it.',
+    remedy: 'Choose a directory inside a configured restore root.',
     retriable: false,
   },
   MIRROR_RANGE_OCCUPIED: {
     exit: 7,
-    cause: 'Other data, or another mirror, has the keys at the target that this mirror would write.',
+    cause:
+      'The key range that this mirror would write in the target cluster contains other data, or belongs to another mirror.',
     remedy:
-      'Mirror below a prefix of its own with --to-prefix, or make the range equal to the source with --replace: that deletes keys which the source does not have.',
+      'Mirror to a separate prefix with --to-prefix, or make the range equal to the source with --replace, which deletes the keys that the source does not have.',
     retriable: false,
   },
   MIRROR_ONTO_SOURCE: {
     exit: 7,
-    cause: 'A mirror onto its own source deletes what the source wrote since, or copies its own copies.',
+    cause: 'Mirroring a cluster onto itself would delete newer writes, or copy the copied keys again.',
     remedy:
-      'Check --to-endpoints. If the target is another cluster, such as one restored from these backups, begin the mirror with --other-cluster.',
+      'Check --to-endpoints. If the target really is another cluster, such as one restored from these backups, start the mirror with --other-cluster.',
     retriable: false,
   },
   MIRROR_RANGE_CHANGED: {
     exit: 7,
-    cause: 'The mirror found a write that is not its own, and stopped so that nothing of it is lost.',
+    cause:
+      'Another client wrote to the mirrored key range. The mirror stopped, so that it does not overwrite that write.',
     remedy:
-      'Stop that client, then run the mirror with --replace: it makes the range equal to the source again. --foreign-writes overwrite does so by itself.',
+      'Stop that client, then run the mirror with --replace, which makes the range equal to the source again. With --foreign-writes overwrite, the mirror does this automatically.',
     retriable: false,
   },
   MIRROR_PROMOTED: {
     exit: 7,
-    cause: 'The target was handed over to its clients; the mirror does not write to it any more.',
+    cause: 'The target cluster was promoted for use by its own clients, so the mirror no longer writes to it.',
     remedy:
-      'Nothing is needed. To mirror again, and lose what was written there since: `etcd-ops mirror resume --replace`.',
+      'No action is needed. To mirror again, and lose everything written to the target since the promotion, run `etcd-ops mirror resume --replace`.',
     retriable: false,
   },
   MEMBER_ALONE: {
     exit: 7,
     cause:
-      'A member that is restored alone diverges from the others: it misses entries that they agreed on, or starts from another state.',
-    remedy: 'Replace it in the running cluster, or restore all members to the same revision.',
+      'A member that is restored alone diverges from the other members: it is missing entries that they committed, or starts from a different state.',
+    remedy: 'Replace the member in the running cluster, or restore all members to the same revision.',
     retriable: false,
   },
   DATA_DIR_FOREIGN: {
     exit: 7,
-    cause: 'The directory is not the data of this cluster.',
-    remedy: 'Check --data-dir, --bucket and --cluster-name; nothing was touched.',
+    cause: 'The directory does not contain the data of this cluster.',
+    remedy: 'Check --data-dir, --bucket and --cluster-name; nothing was changed.',
     retriable: false,
   },
   DATA_DIR_IN_USE: {
     exit: 7,
     cause: 'An etcd or another restore is using the data directory.',
-    remedy: 'Stop that etcd first; nothing was touched.',
+    remedy: 'Stop that etcd first; nothing was changed.',
     retriable: true,
   },
   DATA_DIR_BROKEN: {
     exit: 4,
-    cause: 'etcd would not start from the data directory, or would start with less than it had.',
-    remedy: 'Restore it: `etcd-ops ensure --yes` moves it aside first.',
+    cause: 'etcd would not start from the data directory, or would start with some of its data missing.',
+    remedy: 'Restore the directory with `etcd-ops ensure --yes`, which moves the old data aside first.',
     retriable: false,
   },
 
@@ -140,21 +145,21 @@ export const ERROR_CODES = {
   ...STORE_ERROR_CODES,
   LIMIT_EXCEEDED: {
     exit: 9,
-    cause: 'Something is larger than the limit that protects memory.',
-    remedy: 'Raise the limit named if the size is right.',
+    cause: 'An input exceeds a size limit that protects against running out of memory.',
+    remedy: 'If the size is correct, increase the limit that the message names.',
     retriable: false,
   },
   PLANS_BUSY: {
     exit: 9,
-    cause: 'Other requests to undelete keys take the memory that a service has for their plans.',
+    cause: 'Other undelete requests are using all the memory that the service has for planning.',
     remedy: 'Repeat the request in a minute, or select fewer keys.',
     retriable: true,
   },
 
   CRITICAL_PROBLEM: {
     exit: 8,
-    cause: 'The cluster does not serve, data is gone, or new changes are not protected.',
-    remedy: 'Follow the first problem that `check` has printed.',
+    cause: 'The cluster is not serving requests, data has been lost, or new changes are not being backed up.',
+    remedy: 'Follow the advice for the first problem that `check` has printed.',
     retriable: false,
   },
   DELETION_ALARM: {
@@ -166,66 +171,69 @@ export const ERROR_CODES = {
   },
   NOTIFICATION_REFUSED: {
     exit: 12,
-    cause: 'A receiver did not take the notification.',
-    remedy: 'Check its address, its format and its secret.',
+    cause: 'A receiver did not accept the notification.',
+    remedy: "Check the receiver's address, format and secret.",
     retriable: false,
   },
   KEYS_LOST: {
     exit: 8,
     cause: 'Most keys disappeared at once, or the endpoints now belong to another cluster.',
-    remedy: 'If that was not intended, restore the state before it; otherwise release its pin with `etcd-ops unpin`.',
+    remedy:
+      'If that was not intended, restore the earlier state. Otherwise, release the pin on that state with `etcd-ops unpin`.',
     retriable: false,
   },
   BACKUP_OF_OTHERS: {
     exit: 7,
     cause: 'The newest backups belong to another cluster.',
     remedy: (say) =>
-      `Name the timeline of this one with ${say.option('timeline')}, or allow it with --allow-other-cluster; nothing was touched.`,
+      `Select this cluster's timeline with ${say.option('timeline')}, or accept the other cluster's backups with --allow-other-cluster; nothing was changed.`,
     retriable: false,
   },
   REPOSITORY_IN_USE: {
     exit: 9,
-    cause: 'Another daemon stores the backups of its cluster under this name.',
+    cause: 'Another daemon is backing up its cluster under the same name.',
     remedy:
-      'For another cluster, name a repository of its own with --cluster-name; for the same one, try again after the next delta of that daemon.',
-    // The other daemon may end.
+      "If this is a different cluster, give it its own repository with --cluster-name. If it is the same cluster, try again after the other daemon's next delta.",
+    // The other daemon may stop.
     retriable: true,
   },
   REPOSITORY_GONE: {
     exit: 9,
-    cause: 'The folder of a local store has lost all its backups, as when its disk is no longer mounted.',
+    cause:
+      'The directory of a local store has lost all its backups, for example because its disk is no longer mounted.',
     remedy:
-      'Mount the disk again; new changes wait until then. If the backups are lost for good, begin anew with `etcd-ops snapshot --once` and the flags of the daemon. If there is an off-site copy, first copy it back: docs/operations/copies.md#when-the-first-store-is-lost.',
+      'Mount the disk again; new changes stay in the backlog until then. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon. If there is an off-site copy, copy it back first: docs/operations/copies.md#when-the-first-store-is-lost.',
     retriable: true,
   },
 
   CLUSTER_SPEC_CHANGED: {
     exit: 10,
     cause: 'The configuration of the cluster was changed in the meantime.',
-    remedy: 'Look at it with `etcd-ops cluster show`, and edit it again.',
+    remedy: 'Review the configuration with `etcd-ops cluster show`, and edit it again.',
     retriable: false,
   },
   REQUEST_EXPIRED: {
     exit: 10,
     cause: 'No service started the request before its deadline.',
-    remedy: 'Start a restorer of that pool (ETCD_OPS_RESTORE_POOL), then ask again.',
+    remedy: 'Start a restorer for that pool (ETCD_OPS_RESTORE_POOL), then repeat the request.',
     retriable: false,
   },
   BUS_UNREACHABLE: {
     exit: 10,
     cause: 'NATS could not be reached.',
-    remedy: 'Check the URL, the credentials and whether nats-server runs.',
+    remedy: 'Check the URL, the credentials and whether nats-server is running.',
     retriable: true,
   },
   BUS_FENCED: {
     exit: 10,
-    cause: 'Another writer wrote to the event stream of this cluster.',
-    remedy: 'The writer restarts by itself; if this recurs, check that only one owner is configured.',
+    cause: 'Another process wrote to the event stream of this cluster.',
+    remedy:
+      'Capture restarts automatically. If this happens again, check that only one owner is configured for the cluster.',
     retriable: true,
   },
   BUS_MESSAGE_INVALID: {
     exit: 10,
-    cause: 'A message does not follow its schema.',
+    cause: 'A NATS message does not match its schema.',
     remedy: 'Check that all services run compatible versions.',
     retriable: false,
   },
@@ -233,27 +241,27 @@ export const ERROR_CODES = {
     exit: 10,
     cause: 'A newer version of etcd-ops wrote this message or record in NATS.',
     remedy:
-      'Update this service or command, too; until then it skips what it cannot read and processes everything else.',
+      'Upgrade this service or command too. Until then, it skips what it cannot read and processes everything else.',
     // A newer service may process it in the meantime.
     retriable: true,
   },
   BUS_FAILED: {
     exit: 10,
-    cause: 'JetStream refused or failed.',
-    remedy: 'See the message of the server.',
+    cause: 'NATS JetStream rejected the request or failed.',
+    remedy: 'See the error message from the NATS server.',
     retriable: true,
   },
   NATS_SECRETS_FAILED: {
     exit: 10,
-    cause: 'The API server of Kubernetes could not be reached, or refused the Secret of a NATS user.',
+    cause: 'The Kubernetes API server could not be reached, or denied access to the Secret of a NATS user.',
     remedy: 'Check that the namespace exists, and that this user may get, create and patch the Secret.',
     retriable: true,
   },
 
   PROOF_FAILED: {
     exit: 11,
-    cause: 'Two things that must be equal differ, or a test restore did not pass.',
-    remedy: 'Do not rely on the object named; take a full and check the cluster.',
+    cause: 'Verification found a difference in data that must be identical, or a test restore did not pass.',
+    remedy: 'Do not rely on the backup that the message names. Take a new full snapshot, and check the cluster.',
     retriable: false,
   },
 
@@ -261,7 +269,7 @@ export const ERROR_CODES = {
     exit: 13,
     cause: 'A backup is encrypted, and none of the available identities can decrypt it.',
     remedy: (say) =>
-      `Give the identity of one of its recipients with ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.`,
+      `Give the private key (identity) of one of the backup's recipients with ${say.option('identity-file')}, or with ETCD_OPS_IDENTITY_FILE for services.`,
     retriable: false,
   },
   IDENTITY_COMMAND_FAILED: {
@@ -279,14 +287,14 @@ export const ERROR_CODES = {
   },
   HOST_UNREACHABLE: {
     exit: 8,
-    cause: 'A host did not answer ssh, or its connection broke.',
-    remedy: 'Check that `ssh` logs in there, and run the same command again.',
+    cause: 'A host did not respond to ssh, or the connection was lost.',
+    remedy: 'Check that you can log in to that host with `ssh`, and run the same command again.',
     retriable: false,
   },
   HOST_FAILED: {
     exit: 12,
-    cause: 'A host lacks something that is needed, or a step failed there.',
-    remedy: 'Correct that on the host, and run the same command again.',
+    cause: 'A prerequisite is missing on a host, or a step failed there.',
+    remedy: 'Fix the problem on that host, and run the same command again.',
     retriable: false,
   },
   HOST_UNSUPPORTED: {
@@ -297,77 +305,78 @@ export const ERROR_CODES = {
   },
   RECOVERY_RUNNING: {
     exit: 7,
-    cause: 'Another recovery of these hosts has not ended.',
-    remedy: 'Wait for its end. The lock of a command that was cut off ends within two minutes.',
+    cause: 'Another recovery of these hosts has not finished.',
+    remedy: 'Wait for that recovery to finish. If its command was interrupted, its lock expires within two minutes.',
     retriable: false,
   },
   SECRET_UNREADABLE: {
     exit: 12,
-    cause: 'A Secret of Kubernetes that a cluster refers to cannot be read.',
-    remedy: '`kubectl describe` of the EtcdBackup and of its EtcdStore says which Secret is missing.',
+    cause: 'A Kubernetes Secret that a cluster refers to cannot be read.',
+    remedy: 'Run `kubectl describe` on the EtcdBackup and its EtcdStore to see which Secret is missing.',
     retriable: true,
   },
   STATE_DIR_LOCKED: {
     exit: 12,
     cause: 'Another daemon uses this state directory.',
     remedy:
-      'For another cluster, give this one a --cluster-name of its own: a --state-dir alone would leave both in one repository. For the same cluster, one daemon is enough.',
+      'If this is a different cluster, give it its own --cluster-name, because changing only --state-dir would leave both clusters in one repository. If it is the same cluster, one daemon is enough.',
     retriable: false,
   },
   BACKUP_RUNNING: {
     exit: 12,
     cause: 'Another `snapshot --once` is backing up this cluster.',
-    remedy: 'Wait until it has ended; its full is as new as this one would be.',
+    remedy: 'Wait for it to finish. Its full snapshot is as recent as this one would be.',
     retriable: true,
   },
   DISK_FAILED: {
     exit: 12,
-    cause: 'The local disk refused or failed.',
-    remedy: 'Check free space, rights and the health of the disk.',
+    cause: 'An operation on the local disk failed.',
+    remedy: 'Check the free disk space, the permissions and the health of the disk.',
     retriable: false,
   },
   HOST_FILES_REFUSED: {
     exit: 12,
-    cause: 'A file named with --with-files is missing, unreadable, too large or no ordinary file.',
+    cause: 'A file given with --with-files is missing, unreadable, too large or not a regular file.',
     remedy: 'Correct --with-files, or leave the file out with --files-exclude. The backups of etcd continue.',
     retriable: false,
   },
   SPOOL_FULL: {
     exit: 12,
-    cause: 'The local disk has no space for a snapshot that waits for its upload.',
-    remedy: 'Free space there, or set ETCD_OPS_SPOOL_DIR to a larger disk; the daemon tries again by itself.',
+    cause: 'The spool directory has no space for a snapshot that is waiting to be uploaded.',
+    remedy:
+      'Free up space on that disk, or set ETCD_OPS_SPOOL_DIR to a directory on a larger disk. The daemon retries automatically.',
     retriable: true,
   },
   MEMORY_FULL: {
     exit: 12,
     cause: "The work would exceed the memory limit of a service's container.",
-    remedy: 'Raise that limit.',
+    remedy: "Increase the container's memory limit.",
     retriable: false,
   },
   SPOOL_DAMAGED: {
     exit: 12,
-    cause: 'A snapshot changed on the local disk before its upload.',
-    remedy: 'Nothing was stored, and the daemon tries again; check the disk and the memory of this machine.',
+    cause: 'A snapshot changed on the local disk before it was uploaded.',
+    remedy: 'Nothing was uploaded, and the daemon retries. Check the disk and the memory of this machine.',
     retriable: true,
   },
   STOP_TIMED_OUT: {
     exit: 1,
-    cause: 'A service was still waiting, most likely for the store, NATS or etcd, when the time for stopping ran out.',
+    cause: 'The shutdown timed out while a service was still waiting, most likely for the store, NATS or etcd.',
     remedy: (say) =>
-      `Start it again: it continues from what is stored. ${say.command('check')} tests etcd and the store.`,
+      `Start the process again; it resumes from the stored backups. ${say.command('check')} tests etcd and the store.`,
     retriable: false,
   },
   CANCELLED: {
     exit: 130,
     cause: 'The operation was cancelled.',
-    remedy: 'Start it again if that was not intended.',
+    remedy: 'If that was not intended, start the operation again.',
     retriable: false,
   },
 } as const satisfies Record<string, ErrorCodeFacts>;
 
 export type ErrorCode = keyof typeof ERROR_CODES;
 
-/** Returns the English remedy of the failures that bring none of their own. */
+/** Returns the general English remedy of an error code, for errors that have no remedy of their own. */
 export function generalRemedy(code: ErrorCode, say?: Surface): string {
   return renderOn<string>(ERROR_CODES[code].remedy, say);
 }

@@ -11,27 +11,27 @@ export type FailureFacts = Readonly<Record<string, string | number | undefined>>
 export interface ErrorDetails {
   /** What happened to which object, in one sentence that names the file, key, endpoint or revision. */
   message: string | Remedy;
-  /** Replaces the code's general remedy by a more specific one. */
+  /** A more specific remedy, which replaces the general remedy of the error code. */
   remedy?: Remedy;
   /** `key`, `path`, `revision`, `endpoint` and other parameters that translated sentences need; never a secret. */
   facts?: FailureFacts;
   cause?: unknown;
-  /** The same call would fail again, although errors with this code can usually be retried. */
+  /** Whether the same call would fail again, even though errors with this code can usually be retried. */
   isFinal?: boolean;
 }
 
-/** Codes that cover hundreds of different mistakes, so that no sentence of the code could say what is wrong. */
+/** The codes for user mistakes. Each covers hundreds of different mistakes, so no general sentence could say what is wrong. */
 type MistakeCode = 'USAGE' | 'CONFIG_INVALID';
 
 /** Codes whose Chinese sentence is built from the facts of the failure. */
 export type SpecificCode = Exclude<ErrorCode, MistakeCode>;
 
-/** Details whose remedy may be English only, because the Chinese one is built from their facts. */
+/** Details whose remedy may be English only, because the Chinese remedy is built from their facts. */
 export interface RelayedDetails extends Omit<ErrorDetails, 'remedy'> {
   remedy?: Remedy<string | LocalizedText>;
 }
 
-/** Details that bring their Chinese text, or name it. */
+/** Details that include their Chinese text, or a fact that selects it. */
 type TranslatedDetails =
   | (Omit<ErrorDetails, 'message'> & { message: Remedy })
   | (RelayedDetails & { facts: { ofMirror: MirrorFailure } });
@@ -45,12 +45,12 @@ type FactualRemedyCode =
   | 'HOST_FILES_MISSING'
   | 'REPOSITORY_IN_USE';
 
-/** Facts that choose among the Chinese remedies of a store's failure. */
+/** The facts that select one of the Chinese remedies for a store error. */
 type StoreRemedyFacts = { systemError: string } | { foreignAnswer: string } | { speaks: 'http' };
 
 /**
- * An operational failure, described for people: what failed (message), why (cause), what to do (remedy). Programming errors do not use this
- * class: they are plain `assert` failures and crash.
+ * An operational error, described for users: what failed (message), why (cause), and what to do (remedy). Programming errors do not use
+ * this class. They are plain `assert` failures, which crash the process.
  */
 export class EtcdOpsError extends Error {
   override readonly name = 'EtcdOpsError';
@@ -60,8 +60,8 @@ export class EtcdOpsError extends Error {
   readonly #isFinal: boolean;
 
   /**
-   * A mistake of the user needs its message in both languages; other codes have a Chinese sentence, which is built from the facts. A remedy
-   * needs both languages, unless facts give the Chinese one.
+   * The error for a user's mistake needs its message in both languages. For other codes, the Chinese message is built from the facts. A
+   * remedy needs both languages, unless the Chinese remedy is also built from the facts.
    */
   constructor(code: ErrorCode, details: TranslatedDetails);
   constructor(code: SpecificCode, details: ErrorDetails);
@@ -76,7 +76,7 @@ export class EtcdOpsError extends Error {
     );
     this.code = code;
     this.remedy = typeof remedy === 'string' ? remedy : remedy.en;
-    // As facts, the Chinese texts and the suggested commands and options travel with the failure through records and messages.
+    // The Chinese texts and the suggested commands and options are stored as facts, so that they are included in records and NATS messages.
     this.facts = {
       ...facts,
       ...(typeof message === 'object' ? { messageZh: message.zh } : {}),
@@ -88,17 +88,17 @@ export class EtcdOpsError extends Error {
     this.#isFinal = isFinal;
   }
 
-  /** Passes on a failure whose code and text come from elsewhere: from another error, a record or an answer. */
+  /** Recreates an error whose code and text come from another error, a stored record or a response. */
   static relayed(code: ErrorCode, details: RelayedDetails): EtcdOpsError {
     return new EtcdOpsError(code as FactualRemedyCode, details);
   }
 
-  /** The message of a mistake in both languages, to be quoted in another message. */
+  /** The message in both languages, for quoting a user's mistake in another message. */
   get localizedMessage(): LocalizedText {
     return { en: this.message, zh: String(this.facts['messageZh'] ?? this.message) };
   }
 
-  /** Renders the texts for a surface. `remedyZh` is absent where the code and the facts give the Chinese remedy. */
+  /** Renders the texts for a `Surface`. `remedyZh` is absent if the Chinese remedy is built from the code and the facts. */
   textsOn(say: Surface): { message: string; remedy: string; remedyZh: string | undefined } {
     const { code, message, remedy, facts } = this;
     const { messageParts, remedyParts, remedyZh, remedyZhParts } = facts;
@@ -109,7 +109,7 @@ export class EtcdOpsError extends Error {
     };
   }
 
-  /** True when the same call may succeed later without any change by a person. */
+  /** Whether the same call may succeed later without any action by an operator. */
   get retriable(): boolean {
     return !this.#isFinal && ERROR_CODES[this.code].retriable;
   }
@@ -133,7 +133,7 @@ export function isEtcdOpsError(error: unknown, code?: ErrorCode): error is EtcdO
   return error instanceof EtcdOpsError && (code === undefined || error.code === code);
 }
 
-/** Returns a failure as a value; only cancellation and bugs are thrown. */
+/** Runs work, and returns an operational error as a value. Only cancellation and bugs are thrown. */
 export async function orError<T>(work: () => Promise<T>): Promise<T | EtcdOpsError> {
   try {
     return await work();

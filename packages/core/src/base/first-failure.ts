@@ -1,15 +1,15 @@
 /**
- * If the work under `using` fails and its clean-up fails, too, JavaScript throws a `SuppressedError`, which has the
- * code and the message of neither. The failure of the work decides what happens next, and reports name both.
+ * Unwraps the `SuppressedError` that JavaScript throws when both the work in a `using` scope and its cleanup fail. That error has neither
+ * the code nor the message of the two original errors. The error of the work decides what happens next, and reports mention both.
  */
 
-/** One error, such as the reason of an abort, can end any number of jobs. */
+/** The number of cleanup errors kept per error. It is limited, because one error, such as an abort reason, can end any number of jobs. */
 const CLEAN_UPS_MAX = 3;
 const cleanUps = new WeakMap<Error, readonly unknown[]>();
 
-/** Returns the failure of the work, and remembers those of its clean-up. Any other value is returned as it is. */
+/** Returns the error of the work, and remembers the errors of its cleanup. Any other value is returned unchanged. */
 export function firstFailure(thrown: unknown): unknown {
-  // It goes by the name, because the console's pages load this in browsers that lack the class.
+  // Check the name instead of the class, because the console loads this file in browsers that do not have `SuppressedError`.
   if (!(thrown instanceof Error) || thrown.name !== 'SuppressedError') return thrown;
   const { suppressed, error } = thrown as SuppressedError;
   const first = firstFailure(suppressed);
@@ -19,18 +19,18 @@ export function firstFailure(thrown: unknown): unknown {
   ]);
 }
 
-/** Returns what failed in the clean-up after an error or after one of its causes. */
+/** Returns the cleanup errors that followed an error or one of its causes. */
 export function cleanUpFailures(thrown: unknown): unknown[] {
   const chain = new Set<Error>();
   for (let one = firstFailure(thrown); one instanceof Error && !chain.has(one); one = firstFailure(one.cause)) {
     chain.add(one);
   }
   const all = new Set([...chain].flatMap((one) => cleanUps.get(one) ?? []));
-  // A clean-up that waits for the work throws the same error again.
+  // Skip duplicates, because a cleanup that awaits the work throws the same error again.
   return [...all].filter((one) => !chain.has(one as Error));
 }
 
-/** Adds failures of a clean-up to an error. One that rewords another without having it as its cause needs this. */
+/** Attaches cleanup errors to an error. This is needed when an error rewords another error without keeping it as its cause. */
 export function noteCleanUps(error: unknown, failures: readonly unknown[]): unknown {
   if (error instanceof Error) {
     cleanUps.set(error, [...new Set([...(cleanUps.get(error) ?? []), ...failures])].slice(-CLEAN_UPS_MAX));

@@ -1,4 +1,7 @@
-/** Returns the first index from which a condition holds for all later ones, by a binary search. It is `count` if it holds for none. */
+/**
+ * Uses a binary search to find the first index for which a condition holds. The condition must also hold for all later indexes. Returns
+ * `count` if it holds for none.
+ */
 export function firstIndex(count: number, holds: (index: number) => boolean): number {
   let [low, high] = [0, count];
   while (low < high) {

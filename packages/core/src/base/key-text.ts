@@ -10,7 +10,7 @@ const BACKSLASH = 0x5c;
 const SPACE = 0x20;
 const TILDE = 0x7e;
 
-/** True for printable ASCII, which nearly all keys are: checking that costs a fraction of decoding. */
+/** Returns whether the bytes are printable ASCII, as nearly all keys are. This check is much cheaper than decoding. */
 function isPlain(bytes: Uint8Array): boolean {
   for (let at = 0; at < bytes.length; at++) if (bytes[at]! < SPACE || bytes[at]! > TILDE) return false;
   return true;

@@ -1,6 +1,6 @@
 /**
- * Makes a value when it is first requested, and returns the same one from then on. Used for schemas of stored documents: building all of
- * them takes longer than reading a small repository, and most commands need one or two.
+ * Creates a value when it is first requested, and returns the same value from then on. It is used for the schemas of stored documents.
+ * Building all of them takes longer than reading a small repository, and most commands need only one or two.
  */
 export function lazily<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined;

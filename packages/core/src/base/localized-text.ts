@@ -1,4 +1,4 @@
-/** A text for people, in both languages of this tool. */
+/** A user-facing text in both supported languages, English and Chinese. */
 export interface LocalizedText {
   readonly en: string;
   readonly zh: string;

@@ -3,9 +3,9 @@ import { mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /**
- * Creates a directory and its missing parents, as `mkdir -p` does. Node's `recursive` option tries for ever where a parent exists but
- * takes no entries: below /proc, or in a working directory that was deleted.
- * @returns the topmost directory that was created; undefined if all existed.
+ * Creates a directory and its missing parents, as `mkdir -p` does. Node's `recursive` option is avoided, because it retries forever if a
+ * parent exists but accepts no new entries, as in /proc or in a deleted working directory.
+ * @returns the topmost directory that was created, or undefined if all existed.
  */
 export async function makeDirectories(path: string, mode = 0o777): Promise<string | undefined> {
   try {
@@ -33,7 +33,7 @@ function lacksParent(path: string, error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ENOENT' && dirname(path) !== path;
 }
 
-/** A directory that exists need not fail with EEXIST: some file systems check the rights first. */
+/** Creates one directory. An existing directory does not always fail with EEXIST, because some file systems check the permissions first. */
 async function makeOne(path: string, mode: number): Promise<string | undefined> {
   try {
     await mkdir(path, mode);

@@ -14,8 +14,8 @@ export function nearestName(name: string, known: Iterable<string>): string | und
 }
 
 /**
- * Levenshtein distance, with two swapped neighbours as one error. Returns any value at or above `limit` once the distance certainly reaches
- * it.
+ * Returns the Levenshtein distance, counting two swapped adjacent characters as one edit. It stops early and returns some value at or above
+ * `limit` once the distance is certain to reach that limit.
  */
 function editDistance(left: string, right: string, limit: number): number {
   if (Math.abs(left.length - right.length) >= limit) return limit;

@@ -4,7 +4,7 @@ import { decodeText } from './text-file.ts';
 
 export type PemUse = 'certificates' | 'key';
 
-/** Why a file contains no usable certificates or key, and how to fix it; callers put the file name before `message`. */
+/** Explains why a file contains no usable certificate or key, and how to fix it. Callers put the file name before `message`. */
 export class UnusablePemError extends Error {
   override readonly name = 'UnusablePemError';
   readonly reason: LocalizedText;
@@ -18,15 +18,15 @@ export class UnusablePemError extends Error {
 }
 
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs;
-/** RFC 7468 wraps lines at 64 characters; OpenSSL refuses longer ones in places. */
+/** RFC 7468 wraps lines at 64 characters, and OpenSSL rejects longer lines in some cases. */
 const LINE_LETTERS = 64;
 const DER_SEQUENCE = 0x30;
 /** First length byte of DER structures of more than 127 bytes, as certificates and keys are. */
 const DER_LENGTHS = [0x81, 0x82, 0x83];
 
 /**
- * Reads certificates or a private key and returns them in a form that OpenSSL accepts. Handles the ways in which people save them: indented
- * as in a YAML file, with other line ends, on one line, in UTF-16, encoded again in base64, or (a certificate) in DER.
+ * Reads certificates or a private key, and returns them in a form that OpenSSL accepts. It handles the forms in which users save them:
+ * indented as in a YAML file, with other line endings, on one line, in UTF-16, encoded again in base64, or (for a certificate) in DER.
  * @throws UnusablePemError, NotTextError.
  */
 export function readPem(bytes: Uint8Array, use: PemUse): string {
@@ -77,28 +77,28 @@ function refuseOthers(labels: readonly string[], use: PemUse): void {
   if (isSwapped) {
     throw new UnusablePemError(
       use === 'key'
-        ? { en: 'it holds a certificate, and no private key', zh: '其中是证书，没有私钥' }
-        : { en: 'it holds a private key, and no certificate', zh: '其中是私钥，没有证书' },
-      { en: 'Certificate and key are swapped: name each where it belongs.', zh: '证书与私钥写反了：请对调。' },
+        ? { en: 'it contains a certificate, but no private key', zh: '其中是证书，没有私钥' }
+        : { en: 'it contains a private key, but no certificate', zh: '其中是私钥，没有证书' },
+      { en: 'The certificate and the key are swapped: exchange the two paths.', zh: '证书与私钥写反了：请对调。' },
     );
   }
   if (labels.includes('OPENSSH PRIVATE KEY')) {
     throw new UnusablePemError(
-      { en: 'it is a key of OpenSSH', zh: '它是 OpenSSH 的密钥' },
+      { en: 'it is an OpenSSH key', zh: '它是 OpenSSH 的密钥' },
       {
-        en: 'TLS needs PKCS #8: `openssl pkey`, or `ssh-keygen -p -m PKCS8 -f <copy of the file>` converts one.',
+        en: 'TLS needs a key in PKCS #8 format. Convert it with `openssl pkey`, or with `ssh-keygen -p -m PKCS8 -f <copy of the file>`.',
         zh: 'TLS 需要 PKCS #8：可用 `openssl pkey` 或 `ssh-keygen -p -m PKCS8 -f <文件的副本>` 转换。',
       },
     );
   }
   throw new UnusablePemError(
     {
-      en: `it holds ${labels.join(', ')}, and ${use === 'key' ? 'no private key' : 'no certificate'}`,
+      en: `it contains ${labels.join(', ')}, but ${use === 'key' ? 'no private key' : 'no certificate'}`,
       zh: `其中是 ${labels.join('、')}，没有${use === 'key' ? '私钥' : '证书'}`,
     },
     use === 'key'
-      ? { en: 'Name the private key in PEM format.', zh: '请指定 PEM 格式的私钥。' }
-      : { en: 'Name the certificate in PEM format.', zh: '请指定 PEM 格式的证书。' },
+      ? { en: 'Specify a private key in PEM format.', zh: '请指定 PEM 格式的私钥。' }
+      : { en: 'Specify a certificate in PEM format.', zh: '请指定 PEM 格式的证书。' },
   );
 }
 
@@ -107,12 +107,12 @@ function noBlocks(text: string, use: PemUse): UnusablePemError {
   if (text.trim() === '') {
     return new UnusablePemError(
       { en: 'it is empty', zh: '它是空的' },
-      { en: `Name the file of the ${what.en} in PEM format.`, zh: `请指定 PEM 格式的${what.zh}文件。` },
+      { en: `Specify the file that contains the ${what.en} in PEM format.`, zh: `请指定 PEM 格式的${what.zh}文件。` },
     );
   }
   if (text.includes('-----BEGIN ')) {
     return new UnusablePemError(
-      { en: `its ${what.en} has no end: the file is cut off`, zh: `${what.zh}没有结尾：文件被截断了` },
+      { en: `its ${what.en} has no END line, so the file is truncated`, zh: `${what.zh}没有结尾：文件被截断了` },
       {
         en: 'Copy it again, from -----BEGIN to the line -----END.',
         zh: '请重新复制，从 -----BEGIN 到 -----END 一行。',
@@ -120,15 +120,17 @@ function noBlocks(text: string, use: PemUse): UnusablePemError {
     );
   }
   return new UnusablePemError(
-    { en: 'it holds nothing in PEM format', zh: '其中没有 PEM 格式的内容' },
+    { en: 'it contains nothing in PEM format', zh: '其中没有 PEM 格式的内容' },
     {
-      en: `Name the file of the ${what.en}; it begins with -----BEGIN.`,
+      en: `Specify the file that contains the ${what.en}, which begins with -----BEGIN.`,
       zh: `请指定${what.zh}文件；它以 -----BEGIN 开头。`,
     },
   );
 }
 
-/** Kubernetes secrets contain files in base64; JSON and variables contain their line ends as `\n`. */
+/**
+ * Decodes wrapped PEM text. Kubernetes Secrets contain files in base64, and JSON and environment variables contain line endings as `\n`.
+ */
 function unwrapped(text: string): string {
   const isBase64 = !text.includes('-----') && /^[A-Za-z0-9+/=\s]+$/.test(text);
   const inner = isBase64 ? Buffer.from(text, 'base64').toString('latin1') : text;
@@ -145,7 +147,7 @@ function fromDer(bytes: Uint8Array, use: PemUse): string {
     try {
       return new X509Certificate(bytes).toString();
     } catch {
-      // A bundle or a key: reported below.
+      // It is a bundle or a key, which is reported below.
     }
   }
   throw new UnusablePemError(

@@ -1,9 +1,15 @@
 /** White space of every script, control characters and zero-width characters. */
 const EDGE = String.raw`[\s\p{Cc}\u00AD\u200B-\u200F\u2060\uFEFF]`;
-/** Without the lookbehind, a run in the middle would be scanned again from each of its characters. */
+/**
+ * Matches those characters at both ends. Without the lookbehind, a run of them in the middle would be rescanned from each of its
+ * characters.
+ */
 const AROUND = new RegExp(`^${EDGE}+|(?<!${EDGE})${EDGE}+$`, 'gu');
 
-/** Keyboards and word processors produce many kinds of quotes; an opening one matches any closing one of its kind. */
+/**
+ * Matches a quoted value. Keyboards and word processors produce many kinds of quotes, so an opening quote matches any closing quote of its
+ * kind.
+ */
 const QUOTED = /^(?:"(.*)"|'(.*)'|`(.*)`|[“”„‟＂](.*)[“”„‟＂]|[‘’‚‛＇](.*)[‘’‚‛＇]|「(.*)」|«(.*)»)$/su;
 
 /**
@@ -16,7 +22,7 @@ export function plainValue(text: string): string {
     const inner = QUOTED.exec(value)
       ?.slice(1)
       .find((found) => found !== undefined);
-    // `"a", "b"` also begins and ends with quotes.
+    // Keep the quotes of a list such as `"a", "b"`, which also begins and ends with quotes.
     if (inner === undefined || inner.includes(value[0]!)) return value;
     value = inner.replaceAll(AROUND, '');
   }
@@ -34,8 +40,11 @@ export function ordinaryWidth(text: string): string {
 }
 
 /**
- * How a value is cleaned. `word`: names and paths in any script. `ascii`: numbers, times, switches, addresses. `verbatim`: passwords and
- * free text, from which only a line end left by an environment file is removed. `user`: a name, or `name:password`.
+ * How a value is cleaned up:
+ * - `word`: names and paths in any script.
+ * - `ascii`: numbers, times, switches and addresses.
+ * - `verbatim`: passwords and free text. Only a line ending left by an environment file is removed.
+ * - `user`: a name, or `name:password`.
  */
 export type ValueForm = 'word' | 'ascii' | 'verbatim' | 'user';
 

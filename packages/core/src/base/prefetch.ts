@@ -1,7 +1,10 @@
 import { cancelled } from './clock.ts';
 import { collect } from './collect.ts';
 
-/** A distant store answers this many small reads in the time of one. It is also a store's default limit of requests in flight. */
+/**
+ * The default number of concurrent reads. A distant store serves this many small reads in the time of one. It is also a store's default
+ * limit of requests in flight.
+ */
 export const READS_AHEAD = 64;
 const BYTES_AHEAD_MAX = 16 * 1024 * 1024;
 
@@ -10,7 +13,7 @@ export interface PrefetchOptions<Item, Value> {
   readsAhead?: number | undefined;
   /** Returns the memory that an item takes once it is read. Without it, only the number of items is limited. */
   bytesOf?: (item: Item) => number;
-  /** The limit for the item in use and those ahead. A larger item is read alone. */
+  /** The memory limit for the current item and the items that are read ahead. A larger item is read alone. */
   bytesMax?: number;
   /** Closes a value that was read ahead, but that the caller did not reach. */
   discard?: (value: Value) => PromiseLike<void>;
@@ -18,8 +21,8 @@ export interface PrefetchOptions<Item, Value> {
 }
 
 /**
- * Reads items concurrently, and yields their values in order. A failure is thrown when its turn comes. However the loop ends, the reads
- * ahead are aborted through their signal and awaited, so none outlives it.
+ * Reads items concurrently, and yields their values in order. An item's error is thrown when the loop reaches that item. However the loop
+ * ends, the remaining reads are aborted through their signal and awaited, so no read outlives the loop.
  */
 export async function* prefetch<Item, Value>(
   items: readonly Item[],
@@ -57,7 +60,9 @@ export async function* prefetch<Item, Value>(
   }
 }
 
-/** Makes a small request for each item as `prefetch` does, and returns all values in order. None starts once the signal is aborted. */
+/**
+ * Makes a small request for each item as `prefetch` does, and returns all values in order. No request starts after the signal is aborted.
+ */
 export async function fetchAll<Item, Value>(
   items: readonly Item[],
   read: (item: Item, signal: AbortSignal) => Promise<Value>,

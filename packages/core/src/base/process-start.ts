@@ -5,12 +5,12 @@ import { hostname } from 'node:os';
 /** The states zombie and dead in /proc/<pid>/stat. */
 const ENDED = ['Z', 'X'];
 
-/** The start time on a system without /proc. There, a process that reuses a pid cannot be told from the old one. */
+/** The placeholder start time on a system without /proc, where a process that reuses a pid cannot be distinguished from the old process. */
 export const UNKNOWN_START = 'unknown';
 
 /**
- * Returns the start time of a process, which distinguishes it from another process that reuses its id. undefined when there is no such
- * process, or only a zombie.
+ * Returns the start time of a process, which distinguishes it from a later process that reuses its pid. Returns undefined if there is no
+ * such process, or only a zombie.
  */
 export function processStart(pid: number): string | undefined {
   try {
@@ -35,8 +35,8 @@ export function processExists(pid: number): boolean {
 }
 
 /**
- * Returns an id of this machine that outlives restarts; undefined where there is none, as in most containers. A hash, because
- * machine-id(5) asks not to show the id itself on a network.
+ * Returns an ID of this machine that survives reboots, or undefined if there is none, as in most containers. The ID is hashed, because
+ * machine-id(5) advises against exposing it on a network.
  */
 export function machineId(): string | undefined {
   try {
@@ -48,7 +48,7 @@ export function machineId(): string | undefined {
   }
 }
 
-/** Returns an id of this boot and process namespace, within which process ids can be compared; '' when it cannot be determined. */
+/** Returns an ID of this boot and PID namespace, within which pids can be compared. Returns '' if it cannot be determined. */
 export function placeOfPids(): string {
   try {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();

@@ -5,8 +5,8 @@ const STEPS = 20;
 const FACTOR_MAX = 100;
 
 /**
- * Multiplies a limit for an answer by the factor of the tests, which is 1 for users and for any value outside of 1 to 100. The timers below
- * do this themselves. Call it for a timer that a library owns, and for a message that names the limit.
+ * Multiplies a response timeout by ETCD_OPS_TEST_TIMEOUT_FACTOR, which tests set. The factor is 1 if it is unset or outside 1 to 100. The
+ * timers in this file apply it themselves. Call this function for a timer that a library owns, and for a message that states the timeout.
  */
 export function stretched(timeoutMs: number): number {
   // oxlint-disable-next-line node/no-process-env -- All timers of a process share the factor, and tests change it while the process runs.
@@ -15,11 +15,12 @@ export function stretched(timeoutMs: number): number {
 }
 
 /**
- * A timeout for the response of a server, which leaves out the delay of this process.
+ * A timeout for a server's response that does not count delays within this process.
  *
- * A plain timer also runs while the process is starved of CPU or frozen, and then fires with the response unread in the socket, or with the
- * request not even sent. This one passes in steps. The time by which a step is late does not count, and the event loop serves all sockets
- * after each. So a stall of any length uses up one step, and a silent server is still found after a bounded number of turns.
+ * A plain timer keeps running while the process is starved of CPU or frozen. It may then fire while the response is unread in the socket,
+ * or before the request has even been sent. This timer advances in steps instead. The time by which a step is late does not count, and the
+ * event loop serves all sockets after each step. So a stall of any length uses up only one step, and an unresponsive server is still
+ * detected after a bounded number of event loop turns.
  */
 export class ResponseTimer implements Disposable {
   readonly #step: NodeJS.Timeout;
@@ -38,19 +39,19 @@ export class ResponseTimer implements Disposable {
     }, stepMs);
   }
 
-  /** For a loop that polls. It reads this before each look, so that the last look begins after the time is up. */
+  /** Whether the time is up. A polling loop reads this before each poll, so that its last poll begins after the time is up. */
   get isOver(): boolean {
     return this.#passed >= this.#steps;
   }
 
-  /** Starts the whole time again, unless the timer was cleared. */
+  /** Restarts the timer from the beginning, unless it was cleared. */
   refresh(): void {
     clearImmediate(this.#expiry);
     this.#passed = 0;
     this.#step.refresh();
   }
 
-  /** Lets the process end while the timer runs. */
+  /** Lets the process exit while the timer is running. */
   unref(): this {
     this.#step.unref();
     return this;
@@ -66,7 +67,10 @@ export class ResponseTimer implements Disposable {
   }
 }
 
-/** Works like `AbortSignal.timeout`, on a `ResponseTimer`. Its steps go on after the answer, so a hot path clears a timer of its own. */
+/**
+ * Works like `AbortSignal.timeout`, but uses a `ResponseTimer`. That timer keeps running after the response, so a hot path should create
+ * and clear its own timer.
+ */
 export function responseTimeout(timeoutMs: number): AbortSignal {
   const timeout = new AbortController();
   const abort = (): void => timeout.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
@@ -74,14 +78,14 @@ export function responseTimeout(timeoutMs: number): AbortSignal {
   return timeout.signal;
 }
 
-/** Returns whether a deadline has aborted the signal, and not a user or a stop. `AbortSignal.any` passes the reason on. */
+/** Returns whether the signal was aborted by a timeout, and not by a user or a shutdown. `AbortSignal.any` preserves the reason. */
 export function isTimedOut(signal: AbortSignal | undefined): boolean {
   return signal?.reason instanceof DOMException && signal.reason.name === 'TimeoutError';
 }
 
 /**
- * Returns the answer, or undefined once a `ResponseTimer` has run out. The request itself continues.
- * @throws what `asked` throws in time.
+ * Returns the response, or undefined once a `ResponseTimer` has expired. The request itself continues.
+ * @throws the error of `asked`, if it fails before the timeout.
  */
 export async function answerWithin<Answer>(asked: Promise<Answer>, timeoutMs: number): Promise<Answer | undefined> {
   const late = Promise.withResolvers<undefined>();
@@ -90,7 +94,7 @@ export async function answerWithin<Answer>(asked: Promise<Answer>, timeoutMs: nu
 }
 
 /**
- * Sleeps in the steps of a `ResponseTimer`, for code that has a clock.
+ * Sleeps in steps, as a `ResponseTimer` does, for code that uses a `Clock`.
  * @throws EtcdOpsError CANCELLED
  */
 export async function sleepForResponse(clock: Clock, timeoutMs: number, signal?: AbortSignal): Promise<void> {

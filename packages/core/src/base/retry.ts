@@ -17,9 +17,12 @@ export interface RetryOptions {
   /** The first delay, doubled after each attempt up to `delayMsMax`; each is randomly shortened by up to half. */
   delayMs?: number;
   delayMsMax?: number;
-  /** Gives the exact delay after an attempt, in place of the doubling. */
+  /** Returns the exact delay after an attempt, instead of the exponential backoff. */
   pauseMs?: (attempt: number) => number;
-  /** Default: retry an EtcdOpsError that is `retriable`. Any other error is a bug or needs a person, and is thrown at once. */
+  /**
+   * By default, only an EtcdOpsError that is `retriable` is retried. Any other error is a bug or needs an operator, and is thrown
+   * immediately.
+   */
   shouldRetry?: (error: unknown) => boolean;
   /** Delay requested by the server (Retry-After): the next attempt does not start earlier, whatever `delayMsMax` is. */
   askedDelayMs?: (error: unknown) => number | undefined;
@@ -41,9 +44,9 @@ const RETRY_DELAY_MS = 100;
 const RETRY_DELAY_MS_MAX = 10_000;
 
 /**
- * Retries a call. This is the only retry layer: wrap a call once, where its deadline is known, and never again further out.
- * @throws the error of the last attempt; CANCELLED when the signal was aborted. A signal that has timed out gives the last failure before
- * that, or else the error of the attempt that it has ended.
+ * Retries a call. This is the only retry layer: wrap a call once, where its deadline is known, and never again in an outer caller.
+ * @throws the error of the last attempt, or CANCELLED if the signal was aborted. If the signal timed out, it throws the last error before
+ * the timeout, or else the error of the attempt that the timeout ended.
  */
 export async function retry<Result>(
   attempt: (signal: AbortSignal | undefined, attemptNumber: number) => Promise<Result>,
@@ -87,7 +90,7 @@ export function isRetriable(thrown: unknown): boolean {
   return isEtcdOpsError(error) && error.retriable;
 }
 
-/** Exponential with equal jitter: between half and all of min(delayMsMax, delayMs * 2^(attempt - 1)). */
+/** Returns an exponential backoff with equal jitter: between half and all of min(delayMsMax, delayMs * 2^(attempt - 1)). */
 export function retryDelayMs(
   attempt: number,
   options: Pick<RetryOptions, 'delayMs' | 'delayMsMax' | 'random'> = {},

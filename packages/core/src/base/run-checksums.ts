@@ -7,8 +7,8 @@ const RUNS_MAX = 1024;
 const DIGITS = 8;
 
 /**
- * CRC-32 of each run (block of equal size) of a file, concatenated: 8 hex digits each. All runs have `runBytes` bytes, except the last,
- * which may be shorter.
+ * The checksums of a file that is divided into blocks, called runs. It has the CRC-32 of each run as 8 hex digits, concatenated. All runs
+ * have `runBytes` bytes, except the last, which may be shorter.
  */
 export interface RunChecksums {
   runBytes: number;
@@ -16,7 +16,8 @@ export interface RunChecksums {
 }
 
 /**
- * Calculates the checksums of a file. Runs start at 1 MiB; whenever there would be more than 1,024 of them, each two are combined into one.
+ * Calculates the checksums of a file. The run size starts at 1 MiB. Whenever there would be more than 1,024 runs, adjacent pairs are
+ * combined.
  */
 export class RunSummer {
   #runBytes: number;
@@ -80,12 +81,12 @@ export class RunChecker {
     }
   }
 
-  /** The size of the parts that `addSum` takes, except the last; undefined for runs of a size that no writer of ours uses. */
+  /** The size of the parts that `addSum` takes, except the last. It is undefined for a run size that etcd-ops never writes. */
   get pieceBytes(): number | undefined {
     return this.#expected.runBytes % RUN_BYTES_MIN === 0 ? RUN_BYTES_MIN : undefined;
   }
 
-  /** As `update`, for bytes whose CRC-32 was calculated elsewhere. */
+  /** Like `update`, for bytes whose CRC-32 was calculated elsewhere. */
   addSum(sum: number, bytes: number): void {
     const { runBytes } = this.#expected;
     this.#sum = joinCrc32(this.#sum, sum, bytes);
@@ -128,7 +129,7 @@ export class SingleRuns {
   }
 
   /**
-   * Takes the CRC-32 of a run, and where it ended.
+   * Checks one run, given its CRC-32 and the offset at which it ended.
    * @throws EtcdOpsError OBJECT_DAMAGED naming the bytes that differ.
    */
   check(run: number, sum: number, end: number): void {

@@ -40,9 +40,9 @@ export function issueText(issue: z.core.$ZodIssue): LocalizedText {
   const en = issue.message;
   const own = (issue as Partial<Translated>).text?.();
   if (own !== undefined || issue.code === 'custom') return { en, zh: own?.zh ?? en };
-  // The locale would name the type of the input, which a finished issue no longer has.
+  // zod's Chinese locale would name the type of the input, but a finalized issue no longer contains the input.
   if (issue.code === 'invalid_type') return { en, zh: `应为${TYPES_ZH[issue.expected] ?? ` ${issue.expected}`}` };
-  // It also leaves the names of types in English, and omits the options of a union.
+  // That locale also leaves the names of types in English, and omits the options of a union.
   if (issue.code === 'too_small' || issue.code === 'too_big') return limitText(issue);
   if (issue.code === 'invalid_union' && 'options' in issue && issue.options !== undefined) {
     return { en, zh: `只能是 ${issue.options.map(String).join('、')} 之一` };

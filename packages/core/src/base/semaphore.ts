@@ -10,7 +10,7 @@ export class Semaphore {
   }
 
   /**
-   * Waits for a slot, and holds it until the result is first disposed of.
+   * Waits for a slot, and holds it until the result is disposed. Disposing again has no effect.
    * @throws EtcdOpsError CANCELLED when the signal is aborted while waiting.
    */
   async take(signal?: AbortSignal): Promise<Disposable> {

@@ -5,38 +5,38 @@ export const STORE_ERROR_CODES = {
   STORE_NOT_FOUND: {
     exit: 9,
     cause: 'The object does not exist.',
-    remedy: 'Check bucket and cluster name.',
+    remedy: 'Check the bucket and the cluster name.',
     retriable: false,
   },
   STORE_EXISTS: {
     exit: 9,
     cause: 'An object with that name but different content already exists.',
-    remedy: 'Another writer uses this repository; give each cluster its own name.',
+    remedy: 'Another daemon writes to this repository; give each cluster its own name.',
     retriable: false,
   },
   STORE_FAILED: {
     exit: 9,
-    cause: 'The store refused or failed.',
+    cause: 'A request to the store failed.',
     remedy: 'Check that the store is reachable, writable and not full.',
     retriable: true,
   },
   STORE_REFUSED: {
     exit: 9,
     cause: 'The store rejected the request, and a retry would not help.',
-    remedy: 'See the answer of the store; docs/operations/storage.md lists differences between servers.',
+    remedy: "See the store's response; docs/operations/storage.md lists differences between servers.",
     retriable: false,
   },
   REMOVAL_INCOMPLETE: {
     exit: 9,
-    cause: 'Something still holds data that was to be removed.',
-    remedy: 'Release what the report names, and run the same command again.',
+    cause: 'Some of the data that should be deleted is still in use or protected.',
+    remedy: 'Release the items that the report lists, and run the same command again.',
     retriable: false,
   },
   STORE_NO_BUCKET: {
     exit: 9,
-    cause: 'The bucket does not exist, or lies in another region or at another endpoint.',
+    cause: 'The bucket does not exist, or is in another region or at another endpoint.',
     remedy: (say) =>
-      `Check ${say.option('bucket')}, ${say.option('store-region')} and ${say.option('store-endpoint')}; etcd-ops makes no buckets.`,
+      `Check ${say.option('bucket')}, ${say.option('store-region')} and ${say.option('store-endpoint')}; etcd-ops does not create buckets.`,
     retriable: false,
   },
   STORE_DENIED: {
@@ -48,27 +48,27 @@ export const STORE_ERROR_CODES = {
   },
   STORE_CREDENTIALS: {
     exit: 9,
-    cause: 'There are no credentials for the store, or it does not accept them: wrong, revoked or expired.',
-    remedy: 'Check the folder, file or profile of the credentials; changed files are picked up without a restart.',
+    cause: 'The credentials for the store are missing, wrong, revoked or expired.',
+    remedy: 'Check the credentials directory, file or profile; changed files are picked up without a restart.',
     retriable: false,
   },
   STORE_TLS: {
     exit: 9,
     cause: 'The certificate of the store is not trusted, or the TLS handshake failed.',
     remedy: (say) =>
-      `Name its CA with ${say.option('store-cacert')}, and reach it by a name that its certificate holds.`,
+      `Specify the store's CA with ${say.option('store-cacert')}, and use a host name that its certificate contains.`,
     retriable: false,
   },
   STORE_CLOCK_SKEW: {
     exit: 9,
     cause: 'The clocks of this host and of the store differ too much for signed requests.',
-    remedy: 'Set the clock of this host right (NTP).',
+    remedy: 'Synchronize the clock of this host, for example with NTP.',
     retriable: false,
   },
   STORE_UNREACHABLE: {
     exit: 9,
-    cause: 'No connection to the store could be made, or it broke.',
-    remedy: (say) => `Check ${say.option('store-endpoint')}, the network, proxies and whether the store runs.`,
+    cause: 'No connection to the store could be made, or the connection was lost.',
+    remedy: (say) => `Check ${say.option('store-endpoint')}, the network, proxies and whether the store is running.`,
     retriable: true,
   },
   STORE_BUSY: {
@@ -81,13 +81,13 @@ export const STORE_ERROR_CODES = {
   STORE_UNSAFE: {
     exit: 9,
     cause: 'The store, or one of its settings, may lose or change backups.',
-    remedy: 'Change the setting named, or use another store.',
+    remedy: 'Change the setting that the message names, or use another store.',
     retriable: false,
   },
   STORE_KEY_INVALID: {
     exit: 9,
     cause: 'The object key is not allowed.',
-    remedy: 'Use names of letters, digits, dot, dash, underscore and =.',
+    remedy: 'Use names that contain only letters, digits, dots, dashes, underscores and =.',
     retriable: false,
   },
 } as const satisfies Record<string, ErrorCodeFacts>;

@@ -1,7 +1,7 @@
 import { open } from 'node:fs/promises';
 import type { LocalizedText } from './localized-text.ts';
 
-/** Why bytes are not text; callers put the file name before the message. */
+/** Explains why a file is not text. Callers put the file name before the message. */
 export class NotTextError extends Error {
   override readonly name = 'NotTextError';
   readonly line: number;
@@ -29,7 +29,7 @@ export function decodeText(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
   if (encoding === 'utf-32') {
     throw new NotTextError(1, {
-      en: 'it is UTF-32, and neither UTF-8 nor UTF-16',
+      en: 'it is UTF-32, but must be UTF-8 or UTF-16',
       zh: '它是 UTF-32，而不是 UTF-8 或 UTF-16',
     });
   }
@@ -39,7 +39,7 @@ export function decodeText(bytes: Uint8Array): string {
     const zero = text.indexOf('\0');
     if (zero < 0) return text;
     throw new NotTextError(lineAt(text, zero), {
-      en: 'it holds a zero byte, so it is not text',
+      en: 'it contains a zero byte, so it is not text',
       zh: '其中含有零字节，不是文本',
     });
   } catch (error) {
@@ -84,7 +84,7 @@ function tooLarge(path: string, bytesMax: number): Error {
   return Object.assign(new Error(`EFBIG: it has more than ${bytesMax} bytes`), { code: 'EFBIG', path });
 }
 
-/** Tolerates a few letters, such as U+4E00, that have their zero byte on the other side. */
+/** The UTF-16 detection uses a ratio, to tolerate a few characters, such as U+4E00, whose zero byte is on the other side. */
 const ZEROS_RATIO = 4;
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32';

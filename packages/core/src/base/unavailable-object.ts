@@ -1,13 +1,13 @@
 import { isEtcdOpsError, type EtcdOpsError } from './errors.ts';
 
-/** Returns whether a read has failed because the object is in a storage class that has to be thawed first. */
+/** Returns whether a read failed because the object is in an archive storage class, from which it must be restored first. */
 export function isArchived(error: unknown): boolean {
   return isEtcdOpsError(error) && error.facts['archived'] !== undefined;
 }
 
 /**
- * Returns whether a store that works has refused to read one object: it is archived, its key is disabled, or rights are missing. The
- * object may be intact, so it is neither lost nor to be replaced.
+ * Returns whether a working store refused to read one object, because it is archived, its encryption key is disabled, or a permission is
+ * missing. The object may be intact, so it must not be treated as lost or be replaced.
  */
 export function isUnavailable(error: unknown): error is EtcdOpsError {
   if (!isEtcdOpsError(error)) return false;

@@ -1,22 +1,22 @@
 import { cancelled, monotonicMs, pause, SLEEP_MS_MAX, systemClock, type Clock } from './clock.ts';
 
 interface Pacing {
-  /** The pause between the end of one call and the next. A function gets the time since the start. */
+  /** The pause between the end of one call and the next. If it is a function, it gets the time since the start. */
   everyMs: number | ((elapsedMs: number) => number);
   signal?: AbortSignal | undefined;
   clock?: Clock;
 }
 
 type Polling = Pacing & {
-  /** The command can be continued, and CANCELLED says so. */
+  /** Whether the command can be resumed, in which case the CANCELLED error says so. */
   isResumable?: boolean;
-  /** Begins with a pause, which counts towards the timeout. */
+  /** Whether to pause before the first call. That pause counts towards the timeout. */
   pausesFirst?: boolean;
 } & ({ timeoutMs: number; attemptsMax?: never } | { timeoutMs?: never; attemptsMax: number });
 
 /**
- * Calls `probe` until it returns neither false nor undefined, and returns that value. Returns undefined at the limit. The last call comes
- * when the time is up, so a process that was paused does not give up without looking.
+ * Calls `probe` until it returns neither false nor undefined, and returns that value. Returns undefined after the timeout. The last call is
+ * made when the time is up, so a process that was suspended does not give up without checking.
  * @throws what `probe` throws; EtcdOpsError CANCELLED.
  */
 export async function pollUntil<Value>(
@@ -61,9 +61,9 @@ export async function repeatEvery(
 }
 
 /**
- * Returns the result of `work`, or undefined after the timeout. The work itself continues. This is a plain timer, so a limit for an answer
- * takes `answerWithin` or `responseTimeout`. With `ref: false`, the process may end during the wait.
- * @throws what `work` throws in time; EtcdOpsError CANCELLED.
+ * Returns the result of `work`, or undefined after the timeout. The work itself continues. This uses a plain timer, so use `answerWithin`
+ * or `responseTimeout` to wait for a server's response. With `ref: false`, the process may exit during the wait.
+ * @throws the error of `work`, if it fails before the timeout; EtcdOpsError CANCELLED.
  */
 export async function withTimeout<Value>(
   work: Promise<Value>,
@@ -72,7 +72,7 @@ export async function withTimeout<Value>(
 ): Promise<Value | undefined> {
   const { promise: late, resolve, reject } = Promise.withResolvers<undefined>();
   const onAbort = (): void => reject(cancelled(signal?.reason));
-  // A plain timer spares the error of a cancelled sleep, and a fleet waits hundreds of times a second.
+  // A plain timer avoids creating an error for each cancelled sleep, which matters because a fleet waits hundreds of times a second.
   const timer = clock ? undefined : setTimeout(resolve, Math.min(Math.max(timeoutMs, 0), SLEEP_MS_MAX), undefined);
   const sleeping = clock && new AbortController();
   clock?.sleep(timeoutMs, sleeping?.signal).then(() => resolve(undefined), reject);

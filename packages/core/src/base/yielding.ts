@@ -9,7 +9,7 @@ export interface YielderOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** Lets the event loop run every few MiB of long CPU work, and ends the work when it is cancelled. */
+/** Yields to the event loop every few MiB during long CPU-bound work, and stops the work when it is cancelled. */
 export class Yielder {
   readonly #bytesBetween: number;
   readonly #signal: AbortSignal | undefined;
@@ -20,7 +20,10 @@ export class Yielder {
     this.#signal = options.signal;
   }
 
-  /** Counts work; returns true when it is time to await `turn`. For hot loops, where an await per step would cost more than the step. */
+  /**
+   * Counts work, and returns true when it is time to await `turn`. It is for hot loops, where an await per step would cost more than the
+   * step.
+   */
   due(bytes: number): boolean {
     this.#pending += bytes;
     return this.#pending >= this.#bytesBetween;

@@ -19,7 +19,7 @@ export function cacheFolders(): Iterable<string> {
   return registeredFolders;
 }
 
-/** Removes about `bytes` of cache entries from the disk of `path`, the oldest first. Returns whether any is gone. */
+/** Deletes about `bytes` of cache entries from the disk of `path`, oldest first. Returns whether any entry was deleted. */
 export function evictCaches(path: string, bytes: number): boolean {
   if (bytes <= 0) return false;
   let freedBytes = 0;
@@ -33,13 +33,15 @@ export function evictCaches(path: string, bytes: number): boolean {
         rmSync(entry, { recursive: true, force: true });
       }
     } catch {
-      // The cache was never made, or another process is emptying it.
+      // The cache was never created, or another process is emptying it.
     }
   }
   return freedBytes > 0;
 }
 
-/** Returns the disk space of a file, or of all files below a folder, without holes. It is 0 if the path cannot be read. */
+/**
+ * Returns the disk space that a file or a directory tree uses, not counting holes in sparse files. Returns 0 if the path cannot be read.
+ */
 export function allocatedBytes(path: string): number {
   try {
     return (statSync(path).isFile() ? [''] : readdirSync(path, { recursive: true, encoding: 'utf8' }))

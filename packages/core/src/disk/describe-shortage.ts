@@ -10,7 +10,7 @@ export function describeShortage(path: string, shortage: Shortage, advice: Remed
   const [needed, usable, free, reserve] = [neededBytes, usableBytes, freeBytes, reserveBytes].map(formatBytes);
   const facts = { path, neededBytes, reserveBytes, purpose, ...(crowdedBy !== undefined && { crowdedBy }) };
   const because = (why: LocalizedText): LocalizedText => ({
-    en: `There is not enough room in ${path}: the work needs at least ${needed} and may take ${usable}, ${why.en}`,
+    en: `There is not enough space in ${path}: the work needs at least ${needed} but may use only ${usable}, ${why.en}`,
     zh: `${path} 的空间不足：至少需要 ${needed}，但只能使用 ${usable}，${why.zh}`,
   });
   if (limit !== undefined) {
@@ -24,16 +24,16 @@ export function describeShortage(path: string, shortage: Shortage, advice: Remed
     };
   }
   const why = isMemoryLimited
-    ? { en: 'because that folder is memory', zh: '因为该目录位于内存中' }
+    ? { en: 'because that directory is on an in-memory file system', zh: '因为该目录位于内存中' }
     : {
-        en: `because the disk has ${free} free and a reserve of ${reserve}`,
+        en: `because the disk has ${free} free and ${reserve} is reserved`,
         zh: `因为磁盘剩余 ${free}，预留空间为 ${reserve}`,
       };
   const reserveHint =
     isMemoryLimited || neededBytes >= freeBytes
       ? { en: '', zh: '' }
       : {
-          en: ` If etcd can spare the room, ${RESERVE_VARIABLE}=0 turns the reserve off.`,
+          en: ` If etcd does not need the reserved disk space, set ${RESERVE_VARIABLE}=0 to release it.`,
           zh: `若 etcd 用不到这些空间，可用 ${RESERVE_VARIABLE}=0 取消预留。`,
         };
   return {
@@ -48,7 +48,7 @@ export function describeShortage(path: string, shortage: Shortage, advice: Remed
 
 export function adviseOtherFolder(settings: readonly string[]): LocalizedText {
   return {
-    en: `Free space there, or name a folder on another disk with ${settings.join(' and ')}.`,
+    en: `Free up space there, or choose a directory on another disk with ${settings.join(' and ')}.`,
     zh: `请在那里腾出空间，或用 ${settings.join(' 和 ')} 指定其他磁盘上的目录。`,
   };
 }
@@ -57,7 +57,7 @@ export function isOutOfSpace(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error) && isOutOfSpaceFailure(error);
 }
 
-/** As `isOutOfSpace`, for a failure that another process has recorded. */
+/** Like `isOutOfSpace`, for a failure that another process has recorded. */
 export function isOutOfSpaceFailure({ code, facts = {} }: { code?: string; facts?: object }): boolean {
   return code === 'SPOOL_FULL' || 'reserveBytes' in facts;
 }

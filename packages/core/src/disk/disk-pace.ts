@@ -3,36 +3,44 @@ import { monotonicMs, systemClock, type Clock } from '../base/clock.ts';
 import { isRecovery } from './work-purpose.ts';
 import { isHostWithoutEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 
-// etcd syncs its log before it answers a write, and that sync waits behind all that the disk was given before. So
-// background work gives the disk one short piece at a time, and rests in proportion to the time that the piece took.
-// The pace belongs to the job and not to a file or store, because test restores and recoveries run the same code.
+// Throttles the disk I/O of background work, which the code calls its "pace". etcd syncs its WAL before it acknowledges a write, and that
+// sync waits behind all I/O that is already queued for the disk. So background work transfers one small piece at a time, and then pauses
+// ("rests") in proportion to the time that the piece took.
+//
+// The throttle belongs to the job, and not to a file or store, because throttled test restores and unthrottled recoveries run the same
+// code.
 
 const MIB = 1024 * 1024;
 /** The time that one piece should keep the disk busy: a quarter of etcd's heartbeat interval. */
 const PIECE_MS = 25;
-/** Writers hand over this much at a time. */
+/** The smallest piece, which is the amount that callers write at a time. */
 export const PIECE_BYTES_MIN = MIB;
-/** A cloud volume slows down at once when its burst ends. At 30 MB/s this is still well below an election timeout. */
+/**
+ * The largest piece. A cloud volume slows down abruptly when its burst ends, and even at 30 MB/s this takes well below an election timeout.
+ */
 const PIECE_BYTES_MAX = 8 * MIB;
-/** A sync also seems fast when the kernel has just written its data by itself, so pieces grow slowly. */
+/** Pieces grow slowly, because a sync also looks fast when the kernel has just flushed the data by itself. */
 const PIECE_GROWTH_MAX = 1.25;
-/** With this rest for each busy millisecond, a job takes 40 % of a slow disk's time. */
+/** The pause for each millisecond of I/O. With this ratio, a job uses 40 % of a slow disk's time. */
 const REST_RATIO = 1.5;
-/** The time that a disk of 400 MB/s would need earns no rest, so faster disks work at their full speed. */
+/** The time that a 400 MB/s disk would need for a piece causes no pause, so faster disks run at full speed. */
 const FAST_BYTES_PER_MS = 400_000;
-/** Rests take no signal, so this is also the longest delay of a cancellation. */
+/** The longest pause. Pauses cannot be aborted, so this is also the longest delay of a cancellation. */
 const REST_MS_MAX = 500;
-/** The time of a smaller transfer is latency, and says nothing about the load on the disk. */
+/** The duration of a smaller transfer is mostly latency, and says nothing about the load on the disk. */
 export const TRANSFER_BYTES_MIN = 128 * 1024;
-/** After this much has come from the page cache without a break, a job takes its files to be there. */
+/** After this many consecutive bytes have come from the page cache, a job assumes that its files are cached. */
 const CACHED_BYTES_MIN = 4 * MIB;
 
-/** A read from the page cache leaves this count alone, and the kernel's read-ahead raises it (getrusage(2), `ru_inblock`). */
+/**
+ * Counts the blocks read from disk. A read from the page cache does not change the count, but the kernel's read-ahead does (getrusage(2),
+ * `ru_inblock`).
+ */
 const countBlocksRead = (): number => process.resourceUsage().fsRead;
 
-/** The pace at which one job uses local disks. */
+/** The I/O throttle for one job's use of local disks. */
 export class DiskPace {
-  /** While this returns true, the job takes the largest pieces and does not rest. */
+  /** While this returns true, the job uses the largest pieces and does not pause. */
   isHurried = (): boolean => false;
   readonly #clock: Clock;
   readonly #blocksRead: () => number;
@@ -66,14 +74,14 @@ export class DiskPace {
     return this.#restedMs;
   }
 
-  /** Syncs a file that has `bytes` of new data, and derives the next piece and the next rest from the time. */
+  /** Syncs a file that has `bytes` of new data, and uses the duration to set the size of the next piece and the next pause. */
   async sync(file: { datasync(): Promise<void> }, bytes: number): Promise<void> {
     const { ms } = await this.#transfer(() => file.datasync(), bytes);
     const fitting = Math.min((bytes * PIECE_MS) / Math.max(ms, 1), PIECE_GROWTH_MAX * this.#pieceBytes);
     this.#pieceBytes = Math.max(PIECE_BYTES_MIN, Math.min(Math.floor(fitting), PIECE_BYTES_MAX));
   }
 
-  /** Reads, and takes the rest that this has earned. Reads from the page cache neither wait for their turn nor rest. */
+  /** Reads, and then pauses in proportion to the duration. Reads from the page cache are neither queued nor followed by a pause. */
   async read<Result>(read: () => Promise<Result>, bytes: number): Promise<Result> {
     if (bytes < TRANSFER_BYTES_MIN) return await read();
     const blocksBefore = this.#blocksRead();
@@ -83,18 +91,18 @@ export class DiskPace {
     return result;
   }
 
-  /** Waits for what is left of the rests. Time that the job has spent on other work counts towards them. */
+  /** Waits for the remaining pause. Time that the job has spent on other work counts towards the pause. */
   async rest(): Promise<void> {
     const nowMs = monotonicMs(this.#clock);
     const untilMs = this.#restsUntilMs;
     if (untilMs - nowMs < 1 || this.isHurried()) return;
-    // Several files of a job may wait for the same rest.
+    // Count each pause only once, because several files of a job may wait for the same pause.
     this.#restedMs += untilMs - Math.max(nowMs, this.#restedUntilMs);
     this.#restedUntilMs = untilMs;
     await this.#clock.sleep(untilMs - nowMs);
   }
 
-  /** The files of a job take turns, so that their pieces do not add up in the disk's queue. */
+  /** Runs one transfer. A job's transfers run one at a time, so that its pieces do not pile up in the disk's queue. */
   #transfer<Result>(start: () => Promise<Result>, bytes: number): Promise<{ result: Result; ms: number }> {
     const transfer = this.#turn.then(async () => {
       const beganMs = monotonicMs(this.#clock);
@@ -112,7 +120,7 @@ export class DiskPace {
 
 const paces = new AsyncLocalStorage<DiskPace>();
 
-/** Runs a job whose large reads and writes leave the disk to an etcd most of the time, unless it is a recovery. */
+/** Runs a job with throttled disk I/O, so that the disk is free for etcd most of the time. A recovery is not throttled. */
 export function paced<Result>(job: () => Result, pace = new DiskPace()): Result {
   return isHostWithoutEtcd() ? job() : paces.run(pace, job);
 }
@@ -121,10 +129,10 @@ export function currentPace(): DiskPace | undefined {
   return isRecovery() ? undefined : paces.getStore();
 }
 
-/** Caches for each open file whether its disk is known to hold no etcd. */
+/** Caches for each open file whether etcd is known not to use its disk. */
 const isOnOtherDisk = new WeakMap<object, boolean>();
 
-/** Returns the pace of the current job, unless the file's disk is known to hold no etcd. */
+/** Returns the throttle of the current job, unless etcd is known not to use the file's disk. */
 export function paceFor(file: { fd: number }): DiskPace | undefined {
   const pace = currentPace();
   if (pace === undefined) return undefined;
@@ -132,7 +140,7 @@ export function paceFor(file: { fd: number }): DiskPace | undefined {
   return isOnOtherDisk.get(file) === true ? undefined : pace;
 }
 
-/** Starts a stopwatch that leaves out the rests of the current job, and so shows about the time of unpaced work. */
+/** Starts a stopwatch that excludes the pauses of the current job, and so approximates how long the work would take without throttling. */
 export function startWorkTimer(): () => number {
   const pace = currentPace();
   const read = (): number => monotonicMs() - (pace?.restedMs ?? 0);

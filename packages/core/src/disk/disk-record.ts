@@ -1,5 +1,5 @@
-// Reads which folders etcd uses. `init` records them as root, because the daemon's systemd unit hides other processes.
-// The record is a separate file beside the settings, because earlier releases refuse a setting that they do not know.
+// Reads the record of which directories etcd uses. `init` writes it as root, because the daemon's systemd unit hides other processes. The
+// record is a separate file next to the settings, because earlier releases reject unknown settings.
 import { readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { z } from 'zod';
@@ -12,13 +12,13 @@ export interface EtcdFolders {
 }
 
 export interface MemberFolders extends EtcdFolders {
-  /** It is absent for an etcd inside another program, such as k3s. */
+  /** The member's name. It is absent for an etcd that is embedded in another program, such as k3s. */
   name?: string | undefined;
   clientPorts: string[];
 }
 
 export interface DiskRecord {
-  /** It is empty if no member runs on this host, and absent if `init` could not find out. */
+  /** The members on this host. The list is empty if there are none, and absent if `init` could not find out. */
   members?: MemberFolders[] | undefined;
   /** The kubelet's setting of that name. */
   evictionHard?: Record<string, string> | undefined;
@@ -31,7 +31,7 @@ export function diskRecordPath(configPath: string): string {
   return join(dir, `${name}.disks.json`);
 }
 
-/** Returns an empty record if the file is missing or damaged. */
+/** Reads the record. Returns an empty record if the file is missing or damaged. */
 export function readDiskRecord(path: string): DiskRecord {
   try {
     const value: unknown = JSON.parse(decodeLines(readFileSync(path)));

@@ -1,6 +1,7 @@
 /**
- * Decides whether a write fits on a disk that etcd may use. All work may fill a disk up to its reserve. Inside a reserve that
- * the user has set, only a restore continues. Inside the default reserve, the most generous row that applies counts:
+ * Decides whether a write fits on a disk that etcd may use. Any work may fill a disk until only the reserved disk space (the "reserve") is
+ * left. If the user has set the size of the reserve, only a restore may use it. With the default size, this table says how much of the
+ * reserve each kind of work may use. If several rows apply, the most generous one counts.
  *
  * | work                       | may use                                                                      |
  * | -------------------------- | ---------------------------------------------------------------------------- |
@@ -21,46 +22,51 @@ import type { Purpose } from './work-purpose.ts';
 
 const MIB = 1024 * 1024;
 /**
- * The reserve is disk space that backups leave free for etcd's WAL and a defragmentation: this share of the disk, up to etcd's default
- * quota.
+ * The default reserve is this share of the disk, up to etcd's default quota. Backups leave it free for etcd's WAL and for a
+ * defragmentation.
  */
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
-/** The space for one WAL file and the growth of the database meanwhile. */
+/** The space for one WAL file, and for the growth of the database while that file fills. */
 const WAL_SPACE = { bytes: 64 * MIB, shareMax: 0.125 };
 const SHARE_OF_FREE = 0.1;
-/** On a disk without etcd, this much stays free for a daemon's NATS and for records. */
+/** On a disk that etcd does not use, this much stays free for a daemon's NATS and for small records. */
 const MARGIN_BYTES = 16 * MIB;
 /** Files in a tmpfs may use this share of the free memory. They are charged to no process, so the kernel would kill others for them. */
 const SHARE_OF_MEMORY = 0.5;
-/** With only this much of the reserve left, something else is filling the disk. */
+/** If only this much of the reserve is left, another program is filling the disk. */
 const CRITICAL = { share: 0.75, bytesMax: 512 * MIB };
 export const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
 
 export interface FreeSpace {
   freeBytes: number;
-  /** Backups leave this much free, because the disk may be etcd's own. */
+  /** Backups leave this much free, because etcd may use the same disk. */
   reserveBytes: number;
 }
 
 export interface Write {
   folder: string;
   bytes: number;
-  /** A `snapshot` is a temporary file without which there is no backup. What is `stored` stays on the disk. */
+  /**
+   * `scratch` is a temporary file, `snapshot` is a temporary file that a backup depends on, and `stored` is a file that stays on the disk.
+   */
   kind: 'scratch' | 'snapshot' | 'stored';
   purpose: Purpose;
-  /** Measures the existing files that share one limit with this write. It reads folders, so it is called only inside the reserve or in a tmpfs. */
+  /**
+   * Measures the existing files that share one limit with this write. It reads directories, so it is called only if the write would use the
+   * reserve, or goes to a tmpfs.
+   */
   heldBytes: () => number;
 }
 
-/** Describes a refused write. All sizes include the existing files that share its limit. */
+/** Describes a rejected write. All sizes include the existing files that share its limit. */
 export interface Shortage extends FreeSpace {
   neededBytes: number;
   usableBytes: number;
   purpose: Purpose;
-  /** The folder is a tmpfs, and free memory is the lower limit. */
+  /** Whether the directory is on a tmpfs, and free memory is the tighter limit. */
   isMemoryLimited: boolean;
-  /** Set if the limit of a pod's volume refuses the write, and not the disk. */
+  /** Set if the write exceeds the limit of a pod's volume, and not the space on the disk. */
   limit?: PodLimit;
   /** The number of other jobs in the pod, if the write would fit without them. */
   crowdedBy?: number;
@@ -74,7 +80,10 @@ export async function readFreeSpace(directory: string): Promise<FreeSpace> {
   return withReserve(await readDiskSpace(directory), directory);
 }
 
-/** Adds the reserve to a reading of a disk. It covers at least two WAL files, or one for a snapshot, which is soon deleted. */
+/**
+ * Adds the size of the reserve to a disk's measurements. The reserve covers at least two WAL files, or one WAL file when writing a
+ * snapshot, which is deleted soon.
+ */
 export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind']): FreeSpace {
   const { freeBytes, totalBytes } = space;
   if (totalBytes === 0) return { freeBytes, reserveBytes: 0 };
@@ -83,7 +92,10 @@ export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind
   return { freeBytes, reserveBytes: configuredReserve() ?? defaultBytes };
 }
 
-/** Returns the space to keep for one WAL file. A tiny disk keeps a share of its size instead, unless etcd is known to use it. */
+/**
+ * Returns the space to keep free for one WAL file. On a tiny disk, a share of its size is kept instead, unless etcd is known to use that
+ * disk.
+ */
 function walSpaceBytes({ totalBytes }: DiskSpace, folder: string): number {
   const shareBytes = totalBytes * WAL_SPACE.shareMax;
   return shareBytes < WAL_SPACE.bytes && holdsEtcd(folder) !== 'yes' ? shareBytes : WAL_SPACE.bytes;
@@ -103,7 +115,7 @@ export async function freeUpSpace(directory: string, bytes: number): Promise<Fre
 export interface WriteVerdict {
   /** At least this much more would fit after the write. */
   leftBytes: number;
-  /** It is set if the write is refused. */
+  /** Set if the write is rejected. */
   shortage?: Shortage;
 }
 
@@ -117,7 +129,7 @@ export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
   const leftBytes = space.freeBytes - reserveBytes - bytes;
   if (leftBytes >= 0 && !usesMemory) return { leftBytes };
 
-  // Our own files count as free space, so that the limit stays the same while they grow.
+  // Count the existing files that share this limit as free space, so that the limit stays the same while they grow.
   const heldBytes = write.heldBytes();
   const freeBytes = space.freeBytes + heldBytes;
   const neededBytes = bytes + heldBytes;
@@ -138,7 +150,7 @@ function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): nu
   const { freeBytes } = space;
   const tenth = freeBytes * SHARE_OF_FREE;
   const aboveTwoWalFiles = freeBytes - 2 * walSpaceBytes(space, folder);
-  // If no WAL file fits even without our files, a refusal would not help etcd.
+  // If no WAL file fits even without these files, rejecting the write would not help etcd.
   const forTemporaryFiles = freeBytes < WAL_FILE_BYTES ? tenth : Math.min(tenth, freeBytes - WAL_FILE_BYTES);
   const byKind = kind === 'stored' ? Math.min(tenth, aboveTwoWalFiles) : forTemporaryFiles;
   const forRecovery = purpose === 'routine' ? 0 : aboveTwoWalFiles;
@@ -146,7 +158,10 @@ function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): nu
   return Math.max(byKind, forRecovery, withoutEtcd);
 }
 
-/** Reads the disk reserve from the environment. It belongs to the host, so all stores and spools of the process share it. */
+/**
+ * Reads the size of the reserve from its environment variable. It is a setting of the host, so all stores and spools of the process share
+ * it.
+ */
 export function configuredReserve(): number | undefined {
   // oxlint-disable-next-line node/no-process-env -- stores are opened from specs, which travel between hosts
   const text = process.env[RESERVE_VARIABLE]?.trim() ?? '';
@@ -154,7 +169,7 @@ export function configuredReserve(): number | undefined {
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `${RESERVE_VARIABLE} is a number of bytes, and ${text} is none`,
+      en: `${RESERVE_VARIABLE} must be a number of bytes, not ${text}`,
       zh: `${RESERVE_VARIABLE} 应为字节数，而 ${text} 不是`,
     },
   });

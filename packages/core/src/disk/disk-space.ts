@@ -5,23 +5,26 @@ import { statfs } from 'node:fs/promises';
 const IN_MEMORY: readonly number[] = [0x0102_1994, 0x8584_58f6];
 
 export interface DiskSpace {
-  /** It is Infinity on the network and FUSE file systems that report no size. */
+  /** The free space. It is Infinity on network and FUSE file systems that report no size. */
   freeBytes: number;
   totalBytes: number;
   isInMemory: boolean;
 }
 
-/** Reads the file system that holds a path. It throws the errors of the system. */
+/** Measures the file system that contains a path. System errors are thrown unchanged. */
 export async function readDiskSpace(path: string): Promise<DiskSpace> {
   return toDiskSpace(await statfs(path));
 }
 
-/** As `readDiskSpace`. A mount that hangs would hold up the process, so this is not for the folder of a store. */
+/** The blocking form of `readDiskSpace`. Do not use it for the directory of a store, because a hanging mount would block the process. */
 export function readDiskSpaceSync(path: string): DiskSpace {
   return toDiskSpace(statfsSync(path));
 }
 
-/** Blocks have the size `frsize` (statvfs(3)). In a folder of Docker Desktop, `bsize` is 256 times that. */
+/**
+ * Converts the result of `statfs`. Blocks have the size `frsize` (statvfs(3)). In a directory shared by Docker Desktop, `bsize` is 256
+ * times that.
+ */
 function toDiskSpace({ type, bavail, blocks, bsize, frsize }: StatsFs & { frsize?: number }): DiskSpace {
   const blockBytes = frsize || bsize;
   return {

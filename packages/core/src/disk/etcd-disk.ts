@@ -1,5 +1,5 @@
-// Finds out which disks of this host an etcd uses. The answer "no" turns safeguards off, so it needs a full view: either this
-// process sees all others, or `init` has recorded etcd's folders, and etcd still uses them.
+// Determines which disks of this host etcd uses. The answer "no" turns safeguards off, so it is given only with complete information:
+// either this process can see all other processes, or `init` has recorded etcd's directories and etcd still uses them.
 import { statSync } from 'node:fs';
 import { monotonicMs } from '../base/clock.ts';
 import { diskRecordPath, readDiskRecord, type DiskRecord, type EtcdFolders } from './disk-record.ts';
@@ -18,37 +18,37 @@ import {
 
 /** The data directories of k3s, of RKE2, and of kubeadm and the distributions' packages. */
 export const USUAL_DATA_DIRS = ['/var/lib/rancher/k3s/server/db', '/var/lib/rancher/rke2/server/db', '/var/lib/etcd'];
-/** A read of the list of locks blocks for some milliseconds, so its result is kept this long. */
+/** How long a survey is cached, because reading /proc/locks blocks for some milliseconds. */
 const SURVEY_MS = 60_000;
 
 type Answer = 'yes' | 'no' | 'unknown';
 type FileSystem = Pick<Mount, 'device' | 'type'>;
 
-/** One reading of the mounts, the locks and the record of `init`. */
+/** The result of reading the mounts, the file locks and the record of `init` once. */
 interface Survey {
   root: string;
   atMs: number;
   mounts: Mount[];
-  /** A running etcd uses these. */
+  /** The file systems that a running etcd uses. */
   certain: FileSystem[];
-  /** An etcd may use these, or may come back to them. */
+  /** The file systems that an etcd may use, or may use again later. */
   possible: FileSystem[];
-  /** All that were ever certain, because an etcd that restarts holds no lock. */
+  /** All file systems that were ever `certain`. They are remembered because etcd holds no lock while it restarts. */
   seen: Map<string, FileSystem>;
-  /** No etcd can use a file system that is not among the possible ones. */
+  /** Whether `possible` is complete, so that no etcd can be using any other file system. */
   isComplete: boolean;
 }
 
 let recordPath: string | undefined;
 let latestSurvey: Survey | undefined;
 
-/** Lets this process use the record that `init` has written beside a file of settings. */
+/** Makes this process use the disk record that `init` has written next to a settings file. */
 export function followDiskRecord(configPath: string | undefined): void {
   recordPath = configPath && diskRecordPath(configPath);
   if (latestSurvey !== undefined) latestSurvey.atMs = -Infinity;
 }
 
-/** Returns the record of `init`. It is read each time, so that a running daemon learns from a repeated `init`. */
+/** Returns the disk record of `init`. It is read each time, so that a running daemon picks up the result of running `init` again. */
 export function currentDiskRecord(): DiskRecord {
   return recordPath === undefined ? {} : readDiskRecord(recordPath);
 }
@@ -65,7 +65,10 @@ export function holdsEtcd(path: string): Answer {
   return compareWithEtcd(mountAt(resolveLinks(path), survey.mounts), survey, (device) => [device]);
 }
 
-/** Returns whether a path or an open file competes with an etcd for a disk's time, as all partitions and volumes of that disk do. */
+/**
+ * Returns whether a path or an open file competes with etcd for disk I/O. That is true for all partitions and volumes on the same physical
+ * disk.
+ */
 export function sharesDeviceWithEtcd(file: string | { fd: number }): Answer {
   const survey = currentSurvey();
   const mount =
@@ -73,7 +76,10 @@ export function sharesDeviceWithEtcd(file: string | { fd: number }): Answer {
   return compareWithEtcd(mount, survey, (device) => wholeDisksBelow(device, survey.mounts));
 }
 
-/** Compares a file system with those of etcd. `partsOf` maps a device to what the two must not share, or to undefined if that is unknown. */
+/**
+ * Compares a file system with the file systems of etcd. `partsOf` maps a device to the parts that they must not share, or to undefined if
+ * those are unknown.
+ */
 function compareWithEtcd(
   own: FileSystem | undefined,
   survey: Survey,
@@ -89,7 +95,7 @@ function compareWithEtcd(
   return survey.isComplete && survey.possible.every((other) => overlaps(other) === false) ? 'no' : 'unknown';
 }
 
-/** Returns whether recorded folders are still in use. A move to another disk may leave a copy, but no lock. */
+/** Returns whether etcd still uses the recorded directories. After a move to another disk, a copy may remain, but it has no lock. */
 export function isInUse({ dataDir, walDir }: EtcdFolders, mounts: Mount[], locks: EtcdLocks | undefined): boolean {
   if (!mayExist(dataDir) || !mayExist(walDir)) return false;
   const [data, wal] = [dataDir, walDir].map((path) => mountAt(resolveLinks(path), mounts)?.device);
@@ -141,7 +147,9 @@ function findDevice(device: string, mounts: readonly Mount[]): FileSystem {
   return mounts.find((mount) => mount.device === device) ?? { device, type: '' };
 }
 
-/** Returns whether /proc lists all processes of the host. The kernel's own threads show neither in a container nor under `hidepid`. */
+/**
+ * Returns whether /proc lists all processes of the host. It looks for kernel threads, which are hidden in a container and under `hidepid`.
+ */
 export function seesAllProcesses(): boolean {
   return readHostFile('/proc/2/comm') === 'kthreadd';
 }

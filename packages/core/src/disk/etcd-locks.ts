@@ -1,30 +1,30 @@
-// A running etcd shows its disks in /proc/locks, which every user may read (proc_locks(5)). It has a flock on its database
-// (bolt_unix.go of bbolt), and a lock of the open file on each WAL file in use (client/pkg/fileutil/lock_linux.go). The
-// second kind has no process id, so it also shows in a container, and in a unit that hides processes.
+// Finds the disks of a running etcd in /proc/locks, which every user may read (proc_locks(5)). etcd holds a flock on its database
+// (bolt_unix.go of bbolt), and an open file description lock on each WAL file in use (client/pkg/fileutil/lock_linux.go). The WAL locks
+// have no pid, so they are also visible in a container, and in a systemd unit that hides processes.
 import { readlinkSync } from 'node:fs';
 import { hostPath, readHostFile } from './mounts.ts';
 
-/** The names of the processes that have an etcd in them. */
+/** Matches the names of processes that run etcd, including programs that embed it. */
 export const ETCD_PROGRAM = /^(?:etcd(?!ctl|utl|-ops)|k3s|microshift)/;
-/** The name of the etcd that a test restore or `at` starts. It needs no protection. */
+/** The member name of the temporary etcd that a test restore or `at` starts. Its disk needs no protection. */
 export const SCRATCH_MEMBER = 'rehearsal';
-/** Outside all containers, the namespace of process ids has this number (`PROC_PID_INIT_INO` in Linux). */
+/** The ID of the PID namespace outside all containers (`PROC_PID_INIT_INO` in Linux). */
 const HOST_PIDS = 'pid:[4026531836]';
 /** etcd locks the WAL file that it writes, and the next one. */
 const WAL_LOCKS_MIN = 2;
 
 export interface EtcdLocks {
-  /** The databases of the etcds whose processes can be seen. */
+  /** The databases of the etcd processes that are visible. */
   databases: { pid: string; device: string }[];
-  /** No other device has the database of a running etcd. It is undefined in a container, which does not see all locks. */
+  /** All devices that may contain the database of a running etcd. It is undefined in a container, where not all locks are visible. */
   possibleDatabases: string[] | undefined;
-  /** No other device has the WAL of a running etcd. */
+  /** All devices that may contain the WAL of a running etcd. */
   possibleWals: string[];
-  /** These have as many locks as a WAL, but another program may hold them. */
+  /** The devices that have as many locks as a WAL has, although another program may hold those locks. */
   likelyWals: string[];
 }
 
-/** Returns undefined on a system without a list of locks. */
+/** Reads etcd's locks. Returns undefined on a system without /proc/locks. */
 export function readEtcdLocks(): EtcdLocks | undefined {
   const lines = readHostFile('/proc/locks')?.matchAll(/^\d+: (\w+) +\w+ +WRITE +(\S+) (\w+):(\w+):\d+ 0 EOF$/gm);
   if (lines === undefined) return undefined;

@@ -1,10 +1,11 @@
-// Reads the file systems from Linux's /proc and /sys. That needs no permission for their folders, and never waits for a hanging share.
+// Reads the mounted file systems from Linux's /proc and /sys. This needs no permission for their directories, and never blocks on a hanging
+// network share.
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
-/** These lie on other file systems or on a pool of disks, which their device number does not reveal. */
+/** File system types that are stacked on other file systems or on a pool of disks, which their device number does not reveal. */
 const LAYERED_TYPES = new Set(['overlay', 'fuse.fuse-overlayfs', 'fuseblk', 'ecryptfs', 'zfs', 'btrfs', 'bcachefs']);
-/** This ends a loop of links. */
+/** The maximum number of symbolic links to follow, which stops a loop of links. */
 const LINKS_MAX = 8;
 
 export interface Mount {
@@ -12,13 +13,13 @@ export interface Mount {
   parentId: string;
   /** All mounts of one file system have the same `major:minor`. */
   device: string;
-  /** The folder of the file system that is shown at `point`. */
+  /** The directory within the file system that is mounted at `point`. */
   root: string;
   point: string;
   type: string;
 }
 
-/** Prefixes a path with ETCD_OPS_SYSTEM_ROOT, which hides what this host has installed. */
+/** Prefixes a path with ETCD_OPS_SYSTEM_ROOT. Setting that environment variable hides what is installed on this host. */
 export function hostPath(path: string): string {
   // oxlint-disable-next-line node/no-process-env -- the disks belong to the host, and not to the settings of a cluster
   return join(process.env['ETCD_OPS_SYSTEM_ROOT'] ?? '', path);
@@ -32,7 +33,7 @@ export function readHostFile(path: string): string | undefined {
   }
 }
 
-/** Lists the mounts that a process sees (proc_pid_mountinfo(5)). Other systems than Linux have none. */
+/** Lists the mounts that a process sees (proc_pid_mountinfo(5)). The list is empty on systems other than Linux. */
 export function readMounts(pid = 'self'): Mount[] {
   const lines = (readHostFile(`/proc/${pid}/mountinfo`) ?? '').matchAll(/^(\d+) (\d+) (\S+) (\S+) (\S+) .*? - (\S+)/gm);
   return [...lines].map(([, id, parentId, device, root, point, type]) => ({
@@ -53,7 +54,10 @@ export function isWithin(path: string, folder: string): boolean {
   return join(path, '/').startsWith(join(folder, '/'));
 }
 
-/** Finds the mount of a path without links. A mount hides the deeper mounts of its parent. */
+/**
+ * Finds the mount that contains a path, which must have no symbolic links. A mount hides the mounts that its parent has below the same
+ * point.
+ */
 export function mountAt(path: string, mounts: readonly Mount[]): Mount | undefined {
   const around = mounts
     .filter(({ point }) => isWithin(path, point))
@@ -70,7 +74,10 @@ export function mountOfOpenFile({ fd }: { fd: number }, mounts: readonly Mount[]
   return mounts.find((mount) => mount.id === id);
 }
 
-/** Resolves the links of a path, as far as they can be read. A link is also followed into a folder that is unreadable or missing. */
+/**
+ * Resolves the symbolic links in a path, as far as they can be read. A link is followed even into a directory that is unreadable or
+ * missing.
+ */
 export function resolveLinks(path: string, linksLeft = LINKS_MAX): string {
   try {
     return realpathSync.native(path);
@@ -91,7 +98,7 @@ function readLink(path: string): string | undefined {
   }
 }
 
-/** Without a list of mounts, all paths count as one file system. */
+/** Returns whether two paths are on the same file system. Without a list of mounts, all paths count as one file system. */
 export function isSameFileSystem(left: string, right: string, mounts = readMounts()): boolean {
   return mountAt(resolveLinks(left), mounts)?.device === mountAt(resolveLinks(right), mounts)?.device;
 }
@@ -100,11 +107,14 @@ export function isLayered({ type }: Pick<Mount, 'type'>): boolean {
   return LAYERED_TYPES.has(type);
 }
 
-/** Returns the whole disks below a partition, a volume, an array or a loop device. It is undefined if /sys does not show them. */
+/**
+ * Returns the physical disks that underlie a partition, a volume, a RAID array or a loop device. Returns undefined if /sys does not show
+ * them.
+ */
 export function wholeDisksBelow(device: string, mounts: readonly Mount[], above: string[] = []): string[] | undefined {
   // The major number 0 is that of file systems without a block device, such as NFS and tmpfs.
   if (device.startsWith('0:')) return [device];
-  // The file of a loop device may be hidden by that device's own mount.
+  // Stop at a cycle, which occurs when a loop device's own mount hides its backing file.
   if (above.includes(device)) return undefined;
   const disks = devicesBelow(device, mounts)?.map((lower) =>
     lower === undefined ? undefined : wholeDisksBelow(lower, mounts, [...above, device]),

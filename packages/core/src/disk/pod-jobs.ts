@@ -1,7 +1,7 @@
 /**
- * Lets the jobs of a pod share its volume and its memory. How much a job needs shows only while it runs. So a job that fails
- * because of other jobs releases its files and memory, waits for those jobs, and starts again. It never waits while it
- * uses space, so jobs cannot deadlock.
+ * Lets the jobs of a pod share its volume and its memory. How much a job needs is known only while it runs. So a job that fails because of
+ * other jobs releases its files and memory, waits for those jobs, and restarts. A job never waits while it uses space, so jobs cannot
+ * deadlock.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { isEtcdOpsError } from '../base/errors.ts';
@@ -12,7 +12,7 @@ import { pollUntil } from '../base/waiting.ts';
 const ATTEMPTS_MAX = 10;
 const WAIT = { everyMs: 250, timeoutMs: 30 * 60_000 };
 
-/** One attempt of a job, or a scratch directory outside of any job. */
+/** One attempt of a job, or a temporary directory that belongs to no job. */
 export interface PodJob {
   holdsMemory?: boolean;
   hasEnded?: boolean;
@@ -21,10 +21,12 @@ export interface PodJob {
 const currentJob = new AsyncLocalStorage<PodJob>();
 /** The jobs that use disk space or memory. */
 const activeJobs = new Set<PodJob>();
-/** The job that has started again. Only one may do so at a time, because two would exceed the limit together again. */
+/** The job that has restarted. Only one job may restart at a time, because two would exceed the limit together again. */
 let retryingJob: PodJob | undefined;
 
-/** Records that the calling job uses disk space or memory until it ends. Outside of a job, that lasts until the result is disposed of. */
+/**
+ * Records that the calling job uses disk space or memory until it ends. If there is no job, the record lasts until the result is disposed.
+ */
 export function markJobActive(): { job: PodJob } & Disposable {
   const running = currentJob.getStore();
   const job = running === undefined || running.hasEnded === true ? {} : running;
@@ -39,7 +41,7 @@ export function otherActiveJobs(own: PodJob): PodJob[] {
   return [...activeJobs].filter((job) => job !== own);
 }
 
-/** Runs work that is safe to repeat as one job. Within another job, it is a part of that one. */
+/** Runs idempotent work as one job. If it is called within another job, the work becomes part of that job. */
 export async function runAsPodJob<Result>(
   work: () => Promise<Result>,
   { signal }: { signal: AbortSignal },
@@ -61,7 +63,10 @@ export async function runAsPodJob<Result>(
   }
 }
 
-/** Waits until the active jobs have ended and no other job is retrying. Later jobs are not awaited, because a busy service always has some. */
+/**
+ * Waits until the currently active jobs have ended and no other job is retrying. Jobs that start later are not awaited, because a busy
+ * service always has some.
+ */
 async function awaitTurn(job: PodJob, signal: AbortSignal): Promise<void> {
   const others = otherActiveJobs(job);
   const takeTurn = (): boolean => {

@@ -1,6 +1,6 @@
 /**
- * The limits of a service's pod. Exceeding one does not fail a write or an allocation. Instead the kubelet evicts the
- * pod, or the kernel kills the container, which ends the work for all clusters. So a job that would exceed a limit is refused.
+ * The limits of a service's pod. Exceeding a limit does not make a write or an allocation fail. Instead, the kubelet evicts the pod or the
+ * kernel kills the container, which stops the work for all clusters. So a job that would exceed a limit is rejected in advance.
  */
 import { resolve, sep } from 'node:path';
 import { allocatedBytes } from './cache-folders.ts';
@@ -42,7 +42,10 @@ export function bytesWithoutMargin({ bytes }: PodLimit): number {
   return Math.floor(bytes - Math.min(bytes * MARGIN.share, MARGIN.bytesMax));
 }
 
-/** Returns what may still be written at a path, or Infinity. `statfs` would report the disk of the node. */
+/**
+ * Returns how many bytes may still be written at a path within the pod's limit, or Infinity. `statfs` cannot be used, because it reports
+ * the node's disk.
+ */
 export function bytesBelowLimit(path: string): number {
   const volume = limitedVolumeAt(path);
   return volume === undefined ? Infinity : bytesWithoutMargin(volume) - allocatedBytes(volume.folder);

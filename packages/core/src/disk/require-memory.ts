@@ -4,14 +4,14 @@ import { podLimits } from './pod-limits.ts';
 import { formatBytes } from '../base/remedy/format-bytes.ts';
 import { markJobActive, otherActiveJobs } from './pod-jobs.ts';
 
-/** Tables may fill this share of the memory limit. The rest is for allocations that are not checked. */
+/** In-memory tables may fill this share of the memory limit. The rest is for allocations that are not checked. */
 const USABLE_SHARE = 0.9;
 /** A table below this size is not checked, so that it does not fail because of another job's large table. */
 const UNCHECKED_BYTES = 16 * 2 ** 20;
 
 /**
- * Checks that `bytes` more fit for a table that grows with the number of keys. The table has `heldBytes` so far.
- * @throws EtcdOpsError MEMORY_FULL near the memory limit of a pod.
+ * Checks that an in-memory table that grows with the number of keys can grow by `bytes`. `heldBytes` is the table's current size.
+ * @throws EtcdOpsError MEMORY_FULL if the pod is close to its memory limit.
  */
 export function requireMemory(bytes: number, heldBytes: number): void {
   const limit = podLimits()?.memory;
@@ -20,7 +20,7 @@ export function requireMemory(bytes: number, heldBytes: number): void {
   active.job.holdsMemory = true;
   const fits = (): boolean => process.memoryUsage.rss() + bytes <= limit.bytes * USABLE_SHARE;
   if (fits()) return;
-  // The tables of ended jobs count until they are collected.
+  // Collect garbage first, because the tables of finished jobs count until they are collected.
   exposedGc()();
   if (fits()) return;
   const crowdedBy = otherActiveJobs(active.job).filter(({ holdsMemory }) => holdsMemory).length;

@@ -15,35 +15,38 @@ const MARKER = 'etcd-ops-compact.json';
 const POLL_MS = 100;
 const HEARTBEAT_MS = 30_000;
 /**
- * A scratch directory counts as abandoned after this time without a heartbeat, if its process is not visible from here: another host or
- * container on the same volume.
+ * A temporary directory counts as abandoned after this time without a heartbeat. This applies if its process is not visible from here,
+ * because it runs on another host or in another container on the same volume.
  */
 const SILENT_MS_MAX = 60 * 60_000;
 
-/** The folder of this process's newest scratch directory. A failed write does not say which file it was for. */
+/** The parent of this process's newest temporary directory. Error messages use it, because a failed write does not report its file. */
 let lastRoot: string | undefined;
 
-/** Identifies the process that uses a scratch directory. Process ids are comparable only within one namespace and boot. */
+/** Identifies the process that uses a temporary directory. Pids are comparable only within one PID namespace and boot. */
 interface Marker {
   pid: number;
   start: string;
   place: string;
 }
 
-/** The owner of a job's temporary files. The size of the files below `path` is limited, and they are deleted when it is disposed of. */
+/**
+ * A temporary (scratch) directory of a job. The total size of the files in `path` is limited, and they are deleted when this object is
+ * disposed.
+ */
 export interface ScratchDirectory extends AsyncDisposable {
   readonly path: string;
-  /** Returns the path for a file in it. */
+  /** Returns the path for a file in the directory. */
   file(name: string): string;
-  /** @throws EtcdOpsError DISK_FAILED unless this much more fits. */
+  /** Checks that this many more bytes fit. @throws EtcdOpsError DISK_FAILED */
   require(bytes: number): void;
-  /** Runs work, and aborts it with DISK_FAILED when other writers have used up the free space. */
+  /** Runs work, and aborts it with DISK_FAILED if other processes use up the free space. */
   watch<Result>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
 }
 
 /**
- * Creates a scratch directory for the purpose of the calling job, by default in the folder of the command or service.
- * First removes directories left behind by killed runs, but none of a run that may still be alive.
+ * Creates a temporary directory for the calling job, by default in the temporary folder of the command or service. It first deletes
+ * directories that killed processes have left behind, but never those of a process that may still be running.
  * @throws EtcdOpsError DISK_FAILED
  */
 export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDirectory> {
@@ -58,7 +61,7 @@ export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDi
     await writeFile(join(path, MARKER), JSON.stringify(marker));
   } catch (error) {
     throw new EtcdOpsError('DISK_FAILED', {
-      message: `The scratch directory ${path} cannot be created`,
+      message: `The temporary directory ${path} cannot be created`,
       remedy: advice,
       facts: { path },
       cause: error,
@@ -103,7 +106,7 @@ async function abortWhenFull<Result>(
   }
 }
 
-/** Names the folder and the remedy if the disk of a command's temporary files is full. Returns other errors unchanged. */
+/** Adds the directory and a remedy to the error if the disk for a command's temporary files is full. Returns other errors unchanged. */
 export function explainFullDisk(error: unknown): unknown {
   const systemFolder = resolve(systemFolderFor('databases'));
   const isScratchFailure =
@@ -116,15 +119,15 @@ export function explainFullDisk(error: unknown): unknown {
     message:
       path === undefined
         ? { en: 'A disk is full', zh: '磁盘已满' }
-        : { en: `There is not enough room in ${path}`, zh: `${path} 的空间不足` },
+        : { en: `There is not enough space in ${path}`, zh: `${path} 的空间不足` },
     remedy:
       path === systemFolder
         ? {
-            en: 'Free space there, or set TMPDIR to a folder with room for the database.',
+            en: 'Free up space there, or set TMPDIR to a directory with enough space for the database.',
             zh: '请在那里腾出空间，或把 TMPDIR 设为能容纳数据库的目录。',
           }
         : {
-            en: 'Free space there, or name a folder on another disk.',
+            en: 'Free up space there, or choose a directory on another disk.',
             zh: '请在那里腾出空间，或指定其他磁盘上的目录。',
           },
     facts: { path },
@@ -152,7 +155,7 @@ async function isLeftBehind(path: string): Promise<boolean> {
     if (place === placeOfPids() && place !== '' && pid !== undefined) return processStart(pid) !== start;
     return (await stat(marker)).mtimeMs < Date.now() - SILENT_MS_MAX;
   } catch {
-    // Without a marker, the run was killed right after it started, or is writing its marker now.
+    // A directory without a marker belongs to a process that was killed right after it started, or that is writing its marker now.
     const made = await stat(path).catch(() => undefined);
     return made !== undefined && made.mtimeMs < Date.now() - SILENT_MS_MAX;
   }

@@ -5,12 +5,15 @@ const PREFIXES = { password: 'etcd-ops-secret-', init: 'etcd-ops-init-' };
 /** `mkdtemp` appends six characters. */
 const FILE_IN_FOLDER = new RegExp(`/(?:${Object.values(PREFIXES).join('|')})\\w{6}/[^/]+$`);
 
-/** Returns the prefix for `mkdtemp` of a folder in which a command keeps typed secrets until it ends. */
+/** Returns the `mkdtemp` prefix for a directory in which a command keeps the secrets that the user typed, until the command exits. */
 export function secretFolderPrefix(use: keyof typeof PREFIXES): string {
   return join(systemFolderFor('small files'), PREFIXES[use]);
 }
 
-/** Returns whether a file lies in such a folder. The name carries that fact, because only the path reaches child processes. */
+/**
+ * Returns whether a file is in a directory for typed secrets. This is recognized by the directory's name, because child processes receive
+ * only the path.
+ */
 export function isInSecretFolder(path: string): boolean {
   return FILE_IN_FOLDER.test(path);
 }

@@ -1,7 +1,7 @@
 /**
- * Limits the disk space of temporary files. Each scratch directory and each file of the spool has a `SpaceGuard` while it
- * exists. The classes that write large files also write data directories, so they look up the guard of a path when they
- * open it. They ask the guard before each write, because a fast disk can fill between two polls.
+ * Limits the disk space of temporary files. Each temporary directory and each file in the spool has a `SpaceGuard` for as long as it
+ * exists. The classes that write large files also write data directories, which have no guard, so they look up a path's guard when they
+ * open the file. They check with the guard before each write, because a fast disk can fill up between two polls.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
@@ -14,9 +14,12 @@ import { markJobActive } from './pod-jobs.ts';
 import { systemFolderFor } from './temporary-folder.ts';
 import { currentPurpose, type Purpose } from './work-purpose.ts';
 
-/** All releases name their scratch directories alike, so that each removes what a killed run of another has left. */
+/**
+ * The prefix of temporary directories. It is the same in all releases, so that each release deletes what a killed process of another has
+ * left.
+ */
 export const SCRATCH_PREFIX = 'compact-';
-/** The free space is read again after this many bytes, because that takes a round trip on a network disk. */
+/** The free space is measured again only after this many bytes, because a measurement takes a round trip on a network disk. */
 const CHECK_BYTES = 1024 * 1024;
 
 const guards = new Set<SpaceGuard>();
@@ -36,7 +39,7 @@ export class SpaceGuard implements Disposable {
   readonly #device: number | undefined;
   /** This much may be written before the free space is read again. */
   #uncheckedBytes = 0;
-  /** This much was granted by `expect`, and is not written yet. */
+  /** The bytes that `expect` has reserved, and that are not written yet. */
   #promisedBytes = 0;
 
   /** Guards a file, or all files below a folder, for the purpose of the calling job. */
@@ -48,39 +51,42 @@ export class SpaceGuard implements Disposable {
     guards.add(this);
   }
 
-  /** Returns the guard of a path or of a folder above it. A permanent file has none. */
+  /** Returns the guard of a path or of one of its parent directories. A permanent file has no guard. */
   static around(path: string): SpaceGuard | undefined {
     const file = resolve(path);
     return [...guards].find((guard) => file === guard.#path || file.startsWith(guard.#path + sep));
   }
 
-  /** Reserves the space for a file of a known size against the other jobs of this process, or refuses the file at once. */
+  /**
+   * Reserves space for a file of a known size, so that other jobs of this process cannot use it. Throws immediately if the file does not
+   * fit.
+   */
   expect(bytes: number): void {
     this.require(bytes);
     this.#promisedBytes = bytes;
   }
 
-  /** Admits bytes that are about to be written. */
+  /** Checks and counts bytes that are about to be written. */
   take(bytes: number): void {
     if (bytes > this.#uncheckedBytes) this.require(bytes);
     else this.#uncheckedBytes -= bytes;
     this.#promisedBytes = Math.max(0, this.#promisedBytes - bytes);
   }
 
-  /** Records bytes that a worker thread has written. A thread cannot ask the guard before it writes. */
+  /** Counts bytes that a worker thread has already written. A thread cannot check with the guard before it writes. */
   wrote(bytes: number): void {
     this.#promisedBytes = Math.max(0, this.#promisedBytes - bytes);
     this.require(0);
   }
 
-  /** Throws the refusal unless `bytes` more fit now. Cache entries are evicted first. */
+  /** Throws unless `bytes` more fit now. Cache entries are evicted first. */
   require(bytes: number): void {
     const { leftBytes, shortage } = this.#applyPodLimit(bytes, this.#judgeOnDisk(bytes));
     this.#uncheckedBytes = Math.min(leftBytes, CHECK_BYTES);
     if (shortage !== undefined) throw this.#refuse(shortage);
   }
 
-  /** Applies the reserve of the disk. Space that other guards have reserved with `expect` counts as used. */
+  /** Checks a write against the reserved disk space. Space that other guards have reserved with `expect` counts as used. */
   #judgeOnDisk(bytes: number): WriteVerdict {
     const folder = dirname(this.#path);
     let space = readDiskSpaceSync(folder);
@@ -96,7 +102,7 @@ export class SpaceGuard implements Disposable {
     );
   }
 
-  /** Adds the limit of a pod's volume, which also holds for a restore. */
+  /** Also applies the limit of a pod's volume, which even a restore must respect. */
   #applyPodLimit(bytes: number, onDisk: WriteVerdict): WriteVerdict {
     const limit = limitedVolumeAt(this.#path);
     if (limit === undefined) return onDisk;
@@ -121,14 +127,17 @@ export class SpaceGuard implements Disposable {
 }
 
 interface VolumeUsage {
-  /** All that the refused job needs in the volume. */
+  /** The total space that the rejected job needs in the volume. */
   neededBytes: number;
-  /** What all jobs together leave of the limit. It is negative if they exceed the limit. */
+  /** The part of the limit that all jobs together leave unused. It is negative if they exceed the limit. */
   leftBytes: number;
   otherJobs: number;
 }
 
-/** Chooses the reason for a refusal in a pod. If the job would fit without the other jobs, `crowdedBy` lets it start again later. */
+/**
+ * Determines why a write in a pod is rejected. If the job would fit without the other jobs, `crowdedBy` is set, so that the job restarts
+ * later.
+ */
 function shortageInPod(
   limit: PodLimit,
   purpose: Purpose,
@@ -150,7 +159,7 @@ function shortageInPod(
   return fitsAlone && otherJobs > 0 ? { ...shortage, crowdedBy: otherJobs } : shortage;
 }
 
-/** Adds up the sizes of the temporary files on one disk: those in `own`, and those of other processes that this one may read. */
+/** Adds up the sizes of the temporary files on one disk: those in `own`, and those of other processes, as far as they are readable. */
 function measureTemporaryFiles(own: readonly string[], device: number | undefined): number {
   const isOnDisk = (path: string): boolean => deviceNumber(path) === device;
   const parents = new Set([...own.map(dirname), resolve(systemFolderFor('databases')), ...cacheFolders()]);

@@ -2,14 +2,14 @@ import { accessSync, constants } from 'node:fs';
 import { freemem, tmpdir } from 'node:os';
 import { readDiskSpaceSync } from './disk-space.ts';
 
-/** The place for large temporary files where /tmp is memory. Source: file-hierarchy(7). */
+/** The location for large temporary files if /tmp is an in-memory file system. Source: file-hierarchy(7). */
 const ON_DISK = '/var/tmp';
-/** A host with less available memory can spare none for files. */
+/** A host with less available memory than this cannot spare any for temporary files. */
 const MEMORY_BYTES_MIN = 512 * 2 ** 20;
 
-/** Says where the command or service of this process keeps its temporary files. */
+/** Defines where the command or service in this process keeps its temporary files. */
 export interface TemporaryFolderSetting {
-  /** If it returns undefined, the system's folder is used. */
+  /** Returns the directory. If it returns undefined, the system's temporary directory is used. */
   folder: () => string | undefined;
   /** The flags or environment variables that move all temporary files to another disk. */
   settings: readonly string[];
@@ -17,7 +17,9 @@ export interface TemporaryFolderSetting {
 
 const folderSettings = new Set<TemporaryFolderSetting>();
 
-/** Sets the folder until the result is disposed of. The newest setting wins, such as that of a service within a command. */
+/**
+ * Sets the temporary directory until the result is disposed. The newest setting wins, such as that of a service that runs within a command.
+ */
 export function useTemporaryFolder(setting: TemporaryFolderSetting): Disposable {
   folderSettings.add(setting);
   return { [Symbol.dispose]: () => void folderSettings.delete(setting) };
@@ -32,8 +34,8 @@ export function temporaryFolder(): string {
 }
 
 /**
- * Returns the system's temporary folder. Secrets and other small files may lie in memory. Databases do so only if
- * TMPDIR asks for it and the host has memory to spare, or if there is no other place.
+ * Returns the system's temporary directory. Secrets and other small files may go to an in-memory file system. Databases go there only if
+ * TMPDIR points there and the host has memory to spare, or if there is no other location.
  */
 export function systemFolderFor(content: 'databases' | 'small files'): string {
   const folder = tmpdir();

@@ -1,16 +1,17 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /**
- * Why a job uses the disk, which decides how much space it may use, and how fast. Repairs and restores are the recoveries.
- * - `routine` can wait, as a test restore or a read can.
- * - `repair` repairs an etcd that still runs: an undelete, a rollback, or a backup for a recovery.
- * - `restore` brings back the etcd for which the reserve was kept.
+ * Why a job uses the disk. This decides how much space the job may use, and whether it is throttled. Repairs and restores count as
+ * recoveries.
+ * - `routine` is work that can wait, such as a test restore or a read.
+ * - `repair` fixes an etcd that is still running: an undelete, a rollback, or a backup for a recovery.
+ * - `restore` restores the etcd for which the disk space was reserved.
  */
 export type Purpose = 'routine' | 'repair' | 'restore';
 
 const purposes = new AsyncLocalStorage<Purpose>();
 
-/** Runs work for a purpose, which also holds for the jobs that it starts in this process. */
+/** Runs work with a purpose, which also applies to all jobs that the work starts in this process. */
 export function workingFor<Result>(purpose: Purpose, work: () => Result): Result {
   return purposes.run(purpose, work);
 }

@@ -1,7 +1,7 @@
 import { chmod, constants, copyFile, open, rm } from 'node:fs/promises';
 import { readAhead, WriteBehind } from './copy-with-hash.ts';
 
-/** Copies a file with mode 0600: as a clone if the file system supports it, else byte by byte. Not synced. */
+/** Copies a file with mode 0600, as a clone if the file system supports it, or else byte by byte. The copy is not synced. */
 export async function cloneOrCopy(source: string, target: string, signal?: AbortSignal): Promise<void> {
   if (await tryClone(source, target)) return;
   await using file = await open(source, 'r');
@@ -18,7 +18,7 @@ export async function tryClone(source: string, target: string): Promise<boolean>
   try {
     await copyFile(source, target, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE_FORCE);
   } catch {
-    // Node removes a target that it has created. Whatever the reason, a plain copy succeeds or gives a better error.
+    // Node removes a target that it has created. Whatever the cause, the fallback to a plain copy either succeeds or gives a better error.
     return false;
   }
   try {

@@ -17,7 +17,7 @@ export interface CopyBesideOptions {
   /** Only this many bytes from the start of the source are written; default: all. The reported pieces still cover the whole source. */
   writtenBytes?: number | undefined;
   pieceBytes: number;
-  /** Receives the pieces in the order of the file. What it throws ends the copy. */
+  /** Receives the pieces in file order. If it throws, the copy stops. */
   onPiece: (piece: CopiedPiece) => void;
   /** The caller needs a CPU core for itself until this promise resolves. */
   busyUntil?: Promise<void> | undefined;
@@ -25,9 +25,9 @@ export interface CopyBesideOptions {
 }
 
 /**
- * Copies a file on other threads, which calculate the CRC-32 of the very bytes that they write. Does not sync. When it has ended, in any
- * way, no thread uses the files.
- * @throws EtcdOpsError CANCELLED, and errors of the system.
+ * Copies a file on worker threads, which calculate the CRC-32 of exactly the bytes that they write. It does not sync. Once it returns or
+ * throws, no thread is using the files.
+ * @throws EtcdOpsError CANCELLED, and system errors.
  */
 export async function copyBeside(source: FileHandle, target: FileHandle, options: CopyBesideOptions): Promise<void> {
   const { bytes, writtenBytes = bytes, pieceBytes, onPiece, busyUntil, signal } = options;
@@ -54,19 +54,19 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
   };
   const runThread = async (): Promise<void> => {
     const resourceLimits = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 32 };
-    // Node.js delivers all messages of a thread before its exit.
-    // Loaded only here: most commands start no thread, and it takes a millisecond.
+    // Node.js delivers all messages of a thread before its exit event.
+    // The module is loaded only here, because loading takes a millisecond and most commands start no thread.
     const { Worker } = process.getBuiltinModule('node:worker_threads');
     await once(new Worker(THREAD, { workerData: job, resourceLimits }).on('message', take), 'exit');
   };
   const start = (): Promise<void> => runThread().catch(fail);
   const cores = availableParallelism();
   const threads = [start()];
-  // With two cores, delay the second thread until the caller is idle. A surplus thread would spin on the file's lock while its holder has
-  // no core.
+  // With two cores, delay the second thread until the caller is idle. An extra thread would spin on the file's lock while the lock's holder
+  // is waiting for a core.
   if (cores === 2) await Promise.race([busyUntil, ...threads]);
   const isWorthIt = busyUntil === undefined || bytes - Atomics.load(next, 0) * pieceBytes >= BESIDE_BYTES_MIN;
-  // File systems let one thread write to a file at a time; meanwhile a second one reads and calculates.
+  // File systems let only one thread write to a file at a time. In the meantime, a second thread can read and calculate checksums.
   if (cores > 1 && isWorthIt) threads.push(start());
   await Promise.all(threads);
   if (failures.length > 0) throw failures[0];

@@ -12,7 +12,7 @@ export interface CopyJob {
   next: Int32Array<SharedArrayBuffer>;
 }
 
-/** A part of the file that is written. All but the last have the same size. */
+/** A piece of the file that has been copied. All pieces but the last have the same size. */
 export interface CopiedPiece {
   index: number;
   bytes: number;

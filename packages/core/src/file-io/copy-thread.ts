@@ -3,15 +3,15 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { crc32 } from '../base/crc32.ts';
 import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
-/** The bytes stay in the processor's cache from the read to the write. */
+/** Chunks are small enough to stay in the CPU cache between the read and the write. */
 const CHUNK_BYTES = 256 * 1024;
 /**
- * Size of one write, as in the kernel's own copy. For larger writes Linux takes larger pieces of memory, which a virtual machine must often
- * first get back from its host: that doubles the time.
+ * The size of one write, the same as in the kernel's own copy. For larger writes, Linux allocates larger blocks of memory, which a virtual
+ * machine must often first get back from its host. That doubles the time.
  */
 const WRITE_BYTES = 64 * 1024;
 
-/** A thread of `copyBeside`: takes the next piece until none is left. Nothing else runs here, so it may block. */
+/** A worker thread of `copyBeside`, which copies pieces until none is left. Nothing else runs on this thread, so it may block. */
 const { source, target, bytes, writtenBytes, pieceBytes, next } = workerData as CopyJob;
 const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
 
@@ -20,7 +20,7 @@ for (let index = Atomics.add(next, 0, 1); index * pieceBytes < bytes; index = At
   parentPort!.postMessage(copyPiece(index));
 }
 
-/** The piece is short if the file ends early. */
+/** Copies one piece. The piece is shorter than usual if the file ends early. */
 function copyPiece(index: number): CopiedPiece {
   const start = index * pieceBytes;
   const end = Math.min(bytes, start + pieceBytes);

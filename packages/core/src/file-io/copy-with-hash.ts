@@ -7,7 +7,7 @@ import { SyncBehind } from './sync-behind.ts';
 import { SpaceGuard } from '../disk/space-guard.ts';
 
 const READ_BYTES_DEFAULT = 512 * 1024;
-/** One buffer being read, one being hashed and written, one waiting for its write, one spare. */
+/** Four buffers are needed: one being read, one being hashed and written, one waiting for its write, and one spare. */
 const READ_BUFFERS = 4;
 /** Length of the SHA-256 that etcd appends to a snapshot. */
 export const TRAILER_BYTES = 32;
@@ -67,11 +67,13 @@ export interface ReadAheadOptions {
   readBytes?: number;
   /** With two buffers, a chunk is valid only until the next one is requested. */
   bufferCount?: number;
-  /** For a file that still grows: resolves when it has this many bytes, or is whole. */
+  /** For a file that is still growing, resolves when the file has this many bytes or is complete. */
   untilWritten?: ((bytes: number) => Promise<void>) | undefined;
 }
 
-/** Reads a file with one read in flight ahead. By default, a chunk is valid until the third chunk after it is requested. */
+/**
+ * Reads a file in chunks, and always has the next read in flight. By default, a chunk is valid until the third chunk after it is requested.
+ */
 export async function* readAhead(
   file: FileHandle,
   options: ReadAheadOptions = {},
@@ -138,7 +140,7 @@ export class WriteBehind implements AsyncDisposable {
     return this.#position;
   }
 
-  /** Resolves when the previous chunks are written; these must not change until the call after the next. */
+  /** Queues chunks, and resolves when the previous chunks are written. The given chunks must not change until the call after the next. */
   async write(...chunks: Buffer[]): Promise<void> {
     await this.#pending;
     await this.#syncing?.reached(this.#position);

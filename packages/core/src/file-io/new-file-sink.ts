@@ -4,8 +4,8 @@ import { WriteBehind } from './copy-with-hash.ts';
 import { isSyncedBehind } from './sync-behind.ts';
 
 /**
- * Creates a private temporary file, and returns a stream that writes it within its room and at its job's pace. The file
- * exists before the stream does, so it cannot appear after the caller of a failed `pipeline` has cleaned up.
+ * Creates a private temporary file, and returns a stream that writes it within its disk space limit and its job's I/O throttle. The file is
+ * created before the stream, so it cannot appear after the caller of a failed `pipeline` has cleaned up.
  */
 export async function newFileSink(path: string, options: { highWaterMark?: number } = {}): Promise<Writable> {
   const file = await WriteBehind.create(path, { syncBehind: isSyncedBehind(path, { isDurable: false }) });

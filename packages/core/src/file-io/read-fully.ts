@@ -1,7 +1,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { paceFor } from '../disk/disk-pace.ts';
 
-/** Fills `target` from `position` on, at the pace of the current job. Returns fewer bytes only at the end of the file. */
+/** Fills `target` from `position` on, subject to the current job's I/O throttle. It reads fewer bytes only at the end of the file. */
 export async function readFully(file: FileHandle, target: Buffer, position: number): Promise<number> {
   const pace = paceFor(file);
   let done = 0;

@@ -4,10 +4,10 @@ import { sharesDeviceWithEtcd } from '../disk/etcd-disk.ts';
 
 /** Bytes written between two syncs. Larger pieces delay the writes that follow them; smaller ones cost a commit each. */
 const SYNC_BYTES = 32 * 1024 * 1024;
-/** On a disk that is fast enough for pieces of this size, a paced job goes on writing during a sync. */
+/** If the disk is fast enough for pieces of this size, a throttled job keeps writing during a sync. */
 const OVERLAP_BYTES_MIN = 4 * PIECE_BYTES_MIN;
 
-/** Syncs a file in pieces while it is written, which leaves little for the final sync. It keeps its job's pace. */
+/** Syncs a file in pieces while it is being written, which leaves little for the final sync. It respects the job's I/O throttle. */
 export class SyncBehind implements AsyncDisposable {
   readonly #file: FileHandle;
   readonly #pace: DiskPace | undefined;
@@ -22,12 +22,12 @@ export class SyncBehind implements AsyncDisposable {
     this.#pace = paceFor(file);
   }
 
-  /** Reports the position up to which the file is written. Only a paced job has to wait. It never rejects. */
+  /** Reports the position up to which the file is written. Only a throttled job has to wait. It never rejects. */
   async reached(position: number): Promise<void> {
     const pace = this.#pace;
     const bytes = position - this.#syncedFrom;
     if (pace !== undefined) {
-      // Writes are seldom exactly a piece, and waiting for one more could double it.
+      // Sync slightly early, because writes seldom add up to exactly one piece, and waiting for one more write could double the piece.
       if (bytes < pace.pieceBytes - PIECE_BYTES_MIN / 4) return;
       await this.#syncing;
       await pace.rest();
@@ -40,7 +40,7 @@ export class SyncBehind implements AsyncDisposable {
         this.#failure ??= error instanceof Error ? error : new Error(String(error));
       },
     );
-    // A sync also takes along what is written while it starts, which a slow disk has no time for.
+    // On a slow disk, wait for the sync, because it would also flush whatever is written while it starts.
     if (pace !== undefined && pace.pieceBytes < OVERLAP_BYTES_MIN) await this.#syncing;
   }
 
@@ -49,14 +49,20 @@ export class SyncBehind implements AsyncDisposable {
     await this.#syncing;
   }
 
-  /** Throws if a sync failed: the system reports a failed delayed write only once, possibly to one of these instead of the final one. */
+  /**
+   * Throws if any sync failed. The system reports a failed delayed write only once, and may report it to a background sync instead of the
+   * final sync.
+   */
   async finish(): Promise<void> {
     await this.#syncing;
     if (this.#failure !== undefined) throw this.#failure;
   }
 }
 
-/** Whether to sync a file while it is written. A paced job syncs scratch files too, or the kernel would write them in one burst. */
+/**
+ * Returns whether to sync a file while it is being written. A throttled job also syncs temporary files, because the kernel would otherwise
+ * write them in one burst.
+ */
 export function isSyncedBehind(path: string, { isDurable }: { isDurable?: boolean | undefined }): boolean {
   return isDurable !== false || (currentPace() !== undefined && sharesDeviceWithEtcd(path) !== 'no');
 }

@@ -8,7 +8,7 @@ export async function writeFully(file: FileHandle, bytes: Buffer, position: numb
   }
 }
 
-/** As `writeFully`, for parts that follow each other: usually with a single system call. */
+/** Like `writeFully`, for consecutive parts, which are usually written with a single system call. */
 export async function writePartsFully(file: FileHandle, parts: readonly Buffer[], position: number): Promise<void> {
   let { bytesWritten: written } = await file.writev(parts, position);
   for (const part of parts) {

@@ -1,3 +1,3 @@
-// The parser of flags needs this without the rest of the core, which help does not load.
+// This is a separate entry point, because the flag parser needs it and `--help` must not load the rest of core.
 export { withoutIpv4Brackets } from './ipv4-brackets.ts';
 export { dialsOwnHost, isLoopback } from './loopback.ts';

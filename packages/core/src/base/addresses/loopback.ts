@@ -7,8 +7,8 @@ export function isLoopback(endpoint: string): boolean {
 }
 
 /**
- * Returns whether a connection to an endpoint stays on the host that makes it. That also holds for `0.0.0.0` and `[::]`, which members
- * sometimes advertise. As addresses to listen on, those two mean all interfaces, so they are not loopback.
+ * Returns whether a connection to an endpoint stays on the local host. That is also true for `0.0.0.0` and `[::]`, which members sometimes
+ * advertise. As listen addresses, those two mean all interfaces, so `isLoopback` is false for them.
  */
 export function dialsOwnHost(endpoint: string): boolean {
   return isLoopback(endpoint) || UNSPECIFIED.test(endpoint);

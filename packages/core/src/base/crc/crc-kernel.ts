@@ -30,11 +30,11 @@ export interface CrcPolynomial {
 const TABLE_COUNT = 16;
 const WORD_BYTES = 16;
 const WORDS_A_STEP = 4;
-/** Input bytes per call of the module: few enough to stay in the first-level cache between copy and checksum. */
+/** The input bytes per call of the module. They fit in the L1 cache, so they stay there between the copy and the checksum. */
 export const WINDOW_BYTES = 16 * 1024;
-/** The module's memory has the tables, the newest folded words, and from here on the input. */
+/** The offset of the input in the module's memory. The tables and the most recently folded words come before it. */
 const WINDOW = 32 * 1024;
-/** Below this size, the tables alone are faster than folding, which leaves some 4 KiB for them. */
+/** Below this size, table lookups alone are faster, because folding still leaves about 4 KiB for table lookups. */
 export const FOLDED_BYTES_MIN = 8 * 1024;
 
 /** Indexes of WebAssembly locals. The third parameter is the CRC state in `lookUp`, and a pointer to the earlier words in `fold`. */
@@ -61,8 +61,9 @@ export function buildCrcTables({ reflected }: CrcPolynomial): Uint32Array {
  * Calculates a CRC in WebAssembly, which has no carry-less multiplication.
  *
  * Adding a multiple of the polynomial to a message does not change its CRC. Squaring a polynomial over GF(2) doubles its exponents, so a
- * multiple is still one when they count words of 128 bits instead of bits. Adding it clears a word and changes four or five later ones: a
- * few XORs fold the message into its last 200 or 300 words, and only those need table lookups (slicing-by-16).
+ * multiple remains a multiple when its exponents count 128-bit words instead of bits. Adding that multiple clears one word and changes four
+ * or five later words. So a few XORs fold the message into its last 200 or 300 words, and only those words need table lookups
+ * (slicing-by-16).
  */
 export class CrcKernel {
   readonly #functions: WasmInstance['functions'];
@@ -109,12 +110,12 @@ export class CrcKernel {
     for (let offset = 0; offset < folded; offset += WINDOW_BYTES) {
       const length = Math.min(WINDOW_BYTES, folded - offset);
       memory.set(bytes.subarray(offset, offset + length), WINDOW);
-      // A state acts like a change of the first four bytes.
+      // Applying the initial state is equivalent to XORing it into the first four bytes.
       if (offset === 0) this.#words[WINDOW / 4]! ^= state;
       foldWords(WINDOW, WINDOW + length, earlier);
       memory.copyWithin(earlier, earlier + length, WINDOW + length);
     }
-    // The last words take what was folded into them, but are not folded themselves: zeros stand in their place.
+    // The last words receive what was folded into them, but are not folded themselves, so they are treated as zeros.
     const rest = WINDOW + span + step;
     memory.fill(0, WINDOW, rest);
     memory.set(bytes.subarray(folded), rest);

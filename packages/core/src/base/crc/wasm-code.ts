@@ -31,7 +31,7 @@ const LIMIT = 1;
 /** A function of three i32 that returns an i32. */
 export interface WasmFunction {
   name: string;
-  /** Number of i32 variables behind the parameters. */
+  /** The number of i32 local variables that follow the parameters. */
   locals: number;
   code: number[];
 }
@@ -93,7 +93,7 @@ export function constant(value: number): number[] {
   return [...bytes, value];
 }
 
-/** The operand of a load or store: no promise of alignment, and a number to add to the address. */
+/** Returns the operand of a load or store, which has no alignment hint, and an offset to add to the address. */
 export function at(offset: number): number[] {
   return [0, ...unsigned(offset)];
 }

@@ -1,18 +1,21 @@
 import type { LocalizedText } from '../localized-text.ts';
 import { shellLine } from './shell-command.ts';
 
-/** Writes commands and options for the place where a text is read: a terminal, the console, the answer to a request, or a resource. */
+/**
+ * Formats suggested commands and options for the place where a text is shown: a terminal, the console, a response to a request, or a
+ * Kubernetes resource.
+ */
 export interface Surface {
   /** Quotes a command to run, given its words after `etcd-ops` and without the flags that locate the cluster. */
   command: (...words: string[]) => string;
-  /** Names an option, given the name of its flag without dashes. */
+  /** Formats an option, given the name of its flag without dashes. */
   option: (name: string, value?: string | number) => string;
 }
 
-/** A text for people. One that suggests a command or an option is a function, which leaves their spelling to the surface. */
+/** A user-facing text. A text that suggests a command or an option is a function, which lets the `Surface` format them. */
 export type Remedy<Text extends string | LocalizedText = LocalizedText> = Text | ((say: Surface) => Text);
 
-/** Returns the surface for people with a shell. `flagsFor` gives the flags with which a command reaches their cluster. */
+/** Returns the surface for users of a shell. `flagsFor` returns the flags that a command needs to reach the user's cluster. */
 export function shellSurface(flagsFor: (words: readonly string[]) => readonly string[]): Surface {
   return {
     command: (...words) => `\`${shellLine(['etcd-ops', ...words, ...flagsFor(words)])}\``,
@@ -20,7 +23,7 @@ export function shellSurface(flagsFor: (words: readonly string[]) => readonly st
   };
 }
 
-/** The surface of logs, records and messages, whose reader is not known. */
+/** The surface for logs, records and NATS messages, where the reader is unknown. */
 export const PLAIN_SURFACE = shellSurface(() => []);
 
 export function renderOn<Text extends string | LocalizedText>(remedy: Remedy<Text>, say = PLAIN_SURFACE): Text {

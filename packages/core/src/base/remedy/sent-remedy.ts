@@ -3,9 +3,9 @@ import { PLAIN_SURFACE, type Surface } from './remedy.ts';
 /** A command or an option of a text, with its offset in the plain rendering. */
 type Part = [offset: number, kind: keyof Surface, first: string, ...more: (string | number)[]];
 
-/** Returns the commands and options of a text as JSON, with which another process renders it for its own surface. */
+/** Returns the commands and options in a text as JSON, so that another process can render the text for its own surface. */
 export function recordParts(text: (say: Surface) => string): string | undefined {
-  // The text may quote keys of users, which could contain any fixed separator.
+  // Use a random separator, because the text may quote users' keys, which could contain any fixed separator.
   const separator = `\0${Math.random()}\0`;
   const record = (...words: (string | number | undefined)[]): string =>
     separator + JSON.stringify(words.filter((word) => word !== undefined)) + separator;
@@ -19,7 +19,10 @@ export function recordParts(text: (say: Surface) => string): string | undefined 
   return parts.length === 0 ? undefined : JSON.stringify(parts);
 }
 
-/** Renders a text with its recorded parts. It stays plain where they are missing, cut off, or those of another text. */
+/**
+ * Renders a text with its recorded commands and options. It returns the plain text if those are missing, truncated, or belong to another
+ * text.
+ */
 export function renderParts(plain: string, recorded: string | number | undefined, say: Surface): string {
   try {
     return (JSON.parse(String(recorded ?? '[]')) as Part[]).reduceRight((text, part) => {

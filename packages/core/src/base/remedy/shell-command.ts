@@ -1,4 +1,4 @@
-/** A shell expands no tilde after a slash. */
+/** Matches words that need no quotes. A tilde is safe after a slash, because a shell does not expand it there. */
 const PLAIN = /^(?:[\w@%+=:,./-]|(?<=\/)~)+$/;
 
 /** Quotes a word for a POSIX shell, where it needs quotes. */
@@ -6,7 +6,7 @@ export function shellWord(word: string): string {
   return PLAIN.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** As `shellWord`, but control characters are escaped so that a person sees them. That form needs bash, zsh or a shell of POSIX 2024. */
+/** Like `shellWord`, but escapes control characters so that they are visible. That syntax needs bash, zsh or a POSIX 2024 shell. */
 export function visibleShellWord(word: string): string {
   if (!/\p{Cc}/u.test(word)) return shellWord(word);
   return `$'${word.replaceAll(/[\\']/g, (found) => `\\${found}`).replaceAll(/\p{Cc}/gu, escapeControl)}'`;
@@ -17,7 +17,7 @@ function escapeControl(letter: string): string {
   return names[letter] ?? `\\x${letter.codePointAt(0)!.toString(16).padStart(2, '0')}`;
 }
 
-/** Formats a command on one line, for a person to paste. A terminal would not show its control characters, so they are escaped. */
+/** Formats a command on one line, for the user to paste. Control characters are escaped, because a terminal would not show them. */
 export function shellLine(words: readonly string[]): string {
   return words.map(visibleShellWord).join(' ');
 }
@@ -28,9 +28,9 @@ export function shellCommand(words: readonly string[]): string {
 }
 
 /**
- * Joins commands that depend on each other. A shell reads the whole list before it runs any, so none takes the others for its input. A
- * failure stops the rest without `set -e`, which would close an interactive shell.
- * @param gap What stands between two commands, beside the `&&`.
+ * Joins commands that depend on each other with `&&`. A shell reads the whole list before it runs any command, so no command consumes the
+ * following ones as its input. A failure stops the rest without `set -e`, which would close an interactive shell.
+ * @param gap The text between two commands, in addition to the `&&`.
  */
 export function shellSequence(lines: readonly string[], gap = '\n'): string {
   return lines.join(` &&${gap}`);
