@@ -26,7 +26,7 @@ test('a file that cannot be used is named with the reason before anything connec
   writeFileSync(keyFile, pem('ENCRYPTED PRIVATE KEY', 'c2VjcmV0'));
   expect(() => tlsOfFiles({ keyFile })).toThrow(refused('the key is encrypted with a password'));
   writeFileSync(keyFile, pem('CERTIFICATE', 'c2VjcmV0'));
-  expect(() => tlsOfFiles({ keyFile })).toThrow(refused('it holds a certificate, and no private key'));
+  expect(() => tlsOfFiles({ keyFile })).toThrow(refused('it contains a certificate, but no private key'));
 });
 
 test('a server that is named by its address may have a certificate for that address alone', () => {

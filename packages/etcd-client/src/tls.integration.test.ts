@@ -86,7 +86,7 @@ describe.each(etcdVersions())('TLS of etcd %s', (version) => {
     );
     await writeFile(dir.file('noise'), 'noise');
     await expect(connect({ caFile: dir.file('noise') })).rejects.toThrow(
-      says('ETCD_TLS', 'holds nothing in PEM format'),
+      says('ETCD_TLS', 'contains nothing in PEM format'),
     );
     expect(() => new EtcdMember(etcd.endpoint, { endpoints: [], tls: { caFile, certFile } })).toThrow(
       code('CONFIG_INVALID'),

@@ -117,7 +117,7 @@ describe('Metrics', () => {
     const metrics = createMetrics('x');
     const make = () => metrics.counter({ name: 'a_total', help: 'h', labels: {} });
     expect(make()).toBe(make());
-    expect(() => metrics.gauge({ name: 'a_total', help: 'h', labels: {} })).toThrow(/already there/);
+    expect(() => metrics.gauge({ name: 'a_total', help: 'h', labels: {} })).toThrow(/already registered/);
   });
 
   it('refuses an invalid label value', () => {

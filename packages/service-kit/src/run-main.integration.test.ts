@@ -105,7 +105,7 @@ it('names the service that does not drain, and exits with 1', async ({ skip }) =
   await running.logged('Service started');
   running.child.kill('SIGINT');
   expect(await running.ended).toEqual({ code: 1, signal: null });
-  expect(running.log()).toContain('Stopping took longer than 0.2 s, so these services were cut off: watcher');
+  expect(running.log()).toContain('Stopping took longer than 0.2 s, so these services were aborted: watcher');
 });
 
 it('exits with 1 when its service fails', async ({ skip }) => {

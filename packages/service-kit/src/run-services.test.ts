@@ -83,7 +83,7 @@ describe('runServices', () => {
       drainTimeoutMs: 20,
     });
     const outcome = expect(running).rejects.toThrow(
-      'Stopping took longer than 0.02 s, so these services were cut off: stuck',
+      'Stopping took longer than 0.02 s, so these services were aborted: stuck',
     );
     while (events.length < 2) await new Promise((resolve) => setImmediate(resolve));
     stop.abort();

@@ -15,7 +15,7 @@ test('a single backup of the same cluster works beside its daemon, while changes
   // The daemon would take the backup from its own endpoints.
   await using other = await startEtcd();
   const elsewhere = await repository.run(['snapshot', '--once', '--endpoints', other.endpoint]);
-  expect(elsewhere.stderr).toContain('backs up another cluster as prod');
+  expect(elsewhere.stderr).toContain('backs up a different cluster under the name prod');
   expect(elsewhere.exitCode).toBe(8);
 });
 

@@ -115,7 +115,7 @@ describe.for(etcdReleases('3.4', '3.5'))('ensure before etcd %s', (release) => {
     expect(result.exitCode, result.stderr).toBe(0);
     const report = JSON.parse(result.stdout) as { action: string; warnings: string[] };
     expect(report.action).toBe('left');
-    expect(report.warnings.join()).toContain('not written whole');
+    expect(report.warnings.join()).toContain('only partly written');
     await bootsWith(dataDir, { 'key-11': 'second-11' });
   });
 

@@ -327,7 +327,7 @@ describe('restore', skipFor(reason), () => {
       await runCli([...ensured, '--allow-older']),
     ]) {
       expect(exitCode, stderr).toBe(0);
-      expect(stdout).toContain('More was captured than this');
+      expect(stdout).toContain('There are backups newer than this state');
     }
     expect(left()).toEqual(['ensured', 'etcd']);
   });
@@ -386,7 +386,7 @@ describe('restore', skipFor(reason), () => {
       code: 'DISK_FAILED',
       exitCode: 12,
       says: /etcd/,
-      remedy: /rights/,
+      remedy: /permissions/,
     });
     expect(left()).toEqual([]);
   });

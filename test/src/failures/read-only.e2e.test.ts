@@ -79,7 +79,7 @@ describe('a read-only mount', skipFor(reason), () => {
     const apart = await on(bucket(), ['snapshot', '--once', ...repository, '--endpoints', etcd.endpoint, ...elsewhere]);
     expectFailure(apart, { code: 'STORE_FAILED', exitCode: 9, says: /EROFS/ });
     const compact = await on(bucket(), ['compact', ...repository]);
-    expectFailure(compact, { code: 'DISK_FAILED', exitCode: 12, says: /scratch directory/ });
+    expectFailure(compact, { code: 'DISK_FAILED', exitCode: 12, says: /temporary directory/ });
     expect(stored()).toEqual(before);
   });
 });

@@ -56,7 +56,7 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   await eventually(async () => (await revisions('second')).length > 0, WAIT);
   const again = await runCli(['cluster', 'add', ...flags, '--endpoints', second.endpoint, '--state-dir', state]);
   expect(again.exitCode).toBe(2);
-  expect(again.stderr).toContain('There is a cluster second already');
+  expect(again.stderr).toContain('The cluster second already exists');
 
   // A new schedule takes effect without a restart: fulls are taken that were not due before.
   const { revision } = (await cluster('show', '--cluster-name', 'second')).json;
@@ -169,9 +169,9 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   write('@weekly', `  - { name: second, endpoints: ['${second.endpoint}'] }\n`);
   await eventually(() => restarted.errors().includes('"changed":["second"]'), WAIT);
   const taken = await cluster('edit', '--cluster-name', 'second', '--set', 'labels.env=prod', '--dry-run');
-  expect(taken.stderr).toContain('second comes from a file');
+  expect(taken.stderr).toContain('second is defined in a file');
   const lifted = await cluster('edit', '--cluster-name', 'second', '--set', 'takeOver=f1', '--dry-run');
-  expect([lifted.exitCode, lifted.stderr]).toEqual([0, expect.not.stringContaining('comes from a file')]);
+  expect([lifted.exitCode, lifted.stderr]).toEqual([0, expect.not.stringContaining('is defined in a file')]);
   write('@weekly');
   await eventually(() => restarted.errors().includes('"removed":["second"]'), WAIT);
 });

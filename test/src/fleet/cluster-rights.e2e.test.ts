@@ -48,7 +48,9 @@ test('with minimal permissions an operator rebuilds a fleet and changes its clus
   const ops = ['--nats-ops-user', 'operator-ops', '--nats-ops-password-file', passwordOf('operator-ops')];
   const planned = await runCli([...rebuild, ...ops, '--dry-run']);
   expect(planned.exitCode, planned.stderr).toBe(0);
-  expect(planned.stdout).toContain('it stores in Local /moved/away, not where its record was found');
+  expect(planned.stdout).toContain(
+    'it is configured to back up to Local /moved/away, not to the store in which its configuration was found',
+  );
   const rebuilt = await runCli([...rebuild, ...ops, '--this-store', '--yes']);
   expect(rebuilt.exitCode, rebuilt.stderr).toBe(0);
   const shown = await cluster('show', '--cluster-name', 'prod');

@@ -139,9 +139,10 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
 
   test('a restore with other members prints the flags for the recorded ones', async () => {
     const shell = site.shell('newMachine');
-    const [, flags] = /To restore those, give: (.*)/.exec(await succeed(shell, 'etcd-ops restore --plan')) ?? [];
+    const [, flags] =
+      /To restore the original members, give: (.*)/.exec(await succeed(shell, 'etcd-ops restore --plan')) ?? [];
     expect(flags).toContain(site.initialCluster);
-    expect(await succeed(shell, `etcd-ops restore ${flags}`)).not.toContain('other members');
+    expect(await succeed(shell, `etcd-ops restore ${flags}`)).not.toContain('different members');
     expect(existsSync(join(shell.home, 'm3.etcd', 'member'))).toBe(true);
   });
 

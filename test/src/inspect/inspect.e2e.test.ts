@@ -131,7 +131,9 @@ function defineTests(release: string): void {
     if (!old) return expect(directory['warnings']).toEqual([]);
     const snap = await inspect(join(made.dataDir, 'member', 'snap', snaps.toSorted().at(-1)!));
     expect(snap).toMatchObject({ kind: 'raft snapshot', v2Keys: 1, v2Examples: ['/old/key'] });
-    expect(JSON.stringify(directory['warnings'])).toContain('The v2 store holds 1 key of users (/old/key)');
+    expect(JSON.stringify(directory['warnings'])).toContain(
+      'The v2 store contains 1 key that clients wrote (/old/key)',
+    );
   });
 
   test('--bump-revision --mark-compacted have the same effect as in etcdutl', async (context) => {

@@ -175,7 +175,7 @@ describe('the ten faults of the Go etcd-ops', skipFor(reason), () => {
     const latest = await restored(flags, '--allow-older');
     expect(latest.result.exitCode, latest.result.stderr).toBe(0);
     expect((JSON.parse(latest.result.stdout) as { warnings: string[] }).warnings.join()).toContain(
-      'More was captured than this',
+      'There are backups newer than this state',
     );
   });
 

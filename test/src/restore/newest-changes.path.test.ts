@@ -24,13 +24,13 @@ describe('changes that a daemon has captured and not stored', skipFor(missingSer
     await etcd.kill();
     const newest = await restore('newest');
     expect(JSON.parse(newest.stdout)).toMatchObject({ revision, warnings: [] });
-    expect(newest.stdout).not.toContain('may still wait');
+    expect(newest.stdout).not.toContain('may still be waiting for upload');
 
     daemon.child.kill('SIGKILL');
     await daemon.result;
     expect(JSON.parse((await restore('alone')).stdout)).toMatchObject({
       warnings: [],
-      notes: [expect.stringContaining(`may still wait in ${repository.stateDir}`)],
+      notes: [expect.stringContaining(`may still be waiting for upload in ${repository.stateDir}`)],
     });
   });
 

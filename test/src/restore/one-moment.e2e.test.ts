@@ -12,12 +12,12 @@ const FAULT_HOOK = import.meta.resolve('../chaos/world/fault-hook.ts');
 const APART_MS = 1_500;
 const WARNINGS: Partial<Record<WarningId, RegExp>> = {
   changesNotStored: /THE NEWEST CHANGES/,
-  writerUnreachable: /may still wait/,
+  writerUnreachable: /may still be waiting for upload/,
   timeInFuture: /THE TIME IS IN THE FUTURE/,
   clocksDiffer: /THE TIME MAY BE WRONG/,
   afterDeletion: /THIS STATE IS AFTER A DELETION/,
   timeAfterLastCapture: /later than the last capture/,
-  timeUncertain: /is known only to lie between/,
+  timeUncertain: /are unknown, but lie between/,
 };
 /** Each situation starts a dozen commands, so most are left to the nightly run. */
 const IN_EVERY_RUN = ['waiting changes', 'a skewed clock'];

@@ -140,7 +140,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     expectFailure(await run('restore', '--data-dir', 'never'), expected);
     const older = await run('restore', '--allow-older', '--data-dir', 'older');
     expect(older.exitCode, older.stderr).toBe(0);
-    expect(older.stdout + older.stderr).toContain('More was captured');
+    expect(older.stdout + older.stderr).toContain('There are backups newer than this state');
     for (const [at, key] of newest.entries()) await asDaemon.put(key, contents[at]!);
     await json('restore', '--plan', '--data-dir', 'never');
   });

@@ -125,19 +125,19 @@ test.for<Scene>([{ second: 66 }, { writer: DUE }, { unstored: { ...LEFT, leftAt:
   'a lost host is to be started before the restored etcd takes writes (%#)',
   async (scene) => {
     const { en, zh } = warningTexts((await doubtsOf(scene))[0]!);
-    expect(en).toMatch(/start .*before a restored etcd takes writes/);
+    expect(en).toMatch(/start .*before a restored etcd accepts writes/);
     expect(zh).toContain('接受写入之前启动');
   },
 );
 
 test('a pause is a doubt although no later revision is known', async () => {
-  expect(String(await doubtsOf({ unstored: { ...STORED, isPaused: true } }))).toContain('has paused (no room)');
+  expect(String(await doubtsOf({ unstored: { ...STORED, isPaused: true } }))).toContain('is paused (no room)');
 });
 
 test('the refusal of a revision after the backups says where it may wait', async () => {
   await expect(doubtsOf({ writer: DUE, to: { kind: 'revision', revision: 7 } })).rejects.toMatchObject({
     code: 'REVISION_NOT_RESTORABLE',
-    remedy: expect.stringContaining('may still wait on cp1'),
+    remedy: expect.stringContaining('may still be waiting for upload on cp1'),
   });
 });
 

@@ -17,7 +17,7 @@ test('a failure consists of message, reason, remedy and code', () => {
     lines: [
       'etcd-ops: /data: it could not be written',
       '  why: ENOSPC: no space left on device, write',
-      '  do:  Check free space, rights and the health of the disk.',
+      '  do:  Check the free disk space, the permissions and the health of the disk.',
       '  (DISK_FAILED, exit code 12)',
     ],
   });
@@ -66,7 +66,7 @@ test('several usage mistakes are reported together', () => {
     '  - a',
     '    do: Do b.',
     '  - c',
-    '    do: Correct the option named; --help-all lists them all.',
+    '    do: Correct the option that the message names; --help-all lists all options.',
     '  (USAGE, exit code 2)',
   ]);
 });
@@ -145,7 +145,7 @@ test('for programs a failure is one JSON document in every language', () => {
     exitCode: 8,
     message: 'no answer',
     why: 'No connection to etcd could be made.',
-    remedy: 'Check the endpoints, the network and whether etcd runs.',
+    remedy: 'Check the endpoints, the network and whether etcd is running.',
     retriable: true,
   };
   expect(document(error, 'en')).toEqual({ error: english });

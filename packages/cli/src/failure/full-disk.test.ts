@@ -15,7 +15,7 @@ test('a full temporary folder is named with its variable, and another full disk 
   await using scratch = await makeScratch();
   const ofRestore = (path: string) => new EtcdOpsError('DISK_FAILED', { message: `${path} failed`, cause: noSpace() });
   for (const error of [noSpace(), noSpace(`${scratch.path}/db`), ofRestore(scratch.path)]) {
-    expect(reportOf(error)).toContain(`not enough room in ${dirname(scratch.path)}\n`);
+    expect(reportOf(error)).toContain(`not enough space in ${dirname(scratch.path)}\n`);
     expect(reportOf(error)).toMatch(/TMPDIR.*DISK_FAILED/s);
   }
   for (const error of [noSpace('/var/lib/etcd/db'), ofRestore('/var/lib/etcd')]) {

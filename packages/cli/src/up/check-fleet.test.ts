@@ -22,7 +22,7 @@ clusters:
   expect(await warningsOf(dir.path, text)).toEqual([
     `nats.nkeyFile: ${dir.file('away.nk')} cannot be read from here (ENOENT)`,
     // A warning about a default that several clusters use appears only once.
-    `one: tls.caFile: ${dir.file('no.pem')}: it holds nothing in PEM format`,
+    `one: tls.caFile: ${dir.file('no.pem')}: it contains nothing in PEM format`,
     `one: auth.passwordFile: ${dir.file('away')} cannot be read from here (ENOENT)`,
     `two: auth.passwordFile: ${dir.file('empty')} is empty`,
     'three: 10.0.0.1:2379 already belongs to the cluster one',
@@ -46,12 +46,12 @@ clusters: [{ name: one, endpoints: [a:1], store: { provider: Local, bucket: b },
     `one: tls.keyFile: ${other.keyFile} is not the key of the certificate ${good.certFile}`,
   ]);
   expect(await warningsOf(dir.path, tls(over))).toEqual([
-    expect.stringMatching(/^one: tls\.certFile: .* holds a certificate that ended on /),
+    expect.stringMatching(/^one: tls\.certFile: .* contains a certificate that expired on /),
   ]);
   expect(await warningsOf(dir.path, tls({ certFile: good.certFile, keyFile: good.certFile }))).toEqual([
-    `one: tls.keyFile: ${good.certFile}: it holds a certificate, and no private key`,
+    `one: tls.keyFile: ${good.certFile}: it contains a certificate, but no private key`,
   ]);
   expect(await warningsOf(dir.path, tls({ certFile: good.certFile }))).toEqual([
-    expect.stringMatching(/a certificate and its key are needed together/),
+    expect.stringMatching(/certFile and keyFile must be given together/),
   ]);
 });

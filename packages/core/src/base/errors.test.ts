@@ -19,7 +19,7 @@ test('a mistake without its Chinese text does not compile', () => {
     new EtcdOpsError('USAGE', { message: message.en }),
     // @ts-expect-error The same holds for settings.
     new EtcdOpsError('CONFIG_INVALID', { message: message.en }),
-    // @ts-expect-error The message lacks a language.
+    // @ts-expect-error The message is missing a language.
     new EtcdOpsError('USAGE', { message: { en: message.en } }),
     // @ts-expect-error The remedy is in English only.
     new EtcdOpsError('USAGE', { message, remedy: remedy.en }),

@@ -32,7 +32,7 @@ test('a counted poll returns its last reading, with no pause after it', async ()
 test('an interrupted poll says that its command continues only if that is so', async () => {
   const polling = { everyMs: 1, attemptsMax: 2, signal: AbortSignal.abort() };
   await expect(pollUntil(() => false, polling)).rejects.toThrow('was cancelled');
-  await expect(pollUntil(() => false, { ...polling, isResumable: true })).rejects.toThrow('continues it');
+  await expect(pollUntil(() => false, { ...polling, isResumable: true })).rejects.toThrow('run it again to continue');
 });
 
 test.for([

@@ -124,7 +124,7 @@ const TEXTS = {
   writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) =>
     `The newest changes of ${facts.cluster} may still be waiting for upload in ${facts.place}, in which case they are missing here (${facts.reason}). The daemon or fleet uploads them once it runs again, so start it before a restored etcd accepts writes.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} last reported at ${facts.heard.at}.`}`,
   writerSilent: (facts: EndFacts & { heard: Heard }) =>
-    `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may not have been uploaded, in which case they are missing here. To get them, ${howToStore(facts)}, and repeat this command. Any changes that are still missing after that exist only in etcd's own data.`,
+    `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still be waiting for upload, in which case they are missing here. To get them, ${howToStore(facts)}, and repeat this command. Any changes that are still missing after that exist only in etcd's own data.`,
   writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} last reached etcd at ${facts.heard.at}, before the daemon restarted, and ${backupsEnd(facts)}. If etcd accepted writes while that daemon was down, they exist only in etcd's own data.`,
   timeInFuture: ({ time }: { time: string }) =>

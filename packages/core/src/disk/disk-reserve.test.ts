@@ -103,9 +103,9 @@ test('temporary files take at most half of the available memory', () => {
 test('a refusal offers to turn the reserve off only if the work would fit then', () => {
   const refusalOf = (mib: number) =>
     new EtcdOpsError('DISK_FAILED', describeShortage('/a', judge(1_900, mib, {}).shortage!, adviseOtherFolder(['X'])));
-  expect(refusalOf(500).message).toContain('524 MB and may take 199 MB, because the disk has 2.0 GB free');
+  expect(refusalOf(500).message).toContain('524 MB but may use only 199 MB, because the disk has 2.0 GB free');
   expect(refusalOf(500).remedy).toContain('ETCD_OPS_DISK_RESERVE_BYTES=0');
-  expect(refusalOf(2_000).remedy).toBe('Free space there, or name a folder on another disk with X.');
+  expect(refusalOf(2_000).remedy).toBe('Free up space there, or choose a directory on another disk with X.');
 });
 
 test.for([

@@ -64,7 +64,7 @@ test('a cache gives way, and other files count', async () => {
   for (const folder of [entry, spool]) writeFileSync(join(folder, 'db'), Buffer.alloc(4 * MIB, 1));
   await writing(5)();
   expect(existsSync(entry)).toBe(false);
-  await expect(runAsPodJob(writing(6), { signal })).rejects.toThrow(/may take 5\.\d MB/);
+  await expect(runAsPodJob(writing(6), { signal })).rejects.toThrow(/may use only 5\.\d MB/);
 });
 
 test('jobs that fit only one at a time all succeed', async () => {

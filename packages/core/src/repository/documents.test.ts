@@ -108,7 +108,7 @@ test('a later version and nonsense are refused with a clear message', () => {
   refused(Buffer.from(''), /not JSON/);
   refused(Buffer.from([0xff, 0xfe]), /not JSON/);
   refused(Buffer.from(`{"version":1,"x":${'['.repeat(100_000)}${']'.repeat(100_000)},"checksum":"0"}`), /nested|JSON/);
-  refused(Buffer.alloc(1024 * 1024 + 1, ' '), /more than it may have/);
+  refused(Buffer.alloc(1024 * 1024 + 1, ' '), /bytes exceeds the limit/);
   refused(Buffer.from('{"__proto__":{"version":1},"checksum":"0"}'), /version/);
 });
 

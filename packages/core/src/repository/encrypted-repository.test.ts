@@ -110,7 +110,7 @@ test('resolves a time from names without a key, with a warning, and precisely wi
   const target = { kind: 'time', timeMs: minute(15) } as const;
   const coarse = await planRestoreFrom(store, inventory, target);
   expect(coarse.revision).toBe(10);
-  expect(coarse.warnings.join(' ')).toMatch(/are encrypted: with --identity-file/);
+  expect(coarse.warnings.join(' ')).toMatch(/are encrypted\. With --identity-file/);
   const fine = await planRestoreFrom(store, inventory, target, { identities: await sampleIdentities(0) });
   expect(fine.revision).toBe(15);
 });

@@ -64,9 +64,9 @@ test('unset restores the default or removes the field, and accepts a missing one
 test('reports all mistakes together with their paths', () => {
   expect(problems(['name=other', 'snapshots.schedule', '=x', '__proto__.polluted=1'], ['managedBy'])).toEqual([
     '--set name=other: name cannot be changed',
-    '--set snapshots.schedule: this is not path=value',
-    '--set =x: this is not path=value',
-    '--set __proto__.polluted=1: this is not path=value',
+    '--set snapshots.schedule: this does not have the form path=value',
+    '--set =x: this does not have the form path=value',
+    '--set __proto__.polluted=1: this does not have the form path=value',
     '--unset managedBy: managedBy cannot be changed',
   ]);
   expect(problems(['snapshots.deltaPeriodMs=5', 'snapshots.codec=rar', 'proof.colour=blue'])).toEqual([

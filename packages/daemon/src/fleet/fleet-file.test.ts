@@ -170,9 +170,7 @@ describe('valid YAML that cannot be converted to data', () => {
     for (const [below, name] of names.slice(1).map((one, index) => [names[index]!, one] as const)) {
       bomb.push(`${name}: &${name} [${Array.from({ length: 9 }, () => `*${below}`).join(', ')}]`);
     }
-    expect(problems(bomb.join('\n'))).toEqual([
-      'fleet.yaml, line 1: its aliases multiply each other to an enormous size',
-    ]);
+    expect(problems(bomb.join('\n'))).toEqual(['fleet.yaml, line 1: its nested aliases expand to an enormous size']);
     expect(() => parseClusters(bomb.join('\n'), { name: 'one.yaml', directory: '/' })).toThrow(
       expect.objectContaining({ message: expect.stringContaining('to an enormous size') as string }),
     );

@@ -62,7 +62,7 @@ class Site {
     this.#nowMs += POLL_MS;
     this.#etcd.revision += this.#random.pick([0, 0, 0, 5]);
     for (const host of this.#hosts) {
-      // The monotonic clock of a machine that is away stands still.
+      // The monotonic clock of a suspended machine does not advance.
       if (host.away-- > 0) {
         host.clock.step(POLL_MS);
         continue;

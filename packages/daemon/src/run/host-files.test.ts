@@ -35,8 +35,8 @@ test('files are backed up only to recipients whose keys no service holds', async
   expect(await open({ withFiles, filesRecipients: [OWN] })).toBeInstanceOf(HostFilesBackup);
   const refused = [
     [{}, '--with-files needs --files-recipients'],
-    [{ filesRecipients: [OWN, BACKUP] }, 'is a recipient of the backup, too'],
-    [{ filesRecipients: [SERVICE] }, '--identity-file gives the services the key'],
+    [{ filesRecipients: [OWN, BACKUP] }, 'is also a recipient of the etcd backups'],
+    [{ filesRecipients: [SERVICE] }, '--identity-file gives the services the private key'],
     [{ filesRecipients: [OWN], filesHost: 'x'.repeat(65) }, 'has more than 64 bytes'],
   ] as const;
   for (const [options, message] of refused) {

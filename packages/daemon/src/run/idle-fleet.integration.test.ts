@@ -95,9 +95,9 @@ test('idle clusters cause no requests to the store and few to etcd, however ofte
       await delay(CALM_MS);
       expect(s3.seen.slice(requests).map(({ operation, url }) => `${operation} ${url}`)).toEqual([]);
     };
-    // The first collection and the first merge check are due after the first full.
+    // The first garbage collection and the first merge check are due after the first full snapshot.
     await eventually(expectCalm, { timeoutMs: WAIT_MS });
-    // Here a witness is queried every second, in five calls; the watcher queries the head every ten seconds.
+    // Here a hash is recorded from etcd every second, in five calls; the watcher queries the head every ten seconds.
     const callsPerSecond = (asked() - calls) / ((performance.now() - begunMs) / 1_000);
     expect(callsPerSecond).toBeLessThan(8);
     expect(standIn.clusters.filter(({ watches }) => watches !== 1)).toEqual([]);

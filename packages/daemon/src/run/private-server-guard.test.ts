@@ -27,7 +27,7 @@ test('ends without a failure when the daemon stops', async () => {
 test('ends the services with a reason when the server exits or the state directory is removed', async () => {
   await using one = await scene();
   one.end();
-  await expect(one.running).rejects.toMatchObject({ code: 'BUS_FAILED', message: expect.stringContaining('ended') });
+  await expect(one.running).rejects.toMatchObject({ code: 'BUS_FAILED', message: expect.stringContaining('exited') });
   expect(one.onLost).toHaveBeenCalledOnce();
   await using other = await scene();
   // Set up before the removal, because the guard checks again at once here.
@@ -42,7 +42,7 @@ test('ends the services with a reason when the server exits or the state directo
 test('ends the services when three recent writes have failed, and not for fewer', async () => {
   const answers = [false, false, ...Array<boolean>(8).fill(true), false, false, true, false];
   await using it = await scene(() => Promise.resolve(answers.shift()!));
-  await expect(it.running).rejects.toThrow('takes no writes');
+  await expect(it.running).rejects.toThrow('rejects writes');
   expect(answers).toEqual([]);
   expect(it.onLost).toHaveBeenCalledOnce();
 });
@@ -53,5 +53,5 @@ test('ends the services when one stream keeps failing, which only the log of the
     await appendFile(it.dir.file('nats/nats.log'), '[ERR] JetStream failed to store a msg: no space left on device\n');
     return true;
   });
-  await expect(it.running).rejects.toThrow('takes no writes');
+  await expect(it.running).rejects.toThrow('rejects writes');
 });

@@ -35,7 +35,7 @@ test(
       for (let count = 0; count < 12; count++) {
         await keys.write([], [{ key: Buffer.from('k'), value: Buffer.alloc(MIB, count), lease: 0n }]);
       }
-      await eventually(() => expect(watcher.health().detail).toContain('full up to the reserve'));
+      await eventually(() => expect(watcher.health().detail).toContain('full, except for the space that is reserved'));
       expect(await waitingMib()).toSatisfy((mib: number) => mib >= 8 && mib < 10);
       disk = 'ample';
       await eventually(async () => (await lastEvent(fixture.bus, 'prod'))?.last === 13);

@@ -14,7 +14,7 @@ const logger = testLogger('daemon');
 
 interface Scene {
   head?: { clusterId?: bigint; revision?: number } | 'lost';
-  /** What etcd lacks for a WAL file. A stream of this test has 20 kB. */
+  /** The space that etcd is missing for a WAL file. A stream of this test has 20 kB. */
   lacksBytes?: number;
   holdsEtcd?: 'yes' | 'no';
   ageMs?: number;
@@ -84,7 +84,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     const stateDir = fixture.dir.file(`state-${streams}`);
     mkdirSync(stateDir);
     const context = { bus, stateDir, clock, logger, etcd: { borrow }, clusters: { all: () => specs } };
-    // One drop makes enough room.
+    // One drop frees enough space.
     const readRoom = async () => ({
       freeBytes: (await count()).includes(1) && !isDrained ? 900 * MIB : WAL_FILE_BYTES - lacksBytes,
       reserveBytes: 1_000 * MIB,

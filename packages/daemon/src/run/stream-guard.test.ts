@@ -5,7 +5,7 @@ import { dropSavesEtcd, StreamGuard } from './stream-guard.ts';
 
 const MIB = 2 ** 20;
 
-/** Returns a function that tells whether a frame is admitted to a disk with a reserve of 1,000 MiB. */
+/** Returns a function that checks whether a frame is admitted to a disk with a reserve of 1,000 MiB. */
 function guardOf({ waitingMib = 8, messages = 2, clusters = 1, holdsEtcd = 'unknown' as 'no' | 'unknown' }) {
   const info = async () => ({ state: { messages, bytes: waitingMib * MIB }, config: {} });
   const bus = { jsm: async () => ({ streams: { info } }) };

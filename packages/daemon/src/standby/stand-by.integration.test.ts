@@ -151,7 +151,7 @@ test('the last writer captures without the store, and stores what waits without 
     proof: { schedule: QUIET_SCHEDULE },
   });
   const store = await openStore(cluster.store);
-  // Only the election finds the store away, so an upload that slips past the hold would arrive.
+  // Only the election finds the store unreachable, so an upload that ignored the pause would succeed.
   const ofElection = faultyStore(store);
   const common = {
     stateDir: scratch.file('state'),

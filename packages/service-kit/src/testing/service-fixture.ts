@@ -118,7 +118,7 @@ export class ServiceFixture implements AsyncDisposable {
     };
   }
 
-  /** Starts a service as a process of its own, as in the image, so that it can be killed. `settings` are its variables. */
+  /** Starts a service as a process of its own, as in the image, so that it can be killed. `settings` are its environment variables. */
   spawn(name: string, settings: Readonly<Record<string, string>> = {}): Promise<GuardedProcess> {
     const env = {
       ...process.env,

@@ -62,8 +62,13 @@ describe('the judge', () => {
     ['a missing key', [3], { keys: [third], output: '' }, 'rule 1'],
     ['a wrong value', [3], { keys: [third, { ...second, value: '' }], output: '' }, 'rule 1'],
     ['a needless loss that is told', [3], { keys: [first], output: 'etcd had reached revision 3' }, 'rule 1'],
-    ['an unavoidable loss that is told', [1], { keys: [first], output: 'Later changes may still wait' }, ''],
-    ['an unavoidable loss in silence', [1], { keys: [first], output: 'The daemon was last heard at noon' }, 'rule 2'],
+    [
+      'an unavoidable loss that is told',
+      [1],
+      { keys: [first], output: 'Later changes may still be waiting for upload' },
+      '',
+    ],
+    ['an unavoidable loss in silence', [1], { keys: [first], output: 'The daemon last reported at noon' }, 'rule 2'],
     ['a failure', [1], { output: '' }, 'rule 1'],
   ])('of the newest state: %s', (_, owed, restored, broken) => {
     expect(rulesOf(judgeNewest(writes, owed, restored))).toBe(broken);

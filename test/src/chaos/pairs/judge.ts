@@ -7,9 +7,9 @@ export interface Restored {
   keys?: Write[];
 }
 
-export const STATES_LOSS = /ARE MISSING|had reached revision|More was captured/;
+export const STATES_LOSS = /ARE MISSING|had reached revision|More was captured|backups newer than this state/;
 /** The mere time of a daemon's last renewal does not count, because a complete restore may name that, too. */
-const STATES_DOUBT = /MAY BE MISSING|may still wait|last heard etcd/;
+const STATES_DOUBT = /MAY BE MISSING|may still be waiting for upload|last reached etcd/;
 
 export function findUnrestorable(
   revisions: readonly number[],

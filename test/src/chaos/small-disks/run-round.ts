@@ -67,7 +67,9 @@ export async function runRound(round: Round): Promise<string> {
     if (round.store === 'is away') proxy.faults.refuse = true;
     else refuseWrites(s3);
     proxy.cut();
-    let bytes = await churn(keys, () => /full up to the reserve|waiting-changes-dropped/.test(daemon.errors()));
+    let bytes = await churn(keys, () =>
+      /full, except for the space that is reserved|waiting-changes-dropped/.test(daemon.errors()),
+    );
     let leftMib = round.hasNeighbour ? round.diskMib - ETCD_MIB : 0;
     bytes += await churn(keys, () => {
       if ((leftMib -= NEIGHBOUR_STEP_MIB) >= 0) {

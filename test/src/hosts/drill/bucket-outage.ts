@@ -39,7 +39,9 @@ export async function runBucketOutage(isVerbose: boolean): Promise<void> {
 
   refuseWrites(s3);
   const isOver = after(OUTAGE_SECONDS);
-  let bytes = await churn(keys, async () => /full up to the reserve|dropped the changes/.test(await journalOf(active)));
+  let bytes = await churn(keys, async () =>
+    /full, except for the space that is reserved|dropped the changes/.test(await journalOf(active)),
+  );
   bytes += await churn(keys, after(30));
   while (!isOver()) await Promise.all([keys.put('kept', 'from the outage'), delay(200)]);
   console.log(`  etcd took ${bytes / 1e6} MB`);

@@ -128,7 +128,9 @@ describe('lease objects', () => {
     expect(ttls).toEqual(new Map([...known([5, 11]), [8n, 60], [13n, 60]]));
     expect(report.leases.unknown).toEqual([8n, 13n]);
     expect(report.warnings.join('\n')).toContain(keys[3]);
-    expect(report.warnings.at(-1)?.text).toMatch(/The TTLs of 2 leases are in no backup: 60 s .* --lease-unknown-ttl/);
+    expect(report.warnings.at(-1)?.text).toMatch(
+      /The TTLs of 2 leases are not in any backup, so 60 s .* --lease-unknown-ttl/,
+    );
     const verified = await verifyRepository({
       store: repository.store,
       inventory: await repository.inventory(),

@@ -82,7 +82,7 @@ test('cached moments give way only when room is short, and other files never', a
   await freeUpSpace(dir.path, 1);
   expect(folders.map(existsSync)).toEqual([true, true]);
   reserveWholeDisk();
-  expect(() => scratch.require(1)).toThrow(`not enough room in ${cache}`);
+  expect(() => scratch.require(1)).toThrow(`not enough space in ${cache}`);
   expect(folders.map(existsSync)).toEqual([false, true]);
 });
 
@@ -172,7 +172,7 @@ test('jobs share the tenth from the moment at which one announces its file', asy
     room.expect(60e6);
     room.require(60e6);
     second.require(29e6);
-    expect(() => second.require(31e6)).toThrow('needs at least 91 MB and may take 90 MB');
+    expect(() => second.require(31e6)).toThrow('needs at least 91 MB but may use only 90 MB');
     // The fake disk does not see these bytes, so only the rest of the promise counts.
     room.take(10e6);
     room.wrote(10e6);
@@ -199,5 +199,5 @@ test.for([
   using _disk = fakeDisk(() => 100e6);
   const fittingBytes = counts ? 8e6 : 9.8e6;
   scratch.require(fittingBytes);
-  expect(() => scratch.require(fittingBytes + 0.4e6)).toThrow('not enough room');
+  expect(() => scratch.require(fittingBytes + 0.4e6)).toThrow('not enough space');
 });

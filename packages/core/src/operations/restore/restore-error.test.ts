@@ -16,7 +16,7 @@ test('names the required space for a full disk, and not for other disk errors', 
     code: 'DISK_FAILED',
     message: expect.stringMatching(/^\/a, \/b: /),
     facts: { path: '/a, /b' },
-    remedy: expect.stringContaining('rights'),
+    remedy: expect.stringContaining('permissions'),
   });
 });
 

@@ -208,7 +208,11 @@ test('refuses the newest state when more was captured, unless an older one is ac
   expect(planRestore(inventory, { kind: 'latest' }, { allowOlder: true })).toMatchObject({
     revision: 20,
     latestObservedMs: minute(20),
-    warnings: [{ text: 'More was captured than this: revision 21 is missing, though later deltas reach revision 30.' }],
+    warnings: [
+      {
+        text: 'There are backups newer than this state: revision 21 is missing, though later deltas reach revision 30.',
+      },
+    ],
   });
   expect(planRestore(inventory, { kind: 'revision', revision: 20 }).warnings.map(String)).toEqual([]);
 });
@@ -265,8 +269,8 @@ test('after a fork uses the newest timeline, and names the others', () => {
     timeline: 2,
     cutFull: true,
     warnings: [
-      { text: expect.stringContaining('Timeline 1 holds a revision 12 too') },
-      { text: expect.stringContaining('is cut at 12') },
+      { text: expect.stringContaining('Timeline 1 also has a revision 12') },
+      { text: expect.stringContaining('is cut back to revision 12') },
     ],
   });
   expect(() => planRestore(inventory, { kind: 'revision', revision: 18, timeline: 2 })).toThrow(
@@ -334,13 +338,13 @@ test('a time between known ones gives the state before it; a time in a gap is re
     latestObservedMs: minute(60),
     warnings: [
       {
-        text: '2026-11-20T22:39:00.000Z is later than the last capture, at 2026-11-20T07:00:00.000Z: this is the state at that capture; later changes are not in the backups.',
+        text: '2026-11-20T22:39:00.000Z is later than the last capture, at 2026-11-20T07:00:00.000Z. This is the state at that capture; later changes are not in the backups.',
       },
     ],
   });
   expect(at(19).warnings.map(String)).toEqual([
     expect.stringContaining(
-      'revisions 11 to 20 is known only to lie between 2026-11-20T06:10:00.000Z and 2026-11-20T06:20:00.000Z',
+      'revisions 11 to 20 are unknown, but lie between 2026-11-20T06:10:00.000Z and 2026-11-20T06:20:00.000Z',
     ),
   ]);
   for (const minutes of [20, 25, 30, 45, 59]) {

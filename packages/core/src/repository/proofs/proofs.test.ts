@@ -220,12 +220,12 @@ test('a plan avoids objects in doubt where possible, and otherwise warns', () =>
   // Both are suspect, so the plan uses them, with a warning for each.
   const doubted = at(230, [full, delta]);
   expect(doubted.full.key).toBe(full);
-  expect(doubted.warnings.map(String)).toEqual([expect.stringContaining('IN DOUBT')]);
+  expect(doubted.warnings.map(String)).toEqual([expect.stringContaining('FAILED VERIFICATION')]);
   expect(at(140, [full, delta]).warnings.map(String)).toEqual([]);
   // This full snapshot was requested by name.
   const named = planRestore(
     { ...inventory, doubts: [{ key: full, reason: 'it differs' }] },
     { kind: 'snapshot', key: full },
   );
-  expect(named.warnings.map(String)).toEqual([expect.stringContaining('IN DOUBT')]);
+  expect(named.warnings.map(String)).toEqual([expect.stringContaining('FAILED VERIFICATION')]);
 });

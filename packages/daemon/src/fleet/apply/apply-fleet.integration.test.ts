@@ -54,7 +54,7 @@ test.for(oldestAndNewestNats())(
     const large = fleetOf(THIRTY, { eventBytesMax: '1GiB' });
     const eventBytesMax = await advisedSize(apply(nats.url, large, { plan: true }));
     expect(await advisedSize(apply(nats.url, large))).toBe(eventBytesMax);
-    await expect(apply(nats.url, fleetOf(['a']), { replicas: 3 })).rejects.toThrow('keeps one copy');
+    await expect(apply(nats.url, fleetOf(['a']), { replicas: 3 })).rejects.toThrow('keeps one replica');
     expect((await apply(nats.url, fleetOf(THIRTY), { plan: true })).added).toEqual(THIRTY);
     expect((await streamsOf(bus)).size).toBe(0);
 
@@ -105,7 +105,7 @@ test('on three nodes, a late refusal is taken back, and copies change only when 
   const small = (...names: string[]): Fleet => fleetOf(names, { eventBytesMax: MIB });
   await apply(nats.urls, small('a', 'other'));
   const before = await streamsOf(bus);
-  // With one copy on three nodes, only the attempt shows the room.
+  // With one replica on three nodes, the free storage is known only after an attempt to reserve it.
   const clusters = [
     ...fleetOf(['a', 'b'], { eventBytesMax: 8 * MIB }).clusters,
     ...fleetOf(['huge'], { eventBytesMax: 1e15 }).clusters,

@@ -50,13 +50,13 @@ test.for<[object, RegExp]>([
   [{ name: 'front' }, /with shop, so this etcd is backed up twice.*--prune/],
   [{ store: folder('/new') }, /^store.bucket .*stay in Local \/old.*key of age1old/],
   [{ store: folder('/old/') }, /^store.bucket The services use/],
-  [{ encryption: { recipients: ['age1new'] } }, /orders a full.*old key of age1old/],
+  [{ encryption: { recipients: ['age1new'] } }, /requests a full.*old key of age1old/],
   [{ retention: { maxBackups: 2 } }, /^retention.maxBackups .*number is unknown/],
-  [{ destinations: [] }, /Copying to Local \/far ends.*stay in Local \/far/],
+  [{ destinations: [] }, /no longer copied to Local \/far.*stay in Local \/far/],
   [{ store: folder('/far'), destinations: [] }, /Backups in Local \/far that the new retention/],
   [copy('renamed', '/far'), /periodMs The services use/],
   [copy('far', '/far', { keepLast: 1 }), /^destinations.far.retention.keepLast Backups in Local \/far/],
-  [{ snapshots: { deltaPeriodMs: 0 }, proof: { enabled: false } }, /Deltas end.*proofs end/],
+  [{ snapshots: { deltaPeriodMs: 0 }, proof: { enabled: false } }, /Deltas are turned off.*test restores stop/],
   [{ labels: { constructor: 'x' } }, /^labels.constructor /],
 ])('explains %j', async ([fields, expected]) => {
   expect(await explained(specOf(fields))).toMatch(expected);
