@@ -113,7 +113,7 @@ test('warns about an alarm in the full, or drops it on request', async () => {
   // etcdserverpb.AlarmMember: member 9, NOSPACE.
   const alarm = [{ key: Buffer.from([0x08, 9, 0x10, 1]), value: Buffer.alloc(0) }];
   const kept = await restored(30, {}, alarm);
-  expect(kept.report.warnings.map(String)).toEqual([expect.stringMatching(/alarm NOSPACE: .*--clear-alarms/)]);
+  expect(kept.report.warnings.map(String)).toEqual([expect.stringMatching(/alarm NOSPACE, so .*--clear-alarms/)]);
   const cleared = await restored(30, { clearAlarms: true }, alarm);
   expect(cleared.report.warnings.map(String)).toEqual([]);
   using file = BoltFile.open(cleared.path);
