@@ -105,7 +105,7 @@ describe('without such facts', () => {
     expect(report.databaseBytes).toBeGreaterThan(plainBytes * 0.8);
     const rows = busy.length - compacted(busy, report).length;
     expect(report.warnings.map(String)).toEqual([
-      expect.stringContaining(`History before revision ${report.compactRevision} is left out (${rows} rows, 15 MB)`),
+      expect.stringContaining(`History before revision ${report.compactRevision} is left out (${rows} changes, 15 MB)`),
     ]);
     await expectCompacted(report, busy);
   });
