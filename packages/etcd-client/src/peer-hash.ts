@@ -37,8 +37,9 @@ export async function hashOfPeer(options: PeerHashOptions): Promise<Omit<HashKv,
     return await getFromEtcd(request, async (answer) => {
       const text = await bodyOf(answer);
       if (answer.statusCode !== 200) throw new Error(text.trim());
-      if (answer.headers['x-etcd-cluster-id'] !== clusterId.toString(16))
+      if (answer.headers['x-etcd-cluster-id'] !== clusterId.toString(16)) {
         throw new Error('it belongs to another cluster');
+      }
       const { header, hash = 0, compact_revision: compactRevision = 0 } = JSON.parse(text) as HashAnswer;
       return { hash, revision: revision > 0 ? revision : (header?.revision ?? 0), compactRevision };
     });

@@ -95,8 +95,9 @@ function assertContainsAnchor(file: BoltFile, info: StoreInfo, cluster: string, 
   if (anchor.digest === null || info.compactRevision >= anchor.revision) return false;
   const found = digestOfRevision(file, anchor.revision);
   if (found === null) throw forked(cluster, anchor, 'it does not contain that revision');
-  if (!digestFits(anchor.digest, found.digest))
+  if (!digestFits(anchor.digest, found.digest)) {
     throw forked(cluster, anchor, 'it has different changes at that revision');
+  }
   return true;
 }
 

@@ -194,8 +194,9 @@ export function unknownBackups(error: EtcdOpsError): CheckFinding {
 /** Fails `check --deletions` for each deletion alarm that still has a pin. The pin is the only record of an alarm in the store. */
 export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
   const about = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };
-  if (pins.length === 0)
+  if (pins.length === 0) {
     return [ok({ ...about, why: { en: 'no deletion alarm is open', zh: '没有未处理的删除告警' } })];
+  }
   return pins.map(({ id, at, pin }) =>
     fail({
       ...about,

@@ -164,8 +164,9 @@ function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
   if (conditional === true) {
     return ok({ ...about, why: { en: 'an object that exists is not replaced', zh: '已有的对象不会被覆盖' } });
   }
-  if (conditional !== false)
+  if (conditional !== false) {
     return failure({ ...about, why: { en: 'the request fails', zh: '执行失败' } }, conditional);
+  }
   return warn({
     ...about,
     why: {

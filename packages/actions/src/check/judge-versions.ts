@@ -76,8 +76,9 @@ function describeOlderRanges(ranges: readonly ProtectedRange[]): LocalizedText {
   const run = ranges.slice(ranges.findLastIndex(breaks) + 1);
   const earliestMs = Math.min(...run.map(({ untilMs }) => untilMs!));
   const [from, until] = [formatCount(run[0]!.from), shown(earliestMs)];
-  if (shown(newestMs!) === until)
+  if (shown(newestMs!) === until) {
     return { en: `, as are all revisions from ${from} on`, zh: `，自 ${from} 起的 revision 均如此` };
+  }
   return {
     en: `; all revisions from ${from} on at least until ${until}`,
     zh: `；自 ${from} 起的 revision 至少保护至 ${until}`,

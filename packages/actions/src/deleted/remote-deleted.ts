@@ -13,7 +13,8 @@ export async function deletedOverNats(
     for (const deletion of page.deletions) list?.deletions.push(deletion);
     list?.gaps.push(...page.gaps);
   }
-  if (list === undefined)
+  if (list === undefined) {
     throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: "The restorer's response contains no list" });
+  }
   return list;
 }

@@ -305,8 +305,9 @@ function planMoveLeader(cluster: Assessment, word: string | undefined): ChangeSt
     throw refused({ en: 'The leader cannot be reached from here', zh: '无法访问 leader' }, { manual: GIVE_ENDPOINTS });
   }
   const to = word === undefined ? chooseNextLeader(members, from) : requireMember(members, word);
-  if (to === from)
+  if (to === from) {
     return done({ en: `${memberName(from)} is already the leader`, zh: `${memberName(from)} 已是 leader` });
+  }
   if (to === undefined) {
     throw refused({
       en: 'No other voting member is healthy enough to become the leader',

@@ -105,7 +105,8 @@ export async function readDeltaEnd(store: ObjectStore, delta: StoredDelta, signa
     return { ...readDeltaFooter(await source.read(offset, delta.bytes - offset), delta.bytes), recipients: [] };
   }
   const { delta: facts, recipients = [] } = (await readFactsOfWhole(source)) ?? {};
-  if (facts === undefined)
+  if (facts === undefined) {
     throw new EtcdOpsError('DELTA_DAMAGED', { message: `${delta.key} has no unencrypted metadata in its header` });
+  }
   return { ...facts, clusterId: BigInt(`0x${facts.clusterId}`), recipients };
 }

@@ -186,8 +186,9 @@ export class MessageCall {
   #prefix(byte: number): boolean {
     if (this.#prefixBytes++ === 0) {
       this.#length = 0;
-      if (byte !== 0)
+      if (byte !== 0) {
         this.fail({ code: status.INTERNAL, details: 'a message is compressed, or is not a gRPC message' });
+      }
       return false;
     }
     this.#length = this.#length * 0x100 + byte;

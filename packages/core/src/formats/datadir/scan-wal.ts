@@ -150,8 +150,9 @@ class WalScan {
     this.#records++;
     if (type === WAL_RECORD_TYPES.crc) {
       // The first remaining segment begins with the CRC of the purged ones.
-      if (this.#crc !== undefined && crc !== this.#crc)
+      if (this.#crc !== undefined && crc !== this.#crc) {
         throw new ProtoError('the CRC does not continue that of the previous segment');
+      }
       this.#crc = crc;
       return;
     }

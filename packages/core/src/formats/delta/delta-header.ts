@@ -47,8 +47,9 @@ export function encodeDeltaHeader(header: DeltaHeader): Buffer {
 /** @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check. */
 export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   if (bytes.length < DELTA_HEADER_BYTES) throw damagedDelta(0, `${bytes.length} bytes are too few for a header`);
-  if (!bytes.subarray(0, 8).equals(HEADER_MAGIC))
+  if (!bytes.subarray(0, 8).equals(HEADER_MAGIC)) {
     throw damagedDelta(0, 'it does not start with the signature of a delta');
+  }
   // The version is checked before the checksum, which a later version may keep elsewhere.
   const version = bytes.readUInt16LE(8);
   if (version !== DELTA_VERSION) throw unknownVersion(version);

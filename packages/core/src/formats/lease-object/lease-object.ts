@@ -92,8 +92,9 @@ function encodeHeader({ clusterId, timeline, revision, observedMs, records }: Le
 function decode(bytes: Buffer): LeaseObject & { codec: Codec } {
   if (bytes.length < LEASE_OBJECT_BYTES_MIN) throw new Error(`${bytes.length} bytes are too few`);
   if (bytes.length > LEASE_OBJECT_BYTES_MAX) throw new Error(`${bytes.length} bytes are too many`);
-  if (!bytes.subarray(0, 8).equals(LEASE_OBJECT_MAGIC))
+  if (!bytes.subarray(0, 8).equals(LEASE_OBJECT_MAGIC)) {
     throw new Error('it does not start with the signature of a lease object');
+  }
   const version = bytes.readUInt16LE(8);
   if (version !== LEASE_OBJECT_VERSION) {
     throw new Error(`it has version ${version}, and this etcd-ops reads version ${LEASE_OBJECT_VERSION}`);

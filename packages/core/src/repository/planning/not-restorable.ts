@@ -125,8 +125,9 @@ function adviseTimeline(
   all: readonly TimelineInventory[],
   say: Surface,
 ): string {
-  if (holder !== undefined)
+  if (holder !== undefined) {
     return ` Timeline ${holder} contains revision ${revision}: use ${say.option('timeline', holder)}.`;
+  }
   return all.length > 1 ? ` Use ${say.option('timeline')} to select another timeline.` : '';
 }
 

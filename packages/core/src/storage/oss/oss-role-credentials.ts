@@ -129,8 +129,9 @@ export function oidcRoleSource({
       } catch (error) {
         throw unreachable(name, `${url.host} does not respond`, error);
       }
-      if (!answer.ok)
+      if (!answer.ok) {
         throw unusable(name, `${url.host} rejected the request with ${refusalCode(text)} (${answer.status})`);
+      }
       return temporary(parse(text, assumedSchema, name).Credentials);
     },
   };
