@@ -10,7 +10,7 @@ test('each command gets its own output without progress, and one that did not ru
   const outputs = [
     ['date', 'Monday\n'],
     ['date', 'Tuesday\n'],
-    ['ls -a -l', 'a\ncompare: 41 kB of 41 kB (100 %), 41 MB/s\nprove: 0 B, 0 B/s\nb\n'],
+    ['ls -a -l', 'a\ncomparing: 41 kB of 82 kB (50 %), 41 kB/s, 0:01 left\nuploading: 0 %\n读取存储: 20 kB\nb\n'],
     ['true', ''],
   ];
   const outcomes = outputs.map(([command, output]) => ({

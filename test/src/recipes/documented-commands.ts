@@ -23,7 +23,7 @@ const BLOCK = /^( *)```(sh|console tested(?: only [^\n]+)?)\n(.*?)^ *```/gms;
 export const RECORDED_BLOCK = /^( *)```(console recorded(?: only [^\n]+)?)\n(.*?)^ *```/gms;
 const PROMPTED = /^ *\$ (?:.*\\\n)*.*$/gm;
 /** A step prints its progress only if it takes long, so these lines would come and go with the load of the machine. */
-const PROGRESS = /^\S+: .+, [\d.]+ [kMG]?B\/s\n/gm;
+const PROGRESS = /^[^\s:][^:\n]*: (?:\d+ %|[\d.]+ [kMG]B(?: (?:of|\/) [^,\n]+%\))?(?:, [\d.]+ [kMG]B\/s.*)?)\n/gm;
 const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
 /** Returns the path of the Chinese twin of an English page. */

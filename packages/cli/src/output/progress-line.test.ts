@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { phaseName } from './phase-names.ts';
 import { ProgressLine, type ProgressMode } from './progress-line.ts';
 
 function told(mode: ProgressMode, isTTY: boolean): string[] {
@@ -34,7 +35,7 @@ describe('progress', () => {
 
   test.each([
     ['plain', false, []],
-    ['auto', true, ['\r\u001B[Kfinish ...']],
+    ['auto', true, ['\r\u001B[Kfinishing ...']],
     ['json', false, ['{"progress":{"phase":"finish","bytesDone":0,"bytesTotal":0,"bytesPerSecond":0}}\n']],
   ] as const)('as %s shows people no amount and no rate for a phase without bytes', (mode, isTTY, expected) => {
     const written: string[] = [];
@@ -89,5 +90,49 @@ test('a counter in the name of a phase does not restart the time of its rate', (
   line.begin('copy');
   now = 10_000;
   line.update('copy', 100_000, 200_000, '6/12');
-  expect(written).toEqual(['copy 6/12: 100 kB of 200 kB (50 %), 10 kB/s, 0:10 left\n']);
+  expect(written).toEqual(['copying 6/12: 100 kB of 200 kB (50 %), 10 kB/s, 0:10 left\n']);
+});
+
+/** Returns what one update prints, after its phase has run for `elapsedMs`. */
+function printedAfter(elapsedMs: number, mode: ProgressMode, ...update: Parameters<ProgressLine['update']>): string {
+  let [written, now] = ['', 0];
+  const line = new ProgressLine({ write: (text) => (written += text) }, mode, () => now);
+  now = 60_000 - elapsedMs;
+  line.begin(update[0]);
+  now = 60_000;
+  line.update(...update);
+  return written;
+}
+
+test.each([
+  ['prove', 0, 0, 2_000, ''],
+  ['store', 170, 0, 2_000, ''],
+  ['store', 0, 41_000, 2_000, 'uploading: 0 %\n'],
+  ['store', 17, 34, 2_000, 'uploading: 50 %\n'],
+  ['compare', 41_000, 41_000, 0, 'comparing: 41 kB of 41 kB (100 %)\n'],
+  ['store', 20_000, 0, 60_000, 'reading from the store: 20 kB\n'],
+  ['export', 50_000, 200_000, 2_000, 'exporting: 25 %\n'],
+])('%s with %i of %i after %i ms shows no meaningless figure', (phase, done, total, elapsedMs, expected) => {
+  expect(printedAfter(elapsedMs, 'plain', phase, done, total)).toBe(expected);
+});
+
+test.each(['full', 'rows', 'leases', 'finish', 'members', 'publish', 'prove'])(
+  'the phase %s has a name for users',
+  (phase) => {
+    expect(phaseName(phase, 1).en).toMatch(/^\w+ing\b/);
+  },
+);
+
+test('JSON keeps the ID of a phase, and its counter', () => {
+  expect(JSON.parse(printedAfter(2_000, 'json', 'copy', 0, 9, '0/3'))).toMatchObject({
+    progress: { phase: 'copy 0/3' },
+  });
+});
+
+test('progress is shown in the language of the terminal', () => {
+  vi.stubEnv('LC_ALL', 'zh_CN.UTF-8');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(printedAfter(2_000, 'plain', 'store', 20_000, 40_000)).toBe(
+    '上传: 20 kB / 40 kB (50 %), 10 kB/s, 剩余 0:02\n',
+  );
 });

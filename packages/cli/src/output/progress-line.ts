@@ -1,5 +1,6 @@
 import { OUTAGE_PHASE, OUTAGE_RETRIES } from '@etcd-ops/core';
-import { formatBytes, terminalLanguage } from '@etcd-ops/texts';
+import { displayWidth, formatBytes, terminalLanguage } from '@etcd-ops/texts';
+import { countsItems, phaseName } from './phase-names.ts';
 
 export type ProgressMode = 'auto' | 'plain' | 'json' | 'none';
 
@@ -14,19 +15,22 @@ const JSON_PERIOD_MS = 1_000;
 const PLAIN_PERIOD_MS = 2_000;
 /** Before this time has passed, rate and ETA are too inaccurate to show. */
 const ETA_AFTER_MS = 500;
-/** With fewer bytes of an unknown total, amount and rate say nothing about the work. */
-const SHOWN_BYTES_MIN = 100;
+/** A smaller amount says nothing about the work, so the line shows only the phase, and the percentage if it is known. */
+const SHOWN_BYTES_MIN = 10_000;
+/** A lower rate, in bytes per second, means that the command is mostly waiting, so it is not shown. */
+const SHOWN_RATE_MIN = 1_000;
+const OF = { en: 'of', zh: '/' };
 const CLEAR_LINE = '\r\u001B[K';
 const OUTAGE_MINUTES = OUTAGE_RETRIES.deadlineMs / 60_000;
 const OUTAGE_TEXT = {
-  en: `The store is unavailable. The restore waits up to ${OUTAGE_MINUTES} minutes for it, and continues where it was.`,
+  en: `The store is unavailable. The restore waits up to ${OUTAGE_MINUTES} minutes for the store, and resumes when it is available.`,
   zh: `存储不可用。恢复最多等待 ${OUTAGE_MINUTES} 分钟，存储可用后从中断处继续。`,
 };
 
-/** Several lines may share an output. This has the one that was updated last. */
+/** Several progress lines may share an output. For each output, this map has the line that was updated last. */
 const latest = new WeakMap<ProgressOutput, { line: ProgressLine; atMs: number }>();
 
-/** Shows phase, bytes, rate and remaining time. */
+/** Shows the phase, the amount of data, the rate and the remaining time of a command's work. */
 export class ProgressLine implements Disposable {
   readonly #output: ProgressOutput;
   readonly #style: 'line' | 'plain' | 'json' | 'none';
@@ -47,18 +51,18 @@ export class ProgressLine implements Disposable {
     return latest.get(this.#output)?.line === this;
   }
 
-  /** When another line on this output was updated, if none has followed it. */
+  /** When another progress line last updated this output, or -Infinity if this line has updated it since. */
   get othersUpdatedMs(): number {
     return this.isLatest ? -Infinity : (latest.get(this.#output)?.atMs ?? -Infinity);
   }
 
-  /** Starts the time from which the rate of a phase is computed. `update` does so for a new phase. */
+  /** Starts the clock for the rate of a phase. `update` calls this method when the phase changes. */
   begin(phase: string): void {
     this.#phase = phase;
     this.#phaseBeganMs = this.#now();
   }
 
-  /** `bytesTotal` is 0 when unknown. A `counter` is shown behind the phase, and begins no new one. */
+  /** Shows the progress. `bytesTotal` is 0 if it is unknown. `counter` is shown after the phase, and does not restart the clock. */
   update(phase: string, bytesDone: number, bytesTotal: number, counter?: string): void {
     if (this.#style === 'none') return;
     if (phase === OUTAGE_PHASE) return this.#showOutage();
@@ -70,12 +74,14 @@ export class ProgressLine implements Disposable {
     if (now - this.#printedAtMs < PERIODS_MS[this.#style]) return;
     if (isEmpty && this.#style === 'plain' && counter === undefined) return;
     this.#printedAtMs = now;
-    const shown = counter === undefined ? phase : `${phase} ${counter}`;
-    const facts = progressFacts({ phase: shown, bytesDone, bytesTotal, elapsedMs: now - this.#phaseBeganMs });
-    const text = isEmpty ? `${shown} ...` : progressText(facts);
-    if (this.#style === 'json') this.#output.write(`${JSON.stringify({ progress: facts })}\n`);
-    else if (this.#style === 'plain') this.#output.write(`${text}\n`);
-    else this.#output.write(CLEAR_LINE + text.slice(0, (this.#output.columns ?? 80) - 1));
+    const [elapsedMs, suffix] = [now - this.#phaseBeganMs, counter === undefined ? '' : ` ${counter}`];
+    const facts = progressFacts({ phase, bytesDone, bytesTotal, elapsedMs });
+    if (this.#style === 'json') {
+      return void this.#output.write(`${JSON.stringify({ progress: { ...facts, phase: phase + suffix } })}\n`);
+    }
+    const text = progressText(facts, { elapsedMs, counter: suffix });
+    if (this.#style === 'plain') this.#output.write(`${text}\n`);
+    else this.#output.write(CLEAR_LINE + cutToWidth(text, (this.#output.columns ?? 80) - 1));
   }
 
   #showOutage(): void {
@@ -135,13 +141,24 @@ function progressFacts(given: {
   };
 }
 
-function progressText({ phase, bytesDone, bytesTotal, bytesPerSecond, etaSeconds }: ProgressFacts): string {
-  const share =
-    bytesTotal > 0
-      ? ` of ${formatBytes(bytesTotal)} (${Math.min(100, Math.floor((bytesDone / bytesTotal) * 100))} %)`
-      : '';
-  const left = etaSeconds === undefined ? '' : `, ${formatClock(etaSeconds)} left`;
-  return `${phase}: ${formatBytes(bytesDone)}${share}, ${formatBytes(bytesPerSecond)}/s${left}`;
+/** Formats a line such as `copying: 50 MB of 100 MB (50 %), 10 MB/s, 0:05 left`, without the figures that are too small to be useful. */
+function progressText(facts: ProgressFacts, { elapsedMs, counter }: { elapsedMs: number; counter: string }): string {
+  const { phase, bytesDone, bytesTotal, bytesPerSecond, etaSeconds } = facts;
+  const language = terminalLanguage();
+  const name = `${phaseName(phase, bytesTotal)[language]}${counter}`;
+  const percent = `${Math.min(100, Math.floor((bytesDone / bytesTotal) * 100))} %`;
+  if (bytesDone < SHOWN_BYTES_MIN || countsItems(phase)) return bytesTotal > 0 ? `${name}: ${percent}` : `${name} ...`;
+  const share = bytesTotal > 0 ? ` ${OF[language]} ${formatBytes(bytesTotal)} (${percent})` : '';
+  const amount = `${name}: ${formatBytes(bytesDone)}${share}`;
+  if (elapsedMs < ETA_AFTER_MS || bytesPerSecond < SHOWN_RATE_MIN) return amount;
+  const clock = etaSeconds === undefined ? undefined : formatClock(etaSeconds);
+  const left = clock === undefined ? '' : { en: `, ${clock} left`, zh: `, 剩余 ${clock}` }[language];
+  return `${amount}, ${formatBytes(bytesPerSecond)}/s${left}`;
+}
+
+/** Cuts a line to the width of the terminal, in which a Chinese character takes two columns. */
+function cutToWidth(text: string, columns: number): string {
+  return text.slice(0, columns - (displayWidth(text) - text.length));
 }
 
 /** Formats 75 seconds as `1:15`, and 3675 as `1:01:15`. */

@@ -9,7 +9,7 @@ function watch({ isTTY = false } = {}) {
   const readFor = (ms: number): void => {
     progress.began();
     clock.nowMs += ms;
-    progress.operated('get', 'ok', { bytes: 300 });
+    progress.operated('get', 'ok', { bytes: 30_000 });
   };
   return { written, clock, readFor, other: new ProgressLine(output, 'auto', () => clock.nowMs) };
 }
@@ -19,13 +19,13 @@ test('reads show progress from their second second on', () => {
   readFor(1_900);
   expect(written).toEqual([]);
   readFor(100);
-  expect(written).toEqual(['store: 600 B, 300 B/s\n']);
+  expect(written).toEqual(['reading from the store: 60 kB, 30 kB/s\n']);
 });
 
 test('a terminal is left clean for the result', () => {
   const { written, readFor } = watch({ isTTY: true });
   readFor(3_000);
-  expect(written).toEqual(['\r\u001B[Kstore: 300 B, 100 B/s', '\r\u001B[K']);
+  expect(written).toEqual(['\r\u001B[Kreading from the store: 30 kB, 10 kB/s', '\r\u001B[K']);
 });
 
 test('short reads with pauses show nothing', () => {
@@ -40,5 +40,5 @@ test('work that has its own progress keeps the line', () => {
     readFor(1_000);
     other.update('full', step, 5);
   }
-  expect(written.map((text) => text.includes('full: '))).toEqual([true, true, true, true, true]);
+  expect(written.map((text) => text.includes('reading the full snapshot: '))).toEqual([true, true, true, true, true]);
 });

@@ -2,12 +2,12 @@ import type { StoreMeter, StoreOperation, StoreOutcome } from '@etcd-ops/core';
 import { ProgressLine, type ProgressMode, type ProgressOutput } from '../output/progress-line.ts';
 
 const SILENCE_MS_MAX = 2_000;
-/** Requests after a longer pause belong to other work, as in a console that stays open. */
+/** A request after a longer pause starts a new progress count, as in a web console that stays open. */
 const PAUSE_MS = 1_000;
 
 /**
- * Shows the bytes that have come from a store, once a command has used it for two seconds without showing other progress. So listings,
- * searches and plans need no progress of their own.
+ * Shows how many bytes were read from a store, once a command has used the store for two seconds without showing other progress. Listings,
+ * searches and plans therefore need no progress reporting of their own.
  */
 export class StoreProgress implements StoreMeter {
   readonly #newLine: () => ProgressLine;
@@ -38,7 +38,7 @@ export class StoreProgress implements StoreMeter {
     if (operation === 'get' && outcome === 'ok') this.received(bytes);
     if (--this.#running > 0) return;
     this.#endedMs = this.#now();
-    // The command may print its result at any time from now on.
+    // Clear the line, because the command may print its result at any time from now on.
     if (this.#work!.line.isLatest) this.#work!.line.clear();
   }
 
