@@ -51,7 +51,7 @@ lock() {
   fi
   if command -v flock >/dev/null 2>&1; then
     exec 9>>"$tools/lock"
-    flock -n 9 || { say 'another run is fetching for this checkout; waiting for it ...' && flock 9; }
+    flock -n 9 || { say 'another run is fetching dependencies for this checkout; waiting for it ...' && flock 9; }
   else
     lock_by_symlink
   fi
@@ -63,9 +63,9 @@ lock() {
 lock_by_symlink() {
   lock_tries=0
   until ln -s "$$" "$tools/lock.owner" 2>/dev/null; do
-    [ "$lock_tries" -ne 0 ] || say 'another run is fetching for this checkout; waiting for it ...'
+    [ "$lock_tries" -ne 0 ] || say 'another run is fetching dependencies for this checkout; waiting for it ...'
     lock_tries=$((lock_tries + 1))
-    [ "$lock_tries" -lt 1800 ] || unavailable "another run has held $tools/lock.owner for half an hour; end it, or remove $tools/lock.*, and run this again"
+    [ "$lock_tries" -lt 1800 ] || unavailable "another run has held $tools/lock.owner for half an hour; stop that run, or remove $tools/lock.*, and run this again"
     lock_owner=$(readlink "$tools/lock.owner" 2>/dev/null) || continue
     if ! kill -0 "$lock_owner" 2>/dev/null && mkdir "$tools/lock.steal" 2>/dev/null; then
       # The owner is dead. Only who made lock.steal may remove its link, and only if it is still the dead one's.
@@ -88,15 +88,15 @@ unlock() {
 # The cause of the failure that the log holds and the remedy, as the end of a sentence.
 cause() {
   case $(cat "$log" 2>/dev/null) in
-    *'has another checksum'*) echo "a download is not the file that its makers published; see $log" ;;
-    *ENOSPC* | *'No space left'*) echo 'the disk is full; make room and run this again' ;;
-    *EACCES* | *EPERM* | *EROFS* | *'Permission denied'*) echo "a file may not be written; see $log" ;;
+    *'has another checksum'*) echo "a download does not match its published checksum; see $log" ;;
+    *ENOSPC* | *'No space left'*) echo 'the disk is full; free some disk space and run this again' ;;
+    *EACCES* | *EPERM* | *EROFS* | *'Permission denied'*) echo "permission to write a file was denied; see $log" ;;
     *CERT_* | *_CERT* | *'certificate verif'*) echo 'the certificate of the package server is not trusted; behind an intercepting proxy set NODE_EXTRA_CA_CERTS, and run this again' ;;
     *ERR_PNPM_OUTDATED_LOCKFILE* | *frozen-lockfile*) echo 'pnpm-lock.yaml does not match the package.json files; run pnpm install and commit the lockfile' ;;
     *ENOTFOUND* | *EAI_AGAIN* | *ECONNREFUSED* | *ECONNRESET* | *ETIMEDOUT* | *ENETUNREACH* | *EHOSTUNREACH* | *EPROTO* | *[Nn]etwork* | \
       *'Could not resolve'* | *'ould not connect'* | *'Unable to connect'* | *'Temporary failure'* | *'onnection '[tfr]*)
       echo 'the package server cannot be reached; connect this machine, or point npm and apt at a mirror or proxy, and run this again' ;;
-    *) echo "$({ grep -i -E '(error|ERR_|^E:)' "$log" || tail -n 1 "$log"; } 2>/dev/null | grep -v -E ' code |complete log' | head -n 1 | cut -c 1-160 | grep . || echo 'it failed without a word'); see $log" ;;
+    *) echo "$({ grep -i -E '(error|ERR_|^E:)' "$log" || tail -n 1 "$log"; } 2>/dev/null | grep -v -E ' code |complete log' | head -n 1 | cut -c 1-160 | grep . || echo 'it failed without an error message'); see $log" ;;
   esac
 }
 
@@ -122,14 +122,14 @@ npm_unpack() {
 # Puts a link to the Node of PATH where ours would lie, if that one is new enough.
 link_own_node() {
   [ -n "$pnpm_package" ] && is_new_enough node && npm_unpack "$pnpm_package" || return 1
-  say "Node $node_version cannot be had here, so Node $found of PATH is used"
+  say "Node $node_version is not available here, so Node $found of PATH is used"
   mkdir -p "${part_node%/*}" && ln -sf "$("$(command -v node)" -p process.execPath)" "$part_node"
 }
 
 # npm does not have every version of Node for every platform.
 unpack_other_node() {
   grep -q -E 'code (ETARGET|E404)' "$log" && npm_unpack "$node_package@^$oldest_major.$oldest_minor" ${pnpm_package:+"$pnpm_package"} &&
-    is_new_enough "$part_node" && say "Node $node_version cannot be had here, so Node $found was fetched"
+    is_new_enough "$part_node" && say "Node $node_version is not available here, so Node $found was fetched"
 }
 
 # A linked Node may have been uninstalled since.
@@ -142,7 +142,7 @@ ensure_node() {
   ! has_node || return 0
   lock
   if ! has_node; then
-    command -v npm >/dev/null 2>&1 || unavailable "npm is not on PATH, and Node $node_version is fetched with it; install Node 18 or newer with npm and run this again"
+    command -v npm >/dev/null 2>&1 || unavailable "npm is not on PATH, but is needed to fetch Node $node_version; install Node 18 or newer with npm and run this again"
     fetched="Node $node_version${pnpm_version:+ and pnpm $pnpm_version}" are=${pnpm_version:+are}
     say "fetching $fetched (one time) ..."
     part=$tools/js.part.$$
@@ -151,7 +151,7 @@ ensure_node() {
     if ! npm_unpack "$node_package@$node_version" ${pnpm_package:+"$pnpm_package"}; then
       link_own_node || unpack_other_node || unavailable "$fetched ${are:-is} missing and could not be fetched: $(cause)"
     elif [ "$("$part_node" --version 2>>"$log")" != "v$node_version" ]; then
-      link_own_node || unavailable "Node $node_version was fetched but does not run here (it needs glibc 2.28 and a filesystem that may hold programs): $(cause)"
+      link_own_node || unavailable "Node $node_version was fetched but does not run here (it needs glibc 2.28 and a filesystem that allows programs to run): $(cause)"
     fi
     echo "$node_stamp" >"$part/stamp"
     [ ! -e "$tools/js" ] || mv "$tools/js" "$tools/js-old.part.$$"
@@ -200,7 +200,7 @@ ensure_program() {
       mv "$tools/program/stamp.new" "$tools/program/stamp"
       main=$tools/program/$bundle/lib/main.js
     else
-      say "runs from its sources, which could not be bundled; see $log"
+      say "running from the sources, because they could not be bundled; see $log"
     fi
     rm -f "$tools/program/began"
   fi
@@ -222,11 +222,11 @@ has_bundle() {
 # not_fetched <program> [<cause>]: bin/test goes on without the tests that need it, and judges that at its end. A drill has no such end.
 not_fetched() {
   set -- "$1" "${2:-$(cause)}"
-  say "$1 could not be had for the tests: $2"
+  say "$1 could not be fetched for the tests: $2"
   if [ -n "${failed_downloads:-}" ]; then
     printf '%s: %s\n' "$1" "$2" >>"$failed_downloads"
   elif [ -n "${ETCD_OPS_TEST_STRICT:-}" ]; then
-    unavailable 'a strict run does not go on without it'
+    unavailable 'a strict run cannot continue without it'
   fi
 }
 
@@ -259,7 +259,7 @@ ensure_test_servers() {
   for suite in bookworm trixie; do
     [ ! -x "$tools/deb/$suite/usr/bin/etcd" ] || continue
     if ! is_debian; then
-      say "this system has no mirror of Debian to fetch further versions of etcd and nats-server from; tests that need them are skipped"
+      say "this system has no Debian mirror to fetch other versions of etcd and nats-server from; tests that need them are skipped"
       break
     fi
     lock

@@ -23,7 +23,7 @@ elif node=$(command -v node) && is_new_enough "$node"; then
 else
   pnpm_version=
   node_dir=$tools/js/node_modules/$node_package/bin
-  unwritable="PATH has no Node $oldest_major.$oldest_minor or newer, and none can be fetched because $tools cannot be written; set XDG_CACHE_HOME to a folder that can, or install a newer Node (https://nodejs.org)"
+  unwritable="PATH has no Node $oldest_major.$oldest_minor or newer, and none can be fetched because $tools cannot be written; set XDG_CACHE_HOME to a writable directory, or install a newer Node (https://nodejs.org)"
   ensure_node
   unwritable=
 fi

@@ -211,7 +211,9 @@ it('runs the current sources, even when a changed file has an old date', async (
 
   writeFileSync(MAIN, "import { nothing } from './nothing.ts'; console.log(nothing);");
   const broken = await call();
-  expect(broken.stderr).toMatch(/^etcd-ops: runs from its sources, which could not be bundled; see \S.*fetch.log\n/);
+  expect(broken.stderr).toMatch(
+    /^etcd-ops: running from the sources, because they could not be bundled; see \S.*fetch.log\n/,
+  );
   expect(broken).toMatchObject({ code: 1, stdout: '' });
 
   writeFileSync(MAIN, PROGRAM);

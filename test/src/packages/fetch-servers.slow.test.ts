@@ -70,7 +70,7 @@ describe('without packages of Debian', skipFor(isInstalled ? 'nats-server is ins
     await using releases = await serveReleases(scratch, { isDamaged: true });
     await expect(launch(scratch, FETCH, releases.url)).rejects.toMatchObject({
       code: 69,
-      stderr: expect.stringContaining('is not the file that its makers published'),
+      stderr: expect.stringContaining('does not match its published checksum'),
     });
     expect(readdirSync(scratch.file('.tools', 'servers'))).toEqual([]);
   });
