@@ -7,10 +7,11 @@ import { openCodePack, type CodePack } from './code-pack.ts';
 import type { start } from './start.ts';
 
 /**
- * Starts the bundled program. V8 compiles functions when they are first called, and Node's compile cache keeps only those that a module
- * calls while it loads. So this loads the chunks itself and caches the code of every function that the command has run: the next run of the
- * same command compiles nothing, which halves its CPU time. A failed run calls only some of the functions, so the next one writes the cache
- * again. Without NODE_COMPILE_CACHE, or where the cache cannot be written, it only loads the chunks.
+ * Starts the bundled program, with its own cache of compiled code. V8 compiles a function when it is first called, and Node's compile cache
+ * keeps only the functions that a module calls while it loads. This file therefore loads the chunks itself, and caches the code of every
+ * function that the command has run. The next run of the same command compiles nothing, which halves its CPU time. A failed run calls only
+ * some of the functions, so the next run writes the cache again. Without NODE_COMPILE_CACHE, or if the cache cannot be written, the chunks
+ * are loaded without a cache.
  */
 const HOME = import.meta.dirname;
 const requireBuiltin = createRequire(import.meta.url);
@@ -47,7 +48,7 @@ function load(name: string): unknown {
 }
 
 function sourceOf(name: string): string {
-  // The bundle is ASCII: latin1 needs no decoding.
+  // The bundle is ASCII, so it is read as latin1, which needs no decoding.
   return `(function (exports, require, module, __filename, __dirname) {${readFileSync(join(HOME, name), 'latin1')}\n})`;
 }
 
@@ -59,7 +60,7 @@ function openCurrentPack(path: string): CodePack | undefined {
   return found?.read('./start.js')?.source === sourceOf('./start.js') ? found : undefined;
 }
 
-/** Each command has its own cache, because commands run different functions; so does one that only shows its plan. */
+/** Returns the path of the cache file. Each command has its own file, as does its plan-only mode, because they run different functions. */
 function cacheFile(): string | undefined {
   const root = process.env['NODE_COMPILE_CACHE'];
   const [command = '', ...args] = process.argv.slice(2);

@@ -5,7 +5,7 @@ import type { CodePack, PackIndex } from './code-pack.ts';
 
 /** Number of bundles whose code is kept; the same as in `tools/build/bundle.ts`. */
 const BUNDLES_KEPT = 5;
-/** The disk may be etcd's, and the code of all commands would take over 200 MB for each bundle. */
+/** The size limit of the cache. It may share a disk with etcd, and the code of all commands would take over 200 MB per bundle. */
 const BYTES_MAX = 64 * 1024 * 1024;
 /** A file of this name in NODE_COMPILE_CACHE lifts that limit. The tests need it, because they run all commands in turn. */
 const UNLIMITED = 'unlimited';
@@ -16,9 +16,9 @@ export interface CompiledChunk {
 }
 
 /**
- * Writes V8's compiled code for the bundle's chunks into one cache file (see `PackIndex`), so that the next run starts faster. A cache that
- * cannot be written does not fail the command.
- * @param options `pack`: the earlier cache, whose other chunks stay. `isPartial`: the next run writes the cache again.
+ * Writes V8's compiled code for the bundle's chunks into one cache file (see `PackIndex`), so that the next run starts faster. The command
+ * does not fail if the cache cannot be written.
+ * @param options `pack` is the previous cache, whose other chunks are kept. With `isPartial`, the next run writes the cache again.
  */
 export function keepCode(
   path: string,
@@ -43,7 +43,7 @@ export function keepCode(
     const head = Buffer.from(`    ${JSON.stringify(index)}`, 'latin1');
     head.writeUInt32LE(head.length - 4);
     try {
-      // V8 accepts any code with the right length and header, so the bytes must be on disk before the file gets its name.
+      // V8 accepts any code with the right length and header, so the data must be synced to disk before the file is renamed.
       writeFileSync(part, Buffer.concat([head, ...parts]), { mode: 0o600, flush: true });
       renameSync(part, path);
     } finally {
@@ -53,7 +53,7 @@ export function keepCode(
     removeOld(bundles);
     if (!existsSync(join(dirname(bundles), UNLIMITED))) removeLeastUsed(bundles, path);
   } catch {
-    // A read-only or full disk: the next run compiles again.
+    // The disk is read-only or full, so the next run compiles the code again.
   }
 }
 
@@ -64,7 +64,7 @@ function removeOld(bundles: string): void {
   for (const { path } of byAge.slice(BUNDLES_KEPT)) rmSync(path, { recursive: true, force: true });
 }
 
-/** Most mounts note a read only once a day (`relatime`), which is enough to tell everyday commands from the others. */
+/** Deletes the least recently used caches. Most mounts update access times only once a day (`relatime`), which is precise enough here. */
 function removeLeastUsed(bundles: string, newest: string): void {
   const others = readdirSync(bundles, { recursive: true, encoding: 'utf8' }).flatMap((name) => {
     const path = join(bundles, name);

@@ -6,9 +6,9 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
  * tenth of a short command's time.
  */
 export interface PackIndex {
-  /** Written by a run that failed. */
+  /** Whether a failed run wrote the pack. */
   isPartial: boolean;
-  /** Length of all that follows the index. */
+  /** The length of the data that follows the index. */
   bytes: number;
   chunks: Record<string, [offset: number, codeBytes: number, sourceBytes: number]>;
 }
@@ -38,7 +38,7 @@ export function openCodePack(path: string): CodePack | undefined {
     const indexBytes = Math.min(read(0, 4).readUInt32LE(), INDEX_BYTES_MAX);
     const { isPartial, bytes, chunks } = JSON.parse(read(4, indexBytes).toString('latin1')) as PackIndex;
     const start = 4 + indexBytes;
-    if (fstatSync(file).size !== start + bytes) throw new Error(`${path} is not whole`);
+    if (fstatSync(file).size !== start + bytes) throw new Error(`${path} is incomplete`);
     const readChunk = (name: string): PackedChunk | undefined => {
       const entry = chunks[name];
       if (entry === undefined) return undefined;
@@ -57,17 +57,17 @@ export function openCodePack(path: string): CodePack | undefined {
   }
 }
 
-/** Reads into one buffer, because touching fresh memory costs more than the reading. A service does not keep that buffer. */
+/** Returns a reader that reuses one buffer, because touching new memory costs more than the read. A service releases the buffer. */
 function readerOf(file: number): (position: number, length: number) => Buffer {
   let shared: WeakRef<Buffer> | undefined;
   return (position, length) => {
     let buffer = shared?.deref();
     if (buffer === undefined || buffer.length < length) {
-      // Pages that are never written cost nothing.
+      // The buffer can be generous, because memory pages that are never written cost nothing.
       buffer = Buffer.allocUnsafeSlow(Math.max(length, 2 * INDEX_BYTES_MAX));
       shared = new WeakRef(buffer);
     }
-    if (readSync(file, buffer, 0, length, position) !== length) throw new Error('The cache ends too early');
+    if (readSync(file, buffer, 0, length, position) !== length) throw new Error('The cache file is truncated');
     return buffer.subarray(0, length);
   };
 }

@@ -26,7 +26,7 @@ export interface ProgramContext {
   environment: Readonly<Record<string, string | undefined>>;
   stdout: { write(text: string): unknown; columns?: number };
   stderr: { write(text: string): unknown; isTTY?: boolean };
-  /** Default: the folders of the Debian package. */
+  /** The directories of the installed service. The default is the directories of the Debian package. */
   service?: ServiceFolders;
   /** Removes secrets from the process list. */
   hideArguments?(command: Command, args: readonly string[]): void;
@@ -45,7 +45,7 @@ export async function runProgram(args: readonly string[], context: ProgramContex
     const language = languageOf(context.environment);
     const mask = secretMask(args, context.environment);
     const format = formatOf(beforeDashes(args), context.environment);
-    // The mask comes first, because it would miss a secret that was cut or escaped.
+    // Secrets are masked first, because the mask would not recognise a secret that was truncated or escaped.
     const shown = (line: string): string =>
       visible(format === 'json' ? line : withCommandPrefix(shortened(line, FAILURE_LINE_MAX)));
     const output = { write: (text: string) => context.stderr.write(mask(text).split('\n').map(shown).join('\n')) };

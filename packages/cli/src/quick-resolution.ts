@@ -3,10 +3,11 @@ import { registerHooks } from 'node:module';
 const ZOD = '/node_modules/zod/';
 
 /**
- * Resolves modules whose location follows from their name without Node's own search. Node would look for each file, its real path and the
- * package.json above it, which takes a quarter of the start time of a command. Everything else is resolved as usual.
+ * Speeds up module resolution by bypassing Node's own search for modules whose path follows from their name. Node would look up each file,
+ * its real path and its package.json, which takes a quarter of a command's start time. All other modules are resolved as usual.
  *
- * `.ts` files are ours, and tidy rules ensure that their relative names are complete. Of the libraries, only zod has many files.
+ * This applies to the project's `.ts` files, whose relative imports are complete paths (a tidy rule checks this), and to zod, which is the
+ * only library with many files.
  */
 export function resolveQuickly(): void {
   registerHooks({

@@ -7,11 +7,13 @@ const FOLDER_FLAGS = { tempDir: '--temp-dir', cacheDir: '--cache-dir' };
 
 interface DiskCall {
   options: Readonly<Record<string, unknown>>;
-  /** The same options. A flag that is read from these counts as one that had an effect. */
+  /** The same options, with getters that record each read. A flag that is read from this object counts as having had an effect. */
   watched: Readonly<Record<string, unknown>>;
 }
 
-/** Runs a command that may write large files. Its flags place them, and the user's cache gives way to them. */
+/**
+ * Runs a command that may write large files. Its flags select their directories, and the user's cache is deleted if they need the space.
+ */
 export async function sharingDisk<Result>(
   { flags, purpose }: Pick<Command, 'flags' | 'purpose'>,
   { options, watched }: DiskCall,

@@ -80,7 +80,7 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
     cpSync(scratch.file('bak', 'prod'), scratch.file('old', 'default.bak', 'prod'), { recursive: true, filter });
     const { exitCode, stderr } = await run(['list', '--cluster-name', 'prod'], { cwd: scratch.file('old') });
     expect(exitCode).toBe(0);
-    expect(stderr).toMatch(/default\.bak are used, not those of prod/);
+    expect(stderr).toMatch(/Using the backups in .*default\.bak, not those of prod/);
   });
 
   test('a stray backup of its etcd in ./default.bak does not hide it', async () => {

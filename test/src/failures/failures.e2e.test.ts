@@ -475,7 +475,7 @@ describe('without any server', () => {
       '/nonexistent/bak',
     ]);
     expect(result.stderr.match(/is not needed and has no effect/g)).toHaveLength(2);
-    expect(result.stderr).toContain('--auto-compaction-mode has no effect: it is the unit of');
+    expect(result.stderr).toContain('--auto-compaction-mode has no effect: it only sets the unit of');
     expect(result.exitCode).toBe(6);
   });
 

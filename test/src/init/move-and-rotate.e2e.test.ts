@@ -56,7 +56,7 @@ test('a machine that missed a rotation stores nothing until it is updated', skip
   const refused = { exitCode: 2, stderr: expect.stringContaining('etcd-ops init --identity-file') };
   expect(await desk.run(['backup', '--name', 'audit'])).toMatchObject(refused);
   expect(await desk.run(['gc', 'apply', '--before', '3', '--yes'])).toMatchObject(refused);
-  expect((await desk.run(['status'])).stderr).toContain('The key of this machine is outdated');
+  expect((await desk.run(['status'])).stderr).toContain('The key on this machine is outdated');
   await keys.put('password', 'third');
   await succeed(host, 'snapshot', '--once');
   expect((await desk.run(['get', 'password'])).stderr).toMatch(/recovery key.*etcd-ops init --identity-file/);

@@ -76,7 +76,9 @@ test('the off-site store and the recovery key alone bring a pin back', skipFor(m
   );
   const joined = await succeed(other, ...init(other), ...first.flags, ...key, ...credentials, '--plan');
   expect(joined).toMatch(/off-site copy +s3:\/\/backups/);
-  expect((await other.run(['list', ...first.flags, '--destination', 'offsite-copy'])).stderr).toContain('not trusted');
+  expect((await other.run(['list', ...first.flags, '--destination', 'offsite-copy'])).stderr).toContain(
+    'cannot be trusted',
+  );
 
   // A rehearsal does not write to the copy.
   expect((await other.run([...init(other), ...copy, '--overwrite'])).stderr).toContain(
@@ -93,6 +95,6 @@ test('the off-site store and the recovery key alone bring a pin back', skipFor(m
   await using restored = await startEtcd({ dataDir });
   expect(await new Keys(restored).get('version')).toBe('old');
   expect((await other.run(['backup', '--cluster-name', 'prod', '--endpoints', restored.endpoint])).stderr).toContain(
-    'takes no backups',
+    'backups cannot be written to it directly',
   );
 });

@@ -35,7 +35,10 @@ test(
     const desk = new UserShell(scratch.file('desk'));
     expect(await init(desk, '--role', 'workstation', '--identity-file', keys[0]!)).toMatchObject({ exitCode: 0 });
     await new Keys(etcd).put('password', 'secret');
-    expect(await desk.run(['snapshot'])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('plain text') });
+    expect(await desk.run(['snapshot'])).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('would write unencrypted backups'),
+    });
     expect(await desk.run(['snapshot', '--once', '--config', configOf(desk)])).toMatchObject({ exitCode: 0 });
     expect((await backups.fulls()).at(-1)).toMatchObject({ revision: 2, key: expect.stringMatching(/\.age$/) });
   },

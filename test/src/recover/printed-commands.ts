@@ -12,7 +12,8 @@ const IMITATIONS: Readonly<Record<string, string>> = {
 
 /** Expects that `recover quorum` has asked for a step by hand, with the exit code that scripts know and without the look of an error. */
 export function expectStep({ exitCode, stderr }: { exitCode: number | null; stderr: string }, step: RegExp): void {
-  const told = /The next step is yours\. .*\n {2}do: {2}(.*)\n {2}\(the recovery waits for this step; exit code 7\)\n$/;
+  const told =
+    /You need to do the next step manually\. .*\n {2}do: {2}(.*)\n {2}\(the recovery waits for this step; exit code 7\)\n$/;
   expect(told.exec(stderr)?.[1], stderr).toMatch(step);
   expect(exitCode).toBe(7);
 }

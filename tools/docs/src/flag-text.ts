@@ -10,7 +10,7 @@ export function flagLines(flags: readonly NamedFlag[]): string[] {
   const families = FLAG_FAMILIES.filter((family) => membersOf(family, flags).length === namesOf(family).length);
   const groupOf = (named: NamedFlag): FlagFamily | NamedFlag | string =>
     families.find((family) => membersOf(family, flags).includes(named)) ??
-    (named.flag.en.startsWith('like the flag ') ? named.flag.en : named);
+    (named.flag.en.startsWith('like the same flag ') ? named.flag.en : named);
   return [...Map.groupBy(flags, groupOf)].map(([group, members]) => {
     if (typeof group === 'string') return `- \`${members.map(({ name }) => `--${name}`).join(', ')}\`: ${group}`;
     return `- ${'text' in group ? `\`${group.flags}\`: ${group.text}` : flagText(group)}`;

@@ -1,8 +1,10 @@
 /**
- * The file that `init` writes is matched to a call with the comparisons of `choose-cluster/known-cluster.ts`, but it is not one of the
- * known clusters. Those only fill in where a cluster is, after the options are checked. This file may hold any setting, such as
- * recipients, retention or receivers. It outranks etcdctl's variables and all daemons, and it also serves the commands that create a
- * repository.
+ * Decides whether a call uses the default configuration file, which `init` writes.
+ *
+ * The file is matched to a call with the comparisons in `choose-cluster/known-cluster.ts`, but it differs from a known cluster. A known
+ * cluster only supplies the location of a cluster, after the options are validated. The file can contain any setting, such as encryption
+ * recipients, retention or notification receivers. It takes precedence over etcdctl's environment variables and over all daemons, and it
+ * also applies to commands that create a repository.
  */
 import { join, resolve } from 'node:path';
 import { followDiskRecord } from '@etcd-ops/core';
@@ -24,7 +26,7 @@ const CERTIFICATES = /^(?:cacert|cert|key|etcdCacert|etcdCert|etcdKey)$/;
 
 /**
  * Returns the configuration file that `init` wrote, unless the call names another cluster or another file. A call that names the file's own
- * cluster gets it, too, because that is how printed commands find the key and the credentials. The user is told whether it is used.
+ * cluster also uses the file, because suggested commands rely on it for the key and the credentials. Prints whether the file is used.
  * @throws UsageError for a mistake in the file.
  */
 export async function chooseDefaultFile(
@@ -43,7 +45,7 @@ export async function chooseDefaultFile(
   const otherEndpoints = uses.etcd === undefined ? undefined : findOtherEndpoints(call, daemon);
   const isOtherEtcd = otherEndpoints !== undefined;
   const isOtherBackups = namesOtherBackups(call, daemon) && !copiesIntoSaved(call, daemon);
-  // Such a call needs a name to get the backups of any cluster, so the file is not worth a note.
+  // This kind of call uses no cluster's backups without a name, so a note about the unused file would not help.
   const lacksName = uses.repository === 'named' && !settings.has('clusterName') && !settings.has('bucket');
   if (lacksName && !isOtherBackups) return {};
   const correction = isOtherBackups
@@ -56,7 +58,7 @@ export async function chooseDefaultFile(
   }
 
   const note = (await import('./dropped-settings.ts')).droppedNote(path, daemon, correction);
-  // Where a program reads standard error, only a failure has room for the note.
+  // If a program reads standard error, the note is printed only as part of an error.
   if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true)) return { failureNote: note };
   host.tell(note);
   return {};
@@ -71,7 +73,7 @@ function findDefaultFile(host: Host): string | undefined {
   return Object.values(defaultConfigPaths(host)).find(isReadable);
 }
 
-/** Returns the endpoints of the call, or those of etcdctl's variables, if they are not the daemon's. */
+/** Returns the endpoints of the call, or those of etcdctl's environment variables, if they differ from the daemon's endpoints. */
 function findOtherEndpoints({ options, environment }: Call, daemon: CallOptions): readonly string[] | undefined {
   const endpoints = options.endpoints ?? etcdctlEndpoints(environment);
   return endpoints === undefined || ownsEndpoints({ etcd: daemon }, endpoints) ? undefined : endpoints;
@@ -93,34 +95,38 @@ function suggestClusterName(
   if (settings.has('clusterName')) return undefined;
   // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
   const isCompared = uses.repository === 'finds' && uses.etcd === 'of-backups';
-  // The name is not suggested for another etcd, which would then be backed up into this cluster's repository.
+  // The name is not suggested for a different etcd, because that etcd would then be backed up into this cluster's repository.
   if (isOtherEtcd && !isCompared) return [];
   const needsName = uses.repository === 'named' || (settings.has('stateDir') && !settings.has('bucket'));
   return needsName ? ['--cluster-name', String(daemon.clusterName)] : undefined;
 }
 
-/** For another etcd, the file's endpoints and logins are not used, nor are its certificates for a plain HTTP endpoint. */
+/**
+ * Returns whether a setting must not be used for a different etcd: the endpoints, the credentials and, for plain HTTP, the certificates.
+ */
 function isWithheld({ key }: FileValue, otherEndpoints: readonly string[] | undefined): boolean {
   if (otherEndpoints === undefined) return false;
   if (key === 'endpoints' || USERS.test(key)) return true;
   return CERTIFICATES.test(key) && otherEndpoints.some((endpoint) => endpoint.startsWith('http:'));
 }
 
-/** The record of the disks describes the host, so it also serves a call for which the default file has no settings. */
+/** Applies the host's saved disk information. It describes the host, so it also applies to calls that do not use the default file. */
 export function followRecordOfHost({ saved }: Call, host: Host): void {
   followDiskRecord(saved?.path ?? findDefaultFile(host));
 }
 
 /** A call that uses the settings of the installed service also gets its proxy and CAs, without which the store may be unreachable. */
 export function followNetworkOfService({ saved, options }: Call, host: Host): void {
-  // A folder needs no proxy, and that of the webhook may not reach the API server.
+  // A local directory needs no proxy, and a proxy that was set for the webhook may be unable to reach the API server.
   if (options['kubeconfig'] !== undefined && options.storageProvider === 'Local') return;
   const file = join(host.service.settings, 'snapshot.env');
   const isOfService = saved !== undefined && resolve(saved.path) === defaultConfigPaths(host).system;
   if (isOfService && isReadable(file)) offerNetworkVariables(readVariables(file));
 }
 
-/** After a move, `copy --bucket OLD --to-bucket NEW` names the saved store as its target, and no server of its own. */
+/**
+ * Returns whether the call copies into the saved store without naming a server, as `copy --bucket OLD --to-bucket NEW` does after a move.
+ */
 function copiesIntoSaved({ options, settings }: Call, saved: CallOptions): boolean {
   const { toStorageProvider: storageProvider, toBucket: bucket, toStoreFolder: storeFolder } = options;
   if (

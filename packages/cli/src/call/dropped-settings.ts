@@ -14,7 +14,7 @@ const PLACE_KEYS = ['bucket', 'storageProvider', 'storeFolder'];
 const CLUSTER_KEYS = ['clusterName', 'identityFile', 'encryptionRecipients', 'encryptionRecipientsFile'];
 const ETCD_KEYS = ['endpoints', 'cacert', 'cert', 'key', 'etcdUsername', 'etcdPasswordFile'];
 
-/** Says that a call does not get the file of `init`, and names the `flags` that make up for it. */
+/** Returns a note that the call does not use the configuration file of `init`, and that lists the `flags` that replace its settings. */
 export function droppedNote(path: string, saved: CallOptions, flags: readonly string[]): LocalizedText {
   const [name, store] = [String(saved.clusterName), describeStore(saved)];
   const note = {
@@ -23,14 +23,14 @@ export function droppedNote(path: string, saved: CallOptions, flags: readonly st
   };
   if (flags.length === 0) return note;
   return {
-    en: `${note.en} If they apply here too, add \`${shellLine(flags)}\`.`,
+    en: `${note.en} To use those settings here too, add \`${shellLine(flags)}\`.`,
     zh: `${note.zh}若它们在此同样适用，请加上 \`${shellLine(flags)}\`。`,
   };
 }
 
 /**
- * Returns the saved settings that a call for other backups may lack, as flags. Credentials come only together with their own server.
- * `--config` would be shorter, but it also brings the retention and the state directory of the saved store.
+ * Returns, as flags, the saved settings that a call for other backups may be missing. Credentials are included only together with the
+ * server that they belong to. Suggesting `--config` would be shorter, but would also apply the saved retention policy and state directory.
  */
 export function missingFlags(flags: Flags, call: Call, saved: CallOptions, needsEtcd: boolean): string[] {
   const { options, settings } = call;

@@ -1,13 +1,14 @@
 /**
- * Reads everything that a call says into one value, `Call` (`options/call.ts`). Later code asks that value, and parses nothing again.
+ * Collects all settings of one invocation of a command into a `Call` (`options/call.ts`). Later code reads the `Call`, and parses nothing
+ * again.
  *
- * 1. The flags and the environment variables are parsed (`command-line/command-line.ts`). Each setting keeps its source.
- * 2. One configuration file fills the options that are still open: that of --config, or else the default file of `init` if the call is for
- *    its cluster (`default-config.ts`). Presets and defaults fill the rest.
- * 3. The file decides three more things: the off-site copy, whether its ssh hosts fit the endpoints, and how a workstation encrypts.
+ * 1. The flags and environment variables are parsed (`command-line/command-line.ts`). Each setting records its source.
+ * 2. One configuration file supplies the options that are still unset. It is the file of --config, or else the default file of `init` if
+ *    the call is for that file's cluster (`default-config.ts`). Presets and defaults supply the rest.
+ * 3. The file also determines the off-site copy, whether the saved ssh hosts match the endpoints, and how a workstation encrypts.
  *
- * `run-call.ts` then finds the cluster and runs the command. Neither knows a command by name: they read what its definition declares
- * (`options/define-command.ts`). Code that a call does not need is not loaded.
+ * `run-call.ts` then finds the cluster and runs the command. Neither file has special cases for particular commands: both read what the
+ * command's definition declares (`options/define-command.ts`). Code that a call does not need is not loaded.
  */
 import type { DestinationSpec } from '@etcd-ops/bus';
 import type { Host } from '../choose-cluster/list-known.ts';
@@ -15,7 +16,7 @@ import { completeCall, readCommandLine, type CommandLine } from '../command-line
 import { usesOfCall, type Call } from '../options/call.ts';
 import type { Command } from '../options/define-command.ts';
 
-/** @throws UsageError for a mistake in any setting; EtcdOpsError if a workstation would store plain text beside encrypted backups. */
+/** @throws UsageError for an invalid setting; EtcdOpsError if a workstation would add an unencrypted backup to encrypted backups. */
 export async function readCall(
   command: Command,
   args: readonly string[],

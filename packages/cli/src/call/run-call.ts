@@ -7,7 +7,7 @@ const DISK_FLAGS = ['bucket', 'tempDir', 'stateDir'];
 
 /**
  * Finds the cluster of a call, runs its command, and returns the exit code.
- * @throws the failure of the command, with the context that the call adds to it.
+ * @throws the error of the command, extended with context from the call.
  */
 export async function runCall(command: RunnableCommand, call: Call, host: TargetHost): Promise<number | void> {
   await using target = await findTarget(call, host);
@@ -31,7 +31,7 @@ async function findTarget(call: Call, host: TargetHost): Promise<Target> {
 
 async function runOnTarget(command: RunnableCommand, call: Call, target: Target): Promise<number | void> {
   const { options, idleFlags } = target;
-  // `idleFlags` records which options the command reads, in order to warn of flags that had no effect.
+  // `idleFlags` records which options the command reads, so that it can warn about flags that had no effect.
   const watched = idleFlags?.watch(options) ?? options;
   const run = (): ReturnType<typeof command.run> => command.run(watched, call.argument, call.more);
   const exitCode = DISK_FLAGS.some((flag) => flag in command.flags)

@@ -6,7 +6,7 @@ import { addressOf } from '../options/etcd-spec.ts';
 import { readRecordedEtcd } from '../store/recorded-etcd.ts';
 import { fromStore } from '../store/stored-clusters.ts';
 
-/** Returns whether the saved ssh hosts must be ignored, because the given endpoints may belong to another cluster. The user is told so. */
+/** Returns whether the saved ssh hosts must be ignored, because the given endpoints may belong to another cluster. Prints a note if so. */
 export async function hasForeignHosts({ options, settings, saved }: Call, host: Host): Promise<boolean> {
   const ssh = settings.get('ssh');
   const endpointsSource = settings.get('endpoints')?.source ?? 'file';
@@ -18,7 +18,7 @@ export async function hasForeignHosts({ options, settings, saved }: Call, host: 
   const known = [...savedTexts.flatMap((text) => text.split(',')), ...members];
   if (ownsEndpoints({ etcd: { endpoints: known } }, options.endpoints!)) return false;
   host.tell({
-    en: `Not used: ${ssh.origin}, because the given endpoints may belong to another cluster. --ssh names hosts.`,
+    en: `Not used: ${ssh.origin}, because the given endpoints may belong to another cluster. Use --ssh to name the hosts.`,
     zh: `未使用 ${ssh.origin}：给出的 endpoint 可能属于另一个集群。可用 --ssh 指定主机。`,
   });
   return true;

@@ -6,9 +6,9 @@ import { storeSpec } from '../store/store-spec.ts';
 import { refuseReplica } from '../store/refuse-replica.ts';
 
 /**
- * Keeps a command that `creates` backups on a workstation from adding unencrypted ones to an encrypted repository. The configuration that
- * `init` writes for a workstation has no encryption recipients and no retention. Returns true if a single backup must get `likeDaemon`,
- * which applies the settings that the daemon recorded in the repository.
+ * Prevents a command on a workstation from adding unencrypted backups to an encrypted repository. The configuration that `init` writes for
+ * a workstation has no encryption recipients and no retention policy. Returns true if a single backup needs `likeDaemon`, which applies the
+ * settings that the daemon recorded in the repository.
  * @throws EtcdOpsError USAGE for a daemon, an import, or a write to an off-site copy; any error of the store.
  */
 export async function needsRecordedEncryption(call: Call): Promise<boolean> {
@@ -18,23 +18,26 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
   if (writes === undefined || hasRecipients) return false;
   const place = options as RepositoryOptions;
   const { isEncrypted, isRecorded, lastHost } = await inspectRepository(place);
-  // The store may lie, but `init` saves a key only for encrypted backups.
+  // The store's contents can be forged, but a saved key is reliable evidence: `init` saves a key only for encrypted backups.
   const hasKey = (options.identityFile ?? options.identityCommand) !== undefined;
   if (!isEncrypted && !hasKey) return false;
   if (options['once'] === true && (isRecorded || hasKey)) return true;
   const ofDaemon = {
-    en: `Start the daemon on ${lastHost ?? 'a host of etcd'}. For one backup from here, add --once. To let this machine back up, run \`etcd-ops init --role host\`.`,
+    en: `Start the daemon on ${lastHost ?? 'an etcd host'}. To take one backup from this machine, add --once. To run the daemon on this machine, first run \`etcd-ops init --role host\`.`,
     zh: `请在 ${lastHost ?? 'etcd 主机'} 上启动守护进程。若只需从本机备份一次，请加上 --once；若要让本机承担备份，请运行 \`etcd-ops init --role host\`。`,
   };
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The backups of ${place.clusterName} are encrypted, but the settings of this workstation would store plain text`,
+      en: `The backups of ${place.clusterName} are encrypted, but this workstation's settings would write unencrypted backups`,
       zh: `${place.clusterName} 的备份已加密，而这台工作站的设置会写入明文`,
     },
     remedy:
       isDaemon === true
         ? ofDaemon
-        : { en: 'Name the recipients with --encryption-recipients.', zh: '请用 --encryption-recipients 指定接收者。' },
+        : {
+            en: 'Specify the public keys with --encryption-recipients.',
+            zh: '请用 --encryption-recipients 指定接收者。',
+          },
   });
 }
 
@@ -45,7 +48,7 @@ async function inspectRepository(
   await using store = await openStore(storeSpec(place));
   await refuseReplica(store, cluster);
   const { timelines, writers = [] } = await readInventory(store, cluster);
-  // The newest full may be plain text by this very mistake.
+  // All full snapshots are checked, because the latest one may be unencrypted as a result of this same mistake.
   const hasEncrypted = timelines.some(({ fulls }) => fulls.some(({ manifest }) => manifest.encryption !== undefined));
   const isRecorded = (await readStoredSpec(store, cluster))?.spec?.encryption !== undefined;
   const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);

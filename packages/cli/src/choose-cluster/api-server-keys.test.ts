@@ -60,7 +60,10 @@ test.for<[string, string, Record<string, string>]>([
   ],
 ])('the keys are used without a record of init: %s', async ([, path, files]) => {
   using host = hostWith({ [path]: KEYS, ...files });
-  expect(await call(host)).toEqual({ used: host.path(path), told: `Keys of the API server from ${host.path(path)}` });
+  expect(await call(host)).toEqual({
+    used: host.path(path),
+    told: `Using the API server's encryption keys from ${host.path(path)}`,
+  });
 });
 
 test('on kubeadm the manifest names the file, and the record of init counts only without it', async () => {

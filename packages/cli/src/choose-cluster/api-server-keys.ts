@@ -9,9 +9,9 @@ import type { Host } from './list-known.ts';
 import { isReadable } from '../settings/service-folders.ts';
 
 /**
- * Reads the keys of this host's API server for a call about the cluster that `init` has set up here. The file is searched for each time,
- * because a rotation may move it. Nobody has asked for it, so a fault in it gives a note and no failure.
- * @param call Its options are complete, as `resolveTarget` returns them.
+ * Reads the encryption keys of this host's API server, for a call about the cluster that `init` set up here. The key file is located each
+ * time, because a key rotation may move it. The user did not ask for these keys, so a problem with the file causes only a note.
+ * @param call A call with complete options, as `resolveTarget` returns them.
  */
 export async function readFoundKeys(call: Call, { environment, tell }: Host): Promise<EncryptionConfig | undefined> {
   const { options, saved } = call;
@@ -30,15 +30,18 @@ export async function readFoundKeys(call: Call, { environment, tell }: Host): Pr
   const keys = mayMeanOtherCluster(call, daemon) ? otherCluster(path) : await readKeys(path);
   const note = (text: LocalizedText): void => (isForPrograms(options) ? undefined : tell(text));
   if ('en' in keys) {
-    note({ en: `The API server's keys are not used. ${keys.en}`, zh: `未使用 API server 的密钥。${keys.zh}` });
+    note({
+      en: `The API server's encryption keys are not used. ${keys.en}`,
+      zh: `未使用 API server 的密钥。${keys.zh}`,
+    });
     return undefined;
   }
   if (!keys.hasKeys) return undefined;
-  note({ en: `Keys of the API server from ${path}`, zh: `API server 的密钥取自 ${path}` });
+  note({ en: `Using the API server's encryption keys from ${path}`, zh: `API server 的密钥取自 ${path}` });
   return keys;
 }
 
-/** A call can succeed with settings that the daemon would refuse, so those only keep the keys from being used. */
+/** Returns the daemon's options, or undefined if they are invalid. The call can still succeed then, but does not use the keys. */
 function readDaemonOptions(saved: SavedSettings): CallOptions | undefined {
   try {
     return saved.daemonOptions();
@@ -54,12 +57,12 @@ function mayMeanOtherCluster(call: Call, daemon: CallOptions): boolean {
 
 function otherCluster(path: string): LocalizedText {
   return {
-    en: `This command may mean another cluster. If they fit, give --encryption-config ${path}`,
+    en: `This command may be for another cluster. If the keys are the right ones, add --encryption-config ${path}`,
     zh: `此命令可能指向另一个集群。若密钥适用，请给出 --encryption-config ${path}`,
   };
 }
 
-/** Returns the keys, or why they cannot be had. */
+/** Returns the keys, or the reason why they cannot be read. */
 async function readKeys(path: string): Promise<EncryptionConfig | LocalizedText> {
   try {
     return (await readEncryptionConfig([path], { isFound: true }))!;
@@ -69,7 +72,7 @@ async function readKeys(path: string): Promise<EncryptionConfig | LocalizedText>
     return isReadable(path) || process.getuid?.() === 0
       ? { en, zh }
       : {
-          en: `${en}. For encrypted objects, use sudo, or give a copy with --encryption-config.`,
+          en: `${en}. To read encrypted objects, use sudo, or pass a copy of the file with --encryption-config.`,
           zh: `${zh}。如需读取加密的对象，请使用 sudo，或用 --encryption-config 提供其副本。`,
         };
   }

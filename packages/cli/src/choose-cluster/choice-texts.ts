@@ -6,9 +6,9 @@ import { describeStore } from '../store/places.ts';
 type Choice = Pick<KnownCluster, 'name' | 'store'>;
 
 const NAMES_SHOWN_MAX = 8;
-export const NAME_BUCKET = { en: 'Name one with --bucket.', zh: '请用 --bucket 指定。' };
+export const NAME_BUCKET = { en: 'Select a store with --bucket.', zh: '请用 --bucket 指定。' };
 export const NAME_OR_ENDPOINTS = {
-  en: 'Name a known cluster, or give --endpoints.',
+  en: 'Select a known cluster, or specify --endpoints.',
   zh: '请指定已知的集群，或给出 --endpoints。',
 };
 
@@ -23,10 +23,10 @@ export function several(clusters: readonly Choice[]): Record<'message' | 'remedy
   const flag = isOneName ? '--bucket' : '--cluster-name';
   return {
     message: {
-      en: `It is not clear which cluster is meant; known are ${listOf(clusters)}`,
+      en: `Several clusters match this command: ${listOf(clusters)}`,
       zh: `无法确定指哪个集群；已知的有 ${listOf(clusters)}`,
     },
-    remedy: { en: `Name one with ${flag}.`, zh: `请用 ${flag} 指定。` },
+    remedy: { en: `Select one with ${flag}.`, zh: `请用 ${flag} 指定。` },
   };
 }
 

@@ -9,8 +9,8 @@ import { describeStore } from '../store/places.ts';
 import type { ClusterSearch, Found } from './find-cluster.ts';
 
 /**
- * Returns a line that tells the user what a command is about to change, such as `Target: etcd at 10.0.0.1:2379`. `uses.writes` is the kind
- * of resource that the command writes to. Returns undefined if it changes nothing, or if the options name no target.
+ * Returns a line that shows what a command is about to change, such as `Target: etcd at 10.0.0.1:2379`. `uses.writes` is the kind of
+ * resource that the command writes to. Returns undefined if the command changes nothing, or if the options name no target.
  */
 export function describeTarget(options: Options, uses: Uses): LocalizedText | undefined {
   const target = describeWritten(options, uses);
@@ -33,15 +33,15 @@ function describeWritten(options: Options, uses: Uses): LocalizedText | undefine
 }
 
 interface Origins {
-  /** Names the variables of etcdctl that were used. */
+  /** A line that lists the etcdctl environment variables that were used. */
   variables: LocalizedText | undefined;
   found: Found;
   target: LocalizedText | undefined;
 }
 
 /**
- * Returns what is said before a command starts. That is at most one line: what it changes, else which cluster was found, else which
- * variables lead to etcd. With --verbose it is all three.
+ * Returns the lines to print before a command starts: what it changes, which cluster was found, and which environment variables select
+ * etcd. Without --verbose, only the first of these lines that applies is returned.
  */
 export function preamble(
   { variables, found, target }: Origins,
@@ -51,7 +51,7 @@ export function preamble(
   const onlyOne =
     name === undefined
       ? undefined
-      : { en: `Cluster ${name}, the only one there`, zh: `集群 ${name}（该处唯一的集群）` };
+      : { en: `Cluster ${name}, the only cluster found`, zh: `集群 ${name}（找到的唯一集群）` };
   if (options['verbose'] === true) {
     const lines = [variables, found.cluster === undefined ? onlyOne : describeFound(found.cluster), target];
     return lines.filter((line) => line !== undefined);
@@ -107,7 +107,7 @@ function describeFleet({ nats, stateDir }: Options): LocalizedText {
     return { en: `the fleet at ${at}`, zh: `${at} 的多集群配置` };
   }
   if (typeof stateDir !== 'string') {
-    return { en: 'the fleet or daemon of these settings', zh: '这些设置所指的多集群配置或守护进程' };
+    return { en: 'the configured fleet or daemon', zh: '这些设置所指的多集群配置或守护进程' };
   }
   return { en: `the daemon of ${resolve(stateDir)}`, zh: `${resolve(stateDir)} 的守护进程` };
 }

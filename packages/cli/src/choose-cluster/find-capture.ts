@@ -17,8 +17,8 @@ import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 
 /**
- * Finds the daemon or fleet in which the newest changes of a repository may wait. Beside --bucket, a fleet counts only if --nats was typed,
- * because the NATS of a variable may be the very thing that was lost.
+ * Finds the daemon or fleet that may have a backlog for a repository. If --bucket is given, a fleet is used only if --nats is on the
+ * command line, because a NATS server named in an environment variable may be exactly what was lost.
  * @param given The options before `resolveTarget` completed them.
  */
 export async function findCapture(
@@ -26,7 +26,7 @@ export async function findCapture(
   { options: given, settings }: Pick<Call, 'options' | 'settings'>,
   host: Host,
 ): Promise<CapturedBy | undefined> {
-  // A flush changes neither a further store nor an earlier version of this one.
+  // Uploading the backlog changes neither a secondary store nor an earlier version of the primary store.
   if ((options['destination'] ?? options['storeAsOf']) !== undefined) return undefined;
   const source = settings.get('nats')?.source;
   const isNamed = source === 'flag' || (source !== undefined && !settings.has('bucket'));
@@ -35,7 +35,7 @@ export async function findCapture(
   return cluster?.stateDir === undefined ? await findLocalDaemon(options, host) : { stateDir: cluster.stateDir };
 }
 
-/** Reads only the records in the state directories, so that the daemons of other repositories are not waited for. */
+/** Finds a local daemon from the records in the state directories. It contacts no daemon, so unrelated daemons cannot delay the command. */
 async function findLocalDaemon(options: Options, { environment, service }: Host): Promise<CapturedBy | undefined> {
   const isUnflushed = (stateDir: string): boolean =>
     new UnflushedMark(stateDir, String(options['clusterName'])).read() !== undefined;

@@ -14,22 +14,22 @@ import { askFleet, fleetOfEnvironment, listKnown, listStopped, type Host, type K
 import { describeStore, holdsRepository } from '../store/places.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 
-/** What is known of a call while its cluster is searched for. Each step fills in more of its options. */
+/** The state of the search for a call's cluster. Each step fills in more of the options. */
 export interface ClusterSearch {
   options: Options;
   /** What the command works on: backups (`repository`), a running cluster (`etcd`), or the services of a fleet or daemon (`fleet`). */
   uses: Uses;
-  /** Returns whether a flag, a variable or the file sets an option. */
+  /** Returns whether a flag, an environment variable or the configuration file sets an option. */
   isSet: (key: string) => boolean;
 }
 
 export interface Found {
   cluster?: KnownCluster | undefined;
-  /** It is set if only the cluster's name is known. */
+  /** The name of the cluster. It is set if nothing else is known about the cluster. */
   name?: string | undefined;
-  /** Corrects a bucket that names the folder of the cluster itself. */
+  /** Corrected store options, if --bucket named the cluster's own folder instead of its parent. */
   store?: Options | undefined;
-  /** The daemon of all candidates, for commands that show several clusters. */
+  /** The state directory of the daemon that backs up all matching clusters, for commands that show several clusters. */
   stateDir?: string | undefined;
   /** The flags that connect to that daemon, if it uses an external NATS. */
   nats?: Options | undefined;
@@ -55,16 +55,16 @@ export async function findCluster(search: ClusterSearch, host: Host): Promise<Fo
   const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(search));
   const instead = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(search, host) : undefined;
   if (instead !== undefined) return { cluster: instead };
-  // A change must not store its safety backup with those of another etcd, so there the endpoints choose the repository.
+  // A safety backup must not go into the repository of a different etcd, so for these commands the endpoints select the repository.
   const isChosenByEtcd = uses.backsUpFirst === true && options['endpoints'] !== undefined;
   const needsName = readsStore && name === undefined && !isInLocalFolder && !isChosenByEtcd;
   const stored = needsName ? await storedClusters(options, host) : [];
-  // The default name keeps its meaning where it has backups.
+  // If there are backups under the default cluster name, that name is used.
   const isDefault = isInLocalFolder || stored.some((one) => one.name === DEFAULT_CLUSTER && one.store === undefined);
   const only = stored.length === 1 && !isDefault ? stored[0] : undefined;
   const located = { ...search, options: { ...options, ...only?.store } };
   const wanted = name ?? (isDefault ? DEFAULT_CLUSTER : isStoreSet ? only?.name : undefined);
-  // Backups in the default folder count like a flag that names it.
+  // If the default directory contains backups, it is treated as if --bucket had named it.
   const found = await chooseAmongKnown(
     located,
     { wanted, hasStore: isInLocalFolder || isStoreSet, hasStored: stored.length > 0 },
@@ -81,8 +81,8 @@ export function needsEndpoints({ options, uses }: Omit<ClusterSearch, 'isSet'>):
 }
 
 /**
- * Handles backups in the default folder while a known cluster stores its own elsewhere, and tells the user which are used. Returns the
- * known cluster if the folder only holds stray backups of the same etcd.
+ * Handles the case that the default directory contains backups while a known cluster uses another store, and prints which backups are used.
+ * Returns the known cluster if the directory contains only stray backups of the same etcd.
  */
 async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promise<KnownCluster | undefined> {
   const { options, uses, isSet } = search;
@@ -96,26 +96,26 @@ async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promis
   }
   const { ownerOfStray } = await import('./same-etcd.ts');
   const owner = uses.tendsBackups === true ? undefined : await ownerOfStray({ name, store: options }, known, host);
-  // The backups of a daemon that has stopped may be the older ones.
+  // The daemon has stopped, so its backups may be older than those in the default directory.
   if (owner !== undefined && clusters.length === 0 && uses.writes !== undefined) {
     throw new UsageError([{ message: several([owner, { name, store: options }]).message, remedy: NAME_BUCKET }]);
   }
   if (owner !== undefined && clusters.length > 0) {
     host.tell({
-      en: `Not used: ${folder}, which has other backups of the same etcd. --bucket names it.`,
+      en: `Not used: ${folder}, which has other backups of the same etcd. To use those, select the directory with --bucket.`,
       zh: `未使用 ${folder}，其中有同一 etcd 的其他备份；可用 --bucket 指定它。`,
     });
     return owner;
   }
   host.tell({
-    en: `The backups in ${folder} are used, not those of ${listOf(known)}. --bucket chooses.`,
+    en: `Using the backups in ${folder}, not those of ${listOf(known)}. Use --bucket to select other backups.`,
     zh: `使用的是 ${folder} 中的备份，而不是 ${listOf(known)}；可用 --bucket 选择。`,
   });
   return undefined;
 }
 
 interface Wanted {
-  /** The name, where a flag or the store has settled it. */
+  /** The cluster name, if a flag or the contents of the store have determined it. */
   wanted: string | undefined;
   hasStore: boolean;
   /** The store has backups of some cluster. */
@@ -133,9 +133,9 @@ async function chooseAmongKnown(
   const needsStore = uses.repository !== undefined && !hasStore;
   const needsName = uses.repository !== undefined && wanted === undefined;
   const needsEtcd = needsEndpoints(search);
-  // `alone` means that the command works on the running cluster, whatever the backups hold.
+  // `alone` means that the command works on the running cluster, independently of any backups.
   const areEndpointsEnough = uses.etcd === 'alone' && uses.repository === undefined && !needsEtcd;
-  // A known cluster adds the credentials of a remote store, and the key.
+  // A known cluster can supply the credentials of a remote store, and the decryption key.
   const mayLackSecrets = uses.repository === 'finds' && (options['storageProvider'] !== 'Local' || hasStored);
   const mayNeedMore =
     mayLackSecrets || uses.fleet !== undefined || (uses.etcd !== undefined && uses.etcd !== 'if-named');
@@ -155,7 +155,7 @@ async function chooseAmongKnown(
     if (stopped.length > 1) host.tell(inOneLine(several(stopped)));
     if (name !== undefined && !hasStore && inStore.length > 0) {
       const message = notKnown(name, inStore);
-      // The default address would be whichever etcd runs on this host.
+      // Do not fall back to the default address, because it would select whichever etcd runs on this host.
       if (needsEtcd && !needsStore) throw new UsageError([{ message, remedy: NAME_OR_ENDPOINTS }]);
       host.tell(message);
     }
@@ -184,7 +184,7 @@ async function filterByEndpoints(
   return same.length === 0 && (uses.etcd === 'alone' || uses.checksCluster === true) ? clusters : same;
 }
 
-/** Finds the repository for the safety backup of a change, where only the endpoints say which cluster is meant. */
+/** Finds the repository for the safety backup that precedes a change, if only the endpoints identify the cluster. */
 export async function findByEtcd(search: ClusterSearch, host: Host): Promise<Found> {
   const { options, isSet } = search;
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
@@ -217,12 +217,12 @@ async function knownFor(
   host: Host,
   scope: { withFleet: boolean },
 ): Promise<KnownClusters> {
-  // The image sets ETCD_OPS_STATE_DIR in every container, also in those of a fleet.
+  // The container image always sets ETCD_OPS_STATE_DIR, even in the containers of a fleet.
   const isOverruled =
     options['stateDir'] === host.environment['ETCD_OPS_STATE_DIR'] && fleetOfEnvironment(host) !== undefined;
   const stateDir = isOverruled ? undefined : (options['stateDir'] as string | undefined);
   if (!scope.withFleet || (!isSet('nats') && stateDir === undefined)) {
-    // The settings name the daemon's directory, also for a shell in which that daemon has not registered.
+    // The saved settings name the daemon's state directory, so the daemon is found even if it is not registered for this user.
     return await listKnown(host, { ...scope, stateDir: stateDir ?? (options['daemonStateDir'] as string | undefined) });
   }
   return { clusters: await askFleet(isSet('nats') ? { options } : { stateDir }), isComplete: true };

@@ -11,22 +11,22 @@ interface NoteHost {
 }
 
 /**
- * Chooses how to warn of flags without effect: as text or as log lines, so that a program can still parse standard error. Such a warning is
- * an "idle note". `logs` is true for a command whose standard error is a structured log.
+ * Chooses how to print "idle notes", the warnings about flags that have no effect. They are text or log lines, so that a program can still
+ * parse standard error. `logs` is true for a command whose standard error is a structured log.
  */
 export async function openIdleNotes(options: Options, { logs }: Uses, host: NoteHost): Promise<IdleNotes> {
   const { isTerminal, tell, stderr: stream = process.stderr } = host;
   if (isTerminal) {
     return { tell };
   }
-  // With -o json, a failure is one line, and so the notes wait for a success.
+  // With -o json, an error must be the only line on standard error, so the notes are printed only after the command succeeds.
   const isDeferred = logs !== true && options['output'] === 'json';
   if (logs !== true && options['progress'] !== 'json') {
     return { tell, isDeferred };
   }
   const { createLogger } = await import('@etcd-ops/service-kit');
   const level = (options['logLevel'] as LogLevel | undefined) ?? 'warn';
-  // A logger folds the repeats of a warning, so each note gets its own.
+  // A logger suppresses repeated warnings, so each note gets a separate logger.
   const log = ({ en: reason }: LocalizedText): void => {
     const logger = createLogger({ level, name: 'etcd-ops', stream });
     logger.warn({ reason }, 'A flag has no effect');

@@ -14,16 +14,16 @@ import { isCloudVariable } from '../store/store-env.ts';
 import { readVariables } from '../settings/read-variables.ts';
 import { readServiceOptions } from '../settings/saved-settings.ts';
 
-/** The folders of the units in deploy/systemd. */
+/** The directories that the systemd units in deploy/systemd use. */
 export interface ServiceFolders {
   settings: string;
   state: string;
 }
 
 /**
- * Returns the cluster of etcd-ops-snapshot.service, whether or not it runs. The package installs its file on every host, so with a local
- * store it counts only once there are backups.
- * @throws UsageError for a wrong setting; Error of the system.
+ * Returns the cluster of etcd-ops-snapshot.service, whether or not the service is running. The package installs the service's settings file
+ * on every host, so a cluster with a local store is returned only once it has backups.
+ * @throws UsageError for an invalid setting; a system error if a file cannot be read.
  */
 export async function clusterOfSnapshotService({ settings, state }: ServiceFolders): Promise<KnownCluster[]> {
   const file = join(settings, 'snapshot.env');
@@ -74,7 +74,7 @@ function storeVariables(environment: Record<string, string>): Record<string, str
   return Object.fromEntries(Object.entries(environment).filter(([name]) => isCloudVariable(name)));
 }
 
-/** Relative paths of a service begin at its working directory. */
+/** Resolves the relative paths in a service's options against its working directory. */
 function withAbsolutePaths(options: Options, directory: string): Options {
   const isPath = ({ key, flag }: ReturnType<typeof flagsOf>[number]): boolean =>
     key === 'bucket' ? options['storageProvider'] === 'Local' : flag.completes !== undefined || flag.value === 'files';

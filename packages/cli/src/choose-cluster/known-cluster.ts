@@ -10,21 +10,21 @@ import type { Call, CallOptions } from '../options/call.ts';
 /** A cluster that a daemon, the installed service or a fleet backs up. Commands take from it the options that the user omitted. */
 export interface KnownCluster {
   name: string;
-  /** Where it is known from: "the daemon of /var/backups/etcd/.etcd-ops/prod". */
+  /** Where the cluster was found, such as "the daemon of /var/backups/etcd/.etcd-ops/prod". */
   source: LocalizedText;
   /** The flags of the store. */
   store: Options;
   offsite?: DestinationSpec | undefined;
   /** Endpoints, certificates and users. */
   etcd: Options;
-  /** It is set for a daemon with a private NATS. */
+  /** The state directory. It is set for a daemon with a private NATS server. */
   stateDir?: string | undefined;
   /** For a daemon with an external NATS, these options connect to it. */
   nats?: Options | undefined;
   /** For a cluster of a fleet, these options connect to its NATS. */
   fleet?: Options | undefined;
   identityFile?: readonly string[] | undefined;
-  /** Variables that the SDK of its store needs. */
+  /** The environment variables that the SDK of the cluster's store needs. */
   variables?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -56,7 +56,7 @@ export function namesOtherBackups(
   );
 }
 
-/** Whether all these endpoints are the cluster's own, so that they may get its credentials. */
+/** Returns whether all these endpoints belong to the cluster, so that its credentials may be sent to them. */
 export function ownsEndpoints({ etcd }: Pick<KnownCluster, 'etcd'>, endpoints: readonly string[]): boolean {
   const addresses = new Set((etcd['endpoints'] as string[] | undefined)?.map(addressOf));
   return endpoints.every((endpoint) => addresses.has(addressOf(endpoint)));

@@ -28,13 +28,13 @@ export interface Host extends StoreHost {
 
 export interface KnownClusters {
   clusters: KnownCluster[];
-  /** False when a source could not be read, so that there may be more. */
+  /** False if a source could not be read, so the list of clusters may be incomplete. */
   isComplete: boolean;
 }
 
 type Source = { name: string; read: () => Promise<KnownCluster[]> };
 
-/** Returns the clusters of one fleet or daemon. Its code is loaded only where there is one. */
+/** Returns the clusters of one fleet or daemon. The NATS client is loaded only when this function is called. */
 export async function askFleet(place: FleetPlace): Promise<KnownCluster[]> {
   return await (await import('./ask-fleet.ts')).clustersOfFleet(place);
 }
@@ -48,7 +48,7 @@ export async function listKnown(
   host: Host,
   { withFleet, stateDir }: { withFleet: boolean; stateDir?: string | undefined },
 ): Promise<KnownClusters> {
-  // The pod of a control plane keeps its state in the folder of the package.
+  // The etcd-ops pod on a control-plane host uses the same state directory as the deb and RPM packages.
   const recorded = [stateDir ?? [], host.service.state].flat().filter((one) => readDaemonRecord(one) !== undefined);
   const daemons = registeredDaemons(host.environment).map(sourceOf);
   const others = recorded.map((one) => sourceOf({ stateDir: one }));
@@ -75,13 +75,13 @@ function sourceOf(daemon: {
 
 function installedServices(folders: ServiceFolders): Source[] {
   const load = async () => {
-    // The state belongs to the user of the service; others would take its backups for missing.
+    // The state directory belongs to the service's user. Without this check, its backups would appear to be missing for other users.
     if (existsSync(folders.state)) accessSync(folders.state, constants.R_OK | constants.X_OK);
     return await import('./installed-service.ts');
   };
   const [snapshot, up] = [join(folders.settings, 'snapshot.env'), join(folders.settings, 'clusters.yaml')];
   const sources: Source[] = [];
-  // The package installs that file on workstations, too. A service without a state directory has never run.
+  // The package installs the settings file on workstations, too. A service without a state directory has never run.
   const isUnused = !existsSync(folders.state) && !isReadable(snapshot);
   if (!isUnused && (existsSync(snapshot) || existsSync(join(folders.state, 'backups')))) {
     sources.push({ name: snapshot, read: async () => await (await load()).clusterOfSnapshotService(folders) });
@@ -112,7 +112,7 @@ async function readAll(sources: readonly Source[], { tell }: Host): Promise<Know
       isComplete = false;
       const [cause, sudo] = [describeError(error), isOfSystem && 'code' in error && error.code === 'EACCES'];
       tell({
-        en: `The clusters of ${name} are not known${sudo ? ' without sudo' : `: ${cause}`}`,
+        en: `The clusters of ${name} cannot be listed${sudo ? ' without sudo' : `: ${cause}`}`,
         zh: sudo ? `需要 sudo 才能得知 ${name} 的集群` : `无法得知 ${name} 的集群：${cause}`,
       });
     }

@@ -230,8 +230,8 @@ describe('on a host with the installed service', () => {
   test('one of several clusters must be named', async () => {
     write('etc/snapshot.env', '# The service has never run.\n');
     fleet('prod', 'test');
-    await expect(resolved('undelete k')).rejects.toThrow('known are prod (/b), test (/b)');
-    await expect(resolved('members remove m1')).rejects.toThrow('It is not clear which cluster is meant');
+    await expect(resolved('undelete k')).rejects.toThrow('Several clusters match this command: prod (/b), test (/b)');
+    await expect(resolved('members remove m1')).rejects.toThrow('Several clusters match this command');
     await expect(resolved('members --cluster-name prd')).rejects.toThrow('did you mean prod?');
     expect((await resolved('undelete k --cluster-name test')).options).toMatchObject({
       bucket: '/b',
@@ -243,14 +243,14 @@ describe('on a host with the installed service', () => {
   test('a cluster is not the only one while a source cannot be read', async () => {
     install();
     write('etc/clusters.yaml', 'clusters: [');
-    await expect(resolved('undelete k')).rejects.toThrow('It is not clear which cluster is meant');
+    await expect(resolved('undelete k')).rejects.toThrow('Several clusters match this command');
   });
 });
 
 test.each([
   ['get k --endpoints a:1 --cacert c', '--endpoints, --cacert have no effect: without --live, only backups are read'],
   ['diff 1 2 -e a:1', '-e has no effect: without live'],
-  ['usage --from-file f --bucket b', '--bucket has no effect: a file is read'],
+  ['usage --from-file f --bucket b', '--bucket has no effect: the command reads a file'],
   ['undelete k --nats n --cluster-name c --endpoints a:1', '--endpoints has no effect: with --nats'],
   ['verify --endpoints a:1', 'without --against-cluster'],
 ])('etcd-ops %s says which flags have no effect', async (line, note) => {
@@ -301,7 +301,9 @@ describe('with only a remote bucket', () => {
 
   test('several clusters are listed, unless one has the default name', async () => {
     write('remote/b/test/t00000001/full');
-    expect((await resolved('list --bucket s3://b')).told).toEqual([expect.stringContaining('of prod, test. Name one')]);
+    expect((await resolved('list --bucket s3://b')).told).toEqual([
+      expect.stringContaining('of prod, test. Select one'),
+    ]);
     write('remote/b/etcd.bak/t00000001/full');
     expect(await resolved('list --bucket s3://b')).toMatchObject({ options: { clusterName: 'etcd.bak' }, told: [] });
   });

@@ -1,18 +1,21 @@
 /**
- * Decides which cluster a command means, before the command runs. The `uses` of its definition say what it needs.
+ * Decides which cluster a command works on, before the command runs. `uses` in the command's definition declares what it needs.
  *
- * 1. Flags, variables and the file always win. The file of `init` counts only for its own cluster (`call/default-config.ts`).
- * 2. A bucket without a name is listed (`store/stored-clusters.ts`). Its only cluster is the one that is meant.
- * 3. A known cluster fills in the rest (`list-known.ts`): that of a daemon, of the installed service or of a fleet. A daemon that cannot be
- *    asked is known by the record in its state directory. One that has stopped comes last.
- * 4. etcdctl's variables are taken, unless they name another etcd than that of the backups.
- * 5. Endpoints that are still open come from the repository (`store/recorded-etcd.ts`), unless an etcd listens at the default address.
- * 6. A change that was given only endpoints finds the repository of that etcd for its safety backup (`same-etcd.ts`).
+ * 1. Flags, environment variables and the configuration file always take precedence. The file of `init` applies only to its own cluster
+ *    (`call/default-config.ts`).
+ * 2. If a bucket is given without a cluster name, the bucket is listed (`store/stored-clusters.ts`). If it has one cluster, that cluster is
+ *    used.
+ * 3. A known cluster supplies the remaining options (`list-known.ts`). Clusters are known from a daemon, the installed service or a fleet.
+ *    If a daemon does not respond, the record in its state directory is read. Stopped daemons are considered last.
+ * 4. etcdctl's environment variables are used, unless they name a different etcd than the backups belong to.
+ * 5. If the endpoints are still unset, they come from the repository (`store/recorded-etcd.ts`), unless an etcd listens on the default
+ *    address.
+ * 6. If a command changes etcd and was given only endpoints, the repository of that etcd is located for the safety backup (`same-etcd.ts`).
  *
- * What always holds:
- * - The backups of one cluster are never paired with the etcd of another, and credentials go only where they belong.
- * - Where two places compete, the command says which one it takes.
- * - A store that cannot be read decides nothing here. The command meets that failure again, and reports it.
+ * These rules always apply:
+ * - The backups of one cluster are never paired with another cluster's etcd, and credentials are sent only to the server they belong to.
+ * - If two locations match, the command prints which one it uses.
+ * - Errors from reading a store are ignored here. The command itself runs into the same error, and reports it.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,7 +50,7 @@ export interface TargetHost extends Host {
   stderr?: { write(text: string): unknown };
 }
 
-/** The options of a call. Its password file may be temporary, so they end with the scope. */
+/** The completed options of a call. Disposing of the target deletes the temporary password file, if there is one. */
 export interface Target extends AsyncDisposable {
   readonly options: CallOptions;
   readonly idleFlags?: IdleFlagReporter;
@@ -55,7 +58,7 @@ export interface Target extends AsyncDisposable {
 
 const STORE_CREDENTIALS = ['storeCredentialsDir', 'storeCredentialsFile', 'storeProfile'];
 
-/** These belong together: one that is given replaces the whole group of a known cluster. */
+/** Groups of related options. If the user sets one option of a group, none of that group's values is taken from a known cluster. */
 const ETCD_GROUPS = [
   ['cacert', 'insecureSkipTlsVerify'],
   ['cert', 'key'],
@@ -63,10 +66,10 @@ const ETCD_GROUPS = [
 ];
 
 /**
- * Completes the options that say where a command works, in the same way for all of them: flags, variables and the file come first, then
- * etcdctl's variables, then what a daemon, the installed service or a fleet knows, and last the defaults. Says which flags have no effect,
- * and what the command is going to change.
- * @throws UsageError; EtcdOpsError of a store, fleet or daemon that the options name.
+ * Completes the options that select a command's cluster and backups, in the same way for all commands. The order of precedence is: flags,
+ * environment variables and the configuration file; etcdctl's environment variables; the settings of a daemon, the installed service or a
+ * fleet; and the defaults. Prints which flags have no effect, and what the command is going to change.
+ * @throws UsageError; EtcdOpsError from a store, fleet or daemon that the options name.
  */
 export async function resolveTarget(call: Call, host: TargetHost): Promise<Target> {
   const { command, settings } = call;
@@ -83,7 +86,8 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   if (uses.etcd !== undefined) {
     options = await withVariables({ ...search, options }, found.cluster, { ...host, tellUsed });
   }
-  // The backup user never writes keys. A user from --user or etcdctl's variables is the operator's own, and may write.
+  // The etcd user that takes backups never writes keys. A user from --user or etcdctl's environment variables is the operator, and may
+  // write.
   const isPerson =
     options['etcdUsername'] !== undefined && (settings.get('etcdUsername')?.origin ?? '--user') === '--user';
   if (uses.etcd !== undefined) options = withKnownEtcd(options, found.cluster, search);
@@ -115,7 +119,7 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   return { options, idleFlags, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** Warns of the flags that the command's definition declares idle in this call, and returns the reporter for further ones. */
+/** Warns about the flags that have no effect according to the command's definition, and returns the reporter for further warnings. */
 async function reportIdleFlags(call: Call, uses: Uses, host: TargetHost): Promise<IdleFlagReporter> {
   const { command, options, words, settings } = call;
   const reporter = new IdleFlagReporter(settings, await openIdleNotes(options, uses, host));
@@ -123,7 +127,7 @@ async function reportIdleFlags(call: Call, uses: Uses, host: TargetHost): Promis
   return reporter;
 }
 
-/** A plain client needs an endpoint that works. Commands that check the members' health try all of them anyway. */
+/** Selects working endpoints for a command that needs only one connection. Commands that check the members' health try all endpoints. */
 async function withWorkingEndpoints(
   { options, uses }: ClusterSearch,
   known: KnownCluster | undefined,
@@ -135,7 +139,7 @@ async function withWorkingEndpoints(
   return { ...options, endpoints: await findWorkingEndpoints(known, options, host) };
 }
 
-/** Only a fleet knows where it stores a cluster, so it is asked. If it cannot tell, the command reports why. */
+/** Describes the command's target. For a cluster of a fleet, it asks the fleet for the store. If that fails, the command reports why. */
 async function nameTarget(options: Options, uses: Uses): Promise<LocalizedText | undefined> {
   if (uses.writes !== 'repository' || !isLeftToFleet({ options, uses })) return describeTarget(options, uses);
   const clusters = await askFleet({ options }).catch(() => []);
@@ -146,7 +150,7 @@ async function nameTarget(options: Options, uses: Uses): Promise<LocalizedText |
 /** Takes the endpoints from the repository's record if nothing listens on etcd's default port on this machine. */
 async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Options> {
   const { options, uses, isSet } = search;
-  // The repairs read the record themselves.
+  // The `recover` commands read the record themselves.
   const isUnset = needsEndpoints(search) && uses.repository !== 'creates' && uses.fleet !== 'one-cluster';
   if (!isUnset || !isSet('bucket') || isLeftToFleet(search) || options['allowOtherCluster'] === true) return options;
   const { isDefaultPortServed, reachOfRecord, readRecordedEtcd } = await import('../store/recorded-etcd.ts');
@@ -157,7 +161,7 @@ async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Opti
   if (recorded !== undefined && reach === undefined) {
     const flag = shellLine(['--endpoints', recorded.endpoints.join(',')]);
     host.tell({
-      en: `The recorded members cannot be verified, so they get no credentials. If they are right, give ${flag}`,
+      en: `The etcd addresses recorded in the backups cannot be verified, so no credentials are sent to them. If the addresses are correct, add ${flag}`,
       zh: `无法验证记录中的成员，因此不向其发送凭证。若地址无误，请给出 ${flag}`,
     });
   }
@@ -169,11 +173,11 @@ function refuseAsOfWithFleet({ fleet }: Uses, options: Options): void {
   const isAsked = options['nats'] !== undefined || (fleet === 'all-clusters' && options['stateDir'] !== undefined);
   if (options['storeAsOf'] === undefined || fleet === undefined || !isAsked) return;
   const message = {
-    en: '--store-as-of needs the bucket itself: a daemon or fleet reads it only as it is now',
+    en: '--store-as-of needs direct access to the bucket, because a daemon or fleet can read only its current state',
     zh: '--store-as-of 需要直接访问 bucket：守护进程与多集群服务只能读取其当前状态',
   };
   const remedy = {
-    en: 'Give the flags of the store instead of --nats or --state-dir.',
+    en: 'Specify the store with its own flags, instead of --nats or --state-dir.',
     zh: '请给出存储的参数，而不是 --nats 或 --state-dir。',
   };
   throw new UsageError([{ message, remedy }]);
@@ -189,7 +193,7 @@ function withFound(command: Command, { options, uses, isSet }: ClusterSearch, fo
   const hasOwnCredentials = STORE_CREDENTIALS.some(isSet) || (isSet('bucket') && hasStoreKeys());
   const known = {
     ...cluster?.store,
-    // Credentials come from one source.
+    // The user's credentials must not be mixed with those of the known cluster.
     ...(hasOwnCredentials ? Object.fromEntries(STORE_CREDENTIALS.map((key) => [key, undefined])) : {}),
     clusterName: cluster?.name ?? name,
     identityFile: cluster?.identityFile,
@@ -215,7 +219,7 @@ function withFound(command: Command, { options, uses, isSet }: ClusterSearch, fo
   return completed;
 }
 
-/** Adds etcdctl's variables. Their code reads stores, so it is loaded only where one is set. */
+/** Adds the settings from etcdctl's environment variables. That code reads stores, so it is loaded only if one of the variables is set. */
 async function withVariables(
   { options, uses }: ClusterSearch,
   known: KnownCluster | undefined,
@@ -233,7 +237,7 @@ async function withVariables(
   try {
     return await withEtcdctlVariables(options as Parameters<typeof withEtcdctlVariables>[0], context);
   } catch (error) {
-    // Where the cluster is known or not needed, variables that name another one are only left out.
+    // If the cluster is known or not needed, environment variables that name another cluster are ignored instead of causing an error.
     if (!(error instanceof UsageError) || (uses.etcd !== 'if-named' && known === undefined)) throw error;
     tell({
       en: 'Not used: ETCDCTL_ENDPOINTS, which names another cluster',
@@ -243,7 +247,7 @@ async function withVariables(
   }
 }
 
-/** Certificates and passwords go only to the cluster that they belong to, and only if their files are on this host. */
+/** Adds a known cluster's etcd settings. Certificates and passwords are used only for that cluster, and only if their files exist here. */
 function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses, isSet }: ClusterSearch): Options {
   if (known === undefined || (uses.etcd === 'if-named' && options['endpoints'] === undefined)) return options;
   const { etcd } = known;

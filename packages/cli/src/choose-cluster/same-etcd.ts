@@ -8,7 +8,7 @@ import { fromStore, type StoreHost } from '../store/stored-clusters.ts';
 
 type Repository = Pick<KnownCluster, 'name' | 'store' | 'variables'> & Partial<Pick<KnownCluster, 'etcd'>>;
 
-/** An etcd, by its addresses and its id. The id is asked for only where the addresses do not decide. */
+/** Identifies an etcd cluster by its addresses and its ID. The ID is requested from etcd only if the addresses are not conclusive. */
 interface WantedEtcd {
   endpoints: readonly string[];
   readId?: () => Promise<string | undefined>;
@@ -34,8 +34,8 @@ export async function repositoriesOf<One extends Repository>(
 }
 
 /**
- * Returns the known cluster to which the stray backups in a folder belong. Versions up to 0.4 put a safety backup into the default folder.
- * A repository that was copied there does not count, because it records another location.
+ * Returns the known cluster to which the stray backups in a directory belong. Versions up to 0.4 wrote safety backups into the default
+ * directory. A repository that was copied there is not stray, and is recognised because it records another location.
  */
 export async function ownerOfStray(
   folder: Repository,
@@ -56,7 +56,9 @@ async function loadRecordedEtcd(
   return await fromStore(store, host, (opened) => readRecordedEtcd(opened, name));
 }
 
-/** Returns the endpoints of a known cluster, or those of its other members where the daemon's own member no longer leads to it. */
+/**
+ * Returns the endpoints of a known cluster, or the endpoints of its other members if the daemon's own member no longer reaches the cluster.
+ */
 export async function findWorkingEndpoints(
   { name, store }: KnownCluster,
   options: Options,

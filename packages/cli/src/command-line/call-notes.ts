@@ -5,8 +5,8 @@ import { type Environment, type ResolvedOptions, variablesOf } from '../options/
 import { understoodTime } from '../options/understood-time.ts';
 
 /**
- * Variables without a flag: set by bin/etcd-ops, the path of a nats-server, and settings of services. Images and environment files set them
- * for all commands.
+ * Environment variables that have no flag: those that bin/etcd-ops sets, the path of nats-server, and settings of the services. Container
+ * images and environment files set them for all commands.
  */
 const OTHER_VARIABLES: ReadonlySet<string> = new Set([
   'ETCD_OPS_TOOLS_DIR',
@@ -28,12 +28,12 @@ const OTHER_VARIABLES: ReadonlySet<string> = new Set([
 
 const PREFIX = 'ETCD_OPS_';
 
-/** Returns the names of variables that can only be meant for a flag. */
+/** Returns the names of the environment variables that can only be meant for a flag. */
 export function variablesForFlags(environment: Environment): string[] {
   return Object.keys(environment).filter((name) => name.startsWith(PREFIX) && !OTHER_VARIABLES.has(name));
 }
 
-/** Returns the notes that single settings call for, such as the instant that a time means, or the warning of an unsafe flag. */
+/** Returns the notes about individual settings, such as the exact time that `10m` means, or the warning for an unsafe flag. */
 export function notesOnSettings({ options, settings }: ResolvedOptions): LocalizedText[] {
   return [...settings.values()].flatMap(({ named: { key, flag }, origin, written, time }) => {
     if (time !== undefined) return understoodTime(`${origin} "${written}"`, time, options) ?? [];
@@ -45,15 +45,15 @@ export function notesOnSettings({ options, settings }: ResolvedOptions): Localiz
     }
     if (flag.note !== undefined) return flag.note(origin, options) ?? [];
     if (flag.warning === undefined || options[key] === false) return [];
-    return { en: `Beware of ${origin}: ${flag.warning.en}.`, zh: `注意 ${origin}：${flag.warning.zh}。` };
+    return { en: `Warning about ${origin}: ${flag.warning.en}.`, zh: `注意 ${origin}：${flag.warning.zh}。` };
   });
 }
 
-/** Finds variables that look like typing errors. Others may belong to a service or to the scripts of etcd-ops, and are ignored. */
+/** Finds environment variables that look misspelt. Other unknown variables are ignored, because a service or a script may use them. */
 export async function misspeltVariables(environment: Environment, flags: readonly NamedFlag[]): Promise<string[]> {
   const own = new Set(flags.flatMap(variablesOf));
   const foreign = variablesForFlags(environment).filter((name) => !own.has(name));
-  // Naming the flags of all commands takes as long as reading a small repository.
+  // Return early, because indexing the flags of all commands takes as long as reading a small repository.
   if (foreign.length === 0) return [];
   const known = new Set(COMMANDS.flatMap(flagsOf).flatMap(variablesOf));
   const unknown = foreign.filter((name) => !known.has(name));
@@ -63,7 +63,7 @@ export async function misspeltVariables(environment: Environment, flags: readonl
     const nearest = nearestVariable(name, flags);
     if (nearest === undefined) return [];
     const hint = {
-      en: `The variable ${name} is not known; did you mean ${nearest}?`,
+      en: `The environment variable ${name} is not known; did you mean ${nearest}?`,
       zh: `未知的环境变量 ${name}；是否想写 ${nearest}？`,
     };
     return hint[languageOf(environment)];

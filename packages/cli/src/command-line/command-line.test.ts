@@ -59,7 +59,7 @@ describe('a switch', () => {
 
   test('a value after --no-flag is refused', async () => {
     expect(await problemsOf(restoreCommand, ['--no-plan=false'])).toEqual([
-      '--no-plan takes no value, but false was given | Write --no-plan, or --plan=false.',
+      '--no-plan takes no value, but false was given | Use --no-plan, or --plan=false.',
     ]);
   });
 });
@@ -137,14 +137,14 @@ describe('a value', () => {
   });
 
   test.each([
-    { line: ['--revision', 'nine'], says: '--revision is "nine", which is not possible | A whole number is needed.' },
+    { line: ['--revision', 'nine'], says: '--revision is "nine", which is not valid | A whole number is needed.' },
     { line: ['--time', '2026-11-20 06:00 CST'], says: 'CST is ambiguous' },
     { line: ['--time', '2026-11-31T06:00:00Z'], says: 'There is no day 2026-11-31.' },
     { line: ['--time', '11-12-2026 06:00Z'], says: '11-12 is ambiguous' },
     { line: ['--time', '2026-11-20T25:00:00Z'], says: 'A time of day must be between' },
-    { line: ['--target', '2.3'], says: 'It is one of 3.4, 3.5, 3.6' },
+    { line: ['--target', '2.3'], says: 'The value must be one of 3.4, 3.5, 3.6' },
     { line: ['--data-dir', ''], says: 'It must not be empty.' },
-    { line: ['--data-dir'], says: '--data-dir needs a value | Write --data-dir <path>' },
+    { line: ['--data-dir'], says: '--data-dir needs a value | Use --data-dir <path>' },
     { line: ['--data-dir', '--plan'], says: '--data-dir needs a value' },
     {
       line: ['--revision', '3', '--time', '2026-11-20T06:00:00Z'],
@@ -300,7 +300,7 @@ describe('unknown names', () => {
 
   test('a flag of another command names that command', async () => {
     expect(await problemsOf(restoreCommand, ['--max-backups=3'])).toEqual([
-      expect.stringContaining('It belongs to etcd-ops snapshot'),
+      expect.stringContaining('This flag belongs to etcd-ops snapshot'),
     ]);
   });
 
@@ -311,7 +311,7 @@ describe('unknown names', () => {
       ETCD_OPS_TOOLS_DIR: 'z',
     });
     if (read.kind === 'help') throw new Error('help was asked for');
-    expect(read.notes).toEqual(['The variable ETCD_OPS_BUCKT is not known; did you mean ETCD_OPS_BUCKET?']);
+    expect(read.notes).toEqual(['The environment variable ETCD_OPS_BUCKT is not known; did you mean ETCD_OPS_BUCKET?']);
   });
 
   test('a positional argument is one of its choices', async () => {
@@ -356,7 +356,7 @@ describe('the environment', () => {
 
   test('is named in the error for an invalid value', async () => {
     expect(await problemsOf(snapshotCommand, [], { ETCD_OPS_MAX_BACKUPS: 'many' })).toEqual([
-      'ETCD_OPS_MAX_BACKUPS is "many", which is not possible | A whole number is needed.',
+      'ETCD_OPS_MAX_BACKUPS is "many", which is not valid | A whole number is needed.',
     ]);
   });
 });

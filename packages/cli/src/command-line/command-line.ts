@@ -26,8 +26,8 @@ export type CommandLine =
 type GivenCall = Omit<Call, 'saved' | 'options' | 'notes'>;
 
 /**
- * Reads a call from its command line, the environment, and the configuration file that one of them names.
- * @throws UsageError listing every mistake in all three.
+ * Reads a call from the command line, the environment, and the configuration file that either of them names.
+ * @throws UsageError listing every mistake in all three sources.
  */
 export async function readCommandLine(
   command: Command,
@@ -57,7 +57,7 @@ export async function readCommandLine(
 }
 
 /**
- * Fills the options that flags and environment variables leave open from a configuration file and the defaults, and checks the result.
+ * Fills the options that no flag or environment variable sets from a configuration file and the defaults, and validates the result.
  * @throws UsageError listing `earlierProblems` and every mistake in the settings.
  */
 export async function completeCall(
@@ -95,7 +95,7 @@ function describeFile({ path, role, daemonStateDir }: SavedSettings, settings: S
   return { ...options, savedByInit, isOfWorkstation: role === 'workstation' };
 }
 
-// The functions below need the core, and load it only for a call that has values: help, version and completion do without it.
+// The functions below load the core package only if the call has values to parse, so that help, version and completion start quickly.
 
 async function loadValueReader(hasValues: boolean): Promise<Pick<OptionSources, 'read'>> {
   return hasValues ? { read: (await import('./core-values.ts')).readValue } : {};

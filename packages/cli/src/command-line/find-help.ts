@@ -6,13 +6,13 @@ import { flagsByName, flagsOf } from '../options/flag-index.ts';
 import { commandForWord, formsOf } from '../options/near-misses.ts';
 
 /**
- * Returns the arguments of `help` for words that name no command and no topic: a task, a setting or a page of the manual. The first known
- * word decides, and whole words come before their parts.
+ * Finds the help page for words that are neither a command nor a topic, such as a task, a setting or a page of the manual. Returns the
+ * arguments for `help`. The whole phrase is tried first, then each word in turn, and last the parts of hyphenated words.
  */
 export function findHelp(typed: readonly string[]): string[] | undefined {
   const words = typed.map((word) => word.toLowerCase().replaceAll(/^.*\/|\.md(?:#.*)?$/g, ''));
   return (
-    words.flatMap(formsOf).map(pageOfWord).find(Boolean) ??
+    [words.join('-'), ...words].flatMap(formsOf).map(pageOfWord).find(Boolean) ??
     pageOfFlag(words[0]!) ??
     words
       .flatMap((word) => word.split('-'))
@@ -25,7 +25,7 @@ export function findHelp(typed: readonly string[]): string[] | undefined {
 function pageOfWord(word: string): string[] | undefined {
   if (isTopic(word) || isCommand(word)) return [word];
   const call = commandForWord(word);
-  // The short page of `init` has no room for this flag.
+  // The `-h` page of `init` does not list this flag, so show the topic instead.
   if (call?.includes('--rotate-key')) return ['rotation'];
   if (call?.includes('--')) return [...call.split(' ', 1), '--all'];
   return call?.replace(/^help /, '').split(' ');

@@ -2,7 +2,7 @@ import type { LocalizedText, UsageProblem } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
 import { suggestCall } from '../options/near-misses.ts';
 
-/** Returns the argument of a command, and adds to `problems` what is missing, unknown or too much among the words without a flag. */
+/** Returns the positional argument of a command. Adds an entry to `problems` for each missing, unknown or surplus argument. */
 export function readPositional(
   command: Command,
   positional: readonly string[],
@@ -13,9 +13,9 @@ export function readPositional(
   const strays = argument === undefined ? positional : positional.slice(1 + (argument.more ?? 0));
   if (command.runsProgram === true && strays.length > 0) {
     problems.push({
-      message: { en: `"${strays[0]}" stands alone on the command line`, zh: `命令行上有多余的 "${strays[0]}"` },
+      message: { en: `Unexpected argument "${strays[0]}"`, zh: `命令行上有多余的 "${strays[0]}"` },
       remedy: {
-        en: `Put -- before the program, and quotes around a time of several words: etcd-ops ${command.name} 'yesterday 14:00' -- kubectl get pods.`,
+        en: `Put -- before the program, and quote a time that contains spaces: etcd-ops ${command.name} 'yesterday 14:00' -- kubectl get pods.`,
         zh: `请在程序之前写 --，并给含空格的时间加上引号：etcd-ops ${command.name} '昨天 14:00' -- kubectl get pods。`,
       },
     });
@@ -23,9 +23,9 @@ export function readPositional(
   }
   for (const stray of strays) {
     problems.push({
-      message: { en: `"${stray}" stands alone on the command line`, zh: `命令行上有多余的 "${stray}"` },
+      message: { en: `Unexpected argument "${stray}"`, zh: `命令行上有多余的 "${stray}"` },
       remedy: withSuggestion(strays.length === 1 ? suggestCall(command, stray) : undefined, {
-        en: `Values follow their flag; \`etcd-ops ${command.name} -h\` shows examples.`,
+        en: `Put each value directly after its flag. \`etcd-ops ${command.name} -h\` shows examples.`,
         zh: `值应跟在参数之后；示例见 \`etcd-ops ${command.name} -h\`。`,
       }),
     });
@@ -34,9 +34,9 @@ export function readPositional(
   const { en, zh, choices } = argument;
   const remedy =
     choices === undefined
-      ? { en: `Name ${en}.`, zh: `请给出：${zh}。` }
+      ? { en: `Specify ${en}.`, zh: `请给出：${zh}。` }
       : {
-          en: `Name one of these: ${choices.join(', ')}. \`etcd-ops ${command.name} -h\` explains them.`,
+          en: `Specify one of these: ${choices.join(', ')}. \`etcd-ops ${command.name} -h\` explains them.`,
           zh: `请给出 ${choices.join('、')} 之一。说明见 \`etcd-ops ${command.name} -h\`。`,
         };
   if (first === undefined && argument.required) {

@@ -46,7 +46,7 @@ import { v2Command } from '../v2/v2-command.ts';
 import { verifyCommand } from '../verify/verify-command.ts';
 import { versionCommand } from '../version/version-command.ts';
 
-/** Every command, in the order of `etcd-ops help all`. A definition imports the code of its command only when that runs. */
+/** Every command, in the order of `etcd-ops help all`. A definition imports the command's code only when the command runs. */
 export const COMMANDS: readonly RunnableCommand[] = [
   demoCommand,
   snapshotCommand,

@@ -7,7 +7,7 @@ export function completedFlags(flags: readonly NamedFlag[]): NamedFlag[] {
   return flags.filter(({ flag }) => flag.kind !== 'unneeded');
 }
 
-/** The name that help shows, and its negated form. Other spellings are accepted but not offered. */
+/** Returns the flag's main name and its negated form. Aliases are accepted, but not offered for completion. */
 export function longSpellings({ name, flag }: NamedFlag): string[] {
   return flag.kind === 'boolean' ? [`--${name}`, `--no-${name}`] : [`--${name}`];
 }

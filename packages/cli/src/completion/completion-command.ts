@@ -2,8 +2,8 @@ import { defineCommand, type Command, type RunnableCommand } from '../options/de
 import { SHELLS } from './shells.ts';
 
 /**
- * `etcd-ops completion SHELL`: prints a script that completes commands, flags and their values. `commands`: all commands, including this
- * one.
+ * Defines `etcd-ops completion SHELL`, which prints a script that completes commands, flags and their values. `commands` returns all
+ * commands, including this one.
  */
 export function completionCommand(commands: () => readonly Command[]): RunnableCommand {
   return defineCommand({
@@ -14,16 +14,16 @@ export function completionCommand(commands: () => readonly Command[]): RunnableC
       en: 'Prints a shell script that completes commands, flags and values without running etcd-ops.',
       zh: '输出补全脚本；由 shell 加载后可补全子命令、参数和取值。',
     },
-    argument: { name: 'shell', required: true, choices: SHELLS, en: 'for which shell', zh: 'shell 类型' },
+    argument: { name: 'shell', required: true, choices: SHELLS, en: 'your shell', zh: 'shell 类型' },
     flags: {},
     help: { flags: [] },
     examples: [
       // The bash 3.2 of macOS silently ignores `source <(...)`.
-      { command: 'eval "$(etcd-ops completion bash)"', en: 'bash, this session', zh: 'bash，当前会话' },
-      { command: 'etcd-ops completion zsh > "${fpath[1]}/_etcd-ops"', en: 'zsh, for good', zh: 'zsh，长期生效' },
+      { command: 'eval "$(etcd-ops completion bash)"', en: 'bash, for this session', zh: 'bash，当前会话' },
+      { command: 'etcd-ops completion zsh > "${fpath[1]}/_etcd-ops"', en: 'zsh, permanently', zh: 'zsh，长期生效' },
       {
         command: 'etcd-ops completion fish > ~/.config/fish/completions/etcd-ops.fish',
-        en: 'fish, for good',
+        en: 'fish, permanently',
         zh: 'fish，长期生效',
       },
     ],
@@ -32,7 +32,7 @@ export function completionCommand(commands: () => readonly Command[]): RunnableC
         import('./completion-script.ts'),
         import('../output/emit.ts'),
       ]);
-      // The parser refuses anything but the choices.
+      // The cast is safe, because the parser accepts only the listed choices.
       emitText(completionScript(shell as (typeof SHELLS)[number], commands()));
     },
   });

@@ -2,7 +2,7 @@ import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag } from '../options/flag-index.ts';
 import { completedFlags, helpWords } from './completed-flags.ts';
 
-/** True when the first word that is not a flag is the given one, or when there is none yet. */
+/** A fish function that succeeds if the first non-flag word equals its argument or, without an argument, if there is no such word yet. */
 const FIRST_WORD_FUNCTION = `function __etcd_ops_first_word
   set -l words (commandline -opc)
   for word in $words[2..-1]

@@ -14,7 +14,7 @@ import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
 import { etcdTimeoutFlags, type EtcdOptions } from '../options/etcd-options.ts';
 import { fieldsOfOptions, flagOfField } from '../options/spec-fields.ts';
 
-/** The flags of all settings of a cluster, apart from where its etcd and its stores are. */
+/** The flags for all settings of a cluster, except the locations of its etcd and its stores. */
 export const settingFlags = {
   ...packingFlags,
   ...scheduleFlags,
@@ -74,7 +74,7 @@ const FLAGS_OF_PLACES: Readonly<Record<string, string>> = {
   'destinations.store': '--offsite-bucket',
 };
 
-/** Error messages name flags instead of the spec fields that users of the command line do not know. */
+/** Returns the flag for a field of the spec. Error messages name flags, because command-line users do not know the fields. */
 function flagOf(path: readonly PropertyKey[]): string {
   const field = path.filter((part) => typeof part === 'string').join('.');
   return FLAGS_OF_PLACES[field] ?? flagOfField(settingFlags, field);

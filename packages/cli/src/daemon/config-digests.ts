@@ -8,8 +8,8 @@ import { snapshotFlags } from './snapshot-flags.ts';
 const FILE_BYTES_MAX = 1024 * 1024;
 
 /**
- * Returns a digest of each setting that a file has for the daemon, so that comments and other commands do not count.
- * Returns undefined for a pipe, and for a file that cannot be read here.
+ * Returns a digest of each daemon setting in a configuration file, so that edits of comments or of other commands' settings are ignored.
+ * Returns undefined for a pipe, and for a file that this process cannot read.
  */
 export async function readConfigDigests(
   path: string | undefined,

@@ -30,7 +30,7 @@ export function emitFull(
   const restore = command('restore', '--snapshot', name, '--data-dir', 'restored');
   emitText(
     ownText({
-      en: `It is kept as ${name} until ${end}.\nTo go back to it: ${restore}. rollback and recover cluster take --snapshot too.`,
+      en: `This backup is pinned as ${name} until ${end}.\nTo restore it: ${restore}. The commands rollback and recover cluster also accept --snapshot.`,
       zh: `已固定为 ${name}，保留至 ${end}。\n回到该状态：${restore}。rollback 与 recover cluster 也接受 --snapshot。`,
     }),
   );
@@ -51,16 +51,16 @@ function emitStored({ name: cluster, store }: ClusterSpec, summary: LastDone['su
     const size = formatBytes(Number(bytes));
     return emitText(
       ownText({
-        en: `Stored revision ${formatCount(Number(revision))} of ${cluster} (${size}): ${placeOfObject(store, String(key))}${files === undefined ? '' : `\nand beside it ${filesOfHost}`}`,
+        en: `Stored revision ${formatCount(Number(revision))} of ${cluster} (${size}): ${placeOfObject(store, String(key))}${files === undefined ? '' : `\nAlso stored ${filesOfHost}`}`,
         zh: `已保存 ${cluster} 的 revision ${formatCount(Number(revision))}（${size}）：${placeOfObject(store, String(key))}${files === undefined ? '' : `\n同时保存了 ${filesOfHost}`}`,
       }),
     );
   }
   const rows = [
-    [{ en: 'full', zh: '全量备份' }, String(key)],
+    [{ en: 'full snapshot', zh: '全量备份' }, String(key)],
     ['revision', revisionOfTimeline(Number(revision), Number(timeline))],
     [{ en: 'stored', zh: '存储大小' }, formatBytes(Number(bytes))],
-    ...(files === undefined ? [] : [[{ en: 'beside it', zh: '同时保存' }, filesOfHost]]),
+    ...(files === undefined ? [] : [[{ en: 'host files', zh: '主机文件' }, filesOfHost]]),
   ];
   emitFacts(cluster, rows);
 }

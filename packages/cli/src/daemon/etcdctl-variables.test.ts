@@ -49,7 +49,7 @@ test('the variables apply only without other connection settings, and are report
     etcdUsername: 'root:pw',
   });
   expect(told).toEqual([
-    'Used to reach etcd: ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER',
+    'Connecting to etcd with the environment variables ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER',
   ]);
   const own = await reached(dir, environment, ['--endpoints', 'c:1', '--cacert', 'own.crt', '--etcd-username', 'x:y']);
   expect(own.options).toMatchObject({ endpoints: ['c:1'], cacert: 'own.crt', etcdUsername: 'x:y' });
@@ -63,7 +63,7 @@ test('a repository keeps its cluster', async () => {
   expect(other.options).not.toHaveProperty('endpoints');
   expect(other.options).not.toHaveProperty('cacert');
   expect(other.told.join()).toMatch(
-    /^Not used: ETCDCTL_ENDPOINTS, .*holds backups of the cluster at 127\.0\.0\.1:2379/,
+    /^Not used: ETCDCTL_ENDPOINTS, .*contains backups of the cluster at 127\.0\.0\.1:2379/,
   );
   // The same cluster, which was reached without TLS until now: certificates would switch its endpoint to TLS.
   const same = await reached(dir, { ...TLS, ETCDCTL_ENDPOINTS: 'http://127.0.0.1:2379/' });
@@ -71,7 +71,7 @@ test('a repository keeps its cluster', async () => {
   expect(same.options).not.toHaveProperty('cacert');
   await recorded(dir, ['https://third:2379']);
   await expect(reached(dir, { ETCDCTL_ENDPOINTS: 'https://other:2379' })).rejects.toThrow(
-    /another cluster than the one at third:2379/,
+    /names another cluster, but .* backups of the cluster at third:2379/,
   );
   await recorded(dir, ['https://other:2379'], { tls: { caFile: '/pki/ca.crt' } });
   expect((await reached(dir, { ...TLS, ETCDCTL_ENDPOINTS: 'other:2379' })).options).toMatchObject({

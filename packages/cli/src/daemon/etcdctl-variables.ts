@@ -33,16 +33,16 @@ export interface EtcdctlContext {
   environment?: Readonly<Record<string, string | undefined>>;
   /** Prints a notice for the user. By default it writes to standard error. */
   tell?: (line: string) => void;
-  /** Gets the line that names the variables that were used; default: `tell`. */
+  /** Receives the line that lists the environment variables that were used. The default is `tell`. */
   tellUsed?: (line: string) => void;
   /** If false, ETCDCTL_USER and ETCDCTL_PASSWORD are ignored, because the command accepts a password only as a file. */
   withUser?: boolean;
 }
 
 /**
- * Adds connection settings from etcdctl's variables where no flag, `ETCD_OPS_` variable or file sets them. An existing repository keeps its
- * cluster, even if the variables now name another one.
- * @throws UsageError for a variable that cannot be read; EtcdOpsError when the store cannot be searched for the repository.
+ * Adds connection settings from etcdctl's environment variables, unless a flag, an `ETCD_OPS_` variable or the configuration file sets
+ * them. An existing repository keeps its cluster, even if the variables name another cluster.
+ * @throws UsageError for an invalid variable; EtcdOpsError if the store cannot be searched for the repository.
  */
 export async function withEtcdctlVariables<Options extends ConnectionOptions & ChosenStoreOptions>(
   options: Options,
@@ -52,7 +52,7 @@ export async function withEtcdctlVariables<Options extends ConnectionOptions & C
   if (Object.keys(found).length === 0) return options;
   // The store is not read if the variables name only the default endpoint, because a daemon must start while its store is unreachable.
   if (isDefault(found)) return { ...options, ...found };
-  // With --destination, --store-as-of is meant for that store, and this one may keep no versions.
+  // With --destination, --store-as-of applies to the destination. The primary store may not have versioning enabled.
   await using store = await openGivenStore(storeSpec(options), options.destination === undefined ? options : {});
   const { used, reason } = await selectCompatibleValues(store, options, found);
   const taken = namesOf(Object.keys(used));
@@ -77,7 +77,7 @@ export function withEtcdctlReach<Options extends ConnectionOptions>(
   return { ...options, ...found };
 }
 
-/** Returns the options that etcdctl's variables add. */
+/** Returns the options that etcdctl's environment variables add. */
 export function etcdctlOptions(
   options: ConnectionOptions,
   environment: NonNullable<EtcdctlContext['environment']>,
@@ -86,7 +86,9 @@ export function etcdctlOptions(
 }
 
 function usedSentence(names: string, environment: NonNullable<EtcdctlContext['environment']>): string {
-  return { en: `Used to reach etcd: ${names}`, zh: `访问 etcd 使用环境变量 ${names}` }[languageOf(environment)];
+  return { en: `Connecting to etcd with the environment variables ${names}`, zh: `访问 etcd 使用环境变量 ${names}` }[
+    languageOf(environment)
+  ];
 }
 
 function variablesFor(
@@ -140,7 +142,7 @@ async function selectCompatibleValues(
     // The default endpoint would also be another cluster, so the user must name the right one.
     if (!ENDPOINTS_DEFAULT.some((endpoint) => known.has(addressOf(endpoint)))) throw otherCluster(clusterName, of);
     const reason = {
-      en: `the repository ${clusterName} holds backups of the cluster at ${of}, and --endpoints names another one`,
+      en: `the repository ${clusterName} contains backups of the cluster at ${of}. To back up another cluster, use --endpoints`,
       zh: `仓库 ${clusterName} 存放的是 ${of} 的备份；如需更换集群，请使用 --endpoints`,
     };
     return { used: {}, reason };
@@ -148,7 +150,7 @@ async function selectCompatibleValues(
   if (recorded === undefined || recorded.tls !== undefined) return { used: found, reason: NO_REASON };
   const used = Object.fromEntries(Object.entries(found).filter(([key]) => !TLS_KEYS.includes(key as ConnectionKey)));
   const reason = {
-    en: `${clusterName} has been backed up without certificates so far, and --cacert, --cert and --key name some`,
+    en: `${clusterName} has been backed up without certificates so far. To use certificates, add --cacert, --cert and --key`,
     zh: `${clusterName} 此前未使用证书备份；如需使用，请给出 --cacert、--cert 与 --key`,
   };
   return { used, reason };
@@ -158,11 +160,11 @@ function otherCluster(cluster: string, of: string): UsageError {
   return new UsageError([
     {
       message: {
-        en: `ETCDCTL_ENDPOINTS names another cluster than the one at ${of}, whose backups the repository ${cluster} holds`,
+        en: `ETCDCTL_ENDPOINTS names another cluster, but the repository ${cluster} contains backups of the cluster at ${of}`,
         zh: `ETCDCTL_ENDPOINTS 指向的集群与仓库 ${cluster} 中备份所属的集群（${of}）不同`,
       },
       remedy: {
-        en: 'Say which one is meant with --endpoints; for another cluster, give a --cluster-name of its own.',
+        en: 'Select the cluster with --endpoints. To back up another cluster, give it its own --cluster-name.',
         zh: '请用 --endpoints 指明集群；若为另一集群，请使用单独的 --cluster-name。',
       },
     },

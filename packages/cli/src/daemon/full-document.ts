@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Describes the output of `snapshot --once -o json`, on which that of `backup` builds. */
+/** Describes the output of `snapshot --once -o json`. The output of `backup` extends it. */
 export const snapshotSchema = z.object({
   cluster: z.string(),
   full: z.record(
@@ -8,7 +8,7 @@ export const snapshotSchema = z.object({
     z
       .unknown()
       .describe(
-        'the stored full: key, timeline, revision, compactRevision, bytes, plainBytes, ...; with --with-files also hostFiles',
+        'the full snapshot that was uploaded: key, timeline, revision, compactRevision, bytes, plainBytes, ...; with --with-files also hostFiles',
       ),
   ),
 });

@@ -1,15 +1,15 @@
 import { exitProcess, monotonicMs } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 
-/** The units give a stop 60 s, and the private NATS server ends with this process. */
+/** The systemd units allow 60 s for a stop, and the private NATS server must also exit within that time. */
 const STOP_MS_MAX = 50_000;
 const POLL_MS = 1_000;
 
-/** After a signal, ends a daemon's process once its command has ended or its time is up, whatever still waits for an answer. */
+/** After a signal, exits the daemon's process once its command has returned or the timeout has expired, even if requests are pending. */
 export function limitStop(logger: Logger): void {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.prependOnceListener(signal, () => {
-      // A daemon that is still starting has no listener, and ends by the signal itself.
+      // A daemon that is still starting has no signal handler, so the signal is sent again to terminate the process.
       if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
       const endMs = monotonicMs() + STOP_MS_MAX;
       setInterval(() => {

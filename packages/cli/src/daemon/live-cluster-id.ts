@@ -1,7 +1,7 @@
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import type { Options } from '../store/places.ts';
 
-/** Returns the id of the cluster that the options lead to, if it answers. */
+/** Returns the ID of the etcd cluster that the options select, or undefined if it does not respond. */
 export async function liveClusterId(options: Options): Promise<string | undefined> {
   const [{ EtcdCluster }, { accessFromFlags }] = await Promise.all([
     import('@etcd-ops/etcd-client'),

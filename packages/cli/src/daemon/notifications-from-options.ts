@@ -77,9 +77,9 @@ export async function notificationsFromOptions(
 export function noReceiver(): UsageError {
   return new UsageError([
     {
-      message: { en: 'The notifications have no receiver', zh: '通知没有接收方' },
+      message: { en: 'No receiver is configured for the notifications', zh: '通知没有接收方' },
       remedy: {
-        en: 'Name one with --notify-url-file, --notify-url or --notify-command.',
+        en: 'Specify a receiver with --notify-url-file, --notify-url or --notify-command.',
         zh: '请用 --notify-url-file、--notify-url 或 --notify-command 指定。',
       },
     },

@@ -1,2 +1,2 @@
-// The entry point of `etcd-ops service`. It is loaded instead of the whole package, so that a process holds only its own service.
+// The entry point of `etcd-ops service`. It is imported instead of the whole package, so that each process loads only its own service.
 export { runService } from '@etcd-ops/daemon';

@@ -67,12 +67,12 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   const http = parseAddress(options.http);
   const nats = natsAccess(options);
   if (once) {
-    // A backup without a quorum is an emergency.
+    // A backup of a cluster without a quorum is an emergency, so outdated keys must not prevent it.
     if (cluster.snapshots.allowStale !== true) await requireCurrentHostKeys(options);
     using cancel = cancelOnSignal();
     const full = await runOnceFromMajority({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });
     const audience = { output, progress: line };
-    // If the files of the host cannot be stored, the result names the full alone, and the command fails.
+    // If the host files cannot be uploaded, the result shows only the full snapshot, and the command fails.
     const files = await hostFiles?.storeBeside(String(full.summary['key'])).catch((error: unknown) => {
       emitFull(cluster, full, audience);
       throw error;

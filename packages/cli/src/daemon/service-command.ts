@@ -2,16 +2,16 @@ import { PROCESSES } from '@etcd-ops/texts/parse';
 import { defineCommand } from '../options/define-command.ts';
 import { verbOfOtherTool } from '../options/near-misses.ts';
 
-/** `etcd-ops service NAME`: runs one service as a separate process, configured by `ETCD_OPS_*` variables. */
+/** Defines `etcd-ops service NAME`, which runs one service as a separate process, configured by `ETCD_OPS_*` environment variables. */
 export const serviceCommand = defineCommand({
   name: 'service',
   task: 'fleet',
   summary: { en: 'run one service as its own process', zh: '以独立进程运行一个服务' },
   description: {
-    en: 'Runs one service of a fleet as its own process, configured by ETCD_OPS_* variables (docs/SETTINGS.md).',
+    en: 'Runs one service of a fleet as its own process, configured by ETCD_OPS_* environment variables (see docs/SETTINGS.md).',
     zh: '像大规模部署那样，以独立进程运行一个服务。通过 ETCD_OPS_* 环境变量配置。',
   },
-  argument: { name: 'name', required: true, choices: PROCESSES, en: 'which service', zh: '哪个服务' },
+  argument: { name: 'name', required: true, choices: PROCESSES, en: 'the service to run', zh: '要运行的服务' },
   flags: {},
   help: {
     flags: [],
@@ -20,12 +20,12 @@ export const serviceCommand = defineCommand({
   examples: [
     {
       command: 'ETCD_OPS_NATS_URL=nats://10.0.0.5:4222 etcd-ops service watcher',
-      en: 'a watcher of a fleet',
-      zh: '运行一个 watcher',
+      en: "a watcher, which captures etcd's changes",
+      zh: '运行一个 watcher，由它捕获 etcd 的变更',
     },
     {
       command: 'ETCD_OPS_NATS_URL=nats://10.0.0.5:4222 etcd-ops service uploader',
-      en: 'an uploader, which stores the backups',
+      en: 'an uploader, which uploads the backups',
       zh: '运行一个 uploader，由它保存备份',
     },
     {
@@ -38,7 +38,7 @@ export const serviceCommand = defineCommand({
   exitCodes: [10],
   run: async (_, name) => {
     const { runService } = await import('./run-process.ts');
-    // The parser refuses anything but the choices.
+    // The cast is safe, because the parser accepts only the listed choices.
     await runService(name as (typeof PROCESSES)[number]);
   },
 });

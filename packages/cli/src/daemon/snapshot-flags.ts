@@ -44,30 +44,30 @@ export const backupSettingFlags = {
 
 export const snapshotFlags = {
   once: boolean({
-    en: 'store one full and the changes since the last backup, then exit; needs no daemon',
+    en: 'back up the changes since the last backup, take one full snapshot, and exit',
     zh: '只做一次全量备份（并补齐上次备份以来的增量）后退出；无需守护进程',
   }),
   likeDaemon: boolean({
-    en: 'add one full to existing backups, with their recorded compression and confirmed recipients; finds them as status does',
+    en: 'add one full snapshot to existing backups, which are located as in `status`, using their recorded compression and confirmed public keys',
     zh: '按已记录的压缩设置与已确认的接收者，为现有备份追加一个全量备份；查找方式与 status 相同',
     notInFile: true,
   }),
   allowStale: boolean({
-    en: 'also take a full from a member without quorum: the last backup of a failing cluster',
+    en: 'allow a full snapshot from a member without a quorum, as the last backup of a failing cluster',
     zh: '集群失去法定人数时也从存活成员备份：濒临失效的集群的最后一次备份',
     warning: {
-      en: 'a full of a member without a quorum may lack what the cluster acknowledged',
+      en: 'a full snapshot from a member without a quorum may be missing writes that the cluster acknowledged',
       zh: '无法定人数的成员的备份可能缺少集群已确认的写入',
     },
   }),
   standby: boolean({
-    en: 'wait while another daemon backs this cluster up to the same place, and take over when it is gone',
-    zh: '已有守护进程在备份该集群到同一位置时待命，待其停止后接管',
+    en: 'wait while another daemon backs up this cluster to the same store, and become active if it stops (failover)',
+    zh: '已有守护进程在备份该集群到同一存储时作为备用，待其停止后接管（故障转移）',
   }),
   retireStandby: text({
     value: 'host',
-    en: 'stop reporting that the standby of this host does not run, and exit',
-    zh: '不再报告该主机的待命守护进程未运行，然后退出',
+    en: 'stop reporting the standby on this host as missing, and exit',
+    zh: '不再报告该主机的备用守护进程未运行，然后退出',
     notInFile: true,
   }),
   ...backupSettingFlags,

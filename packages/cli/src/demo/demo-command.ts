@@ -11,8 +11,8 @@ export const demoCommand = defineCommand({
     zh: '演示：备份、销毁并精确恢复一个真实的 etcd',
   },
   description: {
-    en: 'Starts a real etcd, backs it up under load, deletes a prefix, destroys the etcd, restores the newest state and the moment before the deletion, and compares both with the original. Exit code 0 means that everything was equal.',
-    zh: '启动一个真实的 etcd，在写入负载下备份，误删一个前缀，再销毁 etcd；然后恢复最新状态和误删之前的时刻，并与原集群的内容逐一比较。全部一致时退出码才为 0。',
+    en: 'Starts a real etcd, backs it up under load, deletes a prefix, and destroys the etcd. Then restores both the latest state and the point in time before the deletion, and compares them with the original data. Exit code 0 means that both restores matched.',
+    zh: '启动一个真实的 etcd，在写入负载下备份，误删一个前缀，再销毁 etcd；然后恢复最新状态和误删之前的时间点，并与原集群的内容逐一比较。全部一致时退出码才为 0。',
   },
   flags: {
     keep: boolean({
@@ -20,13 +20,13 @@ export const demoCommand = defineCommand({
       zh: '结束后保持运行，并给出可以尝试的命令',
     }),
     ui: boolean({
-      en: 'instead, open the console on a cluster with a day of history and an accident to undo',
+      en: 'open the web console instead, on a cluster with a day of history and an accidental deletion to undo',
       zh: '改为打开控制台：集群已有一天的历史，以及一次可撤销的误删',
     }),
     etcdVersion: text({
       value: 'version',
       defaultText: { en: 'the newest', zh: '最新' },
-      en: 'etcd version, of those installed',
+      en: 'which installed etcd version to use',
       zh: '使用本机已有的哪个 etcd 版本',
     }),
     seed: count({ value: 'number', default: 20_261_120, en: 'seed for the generated load', zh: '负载的随机种子' }),
@@ -39,10 +39,10 @@ export const demoCommand = defineCommand({
       en: 'back up, lose and restore an etcd, in under a minute',
       zh: '一分钟内完成备份、销毁与恢复',
     },
-    { command: 'etcd-ops demo --ui', en: 'undo an accident in the browser', zh: '在浏览器中撤销一次误删' },
+    { command: 'etcd-ops demo --ui', en: 'undo an accidental deletion in the browser', zh: '在浏览器中撤销一次误删' },
     {
       command: 'etcd-ops demo --keep',
-      en: 'run it, and keep everything running to try commands',
+      en: 'run the demo, and keep everything running to try commands',
       zh: '演示后保留现场',
     },
   ],

@@ -6,7 +6,7 @@ import { clustersIn, severalStored } from '../store/stored-clusters.ts';
 
 /**
  * Adds a likely cause to an error about missing or damaged backups in a remote bucket. The bucket's object versions may show that backups
- * were deleted or overwritten, or the bucket may hold only clusters with other names. `explainByFolder` serves a local folder.
+ * were deleted or overwritten, or the bucket may contain only clusters with other names. `explainByFolder` does the same for a directory.
  */
 export async function explainByBucket(error: EtcdOpsError, options: CallOptions): Promise<EtcdOpsError> {
   const { storageProvider = 'Local', clusterName: cluster, fromFile, versions } = options;
@@ -15,13 +15,13 @@ export async function explainByBucket(error: EtcdOpsError, options: CallOptions)
   if (storageProvider === 'Local' || cluster === undefined || fromFile !== undefined) return error;
   let explained = error;
   try {
-    // The command has closed its store by now, so this opens another one. Only failures pay for that.
+    // The command has already closed its store, so it is opened again. This extra cost arises only after an error.
     const { openChosenStore } = await import('../store/chosen-store.ts');
     await using store = await openChosenStore(options as ChosenStoreOptions);
     if (readsVersions) explained = (await explainByVersions(error, { store, cluster })) as EtcdOpsError;
     return mayBeMisnamed(explained, options) ? await withStoredClusterNames(explained, store, options) : explained;
   } catch {
-    // The first failure is the one to report.
+    // Report the original error, not the error of this lookup.
     return explained;
   }
 }

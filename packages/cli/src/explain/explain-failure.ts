@@ -1,13 +1,13 @@
 /**
- * Adds to the failure of a command what only the call knows: its settings, their sources, and what its command uses. For example, the core
- * reports that it found no backup, but not that the folder is missing, or that another repository there has a similar name.
+ * Adds context from the call to a command's error: the settings, their sources, and the resources that the command uses. For example, the
+ * core reports that it found no backup, but not that the directory is missing, or that it contains a repository with a similar name.
  *
- * 1. The likely cause is looked for in the store that the settings name, or in the key that `init` saved.
- * 2. Notes on the saved settings are appended to the remedy (`remedy-notes.ts`).
- * 3. A path that exists only for the services of a fleet gets a remedy of its own (`fleet-paths.ts`).
- * 4. The suggested commands get the flags of the call (`suggested-commands.ts`).
+ * 1. The store that the settings name, and the key that `init` saved, are checked for a likely cause.
+ * 2. Notes about the saved settings are appended to the remedy (`remedy-notes.ts`).
+ * 3. If a path exists only for the services of a fleet, the remedy is replaced (`fleet-paths.ts`).
+ * 4. The flags of the call are added to the suggested commands (`suggested-commands.ts`).
  *
- * If the search for an explanation fails, the failure of the command is reported without it.
+ * If the search for an explanation fails, the original error is reported unchanged.
  */
 import { SelectionError } from '@etcd-ops/actions/selection';
 import { cleanUpFailures, firstFailure, isEtcdOpsError, noteCleanUps, type EtcdOpsError } from '@etcd-ops/core';
@@ -23,7 +23,7 @@ import { explainByFolder } from './missing-folder.ts';
 import { addRemedyNotes } from './remedy-notes.ts';
 import { completeSuggestedCommands } from './suggested-commands.ts';
 
-/** Returns the error to report. It also names what failed in the clean-up after the thrown one. */
+/** Returns the error to report. It includes any errors from the clean-up that followed the original error. */
 export async function explainFailure(thrown: unknown, call: FailedCall, host: Host): Promise<unknown> {
   return noteCleanUps(await explain(firstFailure(thrown), call, host), cleanUpFailures(thrown));
 }

@@ -16,5 +16,5 @@ test.for<[string, string[], string[] | undefined]>([
 ])('a failure at %s with the options %j advises %j', ([path, given, flags]) => {
   const error = new EtcdOpsError('SECRET_UNREADABLE', { message: `Cannot read ${path}` });
   const { code, remedy } = explainFleetPaths(error, cluster, { command: recoverCommand, settings: new Set(given) });
-  expect([code, /this machine with (.*?)\./.exec(remedy)?.[1]?.split(', ')]).toEqual([error.code, flags]);
+  expect([code, /local copy or mount with (.*?)\./.exec(remedy)?.[1]?.split(', ')]).toEqual([error.code, flags]);
 });

@@ -9,7 +9,9 @@ import { etcdAccessFlags } from '../options/etcd-options.ts';
 import { isPathFlag } from '../options/spec-fields.ts';
 import type { FailedCall } from './failed-call.ts';
 
-/** The options that a fleet's configuration fills with paths. A host that lacks one file of a group mostly lacks the others, too. */
+/**
+ * Groups of options that a fleet's configuration sets to paths. If one file of a group is missing on a host, the others usually are too.
+ */
 const PATH_GROUPS = [
   ['bucket', 'storeCredentialsFile', 'storeCredentialsDir', 'storeCacert'],
   Object.entries(etcdAccessFlags).flatMap(([key, flag]) => (isPathFlag(flag) ? [key] : [])),
@@ -32,12 +34,12 @@ export async function explainByFleet(error: EtcdOpsError, call: FailedCall, host
     const cluster = clusters.find(({ name }) => name === target.clusterName);
     return cluster === undefined ? error : explainFleetPaths(error, cluster, call);
   } catch {
-    // The failure of the command matters more than that of its explanation.
+    // Report the original error, not the error of this lookup.
     return error;
   }
 }
 
-/** Replaces the remedy of a failure that names an absent path of this cluster. Its code, and so the exit code, stays. */
+/** Replaces the remedy of an error about a configured path that does not exist here. The error code and exit code are unchanged. */
 export function explainFleetPaths(
   error: EtcdOpsError,
   { store, etcd }: Pick<KnownCluster, 'store' | 'etcd'>,
@@ -60,7 +62,7 @@ export function explainFleetPaths(
     cause: error.cause,
     facts: error.facts,
     remedy: {
-      en: `The fleet's services see ${paths.join(', ')} in their containers or on their hosts, and this machine does not. Name a copy or mount on this machine with ${flags.join(', ')}. Or run the command beside the services, as with \`docker compose run --rm cli\`.`,
+      en: `The fleet's configuration refers to ${paths.join(', ')} in the services' containers or on their hosts, not on this machine. Specify a local copy or mount with ${flags.join(', ')}. Or run the command where the services run, for example with \`docker compose run --rm cli\`.`,
       zh: `${paths.join('、')} 是多集群服务的容器或主机中的路径，本机没有。请用 ${flags.join('、')} 指定本机上的副本或挂载点；或在服务所在之处执行该命令，如 \`docker compose run --rm cli\`。`,
     },
   });

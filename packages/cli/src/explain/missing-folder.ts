@@ -21,7 +21,7 @@ export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdO
       cause: new Error(found),
       facts: { ...error.facts, folder: bucket },
       remedy: {
-        en: 'Name the folder that `etcd-ops snapshot` writes to with --bucket.',
+        en: 'Set --bucket to the folder that `etcd-ops snapshot` writes to.',
         zh: '请用 --bucket 指定 `etcd-ops snapshot` 写入的目录。',
       },
     });
@@ -35,12 +35,12 @@ export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdO
       ),
       facts: { ...error.facts, folder: bucket },
       remedy: {
-        en: `Give it a plain name, and use that as --cluster-name: mv ${visibleShellWord(from!)} ${visibleShellWord(to!)}.`,
+        en: `Rename the folder, and use the new name as --cluster-name: mv ${visibleShellWord(from!)} ${visibleShellWord(to!)}.`,
         zh: `该目录名含有对象名中不允许的字符。请改用简单的名称，并以它作为 --cluster-name：mv ${visibleShellWord(from!)} ${visibleShellWord(to!)}。`,
       },
     });
   }
-  // Its repository is there, so the name is not the mistake.
+  // The cluster's repository exists, so the name is correct.
   if (found.includes(clusterName)) return error;
   const nearest = nearestName(clusterName, found);
   const names =

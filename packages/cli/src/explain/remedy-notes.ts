@@ -5,14 +5,14 @@ import { withNote } from '../failure/with-note.ts';
 import { usesOfCall } from '../options/call.ts';
 import type { FailedCall } from './failed-call.ts';
 
-/** The codes which say that the first store is unreachable, or does not have what was asked for. */
+/** The error codes that mean that the primary store is unreachable, or is missing the requested backups. */
 const OF_LOST_BACKUPS =
   /^(?:STORE_(?!EXISTS)|NO_BACKUP|REPOSITORY_GONE|(?:OBJECT|MANIFEST)_DAMAGED|\w+_NOT_RESTORABLE)/;
 
-/** The codes of the failures that the saved settings might have prevented. */
+/** The codes of the errors that the saved settings might have prevented. */
 const OF_MISSING_SETTINGS = /^(?:STORE_|NO_BACKUP|IDENTITY_MISSING|CONFIG_INVALID|ETCD_(?:TLS|UNREACHABLE))/;
 
-/** Appends to the remedy that there is an off-site copy, and that the default configuration file was not used, where that may help. */
+/** Appends two notes to the remedy where they may help: that an off-site copy exists, and that the default configuration was not used. */
 export function addRemedyNotes(error: EtcdOpsError, call: FailedCall): EtcdOpsError {
   const onUnusedFile = OF_MISSING_SETTINGS.test(error.code) ? call.failureNote : undefined;
   return withNote(withNote(error, suggestOffsiteCopy(error, call)), onUnusedFile);
@@ -25,7 +25,7 @@ function suggestOffsiteCopy({ code, facts }: EtcdOpsError, call: FailedCall): Lo
   const copy = describeCopy(offsite);
   if (!code.endsWith('_DAMAGED')) return copy;
   return {
-    en: `${copy.en} To repair the damage from there, see \`etcd-ops help copies\`.`,
+    en: `${copy.en} To repair the damage from that copy, see \`etcd-ops help copies\`.`,
     zh: `${copy.zh}要用副本修复损坏，见 \`etcd-ops help copies\`。`,
   };
 }

@@ -16,7 +16,8 @@ export function completeSuggestedCommands(error: EtcdOpsError, { command, args }
   const remedy = { ...failureTexts(error, TERMINAL).remedy };
   const { code, message, facts, cause, retriable } = error;
   // LOSS_OPEN means that etcd lost data that an earlier timeline of the backups still has. Suggest the same call for that timeline, unless
-  // it contains a secret: `withoutSecrets` returns undefined when there is none to hide. Between rival hosts, only the user can choose.
+  // the call contains a secret (`withoutSecrets` returns undefined if it has none). If two hosts have diverged histories, nothing is
+  // suggested, because only the user can choose between them.
   if (code === 'LOSS_OPEN' && facts['rival'] === undefined && withoutSecrets(args, command) === undefined) {
     const again = shellLine(['etcd-ops', command.name, ...args, '--timeline', String(facts['timeline'])]);
     remedy.en += ` To get the lost data back: \`${again}\`.`;

@@ -4,7 +4,7 @@ interface FailureReportTexts {
   readonly why: (text: string) => string;
   readonly remedy: (text: string) => string;
   readonly remedyInList: (text: string) => string;
-  /** A translation is followed by the thrown message, which has more details and is the text to search for. */
+  /** Formats the original English message, which follows a translation because it has more details and is the text to search for. */
   readonly original: (text: string) => string[];
   readonly end: (code: string, exitCode: number) => string;
   readonly step: (message: string) => string;
@@ -22,12 +22,13 @@ export const FAILURE_TEXTS: Readonly<Record<Language, FailureReportTexts>> = {
     remedyInList: (text) => `do: ${text}`,
     original: () => [],
     end: (code, exitCode) => `(${code}, exit code ${exitCode})`,
-    step: (message) => `The next step is yours. ${message}`,
+    step: (message) => `You need to do the next step manually. ${message}`,
     waits: (exitCode) => `(the recovery waits for this step; exit code ${exitCode})`,
     mistakes: (count) => `There are ${count} mistakes in the arguments or settings`,
-    cleanUp: (failure) => `The clean-up after the following error failed, too: ${failure}`,
+    cleanUp: (failure) => `The clean-up after the following error also failed: ${failure}`,
     unexpected: 'An unexpected error occurred',
-    unexpectedRemedy: 'Run it again; if it recurs, report these lines. Nothing that was stored has been changed.',
+    unexpectedRemedy:
+      'Run the command again. If the error recurs, report it with this output. No stored data has been changed.',
   },
   zh: {
     why: (text) => `原因：${text}`,

@@ -31,7 +31,7 @@ export interface FailureDocument extends FailureDescription {
   retriable: boolean;
   /** The mistakes in a command line or configuration file. */
   problems?: { message: string; remedy: string }[];
-  /** What failed in the clean-up afterwards. */
+  /** The errors from the clean-up that followed the failure. */
   cleanUp?: string[];
   localized?: FailureDescription & { language: Language };
 }
@@ -54,7 +54,7 @@ export function reportFailure(
   }
   const { language } = audience;
   const texts = FAILURE_TEXTS[language];
-  // These come first, so that the last line still has the exit code.
+  // Clean-up errors are printed first, so that the last line still shows the exit code.
   for (const failure of cleanUp) output.write(report(texts.cleanUp(failure), []));
   if (error instanceof UsageError) {
     output.write(usageText(error.problems, language));
@@ -67,7 +67,7 @@ export function reportFailure(
   }
   const { message, why, remedy } = describeFailure(error, language);
   if (error.facts['isStep'] !== undefined) {
-    // A repair that waits for the operator has not failed. Its exit code still tells scripts that it is not finished.
+    // A recovery that waits for the operator has not failed. Its exit code is still not 0, so that scripts know that it is unfinished.
     const cause = error.cause === undefined ? [] : [texts.why(why)];
     output.write(report(texts.step(message), [...cause, texts.remedy(remedy), texts.waits(error.exitCode)]));
     return error.exitCode;
@@ -78,7 +78,9 @@ export function reportFailure(
   return error.exitCode;
 }
 
-/** The general cause of these failures adds nothing. After a search without a deletion, it would suggest lost backups. */
+/**
+ * Returns whether the error code's general cause should be omitted. If a search found no deletion, it would wrongly suggest lost backups.
+ */
 function explainsItself({ code, facts }: EtcdOpsError): boolean {
   return ['USAGE', 'CONFIG_INVALID', 'NOTHING_TO_DO'].includes(code) || facts['deletions'] === 0;
 }
@@ -98,7 +100,7 @@ function noWorkingDirectory(): UsageError {
   return new UsageError([
     {
       message: {
-        en: 'The working directory was deleted, so relative paths lead nowhere',
+        en: 'The working directory was deleted, so relative paths cannot be resolved',
         zh: '当前工作目录已被删除，无法解析相对路径',
       },
       remedy: {
@@ -113,7 +115,7 @@ function report(message: string, lines: readonly string[]): string {
   return `etcd-ops: ${message}\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }
 
-/** The message as it was thrown, followed by its remedy unless that is the general one of its code. */
+/** Returns the original message, followed by its remedy unless that is the default remedy of the error code. */
 function originalText(error: EtcdOpsError): string {
   const { message, remedy } = describeFailure(error);
   if (remedy === generalRemedy(error.code)) return message;

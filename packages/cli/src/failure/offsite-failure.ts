@@ -2,7 +2,7 @@ import type { DestinationSpec } from '@etcd-ops/bus';
 import { describeStoreSpec, type EtcdOpsError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** Names the off-site flags in an error of the off-site store. The code for that is loaded only where there is such a store. */
+/** Makes an error of the off-site store refer to the --offsite flags. The code for this is loaded only if there is an off-site store. */
 export async function withFlagsOfCopy(
   error: EtcdOpsError,
   offsite: DestinationSpec | undefined,

@@ -6,35 +6,38 @@ import { TERMINAL } from '../output/reach-flags.ts';
 
 type KeyOptions = IdentityOptions & SavedOptions & { config?: string };
 
-/** A user of `init` holds the recovery key, and not the file of the daemons' key for which a missing identity would ask. */
+/** Makes a decryption error ask for the recovery key. A user of `init` has the recovery key, but not the daemon's key file. */
 export function withRecoveryKey(error: EtcdOpsError, options: KeyOptions): EtcdOpsError {
   if (error.facts['encryptedTo'] === undefined || !hasSavedKey(options)) return error;
   const { code, message, facts, cause } = error;
   const remedy = (say: Surface): LocalizedText => {
     const { en, zh } = howToUpdate(say, options);
     return {
-      en: `The key that init saved does not open it. Give the recovery key with ${say.option('identity-file')}. ${en}`,
-      zh: `init 保存的密钥无法打开它。请用 --identity-file 给出恢复密钥。${zh}`,
+      en: `The key that init saved cannot decrypt this backup. Pass the recovery key with ${say.option('identity-file')}. ${en}`,
+      zh: `init 保存的密钥无法解密该备份。请用 --identity-file 给出恢复密钥。${zh}`,
     };
   };
   return EtcdOpsError.relayed(code, { message, remedy, facts, cause });
 }
 
-/** Returns a warning if the key that `init` saved is none of the `recipients` of the newest full, which are fingerprints. */
+/**
+ * Returns a warning if the key that `init` saved cannot decrypt the latest full snapshot. `recipients` are that snapshot's key
+ * fingerprints.
+ */
 export async function outdatedKeyNotes(
   cluster: string,
   recipients: readonly string[] | undefined,
   options: KeyOptions,
 ): Promise<LocalizedText[]> {
   if (recipients === undefined || !hasSavedKey(options) || options.identityCommand !== undefined) return [];
-  // A status needs no key, so one that cannot be read must not stop it.
+  // `status` needs no key, so an unreadable key must not make it fail.
   const key = await identitiesOf(options).catch(() => undefined);
   if (key === undefined || recipients.some((one) => key.fingerprints.includes(one))) return [];
   const { en, zh } = howToUpdate(TERMINAL, options);
   return [
     {
-      en: `The key of this machine is outdated: it does not open the newest backup of ${cluster}. ${en}`,
-      zh: `本机的密钥已过时，无法打开 ${cluster} 最新的备份。${zh}`,
+      en: `The key on this machine is outdated, and cannot decrypt the latest backup of ${cluster}. ${en}`,
+      zh: `本机的密钥已过时，无法解密 ${cluster} 最新的备份。${zh}`,
     },
   ];
 }
@@ -46,7 +49,7 @@ function hasSavedKey({ savedByInit }: SavedOptions): boolean {
 function howToUpdate(say: Surface, { config }: KeyOptions): LocalizedText {
   const init = say.command('init', '--identity-file', 'FILE', ...(config === undefined ? [] : ['--config', config]));
   return {
-    en: `After a rotation, run ${init} with the new recovery key; on a host, the flag is --rotate-key.`,
+    en: `After a key rotation, run ${init} with the new recovery key. On a host that takes backups, use --rotate-key instead.`,
     zh: `密钥轮换后，请用新的恢复密钥运行 ${init}；在主机上请改用 --rotate-key。`,
   };
 }

@@ -15,5 +15,5 @@ test.each([
   const stored = { cluster: 'prod', spec: { encryption } as ClusterSpec };
   const { spec } = await withCheckedRecipients(new LocalStore(scratch.path), stored, ['ours', 'escrow']);
   expect(spec?.encryption).toEqual({ recipients });
-  expect(stderr.mock.calls.join().includes('also names added')).toBe(encryption?.recipients.includes('added') === true);
+  expect(stderr.mock.calls.join().includes('also lists added')).toBe(encryption?.recipients.includes('added') === true);
 });

@@ -28,7 +28,7 @@ test('a password must be in a file, and a literal one appears in no message', as
   const refused: unknown = await cluster('add', '--cluster-name', 'prod', '--etcd-username', 'root:hunter2').catch(
     (error: unknown) => error,
   );
-  expect(refused).toMatchObject({ code: 'CONFIG_INVALID', message: 'The user root has no password' });
+  expect(refused).toMatchObject({ code: 'CONFIG_INVALID', message: 'No password was given for the etcd user root' });
   expect(JSON.stringify(refused)).not.toContain('hunter2');
   await expect(readCommandLine(clusterCommand, ['add', '--etcd-password', 'x'], {})).rejects.toThrow('etcd-password');
 });

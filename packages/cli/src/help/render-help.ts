@@ -41,7 +41,7 @@ export function page(blocks: readonly (readonly string[])[]): string {
   return texts.join('\n');
 }
 
-/** A heading without lines is left out. */
+/** Returns a heading followed by its lines, or nothing if there are no lines. */
 export function section(heading: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [heading, ...lines];
 }
@@ -86,7 +86,7 @@ export function argumentLines({ argument }: Command, options: HelpOptions): stri
   return section(TEXTS.argument[language], table([row], options));
 }
 
-/** Returns a flag as it is typed, and its meaning with choices and default. With all details it also has its other names. */
+/** Returns the help row of a flag: its syntax, and its description with choices and default. The detail level `all` adds its aliases. */
 export function flagRow({ name, flag }: NamedFlag, language: Language, detail: HelpDetail = 'all'): TwoColumnRow {
   const short = flag.short === undefined ? '    ' : `-${flag.short}, `;
   const value = flag.kind === 'boolean' ? '' : ` <${flag.value ?? 'value'}>`;
@@ -110,7 +110,7 @@ function defaultNote(flag: NamedFlag['flag'], language: Language): string[] {
   return written === undefined || flag.defaultValue === false ? [] : [`${TEXTS.default[language]} ${written}`];
 }
 
-/** Groups unneeded flags by reason, because there are many. */
+/** Lists the flags that are accepted only for compatibility. There are many, so they are grouped by the reason why they are not needed. */
 function unneededLines(flags: readonly NamedFlag[], { language, width }: HelpOptions): string[] {
   const byReason = Map.groupBy(
     flags.filter(({ flag }) => flag.kind === 'unneeded'),

@@ -1,8 +1,8 @@
 /** The fixed texts of the help pages. */
 export const TEXTS = {
   tagline: {
-    en: 'continuous backup, exact restore and maintenance of etcd',
-    zh: 'etcd 的持续备份、精确恢复与日常维护',
+    en: 'etcd backup, point-in-time recovery and maintenance',
+    zh: 'etcd 的持续备份、时间点恢复与日常维护',
   },
   usage: { en: 'Usage: ', zh: '用法：' },
   command: { en: '<command>', zh: '<子命令>' },
@@ -24,19 +24,19 @@ export const TEXTS = {
   semicolon: { en: '; ', zh: '；' },
   repeatable: { en: 'repeatable', zh: '可重复' },
   commaSeparated: { en: 'comma separated, repeatable', zh: '逗号分隔，可重复' },
-  notNeeded: { en: 'Accepted from other tools, and not needed', zh: '兼容其他工具，无需设置' },
+  notNeeded: { en: 'Flags of other tools (accepted, but ignored)', zh: '兼容其他工具，无需设置' },
   exitCodes: { en: 'Exit codes', zh: '退出码' },
   settings: { en: 'Settings', zh: '设置' },
   precedence: {
-    en: 'A flag wins over its variable (--data-dir: ETCD_OPS_DATA_DIR), the variable over the file of --config or ETCD_OPS_CONFIG (data-dir: ...), the file over the default. Switches take --flag, --flag=false, --flag false and --no-flag.',
-    zh: '优先级：命令行参数 > 环境变量（--data-dir 对应 ETCD_OPS_DATA_DIR）> --config 或 ETCD_OPS_CONFIG 指定的文件（data-dir: ...）> 默认值。开关参数可写 --flag、--flag=false、--flag false 或 --no-flag。',
+    en: 'Most flags can also be set with an environment variable (ETCD_OPS_DATA_DIR for --data-dir), or in the configuration file that --config or ETCD_OPS_CONFIG names (data-dir: ...). A flag overrides the environment variable, which overrides the file, which overrides the default. Boolean flags can be written as --flag, --flag=false, --flag false or --no-flag.',
+    zh: '大多数参数也可以通过环境变量（--data-dir 对应 ETCD_OPS_DATA_DIR），或 --config、ETCD_OPS_CONFIG 指定的配置文件（data-dir: ...）设置。优先级：命令行参数 > 环境变量 > 配置文件 > 默认值。开关参数可写 --flag、--flag=false、--flag false 或 --no-flag。',
   },
   pages: {
     en: '`etcd-ops <command> -h` shows the common flags of a command, and --help-all shows all of them. Data goes to standard output, logs to standard error.',
     zh: '`etcd-ops <子命令> -h` 显示子命令的常用参数，--help-all 显示全部参数。数据写到标准输出，日志写到标准错误。',
   },
   commonExits: {
-    en: '0 done; 1 unexpected failure; 2 usage; 130 cancelled',
+    en: '0 success; 1 unexpected failure; 2 usage error; 130 cancelled',
     zh: '0 成功；1 意外错误；2 用法错误；130 已取消',
   },
 } as const;

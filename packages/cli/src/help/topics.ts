@@ -22,15 +22,15 @@ import { type Topic, TOPIC_NAMES, type TopicName } from './topic-list.ts';
 const TOPICS: Readonly<Record<TopicName, Topic>> = {
   storage: {
     text: {
-      en: '--bucket names the store, and --cluster-name the folder of one cluster in it. Beside a running daemon or the installed service, commands find both by themselves. Credentials come from the usual variables and files of each cloud, such as AWS_ACCESS_KEY_ID. To replace them, see `etcd-ops help rotation`.',
+      en: "--bucket selects the store, and --cluster-name selects one cluster's folder in the store. On a host with a running daemon or the installed service, commands detect both automatically. Credentials come from each cloud's usual environment variables and files, such as AWS_ACCESS_KEY_ID. To replace the credentials, see `etcd-ops help rotation`.",
       zh: '--bucket 指定存储，--cluster-name 指定其中某个集群的目录。本机有运行中的守护进程或已安装的服务时，命令会自动找到二者。凭证取自各家云常用的环境变量与文件，如 AWS_ACCESS_KEY_ID。更换凭证见 `etcd-ops help rotation`。',
     },
     forms: [
       { command: '/var/backups/etcd', en: 'a folder on this host', zh: '本机目录' },
       {
         command: 's3://bucket/folder',
-        en: 'S3; another server with --store-endpoint',
-        zh: 'S3；其他服务器用 --store-endpoint 指定',
+        en: 'Amazon S3; for MinIO or another server, add --store-endpoint',
+        zh: 'Amazon S3；MinIO 等其他服务器用 --store-endpoint 指定',
       },
       { command: 'oss://bucket/folder', en: 'Alibaba Cloud OSS', zh: '阿里云 OSS' },
       { command: 'az://container/folder', en: 'Azure Blob Storage', zh: 'Azure Blob Storage' },
@@ -40,19 +40,19 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   etcd: {
     text: {
-      en: 'The flags are those of etcdctl, and its variables work too: ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER and ETCDCTL_PASSWORD. Beside a running daemon or the installed service, commands take the endpoints and certificates from there. To replace a password or a certificate, see `etcd-ops help rotation`.',
+      en: "The connection flags are the same as in etcdctl, and etcdctl's environment variables work too: ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER and ETCDCTL_PASSWORD. On a host with a running daemon or the installed service, commands use the daemon's endpoints and certificates. To replace a password or a certificate, see `etcd-ops help rotation`.",
       zh: '参数与 etcdctl 相同，其环境变量同样有效：ETCDCTL_ENDPOINTS、ETCDCTL_CACERT、ETCDCTL_CERT、ETCDCTL_KEY、ETCDCTL_USER 和 ETCDCTL_PASSWORD。本机有运行中的守护进程或已安装的服务时，命令会沿用其 endpoints 与证书。更换密码或证书见 `etcd-ops help rotation`。',
     },
     flags: { ...etcdFlags, ...writerFlags },
   },
   time: {
     text: {
-      en: 'Every flag for a time takes these forms. A time without a zone is in that of this host. The command prints the instant that it understood, and refuses a time with several meanings. Durations are written 30s, 10m, 1h30m, 7d, 2w or 1mo (30 days).',
-      zh: '所有表示时间的参数都接受以下写法。未注明时区时使用本机时区。命令会输出它所理解的时刻；有歧义的时间会被拒绝。时长写作 30s、10m、1h30m、7d、2w 或 1mo（30 天）。',
+      en: "Every flag that takes a time, such as --time for point-in-time recovery (PITR), accepts the following formats. A time without a time zone uses this host's time zone. The command prints the exact time that it uses, and rejects an ambiguous time. Write durations as 30s, 10m, 1h30m, 7d, 2w or 1mo (30 days).",
+      zh: '所有表示时间的参数（如用于时间点恢复的 --time）都接受以下写法。未注明时区时使用本机时区。命令会输出它所采用的确切时间；有歧义的时间会被拒绝。时长写作 30s、10m、1h30m、7d、2w 或 1mo（30 天）。',
     },
     forms: [
-      { command: '10m', en: 'before now; also "10 minutes ago"', zh: '距今多久；也可写 10分钟前' },
-      { command: '14:03', en: 'the last such time of day', zh: '最近一次到达该钟点的时刻' },
+      { command: '10m', en: 'that long ago; also "10 minutes ago"', zh: '距今多久；也可写 10分钟前' },
+      { command: '14:03', en: 'the most recent occurrence of this time of day', zh: '最近一次到达该钟点的时间' },
       {
         command: '"yesterday 14:00"',
         en: 'a day and a time; also "Friday 2pm"',
@@ -60,7 +60,7 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
       },
       {
         command: '2026-11-20T06:00:00Z',
-        en: 'with a zone; also "09:25 Asia/Shanghai"',
+        en: 'with a time zone; also "09:25 Asia/Shanghai"',
         zh: '带时区；也可写 "09:25 Asia/Shanghai"',
       },
       { command: '@1795154400', en: 'Unix seconds or milliseconds', zh: 'Unix 秒或毫秒' },
@@ -69,14 +69,14 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   keys: {
     text: {
-      en: 'get, history, diff, usage, deleted, undelete and rollback take keys as etcdctl does, and Kubernetes objects as kubectl does. For the keys that encrypt backups, see `etcd-ops help encryption`.',
+      en: 'The commands get, history, diff, usage, deleted, undelete and rollback select keys as etcdctl does, and Kubernetes objects as kubectl does. For the keys that encrypt backups, see `etcd-ops help encryption`.',
       zh: 'get、history、diff、usage、deleted、undelete 和 rollback 按 etcdctl 的写法接受 key，按 kubectl 的写法接受 Kubernetes 对象。用于加密备份的密钥见 `etcd-ops help encryption`。',
     },
     forms: [
       { command: '/app/limits', en: 'one key', zh: '单个 key' },
-      { command: '--prefix /app/', en: 'all keys that begin so', zh: '以此开头的所有 key' },
+      { command: '--prefix /app/', en: 'all keys with this prefix', zh: '以此开头的所有 key' },
       { command: '-n shop', en: 'a namespace with its objects', zh: '一个命名空间及其中的对象' },
-      { command: 'deploy,svc -n shop', en: 'some kinds in it', zh: '其中的某些类型' },
+      { command: 'deploy,svc -n shop', en: 'objects of these kinds in a namespace', zh: '命名空间中某些类型的对象' },
       { command: 'deploy/web -n shop', en: 'one object', zh: '单个对象' },
       { command: '-l app=web', en: 'objects with a label', zh: '带有某个标签的对象' },
     ],
@@ -84,29 +84,29 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   retention: {
     text: {
-      en: '--preset recommended suits most clusters: it stands for --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7. Without it, 240 uncompressed fulls are kept. A full is a complete snapshot, and deltas hold every change between two fulls. A moment can be restored while a full before it and the deltas up to it are kept. `etcd-ops gc plan` shows what a set of rules would remove, and `etcd-ops help changes` how to change them.',
-      zh: '--preset recommended 适合大多数集群，相当于 --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7。不使用它时会保留 240 个未压缩的全量备份。全量备份是完整的快照，增量备份保存两次全量之间的每一次变更。只要某个时刻之前的全量备份及其后的增量都还在，就能恢复到该时刻。`etcd-ops gc plan` 可显示一组规则将删除什么；修改方法见 `etcd-ops help changes`。',
+      en: "A full snapshot is a copy of etcd's whole database, taken on a cron schedule. Deltas are incremental backups that contain every change between two full snapshots. You can restore a point in time as long as an earlier full snapshot and the deltas up to that point are kept. --preset recommended suits most clusters, and is short for --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7. Without the preset, 240 uncompressed full snapshots are kept. `etcd-ops gc plan` shows what a retention policy would delete, and `etcd-ops help changes` shows how to change the policy.",
+      zh: '全量备份是 etcd 整个数据库的快照，按 cron 计划执行。增量备份保存两次全量备份之间的每一次变更。只要某个时间点之前的全量备份及其后的增量备份都还在，就能恢复到该时间点。--preset recommended 适合大多数集群，相当于 --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7。不使用它时会保留 240 个未压缩的全量备份。`etcd-ops gc plan` 可显示保留策略将删除什么；修改方法见 `etcd-ops help changes`。',
     },
     flags: { ...retentionFlags, schedule: scheduleFlags.schedule, ...lockFlags },
   },
   encryption: {
     text: {
-      en: 'Backups are encrypted with age. `age-keygen -o key.txt` makes a pair of keys: the daemon gets the public one (the recipient), and commands that read backups get the file (the identity). Keep a copy of that file elsewhere, because nothing can be restored without it. A daemon without the identity cannot prove its backups: give it --identity-file, or run `etcd-ops verify --prove --newest --record` daily on a host that has the file. To replace a key, see `etcd-ops help rotation`.',
+      en: 'Backups are encrypted with age. `age-keygen -o key.txt` creates a key pair. The daemon needs the public key (the recipient), and commands that read backups need the file with the private key (the identity). Keep a copy of that file elsewhere, because nothing can be restored without it. A daemon without the private key cannot run test restores. Either give it --identity-file, or run `etcd-ops verify --prove --newest --record` daily on a host that has the file. For key rotation, see `etcd-ops help rotation`.',
       zh: '备份使用 age 加密。`age-keygen -o key.txt` 生成一对密钥：守护进程使用公钥（recipient），读取备份的命令使用该文件（identity）。请在别处保存该文件的副本，没有它就无法恢复。没有私钥的守护进程无法验证备份：请为其给出 --identity-file，或每天在持有该文件的主机上运行 `etcd-ops verify --prove --newest --record`。更换密钥见 `etcd-ops help rotation`。',
     },
     flags: { ...packingFlags, ...identityFlags },
   },
   notifications: {
     text: {
-      en: 'A daemon sends each problem of `status` when it begins and when it ends, with the command that helps. A dead daemon sends nothing, so also give it a heartbeat address of Healthchecks or Uptime Kuma, which raise an alarm when the calls stop. `etcd-ops notify test` tries both. `etcd-ops help changes` shows how to add or remove them. `up` takes these settings from `notifications` in its file, and a fleet from ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
+      en: 'The daemon sends a notification when a problem of `status` begins and when it is resolved, including the command that fixes the problem. A daemon that has stopped cannot send anything, so also give it a heartbeat URL from Healthchecks or Uptime Kuma. Those services alert you when the heartbeats stop. `etcd-ops notify test` tests both the webhook and the heartbeat, and `etcd-ops help changes` shows how to add or remove them. `up` reads these settings from `notifications` in its file, and a fleet reads them from the environment variable ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
       zh: '`status` 中的每个问题在开始和结束时，守护进程都会发送通知，并附上处理命令。已停止的守护进程无法发送通知，因此请同时给出 Healthchecks 或 Uptime Kuma 的心跳地址：调用停止时它们会告警。`etcd-ops notify test` 可测试二者，添加或移除的方法见 `etcd-ops help changes`。`up` 从配置文件的 `notifications` 读取这些设置，多集群部署则从 ETCD_OPS_SCHEDULER_NOTIFICATIONS 读取。',
     },
     flags: notifyFlags,
   },
   nats: {
     text: {
-      en: 'The services of etcd-ops talk over NATS. `snapshot` and `up` start a private server, and commands on the same host find it, so you need these flags only for a fleet with a NATS of its own. With --nats, a command asks that fleet instead of reading the store itself. `etcd-ops nats-config` writes the users and their rights.',
-      zh: 'etcd-ops 的各服务通过 NATS 通信。`snapshot` 和 `up` 会启动内置的服务器，同一主机上的命令能自动找到它；只有使用独立 NATS 的多集群部署才需要这些参数。给出 --nats 时，命令向该部署查询，而不是自己读取存储。`etcd-ops nats-config` 可生成用户及其权限。',
+      en: 'A single cluster needs no NATS set-up. The services of etcd-ops communicate over NATS, but `snapshot` and `up` start a private server, which commands on the same host find automatically. You need these flags only for a fleet with its own NATS. With --nats, a command sends its request to that fleet instead of reading the store itself. `etcd-ops nats-config` generates the NATS users and their permissions.',
+      zh: '单个集群无需配置 NATS。etcd-ops 的各服务通过 NATS 通信，但 `snapshot` 和 `up` 会启动内置的服务器，同一主机上的命令能自动找到它；只有使用独立 NATS 的多集群部署才需要这些参数。给出 --nats 时，命令向该部署查询，而不是自己读取存储。`etcd-ops nats-config` 可生成用户及其权限。',
     },
     flags: { ...natsFlags, ...natsOpsFlags },
   },
@@ -116,11 +116,11 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
       zh: `${TEXTS.precedence.zh}修改守护进程的设置见 \`etcd-ops help changes\`。`,
     },
     forms: [
-      { command: '--max-backups 48', en: 'the flag', zh: '命令行参数' },
-      { command: 'ETCD_OPS_MAX_BACKUPS=48', en: 'its variable', zh: '对应的环境变量' },
+      { command: '--max-backups 48', en: 'as a flag', zh: '命令行参数' },
+      { command: 'ETCD_OPS_MAX_BACKUPS=48', en: 'as an environment variable', zh: '对应的环境变量' },
       {
         command: 'max-backups: 48',
-        en: 'in the file, for all commands or below the name of one',
+        en: "in the configuration file, at the top level for all commands, or under one command's name",
         zh: '写在文件中，对所有子命令生效，或写在某个子命令的名称之下',
       },
     ],
@@ -129,7 +129,7 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   ...TASK_TOPICS,
   'exit-codes': {
     text: {
-      en: 'Exit code 0 means that all that was asked for has happened. Every failure prints its cause and what to do on standard error.',
+      en: 'Exit code 0 means that the command did everything that you requested. After a failure, the command prints the cause and what to do on standard error.',
       zh: '退出码 0 表示所要求的操作已全部完成。每次失败都会在标准错误上给出原因和处理办法。',
     },
     forms: Object.entries(EXIT_CODES).map(([code, meaning]) => ({ command: code, ...meaning })),

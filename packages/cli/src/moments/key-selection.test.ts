@@ -71,7 +71,7 @@ describe('selection of keys', () => {
 
 test('a prefix that a second one replaces is named', async () => {
   expect(await readCommandLine(getCommand, ['--prefix', '/a', '--prefix', '/b'], {})).toMatchObject({
-    notes: ['--prefix /a has no effect: only the last one counts.'],
+    notes: ['--prefix /a has no effect: only the last value is used.'],
   });
 });
 

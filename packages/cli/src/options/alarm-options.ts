@@ -4,40 +4,40 @@ import { fieldShowingDefault } from './spec-fields.ts';
 
 const shown = (value: string) => ({ en: value, zh: value });
 
-/** Flags of `snapshot` and `cluster add` that set when a deletion raises an alarm. */
+/** The flags of `snapshot` and `cluster add` that define which deletions trigger an alert. */
 export const alarmFlags = {
   deletionAlarm: boolean({
     field: 'deletionAlarm.enabled',
     section: 'alarm',
     default: true,
-    en: 'raise an alarm when a namespace, a CRD, or a large share of a prefix or kind is deleted',
+    en: 'alert when a namespace, a CRD, or a large share of the keys of a prefix or kind is deleted',
     zh: '命名空间、CRD，或某个前缀或类型的大部分被删除时告警',
   }),
   alarmKeys: count({
     ...fieldShowingDefault('deletionAlarm.keysMin'),
     section: 'alarm',
-    en: 'a prefix or kind must lose at least this many keys',
+    en: 'minimum number of deleted keys of one prefix or kind that triggers an alert',
     zh: '某个前缀或类型至少失去这么多 key 才告警',
   }),
   alarmPercent: count({
     ...fieldShowingDefault('deletionAlarm.percentMin'),
     section: 'alarm',
     value: 'percent',
-    en: 'a prefix or kind must lose at least this share of its keys',
+    en: 'minimum percentage of deleted keys of one prefix or kind that triggers an alert',
     zh: '某个前缀或类型至少失去该百分比的 key 才告警',
   }),
   alarmIgnore: list({
     field: 'deletionAlarm.ignore',
     section: 'alarm',
     value: 'patterns',
-    en: "namespaces, CRDs and keys whose deletion raises nothing, such as 'ci-*,/queue/*'",
+    en: "namespaces, CRDs and keys whose deletion never triggers an alert, such as 'ci-*,/queue/*'",
     zh: "删除这些命名空间、CRD 或 key 时不告警，如 'ci-*,/queue/*'",
   }),
   alarmPin: duration({
     ...fieldShowingDefault('deletionAlarm.pinMs'),
     off: { value: 0, field: 'deletionAlarm.pinsMax', to: 0 },
     section: 'alarm',
-    en: 'how long the state before such a deletion is pinned; 0: not at all',
+    en: 'how long to pin the state before a deletion that triggered an alert; 0 creates no pin',
     zh: '删除前的状态被固定的时长；0 表示不固定',
   }),
 };
@@ -49,17 +49,17 @@ export const notifyFlags = {
     value: 'url',
     secret: 'whole',
     conflicts: ['notify-url-file'],
-    en: 'webhook for notifications of problems; an address with a token belongs into --notify-url-file',
+    en: 'webhook URL for notifications; if the URL contains a token, use --notify-url-file',
     zh: '接收通知的 webhook 地址；含令牌的地址请放入 --notify-url-file',
   }),
-  notifyUrlFile: file({ section: 'notify', en: 'file with the address of the webhook', zh: '存放 webhook 地址的文件' }),
+  notifyUrlFile: file({ section: 'notify', en: 'file that contains the webhook URL', zh: '存放 webhook 地址的文件' }),
   notifyFormat: choice(['json', 'slack', 'dingtalk', 'feishu', 'wecom', 'teams', 'discord', 'pagerduty'], {
     section: 'notify',
     defaultText: {
-      en: "that of a chat service's own address, else json",
+      en: 'detected from the URL of a known chat service, otherwise json',
       zh: '聊天服务的官方地址用其格式，否则为 json',
     },
-    en: 'what the webhook takes',
+    en: 'message format of the webhook',
     zh: 'webhook 接受的格式',
   }),
   notifySecretFile: file({
@@ -69,13 +69,13 @@ export const notifyFlags = {
   }),
   notifyHeadersFile: file({
     section: 'notify',
-    en: "file with lines of 'Name: value' for the webhook",
+    en: "file of HTTP headers for the webhook, one 'Name: value' per line",
     zh: "webhook 请求头文件，每行为 'Name: value'",
   }),
   notifyCommand: texts({
     section: 'notify',
     value: 'word',
-    en: 'program that gets the JSON on standard input, without a shell; repeat the flag for each argument',
+    en: 'program that receives each notification as JSON on standard input; runs without a shell, so repeat the flag for each argument',
     zh: '从标准输入接收 JSON 的程序，不经过 shell；每个参数重复一次该选项',
   }),
   notifyOn: list({
@@ -85,31 +85,31 @@ export const notifyFlags = {
       en: 'every problem and event',
       zh: '所有问题与事件',
     },
-    en: 'problem, failure, gap, fork, proof, dead-letter, deletion',
+    en: 'events to send: problem, failure, gap, fork, proof, dead-letter, deletion',
     zh: '要通知的事件：problem、failure、gap、fork、proof、dead-letter、deletion',
   }),
   notifyLanguage: choice(['en', 'zh'], {
     section: 'notify',
     defaultText: shown('en'),
-    en: 'language of the texts',
+    en: 'language of the notifications',
     zh: '通知文本的语言',
   }),
   notifyInterval: duration({
     section: 'notify',
     defaultText: shown('10s'),
-    en: 'minimum interval between calls; events in between are sent together',
+    en: 'minimum interval between notifications; events in between are sent together',
     zh: '两次调用的最小间隔；其间的事件合并发送',
   }),
   notifyTimeout: duration({
     section: 'notify',
     defaultText: shown('10s'),
-    en: 'timeout of a call',
+    en: 'timeout for sending one notification',
     zh: '单次调用的超时',
   }),
   notifyAttempts: count({
     section: 'notify',
     defaultText: shown('5'),
-    en: 'attempts before an event is dropped; a problem is sent until it is taken',
+    en: 'delivery attempts before an event is dropped; a problem is retried until it is delivered',
     zh: '放弃一个事件前的尝试次数；问题会一直重发，直到被接受',
   }),
   heartbeatUrl: text({
@@ -117,10 +117,10 @@ export const notifyFlags = {
     value: 'url',
     secret: 'whole',
     conflicts: ['heartbeat-url-file'],
-    en: 'address to call every 30 s while the backups are current',
+    en: 'URL to call every 30 s while the backups are up to date',
     zh: '备份保持最新时，每 30 秒调用一次的地址',
   }),
-  heartbeatUrlFile: file({ section: 'notify', en: 'file with the address of the heartbeat', zh: '存放心跳地址的文件' }),
+  heartbeatUrlFile: file({ section: 'notify', en: 'file that contains the heartbeat URL', zh: '存放心跳地址的文件' }),
 };
 
 export type NotifyOptions = Partial<OptionsOf<typeof notifyFlags>>;

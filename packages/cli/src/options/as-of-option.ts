@@ -5,11 +5,11 @@ import { time } from './flag.ts';
 export const asOfFlags = {
   storeAsOf: time({
     section: 'store',
-    // A time that stays in a file would let every later restore go back to it.
+    // A time that was left in the configuration file would make every later restore read outdated backups.
     notInFile: true,
     conflicts: ['from-file'],
     en: 'read a versioned bucket as it was at this time, before backups were deleted or replaced',
-    zh: '按该时刻的状态读取已开启版本控制的 bucket，用于备份被删除或替换之后',
+    zh: '按该时间点的状态读取已开启版本控制的 bucket，用于备份被删除或替换之后',
   }),
 };
 

@@ -15,41 +15,44 @@ import type { SavedOptions } from './saved-options.ts';
 type StoreOptions = RepositoryOptions & DestinationOptions & AsOfOptions & OffsiteOptions;
 type ConnectionOptions = EtcdOptions & OptionsOf<typeof natsFlags & typeof natsOpsFlags>;
 type KeyOptions = IdentityOptions & RecipientOptions;
-/** The formats differ between commands. */
+/** The output options. They are typed as strings, because each command supports different formats. */
 type OutputOptions = { output: string; progress: string };
 
-/** The options of any command. Those of the shared flags have their types here, and a command's `run` gets the types of all its own. */
+/** The options of any command. Only the shared flags are typed here. A command's `run` function gets the types of all its own flags. */
 export type CallOptions = Readonly<
   Partial<StoreOptions & ConnectionOptions & KeyOptions & OutputOptions> & SavedOptions & Record<string, unknown>
 >;
 
-/** The configuration file of a call: the one of --config, or the default one. */
+/** The configuration file that a call uses: the file that --config names, or the default file. */
 export interface SavedSettings {
   readonly path: string;
   /** The kind of machine for which `init` wrote the file; undefined for any other file. */
   readonly role: 'host' | 'workstation' | undefined;
-  /** Its values for the command, also those that a flag or an environment variable overrules. */
+  /** The values that the file sets for the command, including values that a flag or an environment variable overrides. */
   readonly values: readonly FileValue[];
   readonly daemonStateDir: string | undefined;
   readonly hasOffsiteCopy: boolean;
   /**
-   * Returns the options that the daemon gets from this file, which tell the cluster that the file is for.
-   * @throws UsageError if the daemon would refuse them.
+   * Returns the options that the daemon reads from this file. They identify the cluster that the file describes.
+   * @throws UsageError if the options are invalid for the daemon.
    */
   daemonOptions(): CallOptions;
 }
 
-/** One call of a command, with all that its flags, the environment and the configuration file say. `call/read-call.ts` builds it. */
+/**
+ * A "call" is one invocation of a command, with its settings from flags, the environment and the configuration file. `call/read-call.ts`
+ * builds it.
+ */
 export interface Call {
   readonly command: Command;
-  /** All commands, of which the call may suggest others. */
+  /** The definitions of all commands, which are needed to suggest another command to the user. */
   readonly commands: readonly Command[];
   /** The command line after the name of the command. */
   readonly args: readonly string[];
   readonly argument: string | undefined;
-  /** Further arguments, for commands that take several. */
+  /** The positional arguments after the first, for commands that take several. */
   readonly more: readonly string[];
-  /** The argument and the further ones. */
+  /** All positional arguments. */
   readonly words: readonly string[];
   /** The flags on the command line, as they were typed. */
   readonly given: readonly GivenValue[];
@@ -61,7 +64,7 @@ export interface Call {
   readonly options: CallOptions;
   /** Notes for the user before the command starts: one line each, for standard error. */
   readonly notes: readonly string[];
-  /** Says that the default file is not used. It is kept for a failure if a program reads standard error. */
+  /** A note that the default configuration file was not used. If a program reads standard error, it is printed only with an error. */
   readonly failureNote?: LocalizedText | undefined;
 }
 
@@ -72,7 +75,7 @@ export function usesOfCall(call: Pick<Call, 'command' | 'options' | 'words' | 's
 
 let current: Call | undefined;
 
-/** Returns the call that this process runs. The commands that it suggests repeat some of its flags. */
+/** Returns the call that this process runs. Suggested commands copy some of its flags. */
 export function currentCall(): Call | undefined {
   return current;
 }

@@ -1,10 +1,10 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { SectionName } from './sections.ts';
 
-/** Where the value of an option comes from. A flag takes precedence over an environment variable, and that over the configuration file. */
+/** Where the value of an option comes from. A flag overrides an environment variable, which overrides the configuration file. */
 export type SettingSource = 'flag' | 'variable' | 'file';
 
-/** The part of a call from which a command's definition tells what the call uses. */
+/** The part of a call that a command's definition reads to decide which resources the call needs. */
 export interface CallView<Options> {
   readonly options: Options;
   /** The arguments, of which the first may be an action such as `plan` in `gc plan`. */
@@ -13,7 +13,7 @@ export interface CallView<Options> {
   readonly settings: ReadonlyMap<string, { readonly source: SettingSource }>;
 }
 
-/** Flags that have no effect in this call, by their section in the help or by their option keys, and the reason. */
+/** Flags that have no effect in this call, and the reason why. They are selected by their help section or by their option keys. */
 export interface IdleFlags {
   sections?: readonly SectionName[];
   options?: readonly string[];
@@ -32,8 +32,8 @@ export type FlagScope<Key extends string = string> = {
 /** What one call of a command needs, such as a repository, a live etcd or a fleet. The code that prepares a call reads only this. */
 export interface Uses {
   /**
-   * How the backups are located when flags are missing. `finds` takes those of the only cluster known on this host, for example from its
-   * daemon. `named` takes a known cluster only if --cluster-name names it. `creates` uses only flags and defaults.
+   * How the backups are located when flags are missing. `finds` uses the backups of the only cluster known on this host, for example from
+   * its daemon. `named` uses a known cluster only if --cluster-name names it. `creates` uses only flags and defaults.
    */
   repository?: 'finds' | 'named' | 'creates' | undefined;
   /**
@@ -46,39 +46,43 @@ export interface Uses {
    * settings of one cluster. With `all-clusters`, it works on every cluster unless one is named.
    */
   fleet?: 'runs-command' | 'one-cluster' | 'all-clusters' | undefined;
-  /** What it changes: one of the above, or the place in the first of these options that is set. */
+  /** What the command changes: the repository, etcd, the fleet, or the location named by the first of `options` that is set. */
   writes?: 'repository' | 'etcd' | 'fleet' | { options: readonly string[]; otherwise?: string } | undefined;
-  /** It compares the ids of the clusters itself, so the known backups may go with other endpoints. */
+  /** The command compares the cluster IDs itself, so the backups of a known cluster may be combined with other endpoints. */
   checksCluster?: boolean;
-  /** It stores a full snapshot before it changes the cluster. */
+  /** The command takes a full snapshot before it changes the cluster. */
   backsUpFirst?: boolean;
-  /** It asks the members that the backups name, if it finds those. */
+  /** The command connects to the etcd members that are recorded in the backups, if it finds any backups. */
   asksRecordedMembers?: boolean;
-  /** It maintains or copies a repository, often from cron, so it never leaves the default folder for the backups of a daemon. */
+  /**
+   * The command maintains or copies a repository, often from cron, so it never switches from the default directory to a daemon's backups.
+   */
   tendsBackups?: boolean;
-  /** The etcd user of --user is also the one that writes the keys. */
+  /** The etcd user of --user is also used to write keys. */
   writesAsUser?: boolean;
-  /** It takes the state directory of a known cluster only while its daemon runs. */
+  /** The command uses the state directory of a known cluster only while that cluster's daemon is running. */
   needsRunningDaemon?: boolean;
-  /** It also takes the NATS of a known daemon. Other commands do without the daemon, and --nats would give their work to a fleet. */
+  /**
+   * The command also uses the NATS connection of a known daemon. Other commands do not, because --nats would pass their work to a fleet.
+   */
   takesNats?: boolean;
-  /** Its standard error is a log for programs, unless it is a terminal. */
+  /** The command writes a structured log to standard error, unless standard error is a terminal. */
   logs?: boolean;
-  /** It runs until it is stopped, and sends alerts whose commands may be pasted on other hosts. */
+  /** The command runs until it is stopped. Its alerts suggest commands that users may paste on other hosts. */
   isDaemon?: boolean;
-  /** It has the captured changes uploaded before it reads the backups (`store/flush-captured.ts`). */
+  /** The command asks the daemon to upload its backlog before it reads the backups (`store/flush-captured.ts`). */
   flushes?: boolean;
-  /** It logs in on the hosts of --ssh, so saved hosts apply only if the endpoints belong to their cluster. */
+  /** The command logs in to the hosts of --ssh, so the saved hosts apply only if the endpoints belong to the same cluster. */
   logsInOnHosts?: boolean;
-  /** It decrypts objects with the keys of this host's API server, unless a flag names other keys. */
+  /** The command decrypts Kubernetes objects with the keys of this host's API server, unless a flag names other keys. */
   findsApiServerKeys?: boolean;
-  /** It needs the receivers of notifications that `init` saved. */
+  /** The command needs the notification receivers that `init` saved. */
   needsSavedReceivers?: boolean;
-  /** Its flags are settings to save, so the off-site store that they name is not opened for it. */
+  /** The command only saves its flags as settings, so the off-site store that they name is not opened in advance. */
   savesSettings?: boolean;
-  /** What it has changed is copied to the off-site store after it has succeeded, because no daemon may be running. */
+  /** After the command succeeds, its backup or pins are copied to the off-site store, because there may be no daemon to copy them. */
   copiesOffsite?: 'backup' | 'pins' | undefined;
-  /** The off-site store may be its target, so its failures do not suggest reading from there. */
+  /** The command may write to the off-site store, so its error messages do not suggest reading from that store. */
   mayWriteOffsite?: boolean;
   /** The flags that have no effect in this call. The user is warned if one of them is given. */
   idle?: readonly IdleFlags[];

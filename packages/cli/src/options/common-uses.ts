@@ -24,13 +24,13 @@ export const CONSOLE_SCOPE = {
 } as const;
 
 export const STORE_BESIDE_FILE: IdleFlags = {
-  // The section of the repository also has --temp-dir, in which a packed file is opened.
+  // The repository's help section is not listed as a whole, because it includes --temp-dir, which is needed to unpack a file.
   options: ['storageProvider', 'bucket', 'clusterName', 'destination', 'layout', 'storeAsOf'],
   sections: ['store'],
-  because: { en: 'a file is read, not a repository', zh: '读取的是文件，而不是仓库' },
+  because: { en: 'the command reads a file, not a repository', zh: '读取的是文件，而不是仓库' },
 };
 
-/** Declares the flags of etcd idle in a call that lacks `flag`, with which the command would read the running cluster. */
+/** Declares that the etcd connection flags have no effect without `flag`, which makes the command read the running cluster. */
 export function etcdIdleWithout(flag: string): IdleFlags {
   return {
     sections: ['etcd'],
@@ -41,14 +41,17 @@ export function etcdIdleWithout(flag: string): IdleFlags {
   };
 }
 
-/** Returns the flags for the history of a restored database that the other flags make idle. */
+/** Returns the history flags of a restore that have no effect in combination with the other flags. */
 export function idleHistoryFlags(options: { keepHistory?: unknown; autoCompactionRetention?: unknown }): IdleFlags[] {
   if (isOn(options, 'keepHistory')) {
-    const because = { en: '--keep-history decides the history', zh: '历史由 --keep-history 决定' };
+    const because = { en: '--keep-history takes precedence', zh: '历史由 --keep-history 决定' };
     return [{ options: ['autoCompactionMode', 'autoCompactionRetention'], because }];
   }
   return idleIf(!isOn(options, 'autoCompactionRetention'), {
     options: ['autoCompactionMode'],
-    because: { en: 'it is the unit of --auto-compaction-retention', zh: '它只是 --auto-compaction-retention 的单位' },
+    because: {
+      en: 'it only sets the unit of --auto-compaction-retention',
+      zh: '它只是 --auto-compaction-retention 的单位',
+    },
   });
 }

@@ -16,7 +16,7 @@ import { writerFlags } from './writer-options.ts';
 
 const { endpoints, cacert, cert, key, insecureSkipTlsVerify, etcdUsername, etcdPasswordFile } = etcdFlags;
 const ETCD = { endpoints, cacert, cert, key, insecureSkipTlsVerify };
-// The arguments of --identity-command may contain a token, so only the file is repeated.
+// Suggested commands repeat only --identity-file, because the arguments of --identity-command may contain a token.
 const { identityFile } = identityFlags;
 const GROUPS = {
   backups: { ...fileSourceFlags, ...repositoryFlags, ...asOfFlags, ...destinationFlags, ...layoutFlags, identityFile },
@@ -29,16 +29,16 @@ const GROUPS = {
 type Options = Record<string, unknown>;
 
 /**
- * Returns the flags that lead to the same place from any directory and any shell. Unlike `reachFlags`, they include what came from
- * variables, files or the spec of a cluster.
+ * Returns the flags that select the same backups or cluster from any directory and any shell. Unlike `reachFlags`, the result includes
+ * settings from environment variables, files and the spec of a cluster.
  */
 export function connectionFlags(group: keyof typeof GROUPS, options: object): string[] {
   const given = withAbsolutePaths(options, GROUPS[group]);
   const { storageProvider = 'Local', bucket, fromFile, dataDir, etcdUsername: user } = options as Options;
-  // With the default bucket, a repair finds the repository of the daemon.
+  // The default bucket needs no flag, because `recover` then finds the daemon's repository by itself.
   const isFound = group === 'repository' && bucket === repositoryFlags.bucket.defaultValue;
   if (isFound || storageProvider !== 'Local' || (fromFile ?? dataDir) !== undefined) given['bucket'] = bucket;
-  // Commands write only as a user that is named for it.
+  // Commands write keys only as the user of --write-username.
   if (given['writeUsername'] === undefined && typeof user === 'string') {
     given['writeUsername'] = given['etcdPasswordFile'] === undefined ? user.split(':')[0] : user;
     given['writePasswordFile'] = given['etcdPasswordFile'];
@@ -46,7 +46,7 @@ export function connectionFlags(group: keyof typeof GROUPS, options: object): st
   return flagWords(given, GROUPS[group]);
 }
 
-/** Returns the flags with which an undelete or rollback reaches the same backups and cluster. Its request names the destination. */
+/** Returns the flags with which an undelete or rollback uses the same backups and cluster. The copy destination is part of its request. */
 export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefined = currentCall()): string[] {
   const { destination: _, ...given } = options as Options;
   if (given['nats'] !== undefined) {
@@ -67,8 +67,8 @@ export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefi
 }
 
 /**
- * Leaves out what the printed command will read from the file of `init` again. The cluster's name stays, so that the
- * file of another cluster is not applied. A program may run the command elsewhere, so JSON keeps every setting.
+ * Omits the settings that the printed command will read again from the configuration file of `init`. The cluster name is kept, so that
+ * another cluster's file is not applied. JSON output keeps every setting, because a program may run the command on another machine.
  */
 function withoutSaved(options: Options & SavedOptions, call: Pick<Call, 'settings'> | undefined): Options {
   const { savedByInit: saved, configPath, output } = options;

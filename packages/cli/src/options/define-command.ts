@@ -5,7 +5,7 @@ import type { Flag } from './flag.ts';
 import type { StrayWordRule } from './near-misses.ts';
 import type { SavedOptions } from './saved-options.ts';
 
-/** Keyed by the name that the command uses (`dataDir`); the flag is the same in kebab case (`--data-dir`). */
+/** The flags of a command by option key, such as `dataDir`. The flag's name is the key in kebab case (`--data-dir`). */
 export type Flags = Readonly<Record<string, Flag>>;
 
 type ValueOf<F> = F extends Flag<infer Value> ? Value : never;
@@ -35,21 +35,21 @@ export interface Example extends LocalizedText {
   readonly command: string;
 }
 
-/** What the short page of a command or action shows, besides its first three examples. The page must fit one screen. */
+/** The content of the `-h` page of a command or action, apart from its first three examples. The page must fit on one screen. */
 export interface ShortHelp<Key extends string = string> {
-  /** What it does; default: the description of the command. */
+  /** What the command or action does. The default is the description of the command. */
   readonly about?: LocalizedText;
   /** The flags that most calls need. */
   readonly flags: readonly Key[];
-  /** Commands that do a similar job, each with the case in which it is the better one. */
+  /** Commands that do a similar job, each with the situation in which it is the better choice. */
   readonly instead?: readonly Example[];
 }
 
-/** The page of `etcd-ops recover space`. Its examples are those of the command that name the action. */
+/** The help page of an action, such as `etcd-ops recover space`. It shows those examples of the command that use the action. */
 export interface ActionHelp<Key extends string = string> extends ShortHelp<Key> {
   /** What follows the action on the command line: `<name>...`. */
   readonly argument?: string;
-  /** Half a line for the page of the command. */
+  /** A short summary for the list of actions on the command's help page. */
   readonly summary: LocalizedText;
   readonly about: LocalizedText;
 }
@@ -86,7 +86,7 @@ export interface ResolvedCall {
   readonly read?: (text: string, form: 'word') => string;
 }
 
-/** A command that a report or a failure of the current call suggests. */
+/** A command that a report or an error message of the current call suggests. */
 export interface Suggestion {
   /** Its first argument, such as `quorum` in `recover quorum`. */
   readonly action: string;
@@ -94,19 +94,19 @@ export interface Suggestion {
   readonly isRepeated: boolean;
 }
 
-/** The definition of a command. `Options` is the type in which its functions get the values of its flags. */
+/** The definition of a command. `Options` is the type of the parsed flag values that its functions receive. */
 export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOptions> {
   readonly name: string;
   /** The command whose section of the configuration file also applies to this one. */
   readonly aliasOf?: string;
   /** The heading under which `etcd-ops help all` lists the command. */
   readonly task: TaskName;
-  /** Half a line for lists of commands, without a full stop. */
+  /** A short summary for lists of commands, without a full stop. */
   readonly summary: LocalizedText;
   /** Full sentences for `--help-all` and the manual page. */
   readonly description: LocalizedText;
   readonly argument?: ArgumentSpec;
-  /** The words behind `--` are a program with its arguments. `run` gets them as `more`, and returns its exit code. */
+  /** The words after `--` are a program and its arguments. `run` receives them as `more`, and returns the program's exit code. */
   readonly runsProgram?: boolean;
   readonly flags: F;
   readonly help: CommandHelp<NoInfer<keyof F & string>>;
@@ -114,19 +114,21 @@ export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOpti
   readonly examples: readonly Example[];
   /** Specific exit codes of this command, in addition to 0, 1, 2 and 130. */
   readonly exitCodes?: readonly number[];
-  /** What a call needs, such as backups or a running etcd. Those are found before `run`, and their options are filled in. */
+  /** The resources that a call needs, such as backups or a running etcd. They are located before `run`, and their options are filled in. */
   readonly uses?: (call: CallView<NoInfer<Options>>) => Uses;
-  /** The flags that belong to some actions or to another flag. Elsewhere they get a warning. A test compares this with their help. */
+  /**
+   * The flags that apply only to some actions, or only with another flag. Otherwise they cause a warning. A test checks their help texts.
+   */
   readonly flagScopes?: readonly FlagScope<NoInfer<keyof F & string>>[];
-  /** The flags that this command takes from the current call when a report or a failure suggests it. */
+  /** The flags that this command copies from the current call when a report or an error message suggests this command. */
   readonly inherits?: (suggestion: Suggestion) => Flags;
-  /** Replaces saved settings that do not fit this call. It runs before the cluster is looked for. */
+  /** Replaces saved settings that do not apply to this call. It runs before the cluster is located. */
   readonly overrideSettings?: (call: CallView<NoInfer<Options>>) => NoInfer<Options>;
-  /** Guesses what a word without a flag was meant for. The first rule with an answer counts. */
+  /** Rules that guess what the user meant by an unexpected positional argument. The first rule that matches is used. */
   readonly strayWords?: readonly StrayWordRule[];
-  /** Says what to write instead of an unknown flag, where the most similar flag would be a wrong guess. */
+  /** Returns a hint for an unknown flag, for cases in which the most similar flag name would be a wrong suggestion. */
   readonly flagHint?: (spelling: string) => LocalizedText | undefined;
-  /** A recovery gets more of a tight disk. The default is `routine`. */
+  /** The purpose of the call. When disk space is short, a recovery may use more of it. The default is `routine`. */
   readonly purpose?: (options: NoInfer<Options>) => Purpose;
   /** Validates the raw call, for mistakes that the merged options hide, such as a flag that was given twice. */
   readonly check?: (call: ResolvedCall) => UsageProblem[];
@@ -134,7 +136,7 @@ export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOpti
   run(options: OptionsOf<F>, argument: string | undefined, more: readonly string[]): Promise<number | void>;
 }
 
-/** A command as the general code sees it: for parsing, preparing a call, help, completion and the manual. */
+/** The view of a command that the shared code uses for parsing, preparing a call, help, completion and the manual. */
 export type Command = Omit<CommandSpec<Flags, Readonly<Record<string, unknown>>>, 'run'>;
 
 export interface RunnableCommand extends Command {
@@ -142,11 +144,11 @@ export interface RunnableCommand extends Command {
 }
 
 /**
- * Single source for the description of a command. Its flags, their other spellings, `ETCD_OPS_*` variables, configuration keys, help in
- * both languages, completion and docs/COMMANDS.md are derived from it.
+ * Defines a command. Its flags and their aliases, the `ETCD_OPS_*` environment variables, the configuration keys, the help in both
+ * languages, shell completion and docs/COMMANDS.md are all derived from this definition.
  */
 export function defineCommand<const F extends Flags>(spec: CommandSpec<F>): RunnableCommand {
-  // The flags that define the type of the options also parsed them.
+  // The cast is safe, because the options are parsed by the same flags that define their type.
   return spec as unknown as RunnableCommand;
 }
 
@@ -155,7 +157,7 @@ export function flagName(key: string): string {
   return key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-/** Converts a flag name such as `data-dir` to its variable, `ETCD_OPS_DATA_DIR`. */
+/** Converts a flag name such as `data-dir` to its environment variable, `ETCD_OPS_DATA_DIR`. */
 export function variableName(name: string): string {
   return `ETCD_OPS_${name.toUpperCase().replaceAll('-', '_')}`;
 }

@@ -1,13 +1,13 @@
 import type { OptionsOf } from './define-command.ts';
 import { text } from './flag.ts';
 
-/** Selects one of the stores of a cluster; for commands that use a repository in place. */
+/** Selects one of the stores of a cluster, for commands that work directly on a repository. */
 export const destinationFlags = {
   destination: text({
     section: 'repository',
     value: 'name',
-    defaultText: { en: 'the main store', zh: '主存储' },
-    en: 'use this copy of the backups: offsite-copy after `init`, or a destination that the main store records',
+    defaultText: { en: 'the primary store', zh: '主存储' },
+    en: 'use this copy of the backups: offsite-copy if `init` set it up, or a destination that is recorded in the primary store',
     zh: '使用备份的该副本：`init` 设置的 offsite-copy，或主存储中记录的副本位置',
   }),
 };

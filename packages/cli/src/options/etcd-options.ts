@@ -10,14 +10,14 @@ export const etcdAccessFlags = {
     short: 'e',
     value: 'urls',
     defaultText: { en: '127.0.0.1:2379', zh: '127.0.0.1:2379' },
-    en: 'endpoints of one cluster; without a scheme, https if certificates are given, else http',
+    en: 'etcd endpoints of one cluster; the scheme defaults to https with certificates, else http',
     zh: 'etcd endpoints；未写协议时，提供了证书则用 https，否则用 http',
   }),
   cacert: file({
     field: 'tls.caFile',
     section: 'etcd',
     aliases: ['ca-cert', 'ca-cert-file', 'trusted-ca-file'],
-    en: 'CA of the servers (PEM)',
+    en: 'CA certificate of etcd (PEM)',
     zh: 'etcd CA 证书（PEM）',
   }),
   cert: file({
@@ -40,14 +40,14 @@ export const etcdAccessFlags = {
     en: 'skip verification of server certificates',
     zh: '跳过服务器证书验证',
     warning: {
-      en: 'certificates are not verified: anybody on the way can read and change the backup',
+      en: 'certificates are not verified, so a man in the middle could read and change the backup',
       zh: '未验证证书：中间人可能读取并篡改备份',
     },
   }),
   insecureTransport: boolean({
     section: 'etcd',
     default: true,
-    en: "allow plain text; false: endpoints without a scheme use https, verified by --cacert or the system's CAs, and http:// is refused",
+    en: "allow unencrypted connections; if false, http:// is refused, and endpoints without a scheme use https, verified by --cacert or the system's CAs",
     zh: '未写协议且未提供证书时是否允许明文；false：未写协议的 endpoint 一律用 https（未给 --cacert 时用系统 CA 验证），http:// 会被拒绝',
   }),
   etcdUsername: text({
@@ -57,13 +57,13 @@ export const etcdAccessFlags = {
     aliases: ['user'],
     secret: 'behind-colon',
     form: 'user',
-    en: 'etcd user, or user:password; a terminal asks for a missing password; full snapshots need the role root',
+    en: 'etcd user, or user:password; a missing password is prompted for; full snapshots need the root role',
     zh: 'etcd 用户名，或 用户名:密码；未给密码时在终端上询问；全量备份需要 root 角色',
   }),
   etcdPasswordFile: file({
     field: 'auth.passwordFile',
     section: 'etcd',
-    en: 'file with the password',
+    en: 'file that contains the etcd password',
     zh: '保存 etcd 密码的文件',
   }),
   etcdPassword: text({
@@ -72,7 +72,7 @@ export const etcdAccessFlags = {
     aliases: ['password'],
     secret: 'whole',
     form: 'verbatim',
-    en: 'password; visible in the process list for a moment, unlike ETCD_OPS_ETCD_PASSWORD and --etcd-password-file',
+    en: 'etcd password; briefly visible in the process list, so prefer ETCD_OPS_ETCD_PASSWORD or --etcd-password-file',
     zh: 'etcd 密码；读取后即从进程列表中抹去，但此前可被看到；建议改用 ETCD_OPS_ETCD_PASSWORD 或 --etcd-password-file',
     notInFile: true,
   }),
@@ -80,7 +80,7 @@ export const etcdAccessFlags = {
     field: 'maintenanceAuth.username',
     section: 'etcd',
     value: 'name',
-    en: 'etcd user with the role root for full snapshots and defragmentation; --etcd-username then only needs to read',
+    en: 'etcd user with the root role for full snapshots and defragmentation; --etcd-username then needs only read access',
     zh: '另一个具有 root 角色的 etcd 用户，用于全量备份与碎片整理；此时 --etcd-username 只需读权限',
   }),
   maintenancePasswordFile: file({

@@ -18,7 +18,7 @@ export function addressOf(endpoint: string): string {
     .replace(/(?<!\/)\/+$/, '');
 }
 
-/** Some commands that connect to etcd have only a part of the flags. */
+/** The connection options. All are optional, because some commands that connect to etcd have only some of the flags. */
 type ConnectionOptions = Partial<EtcdOptions>;
 
 /**
@@ -37,11 +37,11 @@ function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: 
   if (plain.length > 0) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${plain.join(', ')} is plain text, which --insecure-transport false forbids`,
+        en: `${plain.join(', ')} is unencrypted, which --insecure-transport false does not allow`,
         zh: `${plain.join('、')} 是明文连接，而 --insecure-transport false 禁止明文`,
       },
       remedy: {
-        en: 'Write https://, or omit --insecure-transport false.',
+        en: 'Use https://, or omit --insecure-transport false.',
         zh: '请写 https://，或去掉 --insecure-transport false。',
       },
     });
@@ -49,7 +49,7 @@ function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: 
   return endpoints.map((endpoint) => (endpoint.includes('://') ? endpoint : `https://${endpoint}`));
 }
 
-/** Returns the etcd logins. One user may do everything, or capture has a read-only user and maintenance has one with the role root. */
+/** Returns the etcd credentials. Either one user does everything, or a read-only user captures changes and a root user does maintenance. */
 function authOf(options: ConnectionOptions): Pick<EtcdSpec, 'auth' | 'maintenanceAuth'> {
   const auth = credential(options.etcdUsername, options.etcdPasswordFile, '--etcd-password-file');
   const maintenanceAuth = credential(
@@ -61,8 +61,8 @@ function authOf(options: ConnectionOptions): Pick<EtcdSpec, 'auth' | 'maintenanc
 }
 
 /**
- * Drops the etcd users of a configuration if the flags name a user, who then does everything. The configured password files may be on
- * another host.
+ * Removes the etcd users from a configuration if the flags name a user, which is then used for everything. The password files of the
+ * configured users may exist only on another host.
  */
 export function withoutReplacedUsers(
   configured: ClusterSpec,
@@ -82,17 +82,17 @@ function credential(
   if (passwordFile !== undefined) return { username, passwordFile: resolve(passwordFile) };
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `The user ${username.split(':', 1)[0]} has no password`,
+      en: `No password was given for the etcd user ${username.split(':', 1)[0]}`,
       zh: `用户 ${username.split(':', 1)[0]} 没有密码`,
     },
     remedy: {
-      en: `Give ${flag}; a password on the command line would be visible to everybody on the host.`,
+      en: `Use ${flag}. A password on the command line would be visible to every user of the host.`,
       zh: `请给出 ${flag}；写在命令行上的密码会被本机所有用户看到。`,
     },
   });
 }
 
-/** Returns the flags that lead to a configured cluster: the opposite of `etcdSpecOf`. */
+/** Returns the options that connect to a configured cluster. This is the inverse of `etcdSpecOf`. */
 export function optionsOfEtcd(spec: ClusterSpec): Readonly<Record<string, unknown>> {
   return optionsOfFields(etcdAccessFlags, spec);
 }

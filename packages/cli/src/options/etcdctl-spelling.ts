@@ -3,7 +3,7 @@ import { beforeDashes, HELP_FLAGS } from './read-arguments.ts';
 
 export interface Respelt {
   readonly args: readonly string[];
-  /** Tells the user how the arguments were interpreted. */
+  /** A note for the user on how the arguments were interpreted. */
   readonly note?: LocalizedText;
 }
 
@@ -14,7 +14,7 @@ const ETCDCTL_COMMANDS: ReadonlySet<string> = new Set(
   ),
 );
 
-/** Commands of etcd-ops that do the same work. */
+/** Maps commands of etcdctl to the etcd-ops commands that do the same job. */
 const EQUIVALENT_COMMANDS: Readonly<Record<string, string>> = {
   alarm: 'recover space',
   compaction: 'recover space',
@@ -47,7 +47,7 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
     {
       message: { en: `${first} is a command of etcdctl`, zh: `${first} 是 etcdctl 的命令` },
       remedy: {
-        en: `${ours === undefined ? 'Type' : `Type etcd-ops ${ours}, or`} etcdctl ${first} ...; \`etcd-ops help all\` lists what etcd-ops does.`,
+        en: `${ours === undefined ? 'Run' : `Run etcd-ops ${ours}, or`} etcdctl ${first} ...; \`etcd-ops help all\` lists the commands of etcd-ops.`,
         zh: `请用 ${ours === undefined ? '' : `etcd-ops ${ours}，或 `}etcdctl ${first} ...；\`etcd-ops help all\` 列出 etcd-ops 的全部子命令。`,
       },
     },
@@ -55,8 +55,8 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
 }
 
 /**
- * Moves the command to the front, because etcdctl and kubectl allow flags before it. A word that follows a flag may be its value, so other
- * words are preferred.
+ * Moves the command to the front, because etcdctl and kubectl allow flags before the command. A word directly after a flag may be that
+ * flag's value, so it is taken as the command only if no other word matches.
  */
 function withCommandFirst(args: readonly string[], isOurs: (name: string) => boolean): Respelt {
   if (/^(?:-[hv]|--help|--help-all|--version)$/.test(args[0]!)) return { args };
@@ -83,7 +83,7 @@ function respellSnapshot(args: readonly string[], at: number): Respelt {
           zh: 'etcd-ops 把备份保存在仓库中，而不是单个文件',
         },
         remedy: {
-          en: `\`etcd-ops restore --to-file ${saved}\` writes such a file from the backups. If there are none yet, first run etcd-ops snapshot --once --bucket <folder> with the same flags.`,
+          en: `\`etcd-ops restore --to-file ${saved}\` writes a snapshot file from the backups. If there are no backups yet, first run etcd-ops snapshot --once --bucket <folder> with the same flags.`,
           zh: `\`etcd-ops restore --to-file ${saved}\` 可从备份写出这样的文件。若还没有备份，请先运行 etcd-ops snapshot --once --bucket <目录>，其余参数不变。`,
         },
       },
@@ -97,7 +97,7 @@ function respellSnapshot(args: readonly string[], at: number): Respelt {
     throw new UsageError([
       {
         message: { en: `snapshot ${verb} needs a file`, zh: `snapshot ${verb} 需要一个文件` },
-        remedy: { en: `Write etcd-ops ${command.join(' ')}.`, zh: `请写 etcd-ops ${command.join(' ')}。` },
+        remedy: { en: `Run etcd-ops ${command.join(' ')}.`, zh: `请写 etcd-ops ${command.join(' ')}。` },
       },
     ]);
   }
@@ -105,7 +105,7 @@ function respellSnapshot(args: readonly string[], at: number): Respelt {
   return {
     args: [...command, ...rest],
     note: {
-      en: `snapshot ${verb} ${file} is taken for: ${said} ...`,
+      en: `snapshot ${verb} ${file} is interpreted as: ${said} ...`,
       zh: `snapshot ${verb} ${file} 视为：${said} ...`,
     },
   };

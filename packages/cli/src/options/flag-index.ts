@@ -11,14 +11,16 @@ export interface NamedFlag {
   readonly flag: Flag;
 }
 
-/** Without a default, it adds nothing to the options of a command unless it is given. */
+/** The --verbose flag for commands that do not define it. It has no default, so it adds no option unless it is given. */
 const impliedVerbose: Flag = { ...verboseFlags.verbose, defaultValue: undefined };
 
-/** Each key of a configuration file is looked up in several commands, and naming their flags again would take a tenth of a short call. */
+/** Caches the results of `flagsOf`, which is called for each key of a configuration file. Without it, a short command is 10 % slower. */
 const namedFlags = new WeakMap<Flags, readonly NamedFlag[]>();
 const settingNames = new WeakMap<readonly NamedFlag[], ReadonlyMap<string, NamedFlag>>();
 
-/** Returns every flag of a command. That includes `--config`, and `--verbose` if it works on a cluster, unless it defines its own. */
+/**
+ * Returns every flag of a command. Adds `--config`, and `--verbose` for commands that work on a cluster, unless the command defines them.
+ */
 export function flagsOf({ flags }: Pick<Command, 'flags'>): readonly NamedFlag[] {
   if (!namedFlags.has(flags)) namedFlags.set(flags, nameFlags(flags));
   return namedFlags.get(flags)!;
@@ -39,7 +41,7 @@ export function readsConfigFile(command: Pick<Command, 'flags'>): boolean {
   return !('config' in command.flags);
 }
 
-/** Index by every spelling, without leading dashes. */
+/** Indexes flags by their names and aliases, without leading dashes. */
 export function flagsByName(flags: readonly NamedFlag[]): Map<string, NamedFlag> {
   const byName = new Map<string, NamedFlag>();
   for (const named of flags) {
@@ -48,7 +50,7 @@ export function flagsByName(flags: readonly NamedFlag[]): Map<string, NamedFlag>
   return byName;
 }
 
-/** Index by every name in variables and configuration files, without leading dashes. */
+/** Indexes flags by the names that environment variables and configuration files use, without leading dashes. */
 export function settingsByName(flags: readonly NamedFlag[]): ReadonlyMap<string, NamedFlag> {
   if (!settingNames.has(flags)) settingNames.set(flags, indexSettings(flags));
   return settingNames.get(flags)!;
@@ -74,7 +76,7 @@ export function shortForms({ short, otherShort }: Flag): string[] {
   return [short, otherShort].filter((one) => one !== undefined);
 }
 
-/** Returns the default in the notation of users; undefined when there is none. */
+/** Returns the default value as a user would type it, or undefined if there is no default. */
 export function writtenDefault({ defaultValue }: Flag): string | undefined {
   if (typeof defaultValue === 'string') return defaultValue;
   if (typeof defaultValue === 'number' || typeof defaultValue === 'boolean') return String(defaultValue);

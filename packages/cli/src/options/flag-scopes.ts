@@ -11,13 +11,13 @@ export function flagsOutOfScope(
   return flagScopes.flatMap((scope) => {
     if ('actions' in scope) {
       const because = {
-        en: `that is only for ${name} ${scope.actions.join(', ')}`,
+        en: `only for use with ${name} ${scope.actions.join(', ')}`,
         zh: `仅适用于 ${name} ${scope.actions.join('、')}`,
       };
       return scope.actions.includes(action) ? [] : { ...scope, because };
     }
     const flags = scope.needs.map((key) => `--${flagName(key)}`);
-    const because = { en: `that needs ${flags.join(' or ')}`, zh: `需要同时指定 ${flags.join(' 或 ')}` };
+    const because = { en: `only for use with ${flags.join(' or ')}`, zh: `需要同时指定 ${flags.join(' 或 ')}` };
     return scope.needs.some((key) => (options[key] ?? false) !== false) ? [] : { ...scope, because };
   });
 }

@@ -1,10 +1,10 @@
 import { flagName, type Flags } from './define-command.ts';
 import { type Flag, directory } from './flag.ts';
 
-/** Stands for any flag that takes a value, where only its name matters. */
+/** A placeholder definition for a flag that takes a value. It is used where only the flag's name matters. */
 export const ANY_VALUE = directory({ en: '', zh: '' });
 
-/** Converts options back into command-line arguments, and omits those that have their default value. They hold no password. */
+/** Converts options back into command-line arguments. Omits options that have their default value, and never includes a password. */
 export function flagWords(options: object, flags: Flags): string[] {
   return Object.entries(flags).flatMap(([key, flag]) => {
     const { defaultValue, readTime } = flag;
@@ -13,7 +13,7 @@ export function flagWords(options: object, flags: Flags): string[] {
     const name = `--${flagName(key)}`;
     if (value === true) return [name];
     if (readTime !== undefined) return [name, new Date(value as number).toISOString()];
-    // Beside a file with the password, a colon belongs to the user's name.
+    // With a password file, a colon is part of the user name, and does not introduce a password.
     const isWhole = key === 'etcdUsername' && 'etcdPasswordFile' in options && options.etcdPasswordFile !== undefined;
     return (Array.isArray(value) ? value : [value]).flatMap((one) => [
       name,
@@ -22,7 +22,7 @@ export function flagWords(options: object, flags: Flags): string[] {
   });
 }
 
-/** Removes the password behind a user's name, and the login in a URL. An address of NATS needs no scheme to have one. */
+/** Removes the password from `user:password`, and the credentials from a URL. A NATS address can have credentials even without a scheme. */
 export function withoutLogin(key: string, { secret }: Flag, text: string): string {
   if (secret !== undefined) return text.split(':')[0]!;
   if (key === 'nats') return text.replaceAll(/(^|,)(\w+:\/\/)?[^,]*@/g, '$1$2');

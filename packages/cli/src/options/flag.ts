@@ -24,14 +24,16 @@ export type SpecField = {
   [Name in keyof ClusterSpec]-?: Name | `${Name}.${FieldsIn<ClusterSpec[Name]>}`;
 }[keyof ClusterSpec];
 
-/** Description of a flag of any kind; source for help, completion, variables, configuration keys and docs/COMMANDS.md. */
+/**
+ * The definition of a flag of any type. Help, completion, environment variables, configuration keys and docs/COMMANDS.md derive from it.
+ */
 export interface FlagSpec extends LocalizedText {
   /** Placeholder for its value in help: `--data-dir <path>`. */
   readonly value?: string;
   readonly short?: string;
-  /** Other spellings of the same flag: those of the Go etcd-ops, etcdctl and gardener. */
+  /** Aliases of the flag, for compatibility with the Go etcd-ops, etcdctl and gardener. */
   readonly aliases?: readonly string[];
-  /** Heading in help; default: that of the command itself. */
+  /** The help section that lists the flag. By default, the flag is listed among the command's own options. */
   readonly section?: SectionName;
   /** Names of flags that cannot be combined with this one. */
   readonly conflicts?: readonly string[];
@@ -42,11 +44,11 @@ export interface FlagSpec extends LocalizedText {
   readonly widened?: { readonly by: string; readonly to: string };
   /** The flag that gets the number after an `@`. With `timeline`, `--revision 184467@2` also sets `--timeline 2`. */
   readonly behindAt?: string;
-  /** Text in help instead of the plain default. */
+  /** The text that help shows instead of the raw default value. */
   readonly defaultText?: LocalizedText;
   /** Printed to standard error when the flag is used. */
   readonly warning?: LocalizedText;
-  /** Like `warning`, but computed from the options. `origin` is the flag, variable or line of the file that set the value. */
+  /** Like `warning`, but computed from the options. `origin` is the flag, environment variable or line of the file that set the value. */
   readonly note?: (origin: string, options: Readonly<Record<string, unknown>>) => LocalizedText | undefined;
   /** Shell completion for its value. */
   readonly completes?: 'file' | 'directory';
@@ -56,13 +58,13 @@ export interface FlagSpec extends LocalizedText {
   readonly form?: ValueForm;
   /** Accepted on the command line and in the environment only, not in the configuration file. */
   readonly notInFile?: boolean;
-  /** Accepted on the command line only: in variables and configuration files its name means another flag. */
+  /** Accepted on the command line only, because its name means another flag in environment variables and configuration files. */
   readonly lineOnly?: boolean;
   /** An exception to `lineOnly`: the values for which the command's own section of the configuration file may set this flag. */
   readonly claims?: (text: string) => boolean;
-  /** Aliases that apply only to variables and configuration files, because on this command's line they name another flag. */
+  /** Aliases for environment variables and configuration files only, because on this command's command line they name another flag. */
   readonly settingNames?: readonly string[];
-  /** Value when none follows: `--flag` at the end of the line or before another flag. */
+  /** The value to use if the flag has none, because it is at the end of the line or directly before another flag. */
   readonly bare?: string;
   /** For a preset: maps each value of this flag to new defaults of other options. */
   readonly implies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -70,7 +72,9 @@ export interface FlagSpec extends LocalizedText {
   readonly otherShort?: string;
   /** The field of a cluster's spec that gets the value; see `spec-fields.ts`. */
   readonly field?: SpecField;
-  /** The value, such as `never`, that sets another field `to` its value for off instead. Any other value sets that field to `otherwise`. */
+  /**
+   * A special `value`, such as `never`, that turns a feature off by setting `field` to `to`. Any other value sets `field` to `otherwise`.
+   */
   readonly off?: { value: string | number; field: SpecField; to: false | 0; otherwise?: true };
 }
 
@@ -83,9 +87,9 @@ export interface Flag<Value = unknown> extends FlagSpec {
   readonly defaultValue?: Value;
   /** @throws ValueError that describes a valid value. */
   parse(text: string): Value;
-  /** A time flag has this function, which also returns the zone in which the time was read. */
+  /** Parses the value of a time flag, and also returns the time zone in which it was interpreted. */
   readonly readTime?: (text: string) => TypedTime;
-  /** The option that also gets the value as it was typed. */
+  /** The key of another option that receives the unparsed value. */
   readonly textOption?: string;
 }
 
@@ -111,7 +115,7 @@ export function text(spec: FlagSpec): Flag<string | undefined> {
   return flagOf<string | undefined>({ value: 'text', ...spec }, 'value', isOneLine(spec) ? parseWord : parseText);
 }
 
-/** The name of a cluster, which is also that of its repository. */
+/** Defines a flag for the name of a cluster, which is also the name of its repository. */
 export function clusterName(spec: Defaulted<string>): Flag<string>;
 export function clusterName(spec: FlagSpec): Flag<string | undefined>;
 export function clusterName(spec: FlagSpec): Flag<string | undefined> {
@@ -160,7 +164,7 @@ export function duration(spec: FlagSpec & { readonly default?: string }): Flag<n
   return flagOf<number | undefined>({ value: 'duration', form: 'ascii', ...rest, ...shown }, 'value', parseDuration);
 }
 
-/** Defines a flag for a time in milliseconds since the epoch. `10m` and `14:03` lie in the past, unless `direction` says otherwise. */
+/** Defines a flag for a time, parsed into milliseconds since the epoch. `10m` and `14:03` are in the past, unless `direction` is set. */
 export function time({ direction, ...spec }: FlagSpec & Pick<TimeContext, 'direction'>): Flag<number | undefined> {
   const read = (given: string): TypedTime => parseTime(given, { nowMs: Date.now(), direction });
   const parse = (given: string): number => read(given).timeMs;
@@ -183,7 +187,10 @@ export function choice<const Choice extends string>(
     // Choices ignore case.
     const found = choices.find((one) => one.toLowerCase() === given.toLowerCase());
     if (found === undefined) {
-      throw new ValueError({ en: `It is one of ${choices.join(', ')}.`, zh: `只能是 ${choices.join('、')} 之一。` });
+      throw new ValueError({
+        en: `The value must be one of ${choices.join(', ')}.`,
+        zh: `只能是 ${choices.join('、')} 之一。`,
+      });
     }
     return found;
   };
@@ -200,12 +207,12 @@ export function list(spec: FlagSpec): Flag<string[] | undefined> {
   return flagOf<string[] | undefined>({ value: 'list', ...spec }, 'list', parseList);
 }
 
-/** Endpoints of etcd, and repeatable. */
+/** Defines a repeatable flag for etcd endpoints. */
 export function endpoints(spec: FlagSpec): Flag<string[] | undefined> {
   return flagOf<string[] | undefined>({ value: 'urls', form: 'ascii', ...spec }, 'list', parseEndpoints);
 }
 
-/** Files on this host, comma separated and repeatable. */
+/** Defines a repeatable flag for comma-separated paths of local files. */
 export function files(spec: FlagSpec): Flag<string[] | undefined> {
   const parse = (given: string): string[] => parseList(given).map(parsePath);
   return flagOf<string[] | undefined>({ value: 'files', ...spec }, 'list', parse);
@@ -221,25 +228,25 @@ export function boolean(spec: FlagSpec & { readonly default?: boolean }): Flag<b
   return flagOf<boolean>({ default: false, form: 'ascii', ...spec }, 'boolean', parseBoolean);
 }
 
-/** A switch that is undefined unless it is given, because its default depends on what the command finds. */
+/** Defines a switch that is undefined unless it is given, because the command chooses its default at run time. */
 export function optionalBoolean(spec: FlagSpec): Flag<boolean | undefined> {
   return flagOf<boolean | undefined>({ form: 'ascii', ...spec }, 'boolean', parseBoolean);
 }
 
-/** A flag of another tool that has no effect here: it is accepted with its value, and `en`/`zh` explain why it is not needed. */
+/** Defines a flag that is accepted only for compatibility with another tool. It has no effect, and `en` and `zh` explain why. */
 export function unneeded(spec: FlagSpec): Flag<undefined> {
   return flagOf<undefined>({ value: 'value', form: 'verbatim', ...spec }, 'unneeded', () => undefined);
 }
 
-/** A release of etcd with its patch number. */
+/** Defines a flag for a full etcd version, including the patch number. */
 export function etcdRelease(spec: FlagSpec): Flag<string | undefined> {
   return flagOf<string | undefined>({ value: 'release', ...spec }, 'value', (given) => {
     if (/^v?3\.\d+\.\d+$/.test(given)) return given;
-    throw new ValueError({ en: 'Write the whole release, such as 3.5.16.', zh: '请写完整的版本号，如 3.5.16。' });
+    throw new ValueError({ en: 'Specify the full version, such as 3.5.16.', zh: '请写完整的版本号，如 3.5.16。' });
   });
 }
 
-/** A revision as etcdctl takes it: also as --rev, and 0 is the newest. */
+/** Defines a flag for a revision. As in etcdctl, it has the alias --rev, and 0 means the latest revision. */
 export function revision(spec: FlagSpec): Flag<number | undefined> {
   const flag = count({ value: 'revision', aliases: ['rev'], ...spec });
   return { ...flag, parse: (given) => flag.parse(given) || undefined };

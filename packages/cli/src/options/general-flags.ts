@@ -17,7 +17,7 @@ export const outputFlags = { output: { ...formats, parse: parseFormat } };
 function parseFormat(given: string): ReturnType<typeof formats.parse> {
   if (/^[^=]*[./]/.test(given)) {
     throw new ValueError({
-      en: 'It names a format, table or json, and no file. `etcd-ops restore --to-file FILE` writes a backup as a snapshot file.',
+      en: 'This flag selects a format (table or json), not a file. To write a backup to a snapshot file, run `etcd-ops restore --to-file FILE`.',
       zh: '它指定的是格式（table 或 json），而不是文件。`etcd-ops restore --to-file FILE` 可把备份写成快照文件。',
     });
   }
@@ -25,10 +25,10 @@ function parseFormat(given: string): ReturnType<typeof formats.parse> {
 }
 
 export const verboseFlags = {
-  verbose: boolean({ section: 'general', en: 'also print the details', zh: '同时输出详细信息' }),
+  verbose: boolean({ section: 'general', en: 'print more details', zh: '同时输出详细信息' }),
 };
 
-/** For every command that transfers much data. `ProgressLine` takes the value. */
+/** The --progress flag of every command that transfers a lot of data. Its value is passed to `ProgressLine`. */
 export const progressFlags = {
   progress: choice(['auto', 'plain', 'json', 'none'], {
     section: 'general',
@@ -38,7 +38,7 @@ export const progressFlags = {
   }),
 };
 
-/** For every command that destroys or replaces data; prompt with `confirm` of output/confirm.ts. */
+/** The --yes flag of every command that destroys or replaces data. Use `confirm` in output/confirm.ts to prompt the user. */
 export const yesFlags = {
   yes: boolean({
     short: 'y',
@@ -52,7 +52,7 @@ export const yesFlags = {
 /** Added to every command without its own `config` flag. */
 export const configFlag = file({
   section: 'general',
-  en: 'YAML file of settings, named like the flags',
+  en: 'YAML configuration file, whose keys are flag names',
   zh: '从该 YAML 文件读取设置；键名与参数同名',
   notInFile: true,
 });
@@ -63,7 +63,7 @@ const logLevel = { section: 'general', en: 'log level', zh: '日志级别' } as 
 
 export const logFlags = { logLevel: choice(LOG_LEVELS, { ...logLevel, defaultText: { en: 'info', zh: 'info' } }) };
 
-/** For a command that may be a single step on a terminal, where a progress line is enough. */
+/** The log flags of a command that can also run once on a terminal, where a progress line replaces the informational log. */
 export const onceLogFlags = {
   logLevel: choice(LOG_LEVELS, {
     ...logLevel,

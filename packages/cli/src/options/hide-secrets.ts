@@ -44,8 +44,8 @@ function withoutSignatures(text: string): string {
 }
 
 /**
- * Returns a function that masks this call's passwords in a message. Errors quote the values that they refuse, even those of unknown flags.
- * So secrets are recognised by the names of flags and variables, and not by the command's definition.
+ * Returns a function that masks this call's passwords in a message. Error messages quote invalid values, even the values of unknown flags.
+ * Secrets are therefore recognised by the names of flags and environment variables, and not by the command's definition.
  */
 export function secretMask(
   args: readonly string[],

@@ -3,7 +3,7 @@ import { historyOfAutoCompaction, parseHistory, parseQuota } from '@etcd-ops/tex
 import type { OptionsOf } from './define-command.ts';
 import { bytes, choice, text, type Flag } from './flag.ts';
 
-/** Even an empty database is larger than this, so a smaller quota probably lacks its unit. */
+/** Even an empty database is larger than this, so a smaller quota was probably typed without its unit. */
 const QUOTA_BYTES_MIN = 16_384;
 
 const keepHistory: Flag<string | undefined> = {
@@ -11,8 +11,8 @@ const keepHistory: Flag<string | undefined> = {
     section: 'change',
     value: 'all|none|duration|revisions',
     form: 'ascii',
-    defaultText: { en: 'what the cluster had', zh: '与集群当时一致' },
-    en: 'history that the restored database keeps, such as 2h or 10000; all may exceed the quota',
+    defaultText: { en: 'as much as the cluster had', zh: '与集群当时一致' },
+    en: 'how much history the restored database keeps, such as 2h or 10000 (revisions); all may exceed the quota',
     zh: '恢复出的数据库保留多少历史，如 2h 或 10000；all 可能超出配额',
   }),
   parse: (given) => {
@@ -25,8 +25,8 @@ const quotaBackendBytes: Flag<number | undefined> = {
   ...bytes({
     section: 'change',
     aliases: ['embedded-etcd-quota-bytes'],
-    defaultText: { en: "the cluster's, else 2 GiB", zh: '集群的配额，未知时为 2 GiB' },
-    en: 'quota with which the restored etcd will start; history is left out to stay below it',
+    defaultText: { en: "the cluster's quota, else 2 GiB", zh: '集群的配额，未知时为 2 GiB' },
+    en: 'quota with which the restored etcd will start; older history is omitted to stay below the quota',
     zh: '恢复出的 etcd 启动时的配额；为不超出配额，会略去较早的历史',
   }),
   parse: parseQuota,
@@ -35,13 +35,13 @@ const quotaBackendBytes: Flag<number | undefined> = {
     if (!(quota > 0 && quota < QUOTA_BYTES_MIN)) return undefined;
     const meant = `${quota}${quota < 100 ? 'GiB' : 'MiB'}`;
     return {
-      en: `${origin} ${quota} counts bytes, and no database is that small. Did you mean ${meant}?`,
+      en: `${origin} ${quota} is a number of bytes, which is too small for any database. Did you mean ${meant}?`,
       zh: `${origin} ${quota} 的单位是字节，没有这么小的数据库。您是否想写 ${meant}？`,
     };
   },
 };
 
-/** How much history a restored database keeps. The flags for auto compaction are those of etcd and of gardener's tool. */
+/** The flags that set how much history a restored database keeps. The auto-compaction flags match those of etcd and of gardener's tool. */
 export const historyFlags = {
   keepHistory,
   autoCompactionMode: choice(['periodic', 'revision'], {
@@ -54,7 +54,7 @@ export const historyFlags = {
     section: 'change',
     value: 'amount',
     form: 'ascii',
-    en: 'like --keep-history, as etcd writes it: a duration or hours, or revisions; 0 keeps all',
+    en: "like --keep-history, in etcd's notation: a duration, or a number of hours or revisions; 0 keeps all history",
     zh: '作用同 --keep-history，写法与 etcd 相同：时长、小时数或 revision 个数；0 表示全部保留',
   }),
   quotaBackendBytes,
@@ -62,8 +62,8 @@ export const historyFlags = {
 export type HistoryOptions = OptionsOf<typeof historyFlags>;
 
 /**
- * Returns these flags as the fields of a request. `--keep-history` overrides the flags for auto compaction.
- * @throws UsageError for a retention that does not fit its mode.
+ * Converts the history flags to the fields of a request. `--keep-history` overrides the auto-compaction flags.
+ * @throws UsageError if the retention is not valid for the auto-compaction mode.
  */
 export function wantedHistoryOf(options: HistoryOptions): { keepHistory?: string; quotaBackendBytes?: number } {
   const {
@@ -81,7 +81,7 @@ export function wantedHistoryOf(options: HistoryOptions): { keepHistory?: string
   } catch (error) {
     if (!(error instanceof ValueError)) throw error;
     const message = {
-      en: `--auto-compaction-retention ${retention} is not possible in mode ${mode}`,
+      en: `--auto-compaction-retention ${retention} is not valid in mode ${mode}`,
       zh: `${mode} 模式下 --auto-compaction-retention 不能是 ${retention}`,
     };
     throw new UsageError([{ message, remedy: error.said }]);

@@ -1,12 +1,13 @@
 /**
- * Warns once of each "idle" flag: one on the command line that has no effect. The exit code stays. Such a flag is found in three ways:
+ * Warns once about each "idle" flag, which is a flag on the command line that has no effect. The warning does not change the exit code.
+ * Idle flags are detected in three ways:
  *
  * 1. Before the command runs, from its action and its other flags (`flagScopes` and `uses` in its definition).
- * 2. From what the command finds, as when `ensure --revision` has nothing to restore (`noteIdleFlags`).
- * 3. After it has succeeded, because it never read the option. This needs no rule, but a copy of the options counts as reading them all.
- *    The source of a setting tells only that it was typed, so getters record whether the command reads it.
+ * 2. While the command runs, as when `ensure --revision` has nothing to restore (`noteIdleFlags`).
+ * 3. After the command has succeeded, if it never read the option. Getters record each read, so this needs no rule. However, copying the
+ *    options object counts as reading every option.
  *
- * Settings from environment variables and files get no warning, because they also serve other commands.
+ * Settings from environment variables and files cause no warning, because other commands use them too.
  */
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { IdleFlags } from './command-uses.ts';
@@ -20,16 +21,16 @@ export interface IdleNotes {
 
 type Options = Readonly<Record<string, unknown>>;
 
-/** These choose the cluster or shape the output before the command runs, so it need not read them. */
+/** These options select the cluster or the output format before the command runs, so the command itself need not read them. */
 const READ_EARLIER = {
   sections: ['general', 'repository', 'store', 'offsite', 'finding', 'etcd'],
   options: /^(?:nats|stateDir$|clusterName$|likeDaemon$)/,
 };
-const UNREAD = { en: 'this call did not need the setting', zh: '本次执行没有用到该设置' };
+const UNREAD = { en: 'the command did not need this setting', zh: '本次执行没有用到该设置' };
 
 const reporters = new WeakMap<object, IdleFlagReporter>();
 
-/** Warns once of each typed flag that has no effect in this call. */
+/** Warns once about each flag on the command line that has no effect in this call. */
 export class IdleFlagReporter {
   readonly #unreported: Set<Setting>;
   readonly #unread = new Set<string>();
@@ -37,7 +38,7 @@ export class IdleFlagReporter {
   readonly #pending: LocalizedText[] = [];
 
   constructor(settings: Settings, notes: IdleNotes) {
-    // The parser has already warned of the flags that are accepted only for compatibility with other tools.
+    // The parser has already warned about the flags that are accepted only for compatibility with other tools.
     const typed = [...settings.values()].filter(
       ({ source, named }) => source === 'flag' && named.flag.kind !== 'unneeded',
     );
@@ -103,7 +104,7 @@ export class IdleFlagReporter {
 
 /**
  * Lets a running command report flags that have turned out to have no effect.
- * @param options The very object that the command received, and not a copy.
+ * @param options The same object that the command received, not a copy.
  */
 export function noteIdleFlags(options: object, idle: IdleFlags): void {
   reporters.get(options)?.report(idle);

@@ -10,14 +10,14 @@ import { repositoryFlags } from './repository-options.ts';
 export const LOCATE_BACKUPS = { ...repositoryFlags, ...findingFlags };
 export const READ_BACKUPS = { ...LOCATE_BACKUPS, ...identityFlags };
 export const BACKUPS_AND_ETCD = { ...etcdFlags, ...READ_BACKUPS, ...natsFlags, ...natsOpsFlags };
-/** These choose another store of the cluster, or an earlier version of the store. */
+/** These flags select another store of the cluster, or an earlier version of the store. */
 export const STORE_VIEW = { ...asOfFlags, ...destinationFlags };
 
 const clientFlags = Object.fromEntries(
   Object.entries(etcdFlags).filter(([name]) => !/^(?:maintenance|etcdSnapshot|etcdDefrag)/.test(name)),
 );
 
-/** These let a command write keys from the backups to the running cluster. */
+/** These flags let a command write keys from the backups to the running cluster. */
 export const WRITE_BACK = {
   ...READ_BACKUPS,
   ...STORE_VIEW,

@@ -20,13 +20,13 @@ export const settingFlags = {
   bucket: place({
     section: 'repository',
     completes: 'directory',
-    en: 'where the backups are: s3://name, oss://, az://, gs:// or a folder',
+    en: 'backup store: s3://name, oss://, az://, gs:// or a directory',
     zh: '备份位置：s3://名称、oss://、az://、gs:// 或目录',
   }),
   clusterName: clusterName({
     section: 'repository',
     defaultText: {
-      en: 'its name in the bucket, else kubernetes or etcd',
+      en: 'the name found in the bucket, else kubernetes or etcd',
       zh: '它在 bucket 中的名称，否则为 kubernetes 或 etcd',
     },
     en: 'name of the cluster',
@@ -58,7 +58,7 @@ export const initFlags = {
   }),
   role: choice(['host', 'workstation'], {
     notInFile: true,
-    defaultText: { en: 'host where etcd runs', zh: '运行着 etcd 的机器为 host' },
+    defaultText: { en: 'host if etcd runs here', zh: '运行着 etcd 的机器为 host' },
     en: 'a host backs the cluster up; a workstation only reads its backups',
     zh: 'host 负责备份集群；workstation 只记住备份的位置',
   }),
@@ -70,26 +70,26 @@ export const initFlags = {
   }),
   installService: boolean({
     notInFile: true,
-    en: 'install the systemd units and their user, on a host without our deb or RPM',
+    en: 'install the systemd units and their user, on a host without the deb or RPM package of etcd-ops',
     zh: '在未安装 deb 或 RPM 包的主机上安装 systemd 单元及其用户',
   }),
   ...sshFlags,
   ssh: {
     ...sshFlags.ssh,
     lineOnly: true,
-    en: 'a host of etcd: rehearse a recovery without changing anything, and save all hosts for `recover`',
+    en: 'one etcd host: run a recovery drill that changes nothing, and save all hosts for `recover`',
     zh: '一台 etcd 主机：演练恢复（不做任何改动），并保存全部主机供 `recover` 使用',
   },
   overwrite: boolean({
     notInFile: true,
-    en: 'replace the settings of an earlier set-up; no private key is ever removed',
+    en: 'replace the settings of an earlier `init`; private keys are never deleted',
     zh: '替换先前的设置；私钥永远不会被删除',
   }),
   ...settingFlags,
   etcdPassword,
   notifyUrl: {
     ...notifyUrl,
-    en: 'webhook for problems, or none; an address with a token belongs into --notify-url-file',
+    en: 'webhook URL for problems, or none; if it has a token, use --notify-url-file',
     zh: '接收问题通知的 webhook，或 none；含令牌的地址请用 --notify-url-file',
   },
   heartbeatUrl: { ...heartbeatUrl, en: `${heartbeatUrl.en}, or none`, zh: `${heartbeatUrl.zh}，或 none` },
@@ -104,7 +104,7 @@ export const initFlags = {
     section: 'encryption',
     notInFile: true,
     defaultText: { en: '<cluster>-recovery-key.txt', zh: '<集群>-recovery-key.txt' },
-    en: 'where the new recovery key is written',
+    en: 'file to which the new recovery key is written',
     zh: '新恢复密钥的写入位置',
   }),
   encryptionRecipients: {
@@ -114,34 +114,34 @@ export const initFlags = {
   },
   identityFile: {
     ...identityFlags.identityFile,
-    en: 'the recovery key, on a second host or a workstation',
+    en: 'file with the recovery key, to set up another host or a workstation',
     zh: '恢复密钥；用于第二台主机或工作站',
   },
   fingerprint: text({
     section: 'encryption',
     value: 'hash',
     notInFile: true,
-    en: 'confirms the recipients in the bucket; the first host prints it',
+    en: 'fingerprint that verifies the public keys recorded in the bucket; `init` prints it on the first host',
     zh: '用于确认 bucket 中的接收者；由第一台主机输出',
   }),
   rotateKey: file({
     section: 'encryption',
     notInFile: true,
     conflicts: ['identity-file', 'recovery-key-file'],
-    en: 'make the key in this file the recovery key, and give the daemons a new key; run it on each host',
+    en: 'key rotation: make the key in this file the recovery key, and give the daemon a new encryption key; run it on each host',
     zh: '把该文件中的密钥设为恢复密钥，并为守护进程换用新密钥；需在每台主机上运行',
   }),
   controlPlaneFiles: optionalBoolean({
     section: 'files',
     defaultText: { en: 'on for a new cluster', zh: '新集群默认开启' },
-    en: 'back up the certificates, keys and manifests of Kubernetes; --no-control-plane-files declines',
+    en: 'back up the certificates, keys and manifests of Kubernetes; --no-control-plane-files turns this off',
     zh: '备份 Kubernetes 的证书、密钥和清单；--no-control-plane-files 表示不备份',
   }),
   filesRecipients: {
     ...withFilesFlags.filesRecipients,
     section: 'encryption' as const,
     defaultText: { en: 'the recovery key', zh: '恢复密钥' },
-    en: 'public keys (age1...) that the files of Kubernetes are encrypted to',
+    en: 'public keys (age1...) that encrypt the Kubernetes control-plane files',
     zh: 'Kubernetes 的文件加密给哪些公钥（age1...）',
   },
   config: file({
@@ -151,10 +151,10 @@ export const initFlags = {
       en: '/etc/etcd-ops/config.yaml for root, else ~/.config/etcd-ops/config.yaml',
       zh: 'root 为 /etc/etcd-ops/config.yaml，其他用户为 ~/.config/etcd-ops/config.yaml',
     },
-    en: 'the file to write',
+    en: 'configuration file to write',
     zh: '要写入的文件',
   }),
-  yes: { ...yesFlags.yes, en: 'ask nothing, and take the defaults', zh: '不再询问，采用默认值' },
+  yes: { ...yesFlags.yes, en: 'do not prompt; use the defaults', zh: '不再询问，采用默认值' },
   ...outputFlags,
 };
 

@@ -4,19 +4,19 @@ import { file, directory, list, text } from './flag.ts';
 export const joinFlags = {
   startFiles: directory({
     section: 'member',
-    en: 'write files that start the new member here: systemd unit, etcd.env, etcd.conf.yml, static pod',
+    en: "directory for the new member's systemd unit, etcd.env, etcd.conf.yml and static pod",
     zh: '把新成员的启动文件写入该目录：systemd unit、etcd.env、etcd.conf.yml、静态 Pod',
   }),
   startDataDir: text({
     section: 'member',
     value: 'path',
     defaultText: { en: '/var/lib/etcd', zh: '/var/lib/etcd' },
-    en: 'data directory of the new member, for --start-files; {name} is the member',
+    en: "new member's data directory, for --start-files; may contain {name}",
     zh: '新成员主机上的数据目录；{name} 代表成员名',
   }),
   memberConfig: file({
     section: 'member',
-    en: "a member's etcd.conf.yml, environment file or static pod, for the settings that the cluster does not reveal; {name} is the member",
+    en: "a member's etcd.conf.yml, environment file or static pod, for settings that cannot be read from the cluster; may contain {name}",
     zh: '成员的 etcd.conf.yml、环境变量文件或静态 Pod 清单，用于补全无法从集群得知的设置；{name} 代表成员名',
   }),
   clientUrls: list({

@@ -3,12 +3,12 @@ import { bytes, choice, directory, duration, file, type Flag, type FlagSpec, tex
 import { momentFlags } from './moment-options.ts';
 import { repositoryFlags, DEFAULT_CLUSTER } from './repository-options.ts';
 
-/** A flag for a key, which is never trimmed. Its value may be left out; it is then ''. */
+/** Defines a flag for a key, whose value is never trimmed. If the value is omitted, it is the empty string. */
 function maybeEmpty(spec: FlagSpec): Flag<string | undefined> {
   return { ...text({ bare: '', form: 'verbatim', ...spec }), parse: (given) => given };
 }
 
-/** Selects keys: the same flags on every command that reads from a moment, with etcdctl's semantics. */
+/** The flags that select keys, with etcdctl's semantics. Every command that reads a point in time has them. */
 export const keysFlags = {
   prefix: maybeEmpty({
     section: 'keys',
@@ -19,19 +19,19 @@ export const keysFlags = {
   }),
 };
 
-/** Selects the moment to read: the flags of restore, plus --before-delete without a value for the selected keys. */
+/** The flags that select the point in time to read. Unlike in `restore`, --before-delete without a value refers to the selected keys. */
 export const readMomentFlags = {
   ...momentFlags,
   beforeDelete: maybeEmpty({
     section: 'point',
     value: 'key',
     conflicts: ['revision', 'time', 'snapshot', 'before-delete-prefix', 'before-delete-namespace'],
-    en: 'the last revision before the newest deletion of this key; without a value, of the selected keys',
+    en: 'the last revision before this key was last deleted; without a value, uses the selected keys',
     zh: '该 key 最近一次被删除之前的最后一个 revision；不带值时指所读取的 key',
   }),
 };
 
-/** Repository flags without the spelling `--prefix`, which selects keys here; variables and files still accept it. */
+/** The repository flags without the alias `--prefix`, which selects keys here. Environment variables and files still accept the alias. */
 export const repositoryFlagsBesideKeys = {
   ...repositoryFlags,
   clusterName: text({
@@ -50,7 +50,7 @@ export const fileSourceFlags = {
   fromFile: file({
     section: 'source',
     conflicts: ['data-dir', 'time', 'timeline', 'snapshot', 'allow-older'],
-    en: 'read a file instead of a repository: of `etcdctl snapshot save`, a full, or a copied db',
+    en: 'read this file instead of a repository: an etcdctl snapshot, a full snapshot, or a copied db',
     zh: '读取该文件而不是仓库：`etcdctl snapshot save` 的文件、全量备份或拷贝的 db',
   }),
   dataDir: directory({
@@ -67,11 +67,11 @@ const formats = choice(['simple', 'json', 'fields', 'yaml', 'wide'], {
   aliases: ['write-out'],
   section: 'general',
   default: 'simple',
-  en: "etcdctl's formats (json: base64); yaml, and json with --namespace, --kind or --object-name, print objects like kubectl; so do wide, and the default on a terminal, as tables",
+  en: "etcdctl's formats (json uses base64). Kubernetes objects are printed as by kubectl with yaml, or with json and --namespace, --kind or --object-name; wide, and the default on a terminal, print them as tables",
   zh: '与 etcdctl 相同的格式（json 中的 key 与 value 为 base64）；yaml，以及用 --namespace、--kind 或 --object-name 选择对象时的 json，按 kubectl 的形式显示对象；wide 以及终端上的默认格式把对象显示为表格',
 });
 
-/** Output format of keys and values. The variable and the file apply to all commands, so their `table` means `simple` here. */
+/** The output format of keys and values. The environment variable and the file apply to all commands, so `table` there means `simple`. */
 export const pairOutputFlags = {
   output: {
     ...formats,
@@ -80,25 +80,25 @@ export const pairOutputFlags = {
   },
 };
 
-/** Flags for the cache of "moments": databases that were restored to a past revision, and that later calls can reuse. */
+/** The flags for the cache of databases that were restored to a past revision ("moments" in the code), which later calls can reuse. */
 export const cacheFlags = {
   cacheDir: directory({
     section: 'source',
     defaultText: { en: 'etcd-ops in XDG_CACHE_HOME or ~/.cache', zh: 'XDG_CACHE_HOME 或 ~/.cache 下的 etcd-ops' },
-    en: 'cache of restored moments, readable only by you; moments of encrypted backups are cached only in memory (tmpfs)',
-    zh: '已打开的时刻保存在此供下次使用，仅本人可读；加密备份仅在该目录位于内存（tmpfs）时才保留',
+    en: 'cache of restored databases, readable only by you; encrypted backups are cached only if this directory is in memory (tmpfs)',
+    zh: '已恢复的数据库缓存在此供下次使用，仅本人可读；加密备份仅在该目录位于内存（tmpfs）时才缓存',
   }),
   cacheSize: bytes({
     section: 'source',
     default: 20_000_000_000,
     en: 'maximum size of the cache; 0 turns it off',
-    zh: '其总大小上限；0 表示不保留',
+    zh: '缓存的总大小上限；0 表示不缓存',
   }),
   cacheAge: duration({
     section: 'source',
     default: '24h',
-    en: 'remove cached moments unused for this long',
-    zh: '超过该时间未使用的，由下次调用删除',
+    en: 'delete cached databases that have not been used for this long',
+    zh: '删除超过该时长未使用的缓存数据库',
   }),
 };
 

@@ -9,7 +9,7 @@ export function kubeconfigFlags(kubeconfig: LocalizedText & Pick<FlagSpec, 'conf
     context: text({
       value: 'name',
       lineOnly: true,
-      en: 'context of --kubeconfig; default: its current one',
+      en: 'context in --kubeconfig; default: the current context',
       zh: '--kubeconfig 中的 context；默认为当前 context',
     }),
   };

@@ -3,7 +3,7 @@ import type { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, files, list, text } from './flag.ts';
 
-/** Selects keys as Kubernetes objects: the same flags on every command that reads a moment. */
+/** The flags that select keys as Kubernetes objects. Every command that reads a point in time has them. */
 export const kubernetesFlags = {
   namespace: list({
     section: 'kubernetes',
@@ -37,7 +37,7 @@ export const kubernetesFlags = {
     section: 'kubernetes',
     short: 'A',
     lineOnly: true,
-    en: 'objects in any namespace; like -n and -l, it makes the arguments kinds and names: deploy web, deploy/web',
+    en: 'objects in any namespace; as with -n and -l, the arguments are then kinds and names: deploy web, deploy/web',
     zh: '所有命名空间中的对象；与 -n、-l 一样，使参数表示类型与名称：deploy web、deploy/web',
   }),
   registryPrefix: list({
@@ -57,7 +57,7 @@ export const encryptionAtRestFlags = {
   encryptionConfig: files({
     section: 'kubernetes',
     aliases: ['encryption-provider-config'],
-    en: 'EncryptionConfiguration of the API server, to read values encrypted at rest (aescbc, aesgcm, secretbox); further files add retired keys',
+    en: 'EncryptionConfiguration of the API server, to read values encrypted at rest (aescbc, aesgcm, secretbox); list more files for retired keys',
     zh: 'API server 的 EncryptionConfiguration，用于读取静态加密的值（aescbc、aesgcm、secretbox）；其后的文件提供已停用的密钥',
   }),
 };
@@ -65,6 +65,6 @@ export const encryptionAtRestFlags = {
 export type EncryptionAtRestOptions = Partial<OptionsOf<typeof encryptionAtRestFlags>>;
 
 export interface FoundKeysOptions {
-  /** This is no flag. It has the keys of this host's API server, if the call may use them and names no others. */
+  /** The encryption keys of this host's API server, if the call may use them and names no other keys. No flag sets this option. */
   foundKeys?: EncryptionConfig | undefined;
 }

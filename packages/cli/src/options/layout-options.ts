@@ -11,14 +11,14 @@ export const layoutFlags = {
   }),
 };
 
-/** For the commands that must convert such backups in a temporary folder first. */
+/** The flags of commands that must first convert other tools' backups in a temporary directory. */
 export const adoptingFlags = {
   ...layoutFlags,
   tempDir: directory({
     section: 'repository',
     aliases: ['restore-temp-snapshots-dir', 'restoration-temp-snapshots-dir'],
-    defaultText: { en: "the system's", zh: '系统临时目录' },
-    en: "scratch space for converting other tools' backups, unpacking a file, or rebuilding a damaged directory; needs room for a full and its deltas, emptied afterwards",
+    defaultText: { en: "the system's temporary directory", zh: '系统临时目录' },
+    en: "temporary directory for converting other tools' backups, unpacking a file, or rebuilding a damaged data directory; needs disk space for a full snapshot and its deltas, and is cleaned up afterwards",
     zh: '转换其他工具备份、解包文件或重建已损坏目录时的临时目录，需容纳一个全量及其增量；用后清空',
   }),
 };

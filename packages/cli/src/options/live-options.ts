@@ -15,7 +15,7 @@ export const liveFlags = {
   etcdPassword,
 };
 
-/** `liveFlags`, and the further flags that users of `etcdctl get` type. */
+/** `liveFlags`, plus the flags that users of `etcdctl get` are used to. */
 export const liveReadFlags = {
   ...liveFlags,
   insecureSkipTlsVerify: etcdFlags.insecureSkipTlsVerify,

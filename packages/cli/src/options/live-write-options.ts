@@ -18,30 +18,30 @@ const {
 /** Flags shared by `undelete` and `rollback`, which write keys from the backups into the live cluster. */
 export const liveWriteFlags = {
   orphans: boolean({
-    en: 'restore objects whose owner is gone without ownerReferences; by default they are left out, because Kubernetes would delete them',
+    en: 'also restore objects whose owner no longer exists, without their ownerReferences; by default they are skipped, because Kubernetes would delete them',
     zh: '属主已不存在的对象在去除 ownerReferences 后恢复；否则不恢复，因为垃圾回收器会将其删除',
   }),
   cancelDeletion: boolean({
     lineOnly: true,
-    en: 'take claims and volumes out of a deletion that is only pending; --yes does not confirm that',
+    en: 'cancel the pending deletion of PersistentVolumeClaims and PersistentVolumes; --yes does not imply this',
     zh: '取消 PVC 和 PV 尚未完成的删除；--yes 不包含此项确认',
   }),
   accept: list({
     value: 'risks',
-    en: 'restore despite a risk: encryption-key=<key name>, api-version (an unreadable value breaks listing its whole kind), address (a service IP or node port now used by another service)',
+    en: 'restore despite a risk: encryption-key=<key name> or api-version (if the API server cannot read a value, listing its kind fails), or address (another service now uses the service IP or node port)',
     zh: '仍然恢复：encryption-key=<密钥名称> 与 api-version（API server 可能无法读取该值，导致该类型的列表整体失败）、address（Service IP 或 NodePort 已被占用）',
   }),
   allowOtherCluster: boolean({
     lineOnly: true,
-    en: 'write although the backups are of another cluster; --yes does not confirm that',
+    en: 'write even if the backups belong to another cluster; --yes does not imply this',
     zh: '即使备份属于另一个集群也写入；--yes 不包含此项确认',
   }),
   showAll: boolean({
-    en: 'list every key that is written or left out',
+    en: 'list every key that is written or skipped',
     zh: '逐一列出所有将写入和不写入的 key',
   }),
   leaseUnknownTtl: duration({
-    en: 'TTL of leases whose own is not in the backup; without this flag they get 60s, and the exit code is 8',
+    en: 'TTL for leases whose TTL is not in the backup; without this flag they get 60s, and the command exits with code 8',
     zh: '备份中没有 TTL 的租约所用的 TTL；未指定时为 60s，且退出码为 8',
   }),
   ...keysFlags,
@@ -49,7 +49,7 @@ export const liveWriteFlags = {
   registryPrefix: list({
     section: 'kubernetes',
     value: 'prefixes',
-    en: '--etcd-prefix of the API server; default: the one in the data, and of several the one that you choose, or in a script /registry',
+    en: '--etcd-prefix of the API server; by default it is detected from the data, and if there are several, you are asked to choose (scripts use /registry)',
     zh: 'API server 的 --etcd-prefix；默认取数据中的前缀，有多个时由你选择，在脚本中则为 /registry',
   }),
   ...encryptionAtRestFlags,
@@ -58,7 +58,7 @@ export const liveWriteFlags = {
   ...remoteReadFlags,
   nats: {
     ...remoteReadFlags.nats,
-    en: 'let the restorers of this NATS plan and write, as nats://host:4222; needs the rights of an operator (operator-ops), and a credential for etcd on the restorers',
+    en: "let the fleet's restorer services plan and write, through this NATS, such as nats://host:4222; needs operator permissions (operator-ops), and etcd credentials on the restorers",
     zh: '由该 NATS 上的 restorer 制定计划并写入，如 nats://host:4222；需要 operator-ops 权限，且 restorer 上配有 etcd 凭证',
   },
   ...cacheFlags,

@@ -10,7 +10,7 @@ export const memberFlags = {
   }),
   walDir: directory({
     section: 'member',
-    en: 'write-ahead log, if outside the data directory',
+    en: 'directory of the write-ahead log, if it is outside the data directory',
     zh: 'WAL 目录（与数据目录分开时）',
   }),
   name: text({ section: 'member', value: 'member', default: 'default', en: 'name of this member', zh: '成员名称' }),
@@ -31,15 +31,15 @@ export const memberFlags = {
   initialAdvertisePeerUrls: list({
     section: 'member',
     value: 'urls',
-    defaultText: { en: 'those of --name in --initial-cluster', zh: '--initial-cluster 中 --name 对应的地址' },
+    defaultText: { en: 'the URLs of --name in --initial-cluster', zh: '--initial-cluster 中 --name 对应的地址' },
     en: 'peer URLs of this member',
     zh: '该成员的 peer URL',
   }),
   target: choice(['3.4', '3.5', '3.6', '3.7', '3.8'], {
     section: 'member',
     value: 'version',
-    defaultText: { en: 'that of the cluster', zh: '原集群的版本' },
-    en: 'etcd version that will start from it',
+    defaultText: { en: "the original cluster's version", zh: '原集群的版本' },
+    en: 'etcd version that will run on the restored data',
     zh: '将要启动它的 etcd 版本',
   }),
 };

@@ -6,7 +6,7 @@ import { looksLikeKeys } from './mirror-prefix.ts';
 export const MIRROR_ACTIONS = ['run', 'status', 'pause', 'resume', 'skip', 'promote', 'compare'] as const;
 export type MirrorAction = (typeof MIRROR_ACTIONS)[number];
 
-/** Connection flags for the etcd that a mirror writes to; the other spellings are those of `etcdctl make-mirror`. */
+/** The connection flags for the etcd that a mirror writes to. The aliases match the flags of `etcdctl make-mirror`. */
 export const targetEtcdFlags = {
   toEndpoints: endpoints({
     section: 'target',
@@ -17,20 +17,20 @@ export const targetEtcdFlags = {
   toCacert: file({
     section: 'target',
     aliases: ['dest-cacert'],
-    en: 'CA of its servers (PEM)',
-    zh: '其 CA 证书（PEM）',
+    en: 'CA certificate of the target etcd (PEM)',
+    zh: '目标 etcd 的 CA 证书（PEM）',
   }),
   toCert: file({
     section: 'target',
     aliases: ['dest-cert'],
-    en: 'client certificate for it (PEM)',
-    zh: '连接它的客户端证书（PEM）',
+    en: 'client certificate for the target etcd (PEM)',
+    zh: '连接目标 etcd 的客户端证书（PEM）',
   }),
   toKey: file({
     section: 'target',
     aliases: ['dest-key'],
-    en: 'key of that certificate (PEM)',
-    zh: '该证书的私钥（PEM）',
+    en: 'client key for the target etcd (PEM)',
+    zh: '连接目标 etcd 的客户端私钥（PEM）',
   }),
   toEtcdUsername: text({
     section: 'target',
@@ -38,17 +38,21 @@ export const targetEtcdFlags = {
     aliases: ['dest-user'],
     secret: 'behind-colon',
     form: 'user',
-    en: 'its user, or user:password; needs read and write access to the mirrored keys and to /etcd-ops/mirror/',
-    zh: '其用户名，或 用户名:密码；需对镜像的 key 与 /etcd-ops/mirror/ 有读写权限',
+    en: 'user of the target etcd, or user:password; needs read and write access to the mirrored keys and to /etcd-ops/mirror/',
+    zh: '目标 etcd 的用户名，或 用户名:密码；需对镜像的 key 与 /etcd-ops/mirror/ 有读写权限',
   }),
-  toEtcdPasswordFile: file({ section: 'target', en: 'file with the password', zh: '保存该用户密码的文件' }),
+  toEtcdPasswordFile: file({
+    section: 'target',
+    en: 'file with the password for the target etcd',
+    zh: '保存目标 etcd 密码的文件',
+  }),
   toEtcdPassword: text({
     section: 'target',
     value: 'password',
     aliases: ['dest-password'],
     secret: 'whole',
     form: 'verbatim',
-    en: 'password; visible in the process list for a moment, unlike --to-etcd-password-file',
+    en: 'password for the target etcd; briefly visible in the process list, so prefer --to-etcd-password-file',
     zh: '密码；会短暂出现在进程列表中，建议改用 --to-etcd-password-file',
     notInFile: true,
   }),
@@ -67,38 +71,38 @@ export const mirrorFlags = {
     ...keysFlags.prefix,
     aliases: ['dest-prefix'],
     lineOnly: false,
-    en: 'prefix at the target, in place of --prefix',
+    en: 'prefix that replaces --prefix in the target',
     zh: '在目标中用此前缀代替 --prefix',
-    defaultText: { en: 'the same', zh: '相同' },
+    defaultText: { en: 'unchanged', zh: '不变' },
   },
   mirrorName: text({
     value: 'name',
     defaultText: { en: 'the cluster name', zh: '集群名称' },
-    en: 'name of this mirror at the target, for several from one cluster',
+    en: 'name of this mirror in the target, to tell apart several mirrors of one cluster',
     zh: '该镜像在目标中的名称；同一集群有多个镜像时使用',
   }),
   replace: boolean({
-    en: 'make a range that holds data equal to the source; deletes what the source does not have',
+    en: 'overwrite existing data in the target range, and delete keys that the source does not have',
     zh: '使已有数据的范围与源一致；源中没有的 key 会被删除',
   }),
   otherCluster: boolean({
-    en: 'the target has the history of the source, but is another cluster, which was restored from a backup',
+    en: "confirm that the target is a separate cluster that was restored from the source's backup, and so shares its history",
     zh: '目标虽有源集群的历史，但为另一个由备份恢复而来的集群',
     notInFile: true,
   }),
   foreignWrites: choice(['refuse', 'overwrite', 'report'], {
     default: 'refuse',
-    en: 'when another client writes to the mirrored range: stop, restore the values of the source, or only log it',
+    en: "what to do when another client writes to the mirrored range: stop, restore the source's values, or only log the write",
     zh: '其他客户端写入镜像范围时：停止、恢复为源的值，或仅记录日志',
   }),
   delay: duration({
     default: '0s',
-    en: 'keep the target this far behind, so that a mistake can be stopped on its way',
+    en: 'keep the target this far behind the source, so that you can stop a mistake before it arrives',
     zh: '使目标落后这么久，以便在误操作到达之前拦截',
   }),
   comparePeriod: duration({
     default: '24h',
-    en: 'time between two comparisons of all keys, which read the backups, or the source, and the target slowly; 0s: none',
+    en: 'interval between comparisons of all keys, which slowly read the target and the backups or the source; 0s turns them off',
     zh: '比较全部 key 的间隔；比较时读取备份（或缓慢读取源），并缓慢读取目标；0s 表示不比较',
   }),
   leases: choice(['keep', 'none'], {
@@ -108,7 +112,7 @@ export const mirrorFlags = {
   }),
   leaseUnknownTtl: duration({
     default: '60s',
-    en: 'TTL of leases whose own is not known',
+    en: 'TTL for leases whose original TTL is unknown',
     zh: 'TTL 未知的租约所用的 TTL',
   }),
 };
@@ -116,5 +120,5 @@ export const mirrorFlags = {
 export type TargetEtcdOptions = OptionsOf<typeof targetEtcdFlags>;
 export type MirrorFlags = OptionsOf<typeof mirrorFlags>;
 
-/** After `promote`, a word that begins with a letter names a pin. Any other name or id is given with --snapshot. */
+/** Matches an argument of `promote` that names a pin: a word that begins with a letter. Any other name or ID needs --snapshot. */
 export const PIN_WORD = /^(?!latest$)\p{L}/u;

@@ -49,5 +49,5 @@ test.each<Call>([
 });
 
 test.each(['--prefix', '--to-prefix'])('refuses a second %s', async (flag) => {
-  await expect(optionsOf({ line: `${flag} /a/ ${flag} /b/` })).rejects.toThrow(`A mirror has one ${flag}`);
+  await expect(optionsOf({ line: `${flag} /a/ ${flag} /b/` })).rejects.toThrow(`A mirror accepts only one ${flag}`);
 });

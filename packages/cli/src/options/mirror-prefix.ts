@@ -7,9 +7,9 @@ export function looksLikeKeys(text: string): boolean {
 }
 
 /**
- * Checks that the key prefix of `etcd-ops mirror` is unambiguous, because `--replace` with too wide a range deletes other keys. It finds
- * two mistakes. One is a prefix flag with several values. The other is `prefix` in the environment or the configuration file, where it is
- * also an alias of `cluster-name`.
+ * Checks that the key prefix of `etcd-ops mirror` is unambiguous, because `--replace` with too wide a range deletes unrelated keys. It
+ * reports two mistakes: a prefix flag with several values, and `prefix` in the environment or the configuration file, where it is also an
+ * alias of `cluster-name`.
  */
 export function checkMirrorPrefixes(call: ResolvedCall): UsageProblem[] {
   const isRun = (call.argument ?? 'run') === 'run';
@@ -28,11 +28,11 @@ function findRepeatedPrefix(call: ResolvedCall, key: string): UsageProblem[] {
   return [
     {
       message: {
-        en: `A mirror has one ${spelling}, and ${texts.join(' and ')} are given`,
+        en: `A mirror accepts only one ${spelling}, but ${texts.join(' and ')} were given`,
         zh: `一个镜像只能有一个 ${spelling}，但给出了 ${texts.join(' 和 ')}`,
       },
       remedy: {
-        en: 'Run a mirror for each prefix, each with a --mirror-name of its own.',
+        en: 'Run a separate mirror for each prefix, each with its own --mirror-name.',
         zh: '请为每个前缀各运行一个镜像，并分别指定 --mirror-name。',
       },
     },
@@ -47,7 +47,7 @@ function findAmbiguousSetting({ options, environment, file, read = (text) => tex
   ];
   return settings.flatMap(({ where, text: written }) => {
     const text = read(written, 'word');
-    // It is safe if the value is in use as the cluster name. Had a key prefix been meant, no backups would be found, and nothing written.
+    // A value that is used as the cluster name is harmless. If it was meant as a key prefix, no backups are found, and nothing is written.
     const isName = !looksLikeKeys(text) && options['fromCluster'] !== true && options['clusterName'] === text;
     if (text === '' || isName) return [];
     const word = shellWord(text);
@@ -57,7 +57,7 @@ function findAmbiguousSetting({ options, environment, file, read = (text) => tex
         zh: `${where} 的值 "${text}" 既可能指要镜像的 key，也可能指集群名称`,
       },
       remedy: {
-        en: `For the keys, remove it and write --prefix ${word}. For the cluster, call it cluster-name (ETCD_OPS_CLUSTER_NAME), or add --prefix '' for all keys.`,
+        en: `If you mean keys, remove that setting and use --prefix ${word}. If you mean the cluster, rename the setting to cluster-name (ETCD_OPS_CLUSTER_NAME), or add --prefix '' to mirror all keys.`,
         zh: `若指 key，请去掉它并写 --prefix ${word}。若指集群，请改用 cluster-name（ETCD_OPS_CLUSTER_NAME），或加上 --prefix '' 表示全部 key。`,
       },
     };

@@ -4,7 +4,7 @@ import type { OptionsOf, FlagsFor } from './define-command.ts';
 import { boolean, choice, count, duration, text, texts, time, revision } from './flag.ts';
 import { historyFlags } from './history-options.ts';
 
-/** Each of these flags selects one moment; `others` returns those that it excludes. */
+/** Each of these flags selects a point in time, so they exclude each other. `others` returns the flags that conflict with one of them. */
 const MOMENTS = [
   'revision',
   'time',
@@ -17,30 +17,30 @@ const others = (own: (typeof MOMENTS)[number]): string[] => MOMENTS.filter((name
 
 /** Help text for every command that takes the newest state. */
 export const OLDER_WILL_DO = {
-  en: 'accept an older state if the newest cannot be restored because objects are missing or damaged',
+  en: 'accept an older state if the latest cannot be restored because backups are missing or damaged',
   zh: '中间的备份缺失或损坏、较新的备份无法恢复时，接受仍可恢复的最新 revision',
 };
 
-/** Selects the moment to restore. */
+/** The flags that select the point in time to restore. */
 export const momentFlags = {
   revision: revision({
     section: 'point',
     behindAt: 'timeline',
     conflicts: others('revision'),
-    en: 'this revision; 184467@2 is that of timeline 2',
+    en: 'this revision; 184467@2 selects it in timeline 2',
     zh: '恢复到该 revision；184467@2 指时间线 2 的 revision',
   }),
   time: time({
     section: 'point',
     conflicts: others('time'),
-    en: 'the last revision certain to be no later than this time, such as 10m, "yesterday 14:00" or 2026-11-20T06:00:00Z',
+    en: 'the last revision known to be no later than this time: 10m, "yesterday 14:00", 2026-11-20T06:00:00Z',
     zh: '恢复到不晚于该时间的最后一个 revision，如 10分钟前、“昨天 14:00” 或 2026-11-20T06:00:00Z',
   }),
   snapshot: text({
     section: 'point',
     value: 'name',
     conflicts: others('snapshot'),
-    en: 'a named backup, pin or full of `list`',
+    en: 'a named backup, pin or full snapshot',
     zh: '已命名的备份或固定点，或全量备份的 key（见 list）',
   }),
   beforeDelete: text({
@@ -49,7 +49,7 @@ export const momentFlags = {
     value: 'key',
     conflicts: others('before-delete'),
     widened: { by: 'prefix', to: 'before-delete-prefix' },
-    en: 'the last revision before the newest deletion of this key; with --prefix, like --before-delete-prefix. Binary keys as printed by `etcdctl get --hex`',
+    en: 'the last revision before this key was last deleted; with --prefix, like --before-delete-prefix. Write binary keys as `etcdctl get --hex` prints them',
     zh: '恢复到该 key 最近一次被删除之前的最后一个 revision；另加不带值的 --prefix 时等同 --before-delete-prefix；非文本的 key 按 `etcdctl get --hex` 的输出填写',
   }),
   beforeDeletePrefix: text({
@@ -57,14 +57,14 @@ export const momentFlags = {
     form: 'verbatim',
     value: 'prefix',
     conflicts: others('before-delete-prefix'),
-    en: 'the last revision before the newest deletion of keys with this prefix',
+    en: 'the last revision before the latest deletion of keys with this prefix',
     zh: '恢复到该前缀下最近一次删除之前的最后一个 revision',
   }),
   beforeDeleteNamespace: text({
     section: 'point',
     value: 'name',
     conflicts: others('before-delete-namespace'),
-    en: 'the last revision before the newest deletion of this Kubernetes namespace, or in it',
+    en: 'the last revision before the latest deletion of this Kubernetes namespace, or in it',
     zh: '恢复到该 Kubernetes 命名空间（或其中的对象）最近一次被删除之前的最后一个 revision',
   }),
   timeline: count({ section: 'point', value: 'number', en: 'timeline to use', zh: '选择时间线' }),
@@ -75,7 +75,7 @@ export const momentFlags = {
   }),
 };
 
-/** Changes to the restored state. */
+/** The flags that modify the data during a restore. */
 export const changeFlags = {
   ...historyFlags,
   onlyPrefix: texts({
@@ -89,35 +89,35 @@ export const changeFlags = {
     section: 'change',
     value: 'revisions',
     conflicts: ['safe-bump'],
-    en: 'raise the revision by this number, like etcdutl; requires --mark-compacted',
-    zh: '将 revision 提高该数值，与 etcdutl 相同；需同时使用 --mark-compacted',
+    en: 'bump the revision by this number, as etcdutl does; requires --mark-compacted',
+    zh: '将 revision 提升该数值，与 etcdutl 相同；需同时使用 --mark-compacted',
   }),
   markCompacted: boolean({
     section: 'change',
-    en: 'mark everything below the raised revision as compacted, so that watchers of the old history restart',
-    zh: '提高后的 revision 之前全部视为已压缩，使持有旧历史的 watch 重新开始',
+    en: 'mark everything below the bumped revision as compacted, so that watchers of the old history restart',
+    zh: '把提升后的 revision 之前的历史标记为已压缩，使持有旧历史的 watch 重新开始',
   }),
   safeBump: boolean({
     section: 'change',
     conflicts: ['bump-revision'],
-    en: 'raise the revision beyond any that a watcher of the old cluster can have seen, based on the captured history; also marks it compacted',
-    zh: '根据已备份的历史计算足够大的提高值，旧集群的任何 watch 都不可能超过；同时标记为已压缩',
+    en: 'bump the revision above any that a watcher of the old cluster can have seen, judging by the backups, and mark it compacted',
+    zh: '根据已备份的历史计算足够大的提升值，旧集群的任何 watch 都不可能超过；同时标记为已压缩',
   }),
   leases: choice(['renew', 'keep', 'drop'], {
     section: 'change',
     default: 'renew',
-    en: 'renew: full TTL again; keep: the remaining TTL of the last checkpoint; drop: no leases, their keys never expire',
+    en: 'renew: restart each lease with its full TTL; keep: use the remaining TTL of the last checkpoint; drop: remove the leases, so their keys never expire',
     zh: 'renew：每个租约重新获得完整 TTL；keep：保留 checkpoint 记录的剩余时间；drop：不保留租约，其 key 永不过期',
   }),
   leaseUnknownTtl: duration({
     section: 'change',
     defaultText: { en: '60s', zh: '60s' },
-    en: 'TTL of leases without a recorded one',
+    en: 'TTL for leases whose TTL is not in the backup',
     zh: '备份中没有记录 TTL 的租约所用的 TTL',
   }),
   clearAlarms: boolean({
     section: 'change',
-    en: 'remove alarms; NOSPACE would keep the new cluster read-only',
+    en: "clear etcd's alarms; a NOSPACE alarm would keep the new cluster read-only",
     zh: '清除告警：NOSPACE 会使新集群只读',
   }),
 } satisfies FlagsFor<Omit<RestoreChanges, 'leaseUnknownTtlSeconds'>>;
@@ -125,12 +125,12 @@ export const changeFlags = {
 export const keepPasswordFlag = texts({
   section: 'change',
   value: '[user=]file',
-  en: 'file or restored data directory with the present password of root, or of that user; it replaces the one in the backup',
+  en: 'file or restored data directory that has the current password of root, or of the named user; replaces the password in the backup',
   zh: '保存 root（或所指用户）当前密码的文件或已恢复的数据目录；该密码将取代备份中的密码',
 });
 
 export type MomentOptions = OptionsOf<typeof momentFlags> & {
-  /** What --before-delete without a value stands for when objects are selected. */
+  /** The selected Kubernetes objects, to which --before-delete refers if it has no value. */
   beforeDeleteObjects?: Partial<SelectionWords>;
 };
 export type ChangeOptions = OptionsOf<typeof changeFlags>;

@@ -2,8 +2,8 @@ import type { OptionsOf } from './define-command.ts';
 import { directory, file, list, text, type Flag } from './flag.ts';
 
 /**
- * Connects to an existing NATS instead of a private one. The aliases match the settings of the services, so that one environment works for
- * both.
+ * The flags that connect to an existing NATS server instead of starting a private one. The aliases match the settings of the services, so
+ * that the same environment variables work for commands and services.
  */
 export const natsFlags = {
   nats: list({
@@ -15,8 +15,8 @@ export const natsFlags = {
     zh: '使用已有的 NATS，如 nats://host:4222',
   }),
   natsTokenFile: file({ section: 'daemon', en: 'file with the NATS token', zh: '保存 NATS token 的文件' }),
-  natsUser: text({ section: 'daemon', en: 'user of NATS', zh: 'NATS 用户名' }),
-  natsPasswordFile: file({ section: 'daemon', en: 'file with the password', zh: '保存该用户密码的文件' }),
+  natsUser: text({ section: 'daemon', en: 'NATS user name', zh: 'NATS 用户名' }),
+  natsPasswordFile: file({ section: 'daemon', en: 'file with the NATS password', zh: '保存该用户密码的文件' }),
   natsNkey: file({
     section: 'daemon',
     aliases: ['nats-nkey-file'],
@@ -32,7 +32,7 @@ export const natsFlags = {
   natsCacert: file({
     section: 'daemon',
     aliases: ['nats-ca-file'],
-    en: 'CA of NATS (PEM)',
+    en: 'CA certificate of NATS (PEM)',
     zh: 'NATS 的 CA 证书（PEM）',
   }),
   natsCert: file({
@@ -44,12 +44,12 @@ export const natsFlags = {
   natsKey: file({
     section: 'daemon',
     aliases: ['nats-key-file'],
-    en: 'key of that certificate (PEM)',
+    en: 'client key for NATS (PEM)',
     zh: '该证书的私钥（PEM）',
   }),
 };
 
-/** Flags of commands that ask a running daemon or fleet, and start no NATS of their own. */
+/** The flags of commands that send requests to a running daemon or fleet, and start no NATS server. */
 export const runningNatsFlags = {
   ...natsFlags,
   nats: { ...natsFlags.nats, defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' } },
@@ -57,8 +57,12 @@ export const runningNatsFlags = {
 
 /** Credentials for operators' requests, for a NATS with a separate OPS account. */
 export const natsOpsFlags = {
-  natsOpsUser: text({ section: 'ops', en: 'user of NATS in the account OPS', zh: 'OPS 账户中的 NATS 用户名' }),
-  natsOpsPasswordFile: file({ section: 'ops', en: 'file with the password', zh: '保存该用户密码的文件' }),
+  natsOpsUser: text({ section: 'ops', en: 'NATS user name in the account OPS', zh: 'OPS 账户中的 NATS 用户名' }),
+  natsOpsPasswordFile: file({
+    section: 'ops',
+    en: 'file with the password of --nats-ops-user',
+    zh: '保存该用户密码的文件',
+  }),
   natsOpsNkey: file({
     section: 'ops',
     aliases: ['nats-ops-nkey-file'],
@@ -74,8 +78,8 @@ export const natsOpsFlags = {
 };
 
 /**
- * Flags of commands that either read backups themselves or, with --nats, let a fleet's restorer services read them. Here --nats counts only
- * on the command line, so that a variable meant for a host's services does not redirect its commands.
+ * The flags of commands that either read backups themselves or, with --nats, let a fleet's restorer services read them. Here --nats is
+ * accepted only on the command line, so that an environment variable meant for a host's services does not redirect these commands.
  */
 export const remoteReadFlags = {
   ...natsFlags,
@@ -85,7 +89,7 @@ export const remoteReadFlags = {
     section: 'source',
     conflicts: ['from-file', 'data-dir'],
     defaultText: { en: 'this command reads the backups itself', zh: '由本命令直接读取备份' },
-    en: 'let the restorers of this NATS read, as nats://host:4222; their user needs the right to (reader-ops)',
+    en: "let the fleet's restorer services read the backups, through this NATS, such as nats://host:4222; needs read permissions (reader-ops)",
     zh: '由该 NATS 上的 restorer 读取，如 nats://host:4222；用户需有读取权限（reader-ops）',
   },
   ...natsOpsFlags,
@@ -103,7 +107,7 @@ export const findingDaemonFlags = {
       en: 'your running daemons, and the installed service',
       zh: '本用户运行中的守护进程，以及已安装的服务',
     },
-    en: 'without --bucket: take store, endpoints and certificates from the daemon of this state directory',
+    en: 'without --bucket: use the store, endpoints and certificates of the daemon with this state directory',
     zh: '未给出 --bucket 时：从该状态目录的守护进程获取存储、endpoints 与证书',
   }),
 };
@@ -115,7 +119,7 @@ export const findingFlags = {
     section: 'finding',
     aliases: ['nats-url'],
     value: 'urls',
-    en: 'without --bucket: take them from the fleet of this NATS, such as nats://host:4222',
+    en: 'without --bucket: get the store and endpoints from the fleet at this NATS, such as nats://host:4222',
     zh: '未给出 --bucket 时：从该 NATS 上的多集群配置获取，如 nats://host:4222',
   }),
   natsTokenFile: inFindingSection(natsFlags.natsTokenFile),

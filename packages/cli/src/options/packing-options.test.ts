@@ -10,7 +10,7 @@ const options = (given: Partial<PackingOptions>): PackingOptions => ({
 test('a level that the codec does not support is refused at once', async () => {
   await expect(packingOf(options({ compressionLevel: 15 }))).rejects.toMatchObject({
     code: 'CONFIG_INVALID',
-    message: expect.stringContaining('gzip has the levels 1 to 9'),
+    message: expect.stringContaining('gzip supports the levels 1 to 9'),
   });
   await expect(packingOf(options({ compressionLevel: 0 }))).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
   const zstd = await packingOf(options({ compressionPolicy: 'zstd', compressionLevel: 15 }));

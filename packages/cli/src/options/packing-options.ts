@@ -3,12 +3,12 @@ import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, file, files, list, text } from './flag.ts';
 import { fieldsOfOptions } from './spec-fields.ts';
 
-/** Compression and encryption of stored data: the same flags on every command that stores. */
+/** The flags for compression and encryption. Every command that writes backups has them. */
 export const packingFlags = {
   enableCompression: boolean({
     section: 'compression',
     aliases: ['compress-snapshots'],
-    en: 'compress fulls and deltas',
+    en: 'compress full snapshots and deltas',
     zh: '是否开启备份压缩（全量与增量）',
   }),
   compressionPolicy: choice(['gzip', 'zlib', 'zstd', 'none'], {
@@ -23,34 +23,34 @@ export const packingFlags = {
     section: 'compression',
     value: 'level',
     defaultText: { en: '1', zh: '1' },
-    en: 'level: 1 to 9 for gzip and zlib, 1 to 19 for zstd',
+    en: 'compression level: 1 to 9 for gzip and zlib, 1 to 19 for zstd',
     zh: '压缩级别：gzip、zlib 为 1 到 9，zstd 为 1 到 19',
   }),
   encryptionRecipients: list({
     field: 'encryption.recipients',
     section: 'encryption',
     value: 'recipients',
-    en: 'encrypt to these age recipients (public keys age1...); only their identities can decrypt',
+    en: 'encrypt with these age public keys (age1...); only the matching private keys can decrypt',
     zh: '加密给这些 age 接收者（公钥 age1...）；只有对应的私钥才能解密',
   }),
   encryptionRecipientsFile: file({
     field: 'encryption.recipientsFile',
     section: 'encryption',
-    en: 'file of recipients, one per line; read at each backup, so rotation needs no restart',
+    en: 'file of age public keys, one per line; read for each backup, so key rotation needs no restart',
     zh: '接收者文件，每行一个；每次备份时重新读取，轮换密钥无需重启',
   }),
 };
 
-/** The encryption of the safety backup before a change. */
+/** The flags for encrypting the safety backup, which is taken before a command changes the cluster. */
 export const recipientFlags = {
   encryptionRecipients: {
     ...packingFlags.encryptionRecipients,
-    en: 'encrypt the safety backup to these public keys, whatever the store records',
+    en: 'encrypt the safety backup with these public keys, instead of those recorded in the store',
     zh: '把安全备份加密给这些公钥，而不论存储中的记录',
   },
   encryptionRecipientsFile: {
     ...packingFlags.encryptionRecipientsFile,
-    en: 'file of such public keys, one per line',
+    en: 'file of public keys for the safety backup, one per line',
     zh: '上述公钥的文件，每行一个',
   },
 };
@@ -67,7 +67,7 @@ export const identityFlags = {
     section: 'encryption',
     value: 'command',
     form: 'verbatim',
-    en: 'program with arguments that prints the identities, such as the client of a KMS; run once, without a shell',
+    en: 'program and arguments that print the age private keys, such as a KMS client; runs once, without a shell',
     zh: '输出 age 私钥的程序及其参数，如 KMS 的客户端；只运行一次，不经过 shell',
   }),
 };
@@ -85,7 +85,7 @@ export async function identitiesOf({
   identityCommand,
 }: IdentityOptions): Promise<Identities | undefined> {
   if (identityFile.length === 0 && identityCommand === undefined) return undefined;
-  // Loaded only here, because help also reads the flags above.
+  // The core is imported only here, because help also loads this file and must start quickly.
   const core = await import('./core-packing.ts');
   return await core.Identities.from({ files: identityFile, command: identityCommand });
 }
@@ -109,10 +109,10 @@ export async function packingOf(options: PackingOptions): Promise<Packing> {
   if (codec !== 'none' && (compressionLevel < 1 || compressionLevel > core.LEVEL_MAX[codec])) {
     throw new core.EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: `--compression-level: ${codec} has the levels 1 to ${core.LEVEL_MAX[codec]}, and no ${compressionLevel}`,
+        en: `--compression-level ${compressionLevel} is invalid: ${codec} supports the levels 1 to ${core.LEVEL_MAX[codec]}`,
         zh: `--compression-level：${codec} 的级别为 1 到 ${core.LEVEL_MAX[codec]}，没有 ${compressionLevel}`,
       },
-      remedy: { en: 'Give a level that the codec has.', zh: '请给出该压缩算法支持的级别。' },
+      remedy: { en: 'Choose a level in that range.', zh: '请给出该压缩算法支持的级别。' },
     });
   }
   return { codec, compressionLevel, recipients: spec === undefined ? undefined : await core.readRecipients(spec) };

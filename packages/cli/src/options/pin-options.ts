@@ -3,18 +3,18 @@ import { text, time } from './flag.ts';
 
 const name = text({
   value: 'name',
-  // In variables and files, `name` is that of a member.
+  // In environment variables and configuration files, `name` is the name of an etcd member.
   lineOnly: true,
-  en: 'keep it under this name, which --snapshot, at and diff take as a moment',
-  zh: '以该名称保留；--snapshot、at 与 diff 可用该名称指定时刻',
+  en: 'keep the backup under this name, which --snapshot, at and diff accept',
+  zh: '以该名称保留；--snapshot、at 与 diff 可用该名称指定时间点',
 });
 
-/** Describes a new pin. */
+/** The flags that describe a new pin. */
 export const pinFlags = {
   name: { ...name, parse: (given: string): string | undefined => parsePinName(given) },
   reason: text({
     form: 'verbatim',
-    en: 'reason, shown later; default: the name',
+    en: 'why the pin is needed; default: its name',
     zh: '原因，供日后查看；默认为名称',
   }),
   until: time({
@@ -24,7 +24,7 @@ export const pinFlags = {
   }),
 };
 
-/** For the commands that read a span of revisions, and so take no full. */
+/** The --snapshot flag of commands that read a range of revisions, and therefore do not accept a full snapshot. */
 export const upToPinFlags = {
   snapshot: text({
     section: 'point',

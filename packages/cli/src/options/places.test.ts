@@ -118,7 +118,7 @@ describe('on the command line', () => {
     expect(await optionsOf(snapshotCommand, line)).toMatchObject({ storeAccount: 'acme', bucket: 'etcd' });
     expect(await remedyOf(snapshotCommand, [...line, '--store-account', 'other'])).toContain('is set to other');
     const second = ['--bucket', 'az://etcd', '--to-bucket', 'az://acme.blob.core.windows.net/old'];
-    expect(await remedyOf(exportCommand, second)).toContain('give --store-account acme');
+    expect(await remedyOf(exportCommand, second)).toContain('add --store-account acme');
   });
 
   test.each([
@@ -136,7 +136,7 @@ describe('on the command line', () => {
 
   test('a URL that contradicts the given provider is refused', async () => {
     expect(await remedyOf(snapshotCommand, ['--bucket', 's3://b', '--storage-provider', 'Local'])).toMatch(
-      /--bucket is "s3:\/\/b", which is not possible \| .*the provider is set to Local/,
+      /--bucket is "s3:\/\/b", which is not valid \| .*the provider is set to Local/,
     );
   });
 });

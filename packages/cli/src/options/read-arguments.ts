@@ -19,7 +19,7 @@ export interface GivenValue {
 export interface ReadArguments {
   readonly given: readonly GivenValue[];
   readonly positional: readonly string[];
-  /** The words behind `--`, which are also the last positional ones. */
+  /** The words after `--`. They are also included at the end of the positional arguments. */
   readonly behindDashes: readonly string[];
   readonly helpAsked: HelpDetail | undefined;
   /** Spellings that match no flag, without their values; the caller suggests the nearest name. */
@@ -73,7 +73,7 @@ class ArgumentReader implements ReadArguments {
     for (const value of [...this.given]) this.#splitAtSign(value);
   }
 
-  /** Restores `--` from the long dash that word processors and chats replace it with. */
+  /** Converts a long dash back to `--`, because word processors and chat programs replace `--` with a long dash. */
   #withPlainDashes(argument: string): string {
     const [dashes = '', name = ''] = /^[\u2010-\u2015\u2212]+-?([a-z][a-z-]*)/.exec(argument) ?? [];
     const isFlag = this.#byName.has(name) || this.#byName.has(name.replace(/^no-/, ''));
@@ -105,8 +105,8 @@ class ArgumentReader implements ReadArguments {
   }
 
   /**
-   * Parses the switch in `--before-delete KEY --prefix`. With a value, the switch would be a flag of its own, so the user must choose one
-   * of the two.
+   * Parses the switch `--prefix` in `--before-delete KEY --prefix`. If `--prefix` has a value, it is a separate flag, and the user must
+   * choose between the two meanings.
    */
   #readSwitch(widened: NamedFlag, { spelling, inline }: { spelling: string; inline: string | undefined }): void {
     const isValue = (text: string | undefined): text is string => text !== undefined && !text.startsWith('-');
@@ -119,11 +119,11 @@ class ArgumentReader implements ReadArguments {
     const { name, flag } = widened;
     this.problems.push({
       message: {
-        en: `${spelling} beside --${name} takes no value, but ${value} was given`,
+        en: `${spelling} takes no value when used with --${name}, but ${value} was given`,
         zh: `${spelling} 与 --${name} 同用时不带值，却给了 ${value}`,
       },
       remedy: {
-        en: `For all keys that begin so, write --${flag.widened!.to} ${value}; otherwise --${other} ${value}.`,
+        en: `To select all keys with this prefix, use --${flag.widened!.to} ${value}. Otherwise use --${other} ${value}.`,
         zh: `若指以此开头的所有 key，请写 --${flag.widened!.to} ${value}；否则请写 --${other} ${value}。`,
       },
     });
@@ -173,7 +173,7 @@ class ArgumentReader implements ReadArguments {
           zh: `${spelling} 不带值，却给了 ${inline}`,
         },
         remedy: {
-          en: `Write ${spelling}, or --${negated.name}=${inline}.`,
+          en: `Use ${spelling}, or --${negated.name}=${inline}.`,
           zh: `请写 ${spelling}，或 --${negated.name}=${inline}。`,
         },
       });
@@ -199,7 +199,7 @@ class ArgumentReader implements ReadArguments {
       this.problems.push({
         message: { en: `${spelling} needs a value`, zh: `${spelling} 需要一个值` },
         remedy: {
-          en: `Write ${spelling} <${named.flag.value ?? 'value'}>; a value that begins with -- needs ${spelling}=<value>.`,
+          en: `Use ${spelling} <${named.flag.value ?? 'value'}>. If the value begins with --, use ${spelling}=<value>.`,
           zh: `请写 ${spelling} <${named.flag.value ?? 'value'}>；以 -- 开头的值需写成 ${spelling}=<value>。`,
         },
       });
@@ -214,7 +214,7 @@ function isOnLine(name: string, args: readonly string[]): boolean {
   return beforeDashes(args).some((one) => one === `--${name}` || one.startsWith(`--${name}=`));
 }
 
-/** Returns the words that may be flags of etcd-ops. */
+/** Returns the arguments before `--`. Only these can be flags of etcd-ops. */
 export function beforeDashes(args: readonly string[]): readonly string[] {
   return args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
 }

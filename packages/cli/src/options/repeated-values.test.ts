@@ -17,13 +17,19 @@ test.each([
     options: { deletionsBelow: '/b' },
   },
 ])('$line acts on the last value as in 0.3, and names the other', async ({ line, dropped, options }) => {
-  expect(await read(line)).toMatchObject({ options, notes: [`${dropped} has no effect: only the last one counts.`] });
+  expect(await read(line)).toMatchObject({
+    options,
+    notes: [`${dropped} has no effect: only the last value is used.`],
+  });
 });
 
 test.each([
-  { line: 'restore --data-dir a --data-dir b', notes: ['--data-dir a has no effect: only the last one counts.'] },
-  { line: 'restore --revision 7 --revision 9', notes: ['--revision 7 has no effect: only the last one counts.'] },
-  { line: 'members --user a:secret --user b:secret', notes: ['--user ... has no effect: only the last one counts.'] },
+  { line: 'restore --data-dir a --data-dir b', notes: ['--data-dir a has no effect: only the last value is used.'] },
+  { line: 'restore --revision 7 --revision 9', notes: ['--revision 7 has no effect: only the last value is used.'] },
+  {
+    line: 'members --user a:secret --user b:secret',
+    notes: ['--user ... has no effect: only the last value is used.'],
+  },
   { line: 'undelete --prefix /a --prefix /a', notes: [] },
   {
     line: 'restore --quota-backend-bytes 8GiB --quota-backend-bytes 8',

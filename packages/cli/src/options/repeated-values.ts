@@ -17,7 +17,7 @@ export function replacedValueNotes(given: readonly GivenValue[]): LocalizedText[
     // The address of a webhook may hold a token.
     const shown = flag.secret === undefined && flag.value !== 'url' ? text : '...';
     return {
-      en: `${spelling} ${shown} has no effect: only the last one counts.`,
+      en: `${spelling} ${shown} has no effect: only the last value is used.`,
       zh: `${spelling} ${shown} 不起作用：只有最后一个生效。`,
     };
   });

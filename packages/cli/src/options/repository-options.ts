@@ -5,7 +5,7 @@ import { boolean, bytes, choice, clusterName, count, directory, file, place, tex
 export const DEFAULT_CLUSTER = 'etcd.bak';
 export const DEFAULT_BUCKET = 'default.bak';
 
-/** Location of the backups: the same flags on every command that reads or writes them, with the names and defaults of the Go etcd-ops. */
+/** The flags for the location of the backups, for every command that reads or writes them. Names and defaults match the Go etcd-ops. */
 export const repositoryFlags = {
   storageProvider: choice(STORE_PROVIDERS, {
     section: 'repository',
@@ -18,14 +18,14 @@ export const repositoryFlags = {
     section: 'repository',
     aliases: ['store-container'],
     default: DEFAULT_BUCKET,
-    en: 'bucket, or folder (Local), of the repositories',
+    en: 'bucket or directory of the backups',
     zh: '对象存储 bucket 或主机目录（Local）',
   }),
   clusterName: clusterName({
     section: 'repository',
     aliases: ['prefix', 'store-prefix'],
     default: DEFAULT_CLUSTER,
-    en: 'repository of the cluster: a folder in the bucket',
+    en: "the cluster's folder in the bucket",
     zh: 'bucket 下该集群的备份目录',
   }),
   storeFolder: text({
@@ -39,7 +39,10 @@ export const repositoryFlags = {
     form: 'ascii',
     value: 'url',
     aliases: ['store-endpoint-override'],
-    defaultText: { en: "the provider's own, or the credentials' file", zh: '提供商的默认地址，或凭证文件中的地址' },
+    defaultText: {
+      en: "the provider's endpoint, or the one in the credentials file",
+      zh: '提供商的默认地址，或凭证文件中的地址',
+    },
     en: 'address of the store: host:port or http(s)://host:port',
     zh: '对象存储地址：host:port 或 http(s)://host:port',
   }),
@@ -49,7 +52,7 @@ export const repositoryFlags = {
     form: 'ascii',
     value: 'name',
     defaultText: {
-      en: 'that of the credentials, or AZURE_STORAGE_ACCOUNT',
+      en: 'from the credentials, or AZURE_STORAGE_ACCOUNT',
       zh: '凭证中的账户，或 AZURE_STORAGE_ACCOUNT',
     },
     en: 'ABS: storage account of the container',
@@ -58,12 +61,12 @@ export const repositoryFlags = {
   storeAddressing: choice(['auto', 'path', 'host', 'cname'], {
     section: 'store',
     default: 'auto',
-    en: 'bucket in the path or host name, or (OSS) a custom domain; auto knows the clouds and tests other S3 servers once',
+    en: 'whether the bucket name goes in the URL path or the host name, or (OSS) is a custom domain; auto recognises the cloud providers, and probes other S3 servers once',
     zh: 'bucket 位于路径或主机名中，或（OSS）使用绑定的自定义域名；auto 识别各家云；对其他 S3 服务器先读取一次来判断',
   }),
   storeCacert: file({
     section: 'store',
-    en: "CA certificates in addition to the system's",
+    en: "CA certificates of the store, in addition to the system's CAs",
     zh: '对象存储的 CA 证书（附加于系统证书）',
   }),
   storeInsecureSkipVerify: boolean({
@@ -79,16 +82,16 @@ export const repositoryFlags = {
     section: 'store',
     conflicts: ['store-credentials-file', 'store-profile'],
     defaultText: {
-      en: 'AWS_, ALICLOUD_, AZURE_ or GOOGLE_APPLICATION_CREDENTIALS, else as the SDK finds them',
+      en: 'the environment variables AWS_*, ALICLOUD_*, AZURE_* or GOOGLE_APPLICATION_CREDENTIALS, else what the SDK finds',
       zh: 'AWS_、ALICLOUD_、AZURE_ 或 GOOGLE_APPLICATION_CREDENTIALS，否则由 SDK 查找',
     },
-    en: 'folder with one file per value: accessKeyID, secretAccessKey (OSS: accessKeySecret); ABS: storageAccount, storageKey; GCS: serviceaccount.json',
+    en: 'directory of credentials, one file per value: accessKeyID, secretAccessKey (OSS: accessKeySecret); ABS: storageAccount, storageKey; GCS: serviceaccount.json',
     zh: '凭证目录，每个值一个文件：accessKeyID、secretAccessKey（OSS：accessKeySecret）；ABS：storageAccount、storageKey；GCS：serviceaccount.json',
   }),
   storeCredentialsFile: file({
     section: 'store',
     conflicts: ['store-profile'],
-    en: 'the same values in a JSON file; for S3 also a CSV, INI or environment file',
+    en: 'JSON file with the values of --store-credentials-dir; for S3 also a CSV, INI or environment file',
     zh: 'JSON 格式的凭证文件；S3 也可用 CSV、INI 或环境变量文件',
   }),
   storeProfile: text({
@@ -100,13 +103,14 @@ export const repositoryFlags = {
   storeChecksums: choice(['auto', 'crc32', 'md5', 'none'], {
     section: 'store',
     default: 'auto',
-    en: 'S3: upload checksums; auto: crc32 for Amazon, a widely supported kind elsewhere',
+    en: 'S3: checksum for uploads; auto uses crc32 for Amazon, and a widely supported method for other servers',
     zh: 'S3：上传时附带的校验和；auto 对 Amazon 使用 crc32，其他服务使用通用方式',
   }),
-  // Even a command that only reads backups writes a hold, and a bucket's policy may demand encryption for each write.
+  // Read-only commands need this flag too. They write a marker that protects the backups in use, and a bucket policy may require encryption
+  // for every write.
   storeSse: choice(['AES256', 'KMS'], {
     section: 'upload',
-    en: "encryption at rest, with the store's own keys or its key service",
+    en: "server-side encryption, with the store's own keys (AES256) or its key management service (KMS)",
     zh: '服务端加密：存储自有密钥或 KMS',
   }),
   storeSseKmsKeyId: text({

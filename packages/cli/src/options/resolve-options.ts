@@ -9,7 +9,7 @@ import { type UsageProblem, ValueError } from '@etcd-ops/texts';
 /** A value from the configuration file; a list has several texts. */
 export interface FileValue {
   readonly key: string;
-  /** As the file spells it. */
+  /** The key as it is spelled in the file. */
   readonly name?: string;
   readonly texts: readonly string[];
   /** Position in the file: `etcd-ops.yaml, line 3`. */
@@ -24,7 +24,7 @@ export interface OptionSources {
   readonly given: readonly GivenValue[];
   readonly environment: Environment;
   readonly file: readonly FileValue[];
-  /** Removes quotes and blanks around a value. The function is part of the core, which help does not load. */
+  /** Removes quotes and blanks around a value. It is passed in, because it belongs to the core package, which help does not load. */
   readonly read?: typeof readValue;
 }
 
@@ -36,9 +36,9 @@ export interface Setting {
   readonly origin: string;
   /** The last value as given, including quotes and blanks around it. */
   readonly written: string;
-  /** The parsed value; absent if the flag refuses it. */
+  /** The parsed value. It is absent if the value is invalid. */
   readonly value?: unknown;
-  /** The last value without those quotes and blanks; absent if the flag refuses it. */
+  /** The last value without surrounding quotes and blanks. It is absent if the value is invalid. */
   readonly text?: string;
   /** The value of a time, with its zone. */
   readonly time?: TypedTime;
@@ -102,7 +102,7 @@ function impliedOptions(
   return Object.fromEntries(open.map(({ key, flag }) => [key, flag.parse(implied.get(key)!)]));
 }
 
-/** Describes a value that its flag refuses. */
+/** Returns the usage error for a value that is invalid for its flag. */
 export function invalidValueProblem(
   origin: string,
   texts: readonly string[],
@@ -110,14 +110,14 @@ export function invalidValueProblem(
 ): UsageProblem {
   const shown = isSecret ? '...' : texts.join(',');
   return {
-    message: { en: `${origin} is "${shown}", which is not possible`, zh: `${origin} 的值 "${shown}" 无效` },
+    message: { en: `${origin} is "${shown}", which is not valid`, zh: `${origin} 的值 "${shown}" 无效` },
     remedy: said,
   };
 }
 
 /**
- * Reports one flag with different values under two of its spellings or variables, because the intended value is unclear. Repeating the same
- * spelling is allowed: the last value counts, so that users can override the flags of a script.
+ * Reports a flag that has different values under two of its aliases or environment variables, because the intended value is unclear.
+ * Repeating the same spelling is allowed, and the last value wins, so that users can override the flags of a script.
  */
 function contradictions(named: NamedFlag, sources: readonly { origin: string; text: string }[]): UsageProblem[] {
   if (named.flag.kind === 'list') return [];
@@ -130,11 +130,11 @@ function contradictions(named: NamedFlag, sources: readonly { origin: string; te
   return [
     {
       message: {
-        en: `${one} and ${two} are the same option with two values`,
+        en: `${one} and ${two} set the same option to different values`,
         zh: `${one} 与 ${two} 是同一个参数，值却不同`,
       },
       remedy: {
-        en: `Keep one of them; its name is --${named.name}.`,
+        en: `Remove one of them. The option's main name is --${named.name}.`,
         zh: `请只保留一个；其名称为 --${named.name}。`,
       },
     },
@@ -168,7 +168,7 @@ function readFlag(named: NamedFlag, given: readonly GivenValue[], read: OptionSo
 function readVariable(named: NamedFlag, environment: Environment, read: OptionSources['read']): Setting | undefined {
   const values = variablesOf(named)
     .map((origin) => ({ origin, text: clean(environment[origin] ?? '', named, read) }))
-    // An empty variable counts as unset, as in other programs.
+    // An empty environment variable counts as unset, as in other programs.
     .filter(({ text }) => text !== '');
   if (values[0] === undefined) return undefined;
   const { origin, text } = values[0];
@@ -188,7 +188,7 @@ function clean(text: string, { flag }: NamedFlag, read: OptionSources['read']): 
   return read === undefined ? text : read(text, flag.form ?? 'word');
 }
 
-/** Adds the parsed value to a setting, or the problem if its flag refuses one of the texts. */
+/** Adds the parsed value to a setting, or a usage error if one of the texts is invalid for the flag. */
 function parseSetting(setting: Setting, texts: readonly string[]): Setting {
   const { flag } = setting.named;
   const text = texts.at(-1)!;
@@ -205,7 +205,7 @@ function parseSetting(setting: Setting, texts: readonly string[]): Setting {
   }
 }
 
-/** Returns the variable of the flag's own name first, then those of its other spellings. */
+/** Returns the environment variables of a flag: first the variable for its name, then those for its aliases. */
 export function variablesOf({ name, flag }: NamedFlag): string[] {
   if (flag.lineOnly === true) return [];
   return [name, ...(flag.aliases ?? []), ...(flag.settingNames ?? [])].map(variableName);

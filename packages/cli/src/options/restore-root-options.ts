@@ -1,11 +1,11 @@
 import { files } from './flag.ts';
 
-/** Folders that restores requested over NATS may write to: the same flag on every command that runs a restorer. */
+/** The directories to which a restore may write if it was requested over NATS. Every command that runs a restorer has this flag. */
 export const restoreRootFlags = {
   restoreRoot: files({
     section: 'daemon',
     value: 'paths',
-    en: 'folders that restores requested over NATS may write to',
+    en: 'directories to which restores may write if they are requested over NATS',
     zh: '通过 NATS 请求的恢复只能写入这些目录之下',
   }),
 };

@@ -6,13 +6,13 @@ import { boolean, choice, count, duration, text, type SpecField } from './flag.t
 import { presetFlags } from './preset-option.ts';
 import { fieldWithDefault, fieldsOfOptions } from './spec-fields.ts';
 
-/** Says why `--max-backups` does not count. */
+/** Returns the reason why `--max-backups` has no effect, if it has none. */
 function whyNotCounted(options: Partial<RetentionFlagOptions>): LocalizedText | undefined {
   const policy = policyNameOf(retentionSpec(options));
   if (policy === 'LimitBased') return undefined;
   if (options.garbageCollectionPolicy === undefined) {
     return {
-      en: 'beside a --keep-... rule, only such rules count. To keep a number of the newest fulls as well, write --keep-last',
+      en: 'if a --keep-... rule is set, only those rules apply. To also keep a number of the latest full snapshots, use --keep-last',
       zh: '指定了 --keep-... 规则时，只按这些规则保留。若还要保留最新的若干份全量备份，请改用 --keep-last',
     };
   }
@@ -23,7 +23,7 @@ function keep(field: SpecField, period: { en: string; zh: string }) {
   return count({
     field,
     section: 'retention',
-    en: `keep the newest full of each of the last ${period.en} with one, up to this number`,
+    en: `for this many recent ${period.en} with backups, keep the latest full snapshot of each`,
     zh: `保留最近若干个有备份的${period.zh}中每${period.zh}最新的一份全量备份`,
   });
 }
@@ -36,10 +36,10 @@ export const retentionFlags = {
     section: 'retention',
     value: 'policy',
     defaultText: {
-      en: 'LimitBased; with --keep-... flags KeepRules, which keeps only theirs',
+      en: 'LimitBased; with --keep-... flags it is KeepRules, which applies only those flags',
       zh: 'LimitBased；指定 --keep-... 时为 KeepRules，仅按这些规则',
     },
-    en: 'which fulls to keep, in addition to those of --keep-...',
+    en: 'policy that selects which full snapshots to keep, in addition to the --keep-... rules',
     zh: '全量备份保留策略；任何 --keep-... 规则要求保留的也会保留',
   }),
   maxBackups: count({
@@ -49,13 +49,13 @@ export const retentionFlags = {
       const why = whyNotCounted(options);
       return why && { en: `${origin} has no effect: ${why.en}.`, zh: `${origin} 不起作用：${why.zh}。` };
     },
-    en: 'number of fulls kept by LimitBased',
+    en: 'full snapshots that LimitBased keeps',
     zh: 'LimitBased 最多保留多少份全量备份',
   }),
   keepLast: count({
     field: 'retention.keepLast',
     section: 'retention',
-    en: 'keep this many of the newest fulls',
+    en: 'keep this many latest full snapshots',
     zh: '保留最新的若干份全量备份',
   }),
   keepHourly: keep('retention.keepHourly', { en: 'hours', zh: '小时' }),
@@ -66,7 +66,7 @@ export const retentionFlags = {
   keepWithin: duration({
     field: 'retention.keepWithinMs',
     section: 'retention',
-    en: 'keep all fulls up to this age, such as 72h or 30d',
+    en: 'keep all full snapshots up to this age, such as 72h or 30d',
     zh: '保留最近该时长内的全量备份，如 72h、30d',
   }),
   pointInTimeWindow: duration({
@@ -84,13 +84,13 @@ export const retentionFlags = {
       en: 'with-base; with --point-in-time-window newest-chain',
       zh: 'with-base；指定 --point-in-time-window 时为 newest-chain',
     },
-    en: 'older deltas: with-base keeps those that a kept full can use, newest-chain only those of the newest full',
+    en: 'which deltas to keep outside --point-in-time-window: with-base keeps the deltas of every kept full snapshot, newest-chain only those of the latest',
     zh: '窗口之外的增量备份：with-base：随所依赖的全量备份一同保留或删除；newest-chain：仅保留最新全量备份的增量',
   }),
   garbageCollectionGrace: duration({
     ...fieldWithDefault('retention.graceMs'),
     section: 'retention',
-    en: 'time from marking a backup to removing it; a restore with read-only access must finish within it',
+    en: 'delay from marking a backup to deleting it; a restore with read-only access must finish within this time',
     zh: '从标记到真正删除的间隔；无法写入存储的恢复任务须在此时间内完成',
   }),
 };
@@ -102,7 +102,7 @@ export const lockFlags = {
   extendLocks: boolean({
     field: 'retention.extendLocks',
     section: 'retention',
-    en: 'in a bucket with object lock, keep each full locked as long as its deltas, and the newest state and pins always',
+    en: 'in a bucket with Object Lock, keep each full snapshot locked as long as its deltas, and always keep the latest state and the pins locked',
     zh: '在已开启对象锁定的 bucket 中，让全量备份与其增量备份锁定得一样久，并持续锁定最新状态与 pin',
   }),
 };
@@ -112,13 +112,13 @@ export function retentionSpec(options: Partial<RetentionFlagOptions>): NonNullab
   return fieldsOfOptions(retentionFlags, options).retention ?? {};
 }
 
-/** Time zone in which retention counts hours to years, for commands without a schedule. */
+/** The time zone that defines the hours, days, weeks, months and years of the retention rules, for commands without a schedule. */
 export const retentionZoneFlag = {
   timezone: text({
     section: 'retention',
     value: 'zone',
     defaultText: { en: 'as configured for the cluster, else UTC', zh: '集群配置中的时区，否则为 UTC' },
-    en: 'time zone for counting hours to years, such as Asia/Shanghai',
+    en: 'time zone of the --keep-... rules, such as Asia/Shanghai',
     zh: '按哪个时区计算小时、天、周、月、年，如 Asia/Shanghai',
   }),
 };

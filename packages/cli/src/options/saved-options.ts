@@ -5,7 +5,7 @@ export type SavedOptions = {
   configPath?: string;
   /** The state directory of the daemon that reads the same file. */
   daemonStateDir?: string;
-  /** If `init` wrote the file, these are the keys of the options that come from it. */
+  /** If `init` wrote the file, the keys of the options whose values come from the file. */
   savedByInit?: readonly string[];
   /** `init` wrote the file for a machine that takes no backups. */
   isOfWorkstation?: boolean;

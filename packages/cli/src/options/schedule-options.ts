@@ -8,7 +8,7 @@ export const scheduleFlags = {
     section: 'schedule',
     form: 'ascii',
     value: 'cron',
-    en: 'schedule of full snapshots: five cron fields, six with seconds first, @daily, @every 20m, ...',
+    en: 'cron schedule of full snapshots: five fields, six with seconds first, @daily, @every 20m, ...',
     zh: '全量备份计划：5 段 cron（或带秒的 6 段）、@hourly、@daily、@every 20m 等',
   }),
   deltaSnapshotPeriod: duration({
@@ -20,7 +20,7 @@ export const scheduleFlags = {
   deltaSnapshotMemoryLimit: bytes({
     ...fieldWithDefault('snapshots.deltaBytesMax'),
     section: 'schedule',
-    en: 'store a delta earlier at this size',
+    en: 'upload a delta early once the captured changes reach this size',
     zh: '待写入的变更达到该大小时提前生成增量备份',
   }),
   defragSchedule: text({
@@ -30,14 +30,14 @@ export const scheduleFlags = {
     form: 'ascii',
     value: 'cron',
     aliases: ['defragmentation-schedule'],
-    en: "schedule of defragmentation; 'never' turns it off",
+    en: "cron schedule of defragmentation; 'never' turns it off",
     zh: 'etcd 碎片整理计划；never 表示关闭',
   }),
   defragWindow: duration({
     field: 'defrag.windowMs',
     section: 'schedule',
     defaultText: { en: 'no limit', zh: '不限' },
-    en: 'time after --defrag-schedule in which members may be defragmented; until its end, an unhealthy cluster is tried again',
+    en: 'how long after the time of --defrag-schedule members may be defragmented; an unhealthy cluster is retried until then',
     zh: '从 --defrag-schedule 开始允许碎片整理的时长；在此期间，集群不健康时会重试',
   }),
   defragThreshold: count({
@@ -45,14 +45,14 @@ export const scheduleFlags = {
     section: 'schedule',
     value: 'percent',
     defaultText: { en: '20', zh: '20' },
-    en: 'defragment a member if at least this share of its file is free',
+    en: 'defragment a member if at least this percentage of its database file is unused',
     zh: '成员的数据库文件中空闲部分达到该百分比时才进行碎片整理',
   }),
   etcdKeepHistory: duration({
     field: 'compaction.keepMs',
     section: 'schedule',
     defaultText: { en: 'all: etcd or Kubernetes compacts', zh: '全部：由 etcd 或 Kubernetes 压缩' },
-    en: "compact etcd's own history when it is older than this and in the backups",
+    en: "compact etcd's history once it is backed up and older than this",
     zh: '压缩 etcd 自身早于该时长且已备份的历史',
   }),
   etcdKeepRevisions: count({
@@ -60,7 +60,7 @@ export const scheduleFlags = {
     section: 'schedule',
     value: 'revisions',
     defaultText: { en: 'all: etcd or Kubernetes compacts', zh: '全部：由 etcd 或 Kubernetes 压缩' },
-    en: "compact etcd's own history in the backups, except this many of the newest revisions",
+    en: "compact etcd's history once it is backed up, keeping this many of the latest revisions",
     zh: '压缩 etcd 自身已备份的历史，保留最新的这么多个 revision',
   }),
   proofSchedule: text({
@@ -69,20 +69,20 @@ export const scheduleFlags = {
     section: 'schedule',
     form: 'ascii',
     value: 'cron',
-    en: "schedule of test restores that compare the newest chains with what the cluster held; 'never' turns them off",
-    zh: '在临时目录重建最新的备份链并与集群内容比较的计划；never 表示关闭',
+    en: "cron schedule of test restores, which restore the latest backup chains and compare them with the cluster's data; 'never' turns them off",
+    zh: '恢复测试的 cron 计划：恢复最新的备份链并与集群内容比较；never 表示关闭',
   }),
   clusterWitnesses: choice(['follower', 'free', 'off'], {
     ...fieldWithDefault('proof.witnesses'),
     section: 'schedule',
-    en: 'hashes from members as proof of backups: free: only those left by a compaction (from etcd 3.5.5 on); follower: otherwise also hash a follower of three or more members, at most once an hour; off: none',
+    en: 'which hashes to record from etcd to verify the backups. free: only those that etcd computes during compaction (3.5.5 and later); follower: if there are none, also request a hash from a follower, at most once an hour, in clusters of three or more members; off: none',
     zh: '验证备份时向成员请求哪些哈希：free：仅压缩留下的哈希（etcd 3.5.5 起）；follower：没有时可由三成员以上集群的一个 follower 计算，每小时至多一次；off：不询问',
   }),
   mergeDeltas: boolean({
     field: 'merging.enabled',
     section: 'schedule',
     default: true,
-    en: 'merge small deltas by five minutes, hour and day',
+    en: 'merge small deltas into one file per five minutes, then per hour, then per day',
     zh: '将 5 分钟、1 小时、1 天内的小增量备份合并为大的',
   }),
   timezone: text({
@@ -90,8 +90,8 @@ export const scheduleFlags = {
     section: 'schedule',
     form: 'ascii',
     value: 'zone',
-    defaultText: { en: "the host's", zh: '本机时区' },
-    en: 'time zone of both schedules and of --keep-..., such as Asia/Shanghai; a schedule can set its own: "CRON_TZ=UTC 0 3 * * *"',
+    defaultText: { en: "the host's time zone", zh: '本机时区' },
+    en: 'time zone of the cron schedules and of --keep-..., such as Asia/Shanghai; a schedule can set its own: "CRON_TZ=UTC 0 3 * * *"',
     zh: '各项计划与 --keep-... 规则的时区，如 Asia/Shanghai；计划中也可自带："CRON_TZ=UTC 0 3 * * *"',
   }),
 };
@@ -100,7 +100,7 @@ export const gcPeriodFlag = {
   garbageCollectionPeriod: duration({
     ...fieldWithDefault('retention.gcPeriodMs'),
     section: 'retention',
-    en: 'interval of the check for removals, which happen after a new full and after the grace period',
+    en: 'how often to check whether garbage collection is due; it runs after a new full snapshot, and when a grace period ends',
     zh: '检查是否需要清理备份的计划；实际清理在新的全量备份之后，以及已标记对象的宽限期结束后进行',
   }),
 };

@@ -4,7 +4,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 export const SECTIONS = {
   own: { en: 'Options', zh: '选项' },
   keys: { en: 'Keys', zh: 'key 的选择' },
-  point: { en: 'Point in time', zh: '时刻' },
+  point: { en: 'Point in time', zh: '时间点' },
   kubernetes: { en: 'Kubernetes objects', zh: 'Kubernetes 对象' },
   change: { en: 'Changes during the restore', zh: '恢复时的改动' },
   source: { en: 'Source', zh: '读取来源' },

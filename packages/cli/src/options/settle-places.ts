@@ -20,9 +20,9 @@ const PLACES = [
 ] as const;
 
 /**
- * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and stores them in `options`. It warns if a value is
- * read as a local folder although a remote bucket seems to be meant, and saves that bucket in `storeMistakenFor`. It reports a problem if
- * an earlier version read the same text as another folder, such as a literal `~/b`, and has left backups there.
+ * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and saves them in `options`. If a value is read as a
+ * local directory although it looks like a remote bucket, it warns, and saves that bucket in `storeMistakenFor`. It reports a problem if an
+ * earlier version interpreted the same text as another directory, such as a literal `~/b`, and left backups there.
  */
 export function settlePlaces(
   { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,
@@ -75,15 +75,15 @@ function guessRemoteBucket(options: ResolvedOptions['options'], text: string, st
 }
 
 /**
- * Copies the account and endpoint of a location into the options. `store` is the prefix of the options' names.
- * @throws ValueError if they name another account.
+ * Copies the account and endpoint of a location into the options. `store` is the prefix of the option keys.
+ * @throws ValueError if the options already name a different account.
  */
 function settleAccount(options: ResolvedOptions['options'], { account, endpoint }: Place, store: string): void {
   if (account === undefined) return;
   const given = options[`${store}Account`];
   if (typeof given === 'string' && given !== account) {
     throw new ValueError({
-      en: `It names the account ${account}, but the account is set to ${given}; correct one of them.`,
+      en: `The location names the account ${account}, but the account is set to ${given}. Correct one of them.`,
       zh: `其中的账户是 ${account}，而账户已设为 ${given}；请更正其中之一。`,
     });
   }
@@ -103,21 +103,21 @@ function findBackupsUnderRawName(
   try {
     return oldRepository(join(resolve(bucket), encode(written)), join(resolve(bucket), encode(clusterName)));
   } catch {
-    // No folder can have this name, so it holds no backups; the error is reported where the name is used.
+    // No directory can have this name, so there are no backups under it. The error is reported where the name is used.
     return undefined;
   }
 }
 
 function twoFolders(text: string): ValueError {
   return new ValueError({
-    en: `${text} names a folder of the bucket, and only --store-folder can name it here.`,
+    en: `${text} includes a folder in the bucket, but here the folder can only be set with --store-folder.`,
     zh: `${text} 中包含 bucket 内的目录，而此处只能用 --store-folder 指定。`,
   });
 }
 
 function otherAccount(account: string): ValueError {
   return new ValueError({
-    en: `This bucket is reached with the settings of --bucket; if both are in this account, give --store-account ${account}.`,
+    en: `This bucket uses the connection settings of --bucket. If both buckets are in this account, add --store-account ${account}.`,
     zh: `该 bucket 使用 --bucket 的连接设置；若二者都在此账户中，请给出 --store-account ${account}。`,
   });
 }

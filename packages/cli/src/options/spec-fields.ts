@@ -4,17 +4,17 @@ import { SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import { flagName, type Flags } from './define-command.ts';
 import type { Flag, SpecField } from './flag.ts';
 
-/** Other settings are turned off with these words, so people try them for a schedule, too. */
+/** The words that turn a schedule off. All are accepted, because users know them from other settings. */
 const NEVER = /^(?:never|off|none|false)$/i;
 
 type Values = Record<string, unknown>;
 
-/** Gives a flag its field in a cluster's spec, and the default of that field. */
+/** Links a flag to a field of a cluster's spec, and uses the default of that field as the flag's default. */
 export function fieldWithDefault<Field extends keyof typeof SPEC_DEFAULTS>(field: Field) {
   return { field, default: SPEC_DEFAULTS[field] };
 }
 
-/** Like `fieldWithDefault`, for a field that stays absent unless the flag is given. Its reader applies the default. */
+/** Like `fieldWithDefault`, for a field that is absent unless the flag is given. The code that reads the field applies the default. */
 export function fieldShowingDefault(field: keyof typeof SPEC_DEFAULTS) {
   const shown = String(SPEC_DEFAULTS[field]);
   return { field, defaultText: { en: shown, zh: shown } };
@@ -25,8 +25,8 @@ export function isPathFlag({ completes }: Flag): boolean {
 }
 
 /**
- * Converts the options of those flags that have a `field` to a part of a spec, which is not validated. Paths become absolute. A switch at
- * its default and a group without values are left out, because older services refuse fields that they do not know.
+ * Converts the options of the flags that have a `field` to a partial spec, without validating it. Paths become absolute. Switches with
+ * their default value and empty groups are omitted, because older services reject unknown fields.
  */
 export function fieldsOfOptions(flags: Flags, options: object): Partial<ClusterSpecInput> {
   const spec: Values = {};

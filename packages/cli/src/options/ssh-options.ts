@@ -4,11 +4,11 @@ import type { OptionsOf } from './define-command.ts';
 export const sshFlags = {
   ssh: list({
     value: 'user@host',
-    en: 'do the steps on the hosts, with ssh and sudo; the other hosts are found, or named as member=user@host',
+    en: 'run the steps with ssh and sudo; other hosts are detected, or named as member=user@host',
     zh: '通过 ssh 与 sudo 完成各主机上的步骤；其他主机会自动找到，也可写作 成员=user@host',
   }),
   sudoPasswordFile: file({
-    defaultText: { en: 'asked for once', zh: '询问一次' },
+    defaultText: { en: 'prompt once', zh: '询问一次' },
     en: 'with --ssh: file with the password that sudo needs on the hosts',
     zh: '配合 --ssh：保存各主机 sudo 密码的文件',
   }),

@@ -10,13 +10,13 @@ type Target<Key extends string> = `to${Capitalize<Key>}`;
 type TargetFlags = { [Key in keyof CopiedFlags as Target<Key>]: CopiedFlags[Key] };
 type TargetKey = keyof TargetFlags;
 
-/** The same text for all, which lets docs/COMMANDS.md list them in one line. */
+/** All target flags share this description, so that docs/COMMANDS.md can list them on one line. */
 const LIKE_SOURCE = {
-  en: 'like the flag without to-, for the target',
+  en: 'like the same flag without to-, but for the target store',
   zh: '与不带 to- 的参数相同，用于目标存储',
 };
 
-/** Flags of a second store: those of the first, prefixed with `to-`, and without their other spellings. */
+/** The flags of a target store. They are the flags of the source store with the prefix `to-`, and without aliases. */
 export const targetFlags = {
   ...targetFlagsOf(),
   toBucket: place({
@@ -34,7 +34,7 @@ export type TargetOptions = {
   ]: RepositoryOptions[Key];
 } & { toBucket?: string };
 
-/** Converts the options of the second store to the names of the first. */
+/** Converts the `to-` options of the target store to ordinary repository options. */
 export function repositoryOf(
   options: TargetOptions,
   given: { clusterName: string; bucket: string },

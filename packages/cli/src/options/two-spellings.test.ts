@@ -46,7 +46,7 @@ describe('the deletion of all keys with a prefix', () => {
   test('is refused when the switch has a value, because both flags are possible', async () => {
     for (const line of ['--before-delete a --prefix /registry/', '--before-delete a --prefix=/registry/']) {
       expect(await problemsOf(restoreCommand, `${line} --cluster-name prod`)).toEqual([
-        '--prefix beside --before-delete takes no value, but /registry/ was given | For all keys that begin so, write --before-delete-prefix /registry/; otherwise --cluster-name /registry/.',
+        '--prefix takes no value when used with --before-delete, but /registry/ was given | To select all keys with this prefix, use --before-delete-prefix /registry/. Otherwise use --cluster-name /registry/.',
       ]);
     }
   });
@@ -56,7 +56,7 @@ describe('the deletion of all keys with a prefix', () => {
       'cannot be given together',
     );
     expect((await problemsOf(restoreCommand, '--before-delete a --before-delete-prefix b --prefix')).join()).toContain(
-      'the same option with two values',
+      'the same option to different values',
     );
   });
 });
@@ -70,7 +70,9 @@ describe('one option under two spellings', () => {
     ['--no-plan --dry-run', '--no-plan "false" and --dry-run "true"'],
   ])('%s is refused', async (line, both) => {
     expect(await problemsOf(restoreCommand, line)).toEqual([
-      expect.stringContaining(`${both} are the same option with two values | Keep one of them; its name is --`),
+      expect.stringContaining(
+        `${both} set the same option to different values | Remove one of them. The option's main name is --`,
+      ),
     ]);
   });
 
@@ -85,7 +87,7 @@ describe('one option under two spellings', () => {
   test('is also refused in the environment, unless the command line sets the option', async () => {
     const environment = { ETCD_OPS_CLUSTER_NAME: 'prod', ETCD_OPS_PREFIX: 'test' };
     expect(await problemsOf(restoreCommand, '--plan', environment)).toEqual([
-      expect.stringContaining('ETCD_OPS_PREFIX "test" and ETCD_OPS_CLUSTER_NAME "prod" are the same option'),
+      expect.stringContaining('ETCD_OPS_PREFIX "test" and ETCD_OPS_CLUSTER_NAME "prod" set the same option'),
     ]);
     expect(await optionsOf(restoreCommand, '--prefix other', environment)).toMatchObject({ clusterName: 'other' });
   });
@@ -96,6 +98,6 @@ test('a number above the limit is refused with the limit, which is itself valid'
     bumpRevision: Number.MAX_SAFE_INTEGER,
   });
   expect(await problemsOf(restoreCommand, '--bump-revision 9007199254740992')).toEqual([
-    '--bump-revision is "9007199254740992", which is not possible | The largest number possible is 9007199254740991.',
+    '--bump-revision is "9007199254740992", which is not valid | The largest number possible is 9007199254740991.',
   ]);
 });

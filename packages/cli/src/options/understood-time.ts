@@ -1,12 +1,12 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 import { describeTime, LOCAL_ZONE, type TypedTime, type Zone } from '@etcd-ops/texts/parse';
 
-/** Returns whether the output is JSON. Programs may then parse standard error, so it must not gain new notes. */
+/** Returns whether the output is JSON. A program may then parse standard error, so no additional notes may be printed there. */
 export function isForPrograms({ output, progress }: { output?: unknown; progress?: unknown }): boolean {
   return output === 'json' || progress === 'json';
 }
 
-/** Returns a note that shows which instant a typed time such as `10m` means. An absolute time gets none if the output is JSON. */
+/** Returns a note that shows the exact time that a value such as `10m` means. With JSON output, an absolute time gets no note. */
 export function understoodTime(
   typed: string,
   time: TypedTime,
@@ -17,7 +17,7 @@ export function understoodTime(
   return { en: `${typed} is ${instant}`, zh: `${typed} 即 ${instant}` };
 }
 
-/** Returns the zone of the first typed time, or else that of `TZ`. The zone of the host alone does not count, so that all hosts agree. */
+/** Returns the time zone of the first time that the user typed, or else `TZ`. The host's own zone is ignored, so that all hosts agree. */
 export function zoneOfReader(
   options: Iterable<{ time?: TypedTime | undefined }>,
   environment: Readonly<Record<string, string | undefined>>,

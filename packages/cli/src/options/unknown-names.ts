@@ -10,9 +10,9 @@ export function unknownCommand(name: string, names: readonly string[]): UsageErr
   if (name.startsWith('-')) {
     return new UsageError([
       {
-        message: { en: `${name} stands before the command`, zh: `${name} 写在了子命令之前` },
+        message: { en: `The flag ${name} comes before the command`, zh: `${name} 写在了子命令之前` },
         remedy: {
-          en: 'Write the command first: etcd-ops <command> [flags]; `etcd-ops help all` lists them.',
+          en: 'Put the command first: etcd-ops <command> [flags]. `etcd-ops help all` lists the commands.',
           zh: '请先写子命令：etcd-ops <子命令> [参数]；`etcd-ops help all` 列出全部子命令。',
         },
       },
@@ -39,7 +39,8 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
     ...spellings(named),
     ...(named.flag.kind === 'boolean' ? [`--no-${named.name}`] : []),
   ]);
-  const meant = FLAG_WORDS.find(([word]) => word.test(spelling))?.[1].filter((flag) => known.includes(flag));
+  const equivalents = FLAG_WORDS.find(([word]) => word.test(spelling))?.[1];
+  const meant = equivalents?.filter((flag) => known.includes(flag.split(' ')[0]!));
   // Other tools use one dash, camel case or underscores.
   const nearest = meant?.join(' / ') || nearestName(`--${kebab(spelling.replace(/^-+/, ''))}`, known);
   const owners = commands.filter((other) => flagsByName(flagsOf(other)).has(spelling.replace(/^-+/, '')));
@@ -65,7 +66,7 @@ export function didYouMean(nearest: string): LocalizedText {
 function belongsTo(owners: readonly Command[]): LocalizedText {
   if (owners.length === 0) return NO_SUGGESTION;
   const names = owners.map((owner) => `etcd-ops ${owner.name}`).join(', ');
-  return { en: `It belongs to ${names}. `, zh: `它属于 ${names}。` };
+  return { en: `This flag belongs to ${names}. `, zh: `它属于 ${names}。` };
 }
 
 function kebab(name: string): string {
@@ -77,7 +78,7 @@ export function nearestConfigKey(key: string, command: Command): string | undefi
   return nearestName(kebab(key), flagsByName(flagsOf(command)).keys());
 }
 
-/** Returns the variable that is most similar to a misspelt one. Only the part after the common prefix is compared. */
+/** Returns the environment variable that is most similar to a misspelt one. Only the part after `ETCD_OPS_` is compared. */
 export function nearestVariable(name: string, flags: readonly NamedFlag[]): string | undefined {
   const nearest = nearestName(
     name.slice('ETCD_OPS_'.length),

@@ -2,14 +2,14 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { unneeded } from './flag.ts';
 
 const NO_EMBEDDED_ETCD: LocalizedText = {
-  en: 'changes are written into the database file itself, no etcd is started for it',
+  en: 'changes are written directly into the database file, so no embedded etcd is started',
   zh: '增量直接写入数据库文件，不启动嵌入式 etcd',
 };
 const NO_CHUNKS: LocalizedText = { en: 'restore uploads nothing', zh: '恢复不上传任何内容' };
 
 /**
- * Flags of other backup tools, which replay deltas through an embedded etcd. Like all flags in this file, they are accepted so that
- * existing scripts keep working, but have no effect. Their text tells the user why.
+ * The flags of other backup tools that replay deltas through an embedded etcd. Like all flags in this file, they have no effect, and are
+ * accepted so that existing scripts keep working. Each description explains why the flag is not needed.
  */
 export const embeddedEtcdFlags = {
   maxTxnOps: unneeded(NO_EMBEDDED_ETCD),
@@ -20,7 +20,7 @@ export const embeddedEtcdFlags = {
   etcdDefragTimeout: unneeded(NO_EMBEDDED_ETCD),
   restoreTempSnapshotsDir: unneeded({
     aliases: ['restoration-temp-snapshots-dir'],
-    en: 'deltas are read from the store as they are written, nothing is kept in between',
+    en: 'deltas are streamed from the store, so they need no temporary files',
     zh: '增量边读边写，无需临时目录',
   }),
 };
@@ -40,5 +40,5 @@ export const chunkFlags = {
 };
 
 export const serviceEndpointFlags = {
-  serviceEndpoints: unneeded({ en: 'all calls go to --endpoints', zh: '所有请求都使用 --endpoints' }),
+  serviceEndpoints: unneeded({ en: 'all requests go to --endpoints', zh: '所有请求都使用 --endpoints' }),
 };

@@ -16,7 +16,7 @@ export function wantedPin({ name, reason = name, until }: PinWords) {
     throw new EtcdOpsError('USAGE', {
       message: { en: 'A pin needs a reason or a name', zh: 'pin 需要说明原因或给出名称' },
       remedy: {
-        en: 'Give a reason for later readers, such as --reason "before the upgrade", or --name before-upgrade.',
+        en: 'Add a reason that explains the pin, such as --reason "before the upgrade", or a name, such as --name before-upgrade.',
         zh: '请为日后查看的人写明原因，如 --reason "升级之前"，或给出 --name before-upgrade。',
       },
     });
@@ -24,7 +24,7 @@ export function wantedPin({ name, reason = name, until }: PinWords) {
   if (until !== undefined && until <= nowMs) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `--until ${new Date(until).toISOString()} has passed`,
+        en: `--until ${new Date(until).toISOString()} is in the past`,
         zh: `--until ${new Date(until).toISOString()} 已经过去`,
       },
     });

@@ -1,7 +1,7 @@
 import type { OptionsOf } from './define-command.ts';
 import { file, text } from './flag.ts';
 
-/** Credential for writing keys to a live cluster. That of the backups is never used for it. */
+/** The credentials for writing keys to a live cluster. The credentials that take the backups are never used to write. */
 export const writerFlags = {
   writeUsername: text({
     section: 'write',

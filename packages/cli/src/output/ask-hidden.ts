@@ -17,7 +17,7 @@ export async function askHidden(question: string, { input, output }: Conversatio
 }
 
 /**
- * Asks on the terminal without checking the outputs, which may be redirected.
+ * Prompts for a line without showing the input. Unlike `askHidden`, it also prompts if the output is redirected.
  * @throws EtcdOpsError CANCELLED when the terminal was closed or Ctrl-C pressed.
  */
 export async function promptHidden(question: string, { input, output }: Conversation): Promise<string> {

@@ -3,7 +3,7 @@ import { ownText, type LocalizedText } from '@etcd-ops/texts';
 import { runPrompt, type Terminal } from './prompt-input.ts';
 
 const EMPTY = {
-  en: 'Paste the key, or press Enter again to go on without it.',
+  en: 'Paste the key, or press Enter again to continue without it.',
   zh: '请粘贴密钥；再按一次回车则不使用密钥继续。',
 };
 const COMMENT = { en: 'That line is a comment.', zh: '这一行是注释。' };

@@ -25,7 +25,7 @@ export function cancelOnSignal(): SignalledCancel {
   };
 }
 
-/** True for what `throwIfAborted` and the functions of Node throw after such a signal. */
+/** Returns whether an error is the one that `throwIfAborted` or a Node function throws after SIGINT or SIGTERM cancelled the work. */
 export function isCancelBySignal(error: unknown): boolean {
   return error instanceof Error && (REASONS.has(error) || isCancelBySignal(error.cause));
 }

@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events';
 
-/** Write errors after the reader is gone: a pipe closed early (`| head`), a closed terminal. */
+/** The error codes of a write whose reader has exited, as with a pipe that was closed early (`| head`) or a closed terminal. */
 const GONE_CODES: ReadonlySet<unknown> = new Set(['EPIPE', 'EIO', 'ENXIO', 'ECONNRESET', 'ERR_STREAM_DESTROYED']);
 
 interface Output extends EventEmitter {
@@ -15,9 +15,9 @@ interface Program extends EventEmitter {
 }
 
 /**
- * Keeps the program running when its output is closed. Write errors of a closed pipe or terminal are ignored: the work continues, and the
- * exit code is not affected. SIGHUP stops a program with a terminal as SIGTERM does, once; under nohup or a supervisor the program
- * continues. (Node does not keep nohup's ignored SIGHUP, and cannot tell whether it was ignored.)
+ * Keeps the program running when its output is closed. Write errors of a closed pipe or terminal are ignored, and do not affect the exit
+ * code. If the program has a terminal, the first SIGHUP stops it like SIGTERM. Under nohup or a supervisor, SIGHUP is ignored. This must be
+ * done here, because Node resets the signal that nohup ignores, and cannot detect that it was ignored.
  */
 export function surviveClosedTerminal(program: Program): void {
   for (const output of [program.stdout, program.stderr]) {

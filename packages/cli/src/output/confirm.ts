@@ -4,7 +4,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { type LocalizedText, ownText, visible, withCommandPrefix } from '@etcd-ops/texts';
 
 export interface ConfirmOptions {
-  /** Describes what will happen, as a sentence: `3 fulls and 12 deltas of prod are deleted.` */
+  /** Describes what will happen, as a sentence: `3 full snapshots and 12 deltas of prod will be deleted.` */
   what: LocalizedText;
   /** The value of --yes. */
   yes: boolean;
@@ -31,7 +31,7 @@ export async function confirm({
       remedy: { en: 'Add --yes to confirm.', zh: '请加上 --yes 以确认。' },
     });
   }
-  if (await askYesOrNo({ en: `${what.en}\nGo on?`, zh: `${what.zh}\n是否继续？` }, { input, output })) return;
+  if (await askYesOrNo({ en: `${what.en}\nContinue?`, zh: `${what.zh}\n是否继续？` }, { input, output })) return;
   throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was not yes' });
 }
 
@@ -53,7 +53,7 @@ export async function askYesOrNo(
 }
 
 /**
- * Lets the user choose on the terminal, by number or by name. No choice is the default.
+ * Lets the user choose on the terminal, by number or by name. There is no default choice.
  * @throws EtcdOpsError CANCELLED for any other answer.
  */
 export async function choose({ what, choices }: { what: LocalizedText; choices: readonly string[] }): Promise<string> {

@@ -1,12 +1,12 @@
 import { displayWidth, renderTable } from '@etcd-ops/texts';
 
 const GAP_WIDTH = 2;
-/** The last column holds sentences, which wrap within the room that is left. */
+/** The minimum width of the last column. It contains sentences, which are wrapped to the remaining width. */
 const LAST_WIDTH_MIN = 40;
 
 /**
- * Renders a table with more columns than a terminal is wide as several tables, one below the other. The first `keys` columns name the row
- * and are repeated in each. Columns that are empty in every row are left out, and rows that are empty in a later table.
+ * Renders a table that is too wide for the terminal as several tables, one below the other. The first `keys` columns identify the row, and
+ * are repeated in each table. Empty columns are omitted, and so are the empty rows of every table after the first.
  */
 export function renderFoldedTable(
   headings: readonly string[],

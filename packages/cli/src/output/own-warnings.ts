@@ -3,7 +3,7 @@ import type { Warning } from '@etcd-ops/core';
 import { TERMINAL } from './reach-flags.ts';
 import { writeStderr } from './say.ts';
 
-/** Returns warnings about a restore point in the user's language. Only for text: in JSON they are always English. */
+/** Returns warnings about a restore point in the user's language, for text output. Warnings in JSON are always in English. */
 export function ownWarnings(warnings: readonly (Warning | string)[]): string[] {
   const language = terminalLanguage();
   return warnings.map((warning) =>

@@ -3,12 +3,12 @@ import { currentCall, usesOfCall } from '../options/call.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { flagWords, withoutLogin } from '../options/flag-words.ts';
 
-/** Commands in a daemon's alerts keep only these flags, because they are also pasted on hosts without its files and its endpoint. */
+/** The only flags that commands in a daemon's alerts keep. Users also paste those commands on hosts without the daemon's files or etcd. */
 const PORTABLE_FLAGS = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
 
 /**
- * Returns the flags of the current call that locate the cluster and its backups, without passwords. A suggested command gets those that its
- * definition `inherits`, so that it can be pasted as it is. Environment variables need no repeating.
+ * Returns the flags of the current call that locate the cluster and its backups, without passwords. A suggested command gets the flags that
+ * its definition `inherits`, so that it can be pasted unchanged. Settings from environment variables are not repeated.
  * @param advised The arguments of the suggested command.
  */
 export function reachFlags(advised: readonly string[], call = currentCall()): string[] {
@@ -31,11 +31,11 @@ export function givenFlags(isWanted: (name: string) => boolean, call = currentCa
     if (flag.kind === 'boolean') {
       return text === 'true' || spelling.startsWith('--no-') ? spelling : `${spelling}=${text}`;
     }
-    // A time such as `2h` would mean another moment when the command is pasted.
+    // A relative time such as `2h` would mean a different point in time when the command is pasted later.
     if (flag.readTime !== undefined && !text.endsWith('Z')) return flagWords(call.options, { [option]: flag });
     return [`--${name}`, withoutLogin(option, flag, text)];
   });
 }
 
-/** The surface of this call's reports and failures. */
+/** Formats the commands and flags that this call's reports and error messages suggest, for use in a shell. */
 export const TERMINAL = shellSurface(reachFlags);

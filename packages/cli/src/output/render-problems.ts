@@ -31,8 +31,8 @@ const ZH: typeof EN = {
 const TEXTS = { en: EN, zh: ZH };
 
 /**
- * Puts problems into words. Their commands get the flags with which this command has reached the cluster.
- * @param lacksKey The backups are encrypted, and no flag, variable or daemon names the key. Only the reader knows where it is.
+ * Describes problems for the user. The suggested commands get the flags with which the current command located the cluster.
+ * @param lacksKey The backups are encrypted, and no flag, environment variable or daemon names the key, so the user must supply it.
  */
 export function describeProblems(
   problems: readonly HealthProblem[],
@@ -40,7 +40,7 @@ export function describeProblems(
   language: Language,
   { lacksKey = false, omitsCheck = false }: { lacksKey?: boolean; omitsCheck?: boolean } = {},
 ): DescribedProblem[] {
-  // A known cluster is named by `describeProblem`.
+  // If the cluster is known, `describeProblem` adds --cluster-name itself.
   const flags = (words: readonly string[]): string[] =>
     reachFlags(cluster === undefined ? words : [...words, '--cluster-name']);
   return problems.map((problem) => describeProblem(problem, { language, cluster, flags, lacksKey, omitsCheck }));

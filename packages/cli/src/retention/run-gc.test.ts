@@ -101,7 +101,7 @@ test('gc apply fails when the store refuses a removal', async () => {
 });
 
 test.for([
-  ['--keep-within 1h', 'only such rules count'],
+  ['--keep-within 1h', 'only those rules apply'],
   ['--garbage-collection-policy KeepRules --keep-daily 1', 'the policy is KeepRules'],
   ['--garbage-collection-policy LimitBased --keep-daily 1', undefined],
   ['--keep-daily 0', undefined],

@@ -75,7 +75,7 @@ test('a name means the pinned revision of its own timeline, until it is released
 
 test.for(['latest', 'LIVE', 'yesterday', 'monday', '昨天', '10m', '42', 'abcdef12', 'a/b', 'x'.repeat(64)])(
   'a pin cannot be named %s',
-  async (name) => await expect(pin(`9 --name ${name}`)).rejects.toThrow('which is not possible'),
+  async (name) => await expect(pin(`9 --name ${name}`)).rejects.toThrow('which is not valid'),
 );
 
 test.for(['升级前', 'v3.5.16', 'friday-upgrade', 'latest-good', 'before-full.move'])(

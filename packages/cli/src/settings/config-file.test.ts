@@ -87,19 +87,19 @@ bucket:
       problems.map(({ message, remedy }) => `${localize(message, 'en')} | ${localize(remedy ?? '', 'en')}`),
     ).toEqual([
       'bukket (etcd-ops.yaml, line 2) is not a setting of any command | Did you mean bucket? Keys are the names of flags without the dashes.',
-      'max-backups (etcd-ops.yaml, line 3) is "many", which is not possible | A whole number is needed.',
-      'cluster-name (etcd-ops.yaml, line 4) has no single value | Write cluster-name: <name>.',
+      'max-backups (etcd-ops.yaml, line 3) is "many", which is not valid | A whole number is needed.',
+      'cluster-name (etcd-ops.yaml, line 4) must have exactly one value | Write cluster-name: <name>.',
       'etcd-password (etcd-ops.yaml, line 5) is not allowed in a file | Use etcd-password-file, a file that only the owner can read.',
       'dataDir (etcd-ops.yaml, line 7) is not a setting of etcd-ops snapshot | Keys are the names of flags without the dashes.',
       'schedule is set twice, at etcd-ops.yaml, line 8 and etcd-ops.yaml, line 9 | Keep one of them.',
-      'bucket (etcd-ops.yaml, line 10) has no single value | Write bucket: <path>.',
+      'bucket (etcd-ops.yaml, line 10) must have exactly one value | Write bucket: <path>.',
     ]);
   });
 
   test.each([
-    { what: 'broken YAML', source: 'a: [1\nb: 2\n', says: 'is not YAML' },
-    { what: 'a list', source: '- a\n- b\n', says: 'holds no settings' },
-    { what: 'a text', source: 'just words\n', says: 'holds no settings' },
+    { what: 'broken YAML', source: 'a: [1\nb: 2\n', says: 'is not valid YAML' },
+    { what: 'a list', source: '- a\n- b\n', says: 'contains no settings' },
+    { what: 'a text', source: 'just words\n', says: 'contains no settings' },
   ])('$what is refused', ({ source, says }) => {
     expect(() => parse(source)).toThrow(UsageError);
     expect(() => parse(source)).toThrow(says);

@@ -12,12 +12,12 @@ import { type FileValue, invalidValueProblem } from '../options/resolve-options.
 import { didYouMean, nearestConfigKey } from '../options/unknown-names.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
-/** Each unknown key costs a search for a similar one, and a file with more mistakes is probably another file. */
+/** The maximum number of reported mistakes. Each one costs a search for a similar key, and a file with more is probably the wrong file. */
 const PROBLEMS_MAX = 50;
 /** Parsing stops after this many top-level keys. No valid file has so many, and parsing the rest would take seconds. */
 const TOP_KEYS_MAX = 2_000;
 
-/** A command that takes values from the file. */
+/** A command that reads values from the file. */
 type Reader = Pick<Command, 'name' | 'aliasOf' | 'flags'>;
 
 export interface ConfigFile {
@@ -50,10 +50,10 @@ export async function readConfigFile(path: string, command: Reader, commands: re
   const whole = await readConfigText(path);
   const excess = [...whole.matchAll(/^\w[\w.-]*: /gm)][TOP_KEYS_MAX];
   const text = whole.slice(0, excess?.index);
-  // An empty device means that no file is wanted.
+  // `--config /dev/null` means that the user wants no configuration file, so it gets no warning.
   if (text.trim() === '' && path !== '/dev/null') {
     const warning = {
-      en: `The file ${path} is empty: only flags, variables and defaults apply`,
+      en: `The file ${path} is empty, so only flags, environment variables and defaults apply`,
       zh: `文件 ${path} 是空的：只使用参数、环境变量与默认值`,
     };
     return { ...NO_SETTINGS, warning };
@@ -98,9 +98,9 @@ export function parseConfigFile(
   if (!isMap(document.contents)) {
     throw new UsageError([
       {
-        message: { en: `${name} holds no settings`, zh: `${name} 中没有设置` },
+        message: { en: `${name} contains no settings`, zh: `${name} 中没有设置` },
         remedy: {
-          en: 'Write one setting a line, as `bucket: /var/backups/etcd`.',
+          en: 'Write one setting per line, such as `bucket: /var/backups/etcd`.',
           zh: '每行写一个设置，如 `bucket: /var/backups/etcd`。',
         },
       },
@@ -207,7 +207,7 @@ class SectionReader {
                 zh: '请用 etcd-password-file 指定一个只有属主可读的文件。',
               }
             : {
-                en: `Give it as --${named.name} or ${variableName(named.name)}.`,
+                en: `Use the flag --${named.name} or the environment variable ${variableName(named.name)}.`,
                 zh: `请用 --${named.name} 或 ${variableName(named.name)} 给出。`,
               },
       });
@@ -215,7 +215,7 @@ class SectionReader {
     }
     if (texts === undefined || (texts.length !== 1 && named.flag.kind !== 'list')) {
       this.problems.push({
-        message: { en: `${key} (${where}) has no single value`, zh: `${key}（${where}）应当只有一个值` },
+        message: { en: `${key} (${where}) must have exactly one value`, zh: `${key}（${where}）应当只有一个值` },
         remedy: {
           en: `Write ${key}: <${named.flag.value ?? 'true|false'}>.`,
           zh: `请写 ${key}: <${named.flag.value ?? 'true|false'}>。`,
@@ -269,7 +269,7 @@ function notYaml(name: string, { line, code, problem }: YamlFault): LocalizedTex
     };
   }
   return {
-    en: `${name}, line ${line} is not YAML: ${problem.en}`,
+    en: `${name}, line ${line} is not valid YAML: ${problem.en}`,
     zh: `${name} 第 ${line} 行不是合法的 YAML：${problem.zh}`,
   };
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { parseEnvironmentFile } from '@etcd-ops/core';
 
-/** Reads an EnvironmentFile of systemd; one that is missing sets nothing. */
+/** Reads the environment variables from a systemd EnvironmentFile. A missing file counts as empty. */
 export function readVariables(path: string): Record<string, string> {
   try {
     return Object.fromEntries(parseEnvironmentFile(readFileSync(path, 'utf8')));

@@ -1,4 +1,4 @@
-/** Reads saved settings: those of a configuration file, of the service's environment file, or of a draft of `init`. */
+/** Reads saved settings from a configuration file, from the service's environment file, or from a file that `init` is about to write. */
 import { encodeClusterName, readValue } from '@etcd-ops/core';
 import { UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { DAEMON_COMMAND, type SnapshotOptions } from '../daemon/snapshot-flags.ts';
@@ -39,8 +39,8 @@ export async function readSavedSettings(
 }
 
 /**
- * Returns the options of a daemon that is started without flags in this environment, which may name a configuration file.
- * @throws UsageError if the daemon would refuse them.
+ * Returns the options that a daemon would have if it were started without flags in this environment, which may name a configuration file.
+ * @throws UsageError if the options are invalid for the daemon.
  */
 export async function readServiceOptions(
   environment: Environment,
@@ -53,8 +53,8 @@ export async function readServiceOptions(
 }
 
 /**
- * Returns the options that the daemon gets from the values of a file, beneath those of its environment variables.
- * @throws UsageError if the daemon would refuse them, or if there are `earlierProblems`.
+ * Returns the options that the daemon gets from a file's values. The daemon's environment variables take precedence over the file.
+ * @throws UsageError if the options are invalid for the daemon, or if there are `earlierProblems`.
  */
 export function resolveDaemonOptions(
   file: readonly FileValue[],

@@ -3,7 +3,7 @@ import { isAbsolute, join } from 'node:path';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The folders of the units in deploy/systemd. */
+/** The directories that the systemd units in deploy/systemd use. */
 export const SERVICE_FOLDERS = { settings: '/etc/etcd-ops', state: '/var/lib/etcd-ops' };
 
 /** Prefixes a system path with ETCD_OPS_SYSTEM_ROOT. Setting that to an empty folder hides this host's services from commands. */
@@ -16,7 +16,7 @@ export function serviceFolders(environment: Environment): typeof SERVICE_FOLDERS
   return { settings: systemPath(settings, environment), state: systemPath(state, environment) };
 }
 
-/** Returns where `init` writes its file. Source for the user's place: XDG Base Directory Specification. */
+/** Returns the paths to which `init` writes its configuration file. The per-user path follows the XDG Base Directory Specification. */
 export function defaultConfigPaths({
   environment,
   service,

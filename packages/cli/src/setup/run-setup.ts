@@ -44,7 +44,7 @@ function runningVersion(name: 'etcd' | 'nats-server', path: string): string {
   const version = askVersion(name, path);
   if (version !== undefined) return version;
   throw new EtcdOpsError('BINARY_MISSING', {
-    message: `${path} does not run on this machine: it prints no version`,
+    message: `${path} does not run on this machine: it did not print its version`,
     facts: { program: name },
     remedy: { en: `Install a ${name} that was built for this machine.`, zh: `请安装为本机构建的 ${name}。` },
   });

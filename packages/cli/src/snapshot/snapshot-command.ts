@@ -11,7 +11,7 @@ export const snapshotCommand = defineCommand({
   task: 'backup',
   summary: { en: 'back up a cluster continuously, or once', zh: '持续备份一个集群，或只备份一次' },
   description: {
-    en: 'Backs up one etcd cluster until stopped: full snapshots on schedule, and every change between them. SIGTERM stores the last delta first.',
+    en: 'Backs up one etcd cluster until it is stopped: full snapshots on a schedule, and every change between them. On SIGTERM, it uploads the last delta and exits.',
     zh: '持续备份一个 etcd 集群：定期全量备份，并记录其间的每一次变更。收到 SIGTERM 时写完最后一个增量备份再退出。',
   },
   flags: snapshotFlags,
@@ -25,35 +25,35 @@ export const snapshotCommand = defineCommand({
   examples: [
     {
       command: 'etcd-ops snapshot --preset recommended --bucket /var/backups/etcd --cluster-name prod',
-      en: 'the etcd on this host',
+      en: 'back up the etcd on this host',
       zh: '备份本机的 etcd',
     },
     {
       command:
         'etcd-ops snapshot --preset recommended --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key --bucket s3://backups --cluster-name prod',
-      en: 'a cluster with TLS, into S3',
+      en: 'back up a cluster with TLS to S3',
       zh: '把启用 TLS 的集群备份到 S3',
     },
     {
       command: 'etcd-ops snapshot --once --bucket /var/backups/etcd --cluster-name prod',
-      en: 'one backup now, then exit',
+      en: 'take one backup now, then exit',
       zh: '立即备份一次后退出',
     },
     {
       command:
         'etcd-ops snapshot --encryption-recipients age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p',
-      en: 'encrypted to a public key from `age-keygen`',
+      en: 'encrypt the backups with a public key from `age-keygen`',
       zh: '加密给 age-keygen 生成的密钥：只有持有私钥者才能恢复',
     },
     {
       command:
         'etcd-ops snapshot --with-files /etc/kubernetes --files-recipients age1lggyhqrw2nlhcxprm67z43rta597azn8gknawjehu9d9dl0jq3yqqvfafg',
-      en: 'with the certificates, keys and manifests of this control-plane host',
+      en: 'also back up the certificates, keys and manifests of this control-plane host',
       zh: '连同本控制平面主机的证书、密钥和清单一并备份',
     },
     {
       command: 'etcd-ops snapshot --schedule "0 * * * *" --delta-snapshot-period 5s --enable-compression',
-      en: 'fulls every hour, deltas every five seconds',
+      en: 'take a full snapshot every hour, and a delta every five seconds',
       zh: '每小时全量备份，每 5 秒增量备份，开启压缩',
     },
   ],

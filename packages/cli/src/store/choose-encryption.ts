@@ -11,9 +11,9 @@ import { storeSpec } from './store-spec.ts';
 export type EncryptionOptions = KeyOptions & { stateDir?: string };
 
 /**
- * Returns the encryption of a backup that a command adds to those of a daemon. The first of these decides: the command's own recipients,
- * those of this host's daemon, those that the user's key confirms, and the record.
- * @throws EtcdOpsError of the store and the keys; CONFIG_INVALID if the record contradicts the backups, or the keys are outdated.
+ * Returns the encryption for a backup that a command adds to a daemon's backups. The recipients come from the first available source: the
+ * command's own settings, this host's daemon, the recorded recipients that the user's key confirms, or the record in the store.
+ * @throws EtcdOpsError from the store or the keys; CONFIG_INVALID if the record contradicts the backups, or the keys are outdated.
  */
 export async function chooseEncryption(
   store: ObjectStore,
@@ -49,11 +49,11 @@ export async function chooseEncryption(
 function unknownRecipients(cluster: string): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `The backups of ${cluster} are encrypted, but their record does not say to which keys`,
+      en: `The backups of ${cluster} are encrypted, but the store has no usable record of their public keys`,
       zh: `${cluster} 的备份已加密，但无法从其记录得知接收者`,
     },
     remedy: {
-      en: 'Give --encryption-recipients or --identity-file.',
+      en: 'Add --encryption-recipients or --identity-file.',
       zh: '请给出 --encryption-recipients 或 --identity-file。',
     },
   });

@@ -56,7 +56,7 @@ test('a missing configuration or destination is reported with a remedy', async (
   });
   for (const [cluster, why] of [
     ['old', /its record holds no configuration/],
-    ['unknown', /it holds no repository of unknown/],
+    ['unknown', /it contains no repository of unknown/],
   ] as const) {
     await expect(chosenStoreSpec(at.options(cluster, 'far'))).rejects.toMatchObject({
       code: 'CONFIG_INVALID',
@@ -72,8 +72,10 @@ test('when the first store is unavailable, the error explains how to name the de
   symlinkSync('broken', join(at.bucket, 'broken'));
   await expect(chosenStoreSpec(at.options('broken', 'near'))).rejects.toMatchObject({
     code: 'STORE_FAILED',
-    message: expect.stringContaining('the first store records where the destination near is') as string,
-    remedy: expect.stringContaining('--storage-provider and --bucket instead of --destination') as string,
+    message: expect.stringContaining('the location of the destination near is recorded in the primary store') as string,
+    remedy: expect.stringContaining(
+      "Instead of --destination, specify the destination's own --storage-provider and --bucket",
+    ) as string,
   });
 });
 

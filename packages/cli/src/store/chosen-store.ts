@@ -15,11 +15,11 @@ import { openGivenStore } from './open-given-store.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
 
 const NAME_DIRECTLY_REMEDY = {
-  en: "Name the destination's own --storage-provider and --bucket instead of --destination.",
+  en: "Instead of --destination, specify the destination's own --storage-provider and --bucket.",
   zh: '请去掉 --destination，直接给出该副本位置的 --storage-provider 与 --bucket。',
 };
 
-/** `offsite` is no flag. It comes from this machine's settings, or from its daemon. */
+/** The options that select a store. No flag sets `offsite`, which comes from this machine's settings or from its daemon. */
 export type ChosenStoreOptions = RepositoryOptions & DestinationOptions & AsOfOptions & { offsite?: DestinationSpec };
 
 /** Opens the store of `chosenStoreSpec`. */
@@ -29,8 +29,9 @@ export async function openChosenStore(options: ChosenStoreOptions): Promise<Open
 
 /**
  * Returns the backup store that a command works on. That is the primary store of --bucket, unless --destination names a secondary store to
- * which the backups are copied. The off-site copy is known only from this machine. Other destinations are read from the primary store.
- * @throws EtcdOpsError CONFIG_INVALID when the configuration is missing, or has no such destination; errors of the first store.
+ * which the backups are copied. The address of the off-site copy comes only from this machine's settings. Other destinations are read from
+ * the primary store.
+ * @throws EtcdOpsError CONFIG_INVALID if the configuration is missing, or has no such destination; errors of the primary store.
  */
 export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<StoreSpec> {
   const { clusterName: cluster, destination: name, offsite } = options;
@@ -40,15 +41,15 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   const disputed = /^displaced-(\d+)$/.exec(name)?.[1];
   if (offsite !== undefined && disputed !== undefined) return displacedStore(first, cluster, Number(disputed));
   if (offsite !== undefined) {
-    throw notInSettings(name, { en: `Give --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` });
+    throw notInSettings(name, { en: `Use --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` });
   }
   // Loaded only for --destination, because the bus schemas are half of what a command loads.
   const [{ isInStore, readStoredSpec }, { storeOf }] = await Promise.all([
     import('@etcd-ops/daemon/stored-specs'),
     import('@etcd-ops/bus'),
   ]);
-  // --store-as-of also applies to that configuration, which may have been deleted or forged since. If the primary store keeps no object
-  // versions, its current state is read.
+  // --store-as-of also applies to the recorded configuration, which may have been deleted or forged since that time. If the primary store
+  // keeps no object versions, its current state is read.
   await using store = await openGivenStore(first, options).catch(async (error: unknown) => {
     if (!isEtcdOpsError(error, 'CONFIG_INVALID')) throw error;
     return await openGivenStore(first);
@@ -60,7 +61,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
     return displacedStore(first, cluster, Number(disputed));
   }
   if (stored?.spec === undefined) {
-    const { problem = `it holds no repository of ${cluster}` } = stored ?? {};
+    const { problem = `it contains no repository of ${cluster}` } = stored ?? {};
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
         en: `${store.description} has no record of the destination ${name}: ${problem}`,
@@ -74,12 +75,12 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
     throw notInSettings(name, NAME_DIRECTLY_REMEDY);
   }
   const remedy = {
-    en: 'Give one of these. Changes since the newest full, delta or garbage collection are not recorded there yet.',
+    en: 'Use one of these destinations. Configuration changes since the latest full snapshot, delta or garbage collection are not yet recorded in the store.',
     zh: '请指定其中之一。最近一次全量备份、增量或垃圾回收之后的更改尚未记录在那里。',
   };
   const chosen = storeOf(stored.spec, name, remedy);
   const { file, directory } = (chosen.provider === 'Local' ? undefined : chosen.credentials) ?? {};
-  // Credentials can name further files and servers, so whoever writes the record must not also supply them.
+  // Credentials can refer to other files and servers, so an attacker who can write the record must not be able to supply them too.
   const planted = [file, directory].find((path) => path !== undefined && isInStore(path, first));
   if (planted === undefined) return chosen;
   const message = {
@@ -91,16 +92,16 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
 
 function notInSettings(name: string, remedy: LocalizedText): EtcdOpsError {
   const message = {
-    en: `The settings of this machine have no destination ${name}, and the store is not trusted with its address`,
+    en: `This machine's settings have no destination ${name}, and an address recorded in the store cannot be trusted`,
     zh: `本机的设置中没有副本位置 ${name}，而存储中记录的地址不可信`,
   };
   return new EtcdOpsError('CONFIG_INVALID', { message, remedy });
 }
 
-/** Replaces the remedy: a destination is used when the main store is unavailable, so advice to repair that store would not help. */
+/** Replaces the remedy. A destination is used when the primary store is unavailable, so advice to repair that store would not help. */
 function withDestinationRemedy(error: unknown, name: string): unknown {
   if (!isEtcdOpsError(error) || error.code === 'CANCELLED') return error;
   const { code, message, facts } = error;
-  const why = `${message}; the first store records where the destination ${name} is`;
+  const why = `${message}; the location of the destination ${name} is recorded in the primary store`;
   return EtcdOpsError.relayed(code, { message: why, remedy: NAME_DIRECTLY_REMEDY, facts, cause: error });
 }

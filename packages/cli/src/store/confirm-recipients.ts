@@ -1,7 +1,7 @@
 /**
- * Decides which recipients of `cluster.json` a command without settings of its own encrypts to. Whoever can write to the store can forge
- * that record, so a recipient counts only if something that the user holds confirms it. What the user holds also selects the rule, so
- * removing a MAC gains nothing.
+ * Decides which of the recipients (public keys) in `cluster.json` a command uses if it has no encryption settings of its own. Anyone who
+ * can write to the store can forge that record, so a recipient is used only if the user's key or fingerprint confirms it. The user's key or
+ * fingerprint also determines which check applies, so an attacker gains nothing by removing a MAC from the record.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -20,20 +20,20 @@ export interface ConfirmOptions {
   cluster: string;
   recorded: readonly string[];
   key?: Identities | undefined;
-  /** Public keys that the user has named. They are always encrypted to. */
+  /** Public keys that the user specified. Backups are always encrypted to these keys. */
   named?: readonly string[] | undefined;
   fingerprint?: string | undefined;
 }
 
-/** Returns 128 bits of a hash of the recipients, which the command that `init` prints carries to further machines. */
+/** Returns a 128-bit hash of the recipients. `init` includes it in the command that it prints for setting up other machines. */
 export function recipientsFingerprint(cluster: string, recipients: readonly string[]): string {
   const text = JSON.stringify([cluster, [...new Set(recipients)].toSorted()]);
   return createHash('sha256').update(text).digest('hex').slice(0, 32);
 }
 
 /**
- * Returns the confirmed recipients. With a key there is always one, even if the record says that nothing is encrypted.
- * @throws EtcdOpsError of the store.
+ * Returns the confirmed recipients. If the user has a key, the result is never empty, even if the record says that nothing is encrypted.
+ * @throws EtcdOpsError from the store.
  */
 export async function confirmRecipients(
   store: ObjectStore,
@@ -60,15 +60,15 @@ export async function confirmRecipients(
   const authentic = secrets?.isAuthentic === true ? secrets.recipients : [];
   const known = hasOwn(authentic) ? authentic : key.confirmed;
   const kept = recorded.filter((one) => trusted.includes(one) || authentic.includes(one));
-  // The record may drop a recipient, as it does after an edit of the daemons' settings. It cannot drop the user's key, or all others.
+  // The record may omit a recipient, as it does after the daemon's settings were edited. It may not omit the user's key, or all other keys.
   const isEnough = hasOwn(kept) && (kept.length > 1 || known.every((one) => own.includes(one)));
   return { recipients: [...new Set([...kept, ...(isEnough ? [] : known), ...named])], secrets };
 }
 
 /**
- * For a user who holds nothing, returns the recorded recipients that the newest full snapshot also has, or undefined if that full is plain
- * text or absent. This notices a changed record, but authenticates nothing, because a manifest can be forged, too.
- * @throws EtcdOpsError of the store.
+ * For a user without a key or fingerprint, returns the recorded recipients that the latest full snapshot also has. Returns undefined if
+ * that snapshot is unencrypted or missing. This detects a changed record, but authenticates nothing, because a manifest can be forged too.
+ * @throws EtcdOpsError from the store.
  */
 export async function recipientsInUse(
   store: ObjectStore,
@@ -85,7 +85,7 @@ export function ignoredRecipients(recorded: readonly string[], used: readonly st
   if (ignored.length === 0) return [];
   return [
     {
-      en: `The store also names ${ignored.join(' and ')}. Nothing here confirms that, so it is not encrypted to. If a key is yours, name all recipients with --encryption-recipients. Otherwise someone has changed cluster.json.`,
+      en: `The store also lists ${ignored.join(' and ')} for encryption. This machine cannot confirm that, so the backup is not encrypted to any unconfirmed key. If such a key is yours, list all public keys with --encryption-recipients. Otherwise, someone has changed cluster.json.`,
       zh: `存储中还记录了 ${ignored.join(' 与 ')}，但本机无法确认，因此不为其加密。若密钥是你的，请用 --encryption-recipients 列出全部接收者；否则说明有人改动了 cluster.json。`,
     },
   ];
@@ -93,7 +93,7 @@ export function ignoredRecipients(recorded: readonly string[], used: readonly st
 
 export function unconfirmedRecipients(recipients: readonly string[]): LocalizedText {
   return {
-    en: `Only the store says that the backups are for ${recipients.join(' and ')}. Check that these keys are yours. With --identity-file or --encryption-recipients, the store is not trusted.`,
+    en: `The backups are encrypted to ${recipients.join(' and ')}, based only on the record in the store. Check that these keys are yours. To avoid relying on that record, use --identity-file or --encryption-recipients.`,
     zh: `备份加密给 ${recipients.join(' 与 ')}，这仅依据存储中的记录，请核对这些密钥是否属于你。给出 --identity-file 或 --encryption-recipients 后便不再信任存储。`,
   };
 }

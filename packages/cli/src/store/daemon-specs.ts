@@ -21,7 +21,7 @@ export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec 
   if (tls === undefined || allExist(tls.caFile, tls.certFile, tls.keyFile)) {
     return { ...spec, store, ...(tls && { tls }) };
   }
-  // Certificates made an endpoint without a scheme a secure one, which it must stay.
+  // With certificates, an endpoint without a scheme used https. It must keep using https after the certificates are removed.
   return { ...spec, store, endpoints: spec.endpoints.map((one) => (one.includes('://') ? one : `https://${one}`)) };
 }
 

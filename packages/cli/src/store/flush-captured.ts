@@ -5,18 +5,18 @@ import type { CapturedBy } from './request-flush.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 
 /**
- * Asks the daemon or fleet that writes this repository to store what it has captured, and returns what is still missing. `capturedBy` is
- * not a flag: `resolveTarget` adds it to the options.
+ * Asks the daemon or fleet that writes this repository to upload its backlog, and returns what is still missing from the store. No flag
+ * sets `capturedBy`: `resolveTarget` adds it to the options.
  */
 export async function flushCaptured(
   { capturedBy, clusterName }: { capturedBy?: CapturedBy; clusterName: string },
   flush: FlushOptions,
 ): Promise<UnstoredChanges | undefined> {
-  // The client of NATS takes longer to load than a small restore takes.
+  // The NATS client is imported only when needed, because loading it takes longer than a small restore.
   return capturedBy && (await (await import('./request-flush.ts')).requestFlush(capturedBy, clusterName, flush));
 }
 
-/** Returns the repository that the flags name, for `resolveMoment`. Its `store` must be in our own format. */
+/** Returns the repository that the flags name, for `resolveMoment`. `store` must have the native layout of etcd-ops. */
 export function growingBackups(
   store: ObjectStore,
   options: IdentityOptions & { clusterName: string },

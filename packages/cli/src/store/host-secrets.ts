@@ -1,11 +1,12 @@
 /**
- * `hostSecrets` of `cluster.json` hands the daemons' key, the recipients and the receivers to further hosts. Anyone can encrypt to a public
- * key, so two MACs show that it comes from the user:
+ * Reads and authenticates `hostSecrets` in `cluster.json`, which passes the daemon's encryption key, the recipients and the notification
+ * receivers to other hosts. Anyone can encrypt to a public key, so two MACs show that the secrets come from the user:
  *
- * 1. The recovery key *endorses* the daemons' public key. That MAC is a comment in their key file.
- * 2. The daemons' key authenticates all fields, so that a host can change them without the recovery key.
+ * 1. The recovery key authenticates ("endorses") the daemon's public key. This MAC is a comment in the daemon's key file.
+ * 2. The daemon's key authenticates all fields, so that a host can change them without the recovery key.
  *
- * Both cover the cluster's name. They lie inside the encrypted text, because 0.6 drops unknown fields when it rewrites the record.
+ * Both MACs cover the cluster name. They are inside the encrypted text, because version 0.6 drops unknown fields when it rewrites the
+ * record.
  */
 import { timingSafeEqual } from 'node:crypto';
 import { decryptBuffer, Identities, type ClusterRecord } from '@etcd-ops/core';
@@ -17,7 +18,7 @@ type Fields = Partial<Record<string, string>>;
 
 export interface HostSecrets {
   fields: Fields;
-  /** The daemons' keys. Unless the secrets are authentic, they may only decrypt. */
+  /** The daemon's keys. If the secrets are not authentic, these keys may be used only to decrypt. */
   keys: Identities;
   recipients: string[];
   isAuthentic: boolean;
@@ -45,8 +46,8 @@ export function withMacs(fields: Fields, cluster: string, keys: Identities): Fie
 }
 
 /**
- * Decrypts the secrets, and checks their MACs. `trusted` are the public keys that the user has confirmed. Returns undefined if there are no
- * secrets that the key opens, which is normal after a rotation by hand.
+ * Decrypts the secrets, and checks their MACs. `trusted` are the public keys that the user has confirmed. Returns undefined if the key
+ * cannot decrypt any secrets, which is normal after a manual key rotation.
  */
 export async function openHostSecrets(
   record: ClusterRecord | undefined,

@@ -26,8 +26,8 @@ test.for<[string, object | undefined]>([
 });
 
 test.for([
-  ['far --offsite-region eu-west-1', 'is a folder'],
-  ['nas:/export', 'is a folder'],
+  ['far --offsite-region eu-west-1', 'is a local directory'],
+  ['nas:/export', 'is a local directory'],
   ['s3://far --offsite-keep 0', '--offsite-keep'],
   ['s3://far --offsite-endpoint https://far.example/path', '--offsite-endpoint cannot be used'],
 ])('a mistake is named: %s', async ([flags, cause]) => {

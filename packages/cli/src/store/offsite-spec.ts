@@ -25,7 +25,7 @@ export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): Destin
   const remote = OFFSITE_KEYS.find((key) => !/Bucket|Keep/.test(key) && options[key] !== undefined);
   if (place.provider === 'Local' && (remote ?? place.mistakenFor) !== undefined) {
     throw invalid({
-      en: `--offsite-bucket ${offsiteBucket} is a folder of this machine, but a server seems to be meant. Write s3://name, or the path of a mounted share without the flags of a server`,
+      en: `--offsite-bucket ${offsiteBucket} is a local directory, but you seem to mean a remote bucket. Use s3://name, or use the path of a mounted share and remove the flags for a server`,
       zh: `--offsite-bucket ${offsiteBucket} 是本机目录，而本意似乎是服务器。请写 s3://名称，或写已挂载共享的路径并去掉服务器的参数`,
     });
   }
@@ -65,7 +65,7 @@ export function offsitePlace(text: string): Place | undefined {
   }
 }
 
-/** A bucket of the same provider, without an address or credentials of its own, is reached as the first store is. */
+/** Returns whether the off-site bucket uses the primary store's connection: it has the same provider, and no endpoint or credentials. */
 export function sharesConnection(options: OffsiteOptions & RepositoryOptions, { provider, account }: Place): boolean {
   const { storageProvider, offsiteEndpoint, offsiteCredentialsFile } = options;
   return (
@@ -75,7 +75,7 @@ export function sharesConnection(options: OffsiteOptions & RepositoryOptions, { 
   );
 }
 
-/** Without the bucket, the other flags would promise a copy that nobody makes. */
+/** Rejects --offsite flags without --offsite-bucket, because the user would expect a copy that is never made. */
 export function requireOffsiteBucket(options: OffsiteOptions): void {
   const stray = OFFSITE_KEYS.find((key) => options[key] !== undefined);
   if (stray === undefined || options.offsiteBucket !== undefined) return;

@@ -5,7 +5,7 @@ import { StoreProgress } from './store-progress.ts';
 
 /** Timeout for the store's first response. It is short, because a user is waiting and a wrong address never answers. */
 const FIRST_ANSWER_MS = 2_000;
-/** The store's clock may be this much ahead of ours. */
+/** The store's clock may be this far ahead of the local clock. */
 const CLOCK_SKEW_MS = 15 * 60_000;
 
 /**
@@ -18,7 +18,7 @@ export async function openGivenStore(
   { storeAsOf: asOfMs, progress, output }: AsOfOptions & { progress?: ProgressMode; output?: string } = {},
 ): Promise<OpenedStore> {
   if (asOfMs !== undefined && asOfMs - Date.now() > CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
-  // A script may read both streams as JSON, and could not silence a command that lacks --progress.
+  // A script may parse both output streams as JSON, and cannot turn progress off if the command has no --progress flag.
   const isUnwanted = progress === undefined || (progress === 'auto' && output === 'json');
   const mode = isUnwanted && !process.stderr.isTTY ? 'none' : (progress ?? 'auto');
   const meter = spec.provider === 'Local' || mode === 'none' ? undefined : new StoreProgress(process.stderr, mode);
@@ -28,7 +28,7 @@ export async function openGivenStore(
 
 function inFuture(time: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: { en: `--store-as-of ${time} lies in the future`, zh: `--store-as-of ${time} 是未来的时间` },
+    message: { en: `--store-as-of ${time} is in the future`, zh: `--store-as-of ${time} 是未来的时间` },
     remedy: {
       en: 'Check the date and the time zone; a time that ends in Z is UTC.',
       zh: '请检查日期与时区；以 Z 结尾的时间是 UTC。',

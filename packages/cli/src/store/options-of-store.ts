@@ -1,10 +1,10 @@
 import { flagsOfStore, type StoreSpec } from '@etcd-ops/core';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 
-/** A store's own server-side encryption is no flag here, because `copy` would apply --store-sse to its target. */
+/** A store's server-side encryption is kept in `configuredSse` and not in a flag, because `copy` would apply --store-sse to its target. */
 type StoreOptions = Omit<RepositoryOptions, 'clusterName'> & { configuredSse?: object };
 
-/** Returns the flags that lead to a configured store: the opposite of `storeSpec`, without the settings for uploads. */
+/** Returns the options that select a configured store. This is the inverse of `storeSpec`, without the upload settings. */
 export function optionsOfStore(store: StoreSpec): StoreOptions {
   return {
     storageProvider: store.provider,

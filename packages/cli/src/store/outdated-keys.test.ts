@@ -51,7 +51,7 @@ test('a workstation of 0.6 backs up only in an emergency, or for recipients that
   const choose = (given: object) =>
     chooseEncryption(store, spec, { ...saved, savedByInit: Object.keys(saved), ...given });
 
-  await expect(choose({})).rejects.toThrow('keys of this machine are outdated');
+  await expect(choose({})).rejects.toThrow('keys on this machine are outdated');
   expect(await choose({ savedByInit: undefined })).toEqual({ recipients: daemons.recipients });
   vi.spyOn(store, 'get').mockRejectedValueOnce(new Error('The store is away'));
   const ofInit = { ...saved, savedByInit: Object.keys(saved) };

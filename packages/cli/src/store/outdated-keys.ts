@@ -1,5 +1,5 @@
-// A machine that missed a key rotation, or a workstation of 0.6, would store backups that the recovery key does not
-// open. The store shows that, but it is only a reason to refuse: no recipient is ever taken from it here.
+// Detects outdated encryption keys. A machine that missed a key rotation, or a workstation set up by version 0.6, would write backups that
+// the current recovery key cannot decrypt. The store's record is used only to refuse such a backup, and never as a source of recipients.
 import {
   EtcdOpsError,
   fingerprintOf,
@@ -26,25 +26,25 @@ export type KeyOptions = RepositoryOptions &
   RecipientOptions &
   SavedOptions & {
     config?: string;
-    /** A recovery goes on with a warning. */
+    /** If true, outdated keys cause only a warning, so that a recovery can continue. */
     isEmergency?: boolean;
   };
 
 /** Fingerprints of public keys. */
 interface MachineKeys {
-  /** The backup would be encrypted to these. */
+  /** The keys to which the backup would be encrypted. */
   used: readonly string[];
-  /** The saved settings have the private keys of these. */
+  /** The keys whose private keys are in the saved settings. */
   held: readonly string[];
-  /** `init` has confirmed these. Others among `used` were written into the file by hand. */
+  /** The keys that `init` has confirmed. Any other key in `used` was added to the configuration file by hand. */
   confirmed: readonly string[];
   ofDaemons: readonly string[];
 }
 
-/** Returns whether the machine's keys are older than the `current` recipients of the cluster. Pure. */
+/** Returns whether the machine's keys are older than the `current` recipients of the cluster. It has no side effects. */
 export function areOutdated({ used, held, confirmed, ofDaemons }: MachineKeys, current: readonly string[]): boolean {
   const omitted = current.filter((one) => !used.includes(one));
-  // A machine keeps the keys that it has retired. If the store still names one, it is the store that is behind.
+  // A machine keeps its retired keys. If the store still lists a retired key, the store's record is outdated, and not the machine.
   if (omitted.length === 0 || omitted.some((one) => held.includes(one))) return false;
   const retired = used.filter((one) => !current.includes(one));
   const isRecoveryKeyRetired = retired.some((one) => confirmed.includes(one) && !held.includes(one));
@@ -52,7 +52,8 @@ export function areOutdated({ used, held, confirmed, ofDaemons }: MachineKeys, c
 }
 
 /**
- * Refuses outdated recipients that follow from the settings of `init`. Those of a flag or a variable are the user's order.
+ * Rejects outdated recipients that come from the settings of `init`. Recipients from a flag or an environment variable are accepted,
+ * because the user chose them explicitly.
  * @throws EtcdOpsError CONFIG_INVALID; errors of the store.
  */
 export async function requireCurrentKeys(
@@ -67,7 +68,7 @@ export async function requireCurrentKeys(
     if (!isDamagedRecord(error)) throw error;
     return undefined;
   });
-  // A backup needs no private key, so one that cannot be read must not stop it.
+  // A backup needs no private key, so an unreadable private key must not prevent it.
   const key = saved.includes('identityFile') ? await identitiesOf(options).catch(() => undefined) : undefined;
   const keys: MachineKeys = {
     used: recipients.map(fingerprintOf),
@@ -79,17 +80,17 @@ export async function requireCurrentKeys(
   const inUse = newestFullOf(await readInventory(store, cluster))?.manifest.encryption?.recipients;
   if (![recorded, inUse].some((current) => areOutdated(keys, current ?? []))) return;
   const message = {
-    en: `The keys of this machine are outdated, so the current recovery key of ${cluster} would not open this backup`,
-    zh: `本机的密钥已过时，${cluster} 当前的恢复密钥将无法打开这份备份`,
+    en: `The keys on this machine are outdated, so the current recovery key of ${cluster} could not decrypt this backup`,
+    zh: `本机的密钥已过时，${cluster} 当前的恢复密钥将无法解密这份备份`,
   };
   if (options.isEmergency === true) {
     return say({
-      en: `WARNING: ${message.en}. The recovery goes on; keep this machine's key.`,
+      en: `WARNING: ${message.en}. The recovery continues. Keep this machine's key to decrypt the backup.`,
       zh: `警告：${message.zh}。修复继续进行，请保留本机的密钥。`,
     });
   }
   const config = options.config === undefined ? [] : ['--config', options.config];
-  // Only the file of a host lists recipients.
+  // Only a host's configuration file lists recipients. A workstation's file does not.
   const update = (surface: Surface): string =>
     encryptionRecipients === undefined
       ? surface.command('init', '--identity-file', 'FILE', ...config)
@@ -97,13 +98,13 @@ export async function requireCurrentKeys(
   throw new EtcdOpsError('CONFIG_INVALID', {
     message,
     remedy: (surface) => ({
-      en: `Nothing was changed. Update this machine with ${update(surface)}, where FILE has the current recovery key. If the keys in the store are not yours, name your own with --encryption-recipients.`,
+      en: `Nothing was changed. Update this machine with ${update(surface)}, where FILE contains the current recovery key. If the keys in the store are not yours, specify your own with --encryption-recipients.`,
       zh: `未做任何更改。请用 ${update(surface)} 更新本机，其中 FILE 是当前的恢复密钥。若存储中记录的密钥不是你的，请用 --encryption-recipients 指定自己的接收者。`,
     }),
   });
 }
 
-/** Does that for a command that encrypts to the recipients in a host's file. It reports a failing store itself. */
+/** Calls `requireCurrentKeys` for a command that uses the recipients in a host's file. Store errors are left for the command to report. */
 export async function requireCurrentHostKeys(options: KeyOptions): Promise<void> {
   if (options.savedByInit?.includes('encryptionRecipients') !== true) return;
   await using store = await openGivenStore(storeSpec(options));

@@ -6,7 +6,7 @@ import { isRepository } from '@etcd-ops/texts/parse';
 
 export type Options = Readonly<Record<string, unknown>>;
 
-/** Returns the clusters with backups in a local bucket; none where it cannot be read. */
+/** Returns the clusters that have backups in a local store, or an empty list if the store cannot be read. */
 export function repositoriesIn(bucket: string): string[] {
   try {
     const folders = readdirSync(bucket).filter((name) => isRepository(join(bucket, name)));

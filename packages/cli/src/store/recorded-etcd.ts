@@ -7,7 +7,7 @@ import { addressOf } from '../options/etcd-spec.ts';
 import type { Options } from './places.ts';
 import { withoutMissingFiles } from './daemon-specs.ts';
 
-/** What a repository records of its running cluster. */
+/** The information that a repository records about its etcd cluster. */
 export interface RecordedEtcd {
   spec: ClusterSpec;
   /** The cluster id in hexadecimal. */
@@ -64,7 +64,7 @@ export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options)
   const allowed = endpoints.filter(
     (one) => one.startsWith('https://') || !(hasOwnCredentials || spec.tls !== undefined),
   );
-  // A loopback address is that of the daemon's host.
+  // A recorded loopback address refers to the daemon's host, which may not be this machine.
   const remote = allowed.filter((one) => !isLoopback(addressOf(one)));
   if (allowed.length === 0) return undefined;
   const {
@@ -75,7 +75,7 @@ export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options)
   return { ...(cacert && { cacert }), ...(cert && { cert, key }), endpoints: remote.length > 0 ? remote : allowed };
 }
 
-/** Returns whether a program of this host listens on etcd's default port, 094B in hex. Source of the table: proc_net(5). */
+/** Returns whether a local process listens on etcd's default port (094B in hex). proc_net(5) describes the format of `procNet`. */
 export async function isDefaultPortServed(procNet: string): Promise<boolean> {
   if (process.platform !== 'linux') {
     const { findListeningAddresses } = await import('@etcd-ops/health/members');

@@ -24,13 +24,13 @@ export async function saveRecoveryNote(place: RepositoryOptions, record: HostRec
     await makeDirectories(dirname(path), 0o700);
     await writeFileAtomic(path, Buffer.from(JSON.stringify(record)));
   } catch {
-    // A home that cannot be written must not stop a recovery.
+    // An unwritable home directory must not stop a recovery.
   }
 }
 
 /**
- * Returns the unfinished recovery of a cluster that this machine takes part in, or has begun.
- * @param seenAt When etcd is known to have answered last. It shows that another machine has continued the recovery.
+ * Returns the unfinished recovery of a cluster that this machine has started, or takes part in.
+ * @param seenAt When etcd last responded. A later response shows that another machine has continued the recovery.
  */
 export async function findRecovery(place: RepositoryOptions, seenAt = ''): Promise<RecoveryFacts | undefined> {
   const ofHost = await readHostRecovery(place.clusterName, Date.now());

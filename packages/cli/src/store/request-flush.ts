@@ -12,7 +12,7 @@ import {
   UnflushedMark,
 } from '@etcd-ops/daemon';
 
-/** The state directory of a daemon with a private NATS, or else the flags that lead to a NATS. */
+/** How to connect to a daemon or fleet: the state directory of a daemon with a private NATS server, or else the NATS options. */
 export interface CapturedBy {
   stateDir?: string | undefined;
   nats?: Readonly<Record<string, unknown>> | undefined;
@@ -20,7 +20,7 @@ export interface CapturedBy {
 
 const CLIENT_NAME = 'etcd-ops flush';
 
-/** Connects to a daemon or fleet and flushes a cluster. One that does not answer is named in the result. */
+/** Connects to a daemon or fleet, and asks it to upload a cluster's backlog. If it does not respond, the result says so. */
 export async function requestFlush(
   { stateDir, nats }: CapturedBy,
   cluster: string,

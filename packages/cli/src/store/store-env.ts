@@ -3,32 +3,32 @@ import { providerOf, REMOTE_PROVIDER_NAMES } from '@etcd-ops/core/providers';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 export const PROXY_VARIABLES = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY'];
-/** Each of these names a file or folder of trusted certificates. */
+/** The environment variables that name a file or directory of trusted certificates. */
 export const CA_VARIABLES = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'SSL_CERT_DIR'];
 const CLOUD_PREFIXES = REMOTE_PROVIDER_NAMES.flatMap((name) => providerOf(name).variables);
 
-/** Returns whether the SDK of a store reads this variable. */
+/** Returns whether the SDK of a store reads this environment variable. */
 export function isCloudVariable(name: string): boolean {
   return CLOUD_PREFIXES.some((prefix) => name.startsWith(prefix));
 }
 
-/** Returns whether this variable names a proxy or a CA. */
+/** Returns whether this environment variable names a proxy or a CA. */
 export function isNetworkVariable(name: string): boolean {
   return [...PROXY_VARIABLES, ...CA_VARIABLES].includes(name.toUpperCase());
 }
 
-/** Returns whether this variable holds or names the credentials of a store. */
+/** Returns whether this environment variable contains or points to the credentials of a store. */
 export function isKeyVariable(name: string): boolean {
   return /^(?:AWS|ALIBABA|OSS|AZURE|GOOGLE)_.*(?:KEY|PROFILE|CREDENTIALS|TOKEN|STRING)/.test(name);
 }
 
-/** Sets the variables that the SDK of a store reads, unless the user has set any of them. */
+/** Sets the environment variables that the SDK of a store reads, unless the user has set any of them. */
 export function offerStoreVariables(variables: Readonly<Record<string, string>>): void {
   if (Object.keys(variables).some((name) => process.env[name] !== undefined)) return;
   Object.assign(process.env, variables);
 }
 
-/** Sets each variable for a proxy or a CA that the user has not set, in upper or lower case. */
+/** Sets each environment variable for a proxy or a CA that the user has not set, in upper or lower case. */
 export function offerNetworkVariables(variables: Readonly<Record<string, string>>): void {
   const given = new Set(Object.keys(process.env).map((name) => name.toUpperCase()));
   for (const [name, value] of Object.entries(variables)) {
@@ -36,7 +36,7 @@ export function offerNetworkVariables(variables: Readonly<Record<string, string>
   }
 }
 
-/** Gives this process the selected variables of `environment` in place of its own, until the result is disposed. */
+/** Replaces the selected environment variables of this process with those of `environment`, until the result is disposed. */
 export function replaceVariables(environment: Environment, isSelected: (name: string) => boolean): Disposable {
   const replace = (source: Environment): void => {
     for (const name of Object.keys({ ...process.env, ...source }).filter(isSelected)) {
@@ -49,7 +49,7 @@ export function replaceVariables(environment: Environment, isSelected: (name: st
   return { [Symbol.dispose]: () => replace(before) };
 }
 
-/** Returns whether the user's variables hold or name the credentials of a store. */
+/** Returns whether the user's environment variables contain or point to the credentials of a store. */
 export function hasStoreKeys(): boolean {
   return Object.keys(process.env).some(isKeyVariable);
 }

@@ -6,12 +6,13 @@ import { flagName } from '../options/define-command.ts';
 import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
 
 /**
- * `storeMistakenFor` is not a flag. The parser sets it when --bucket was read as a local folder although a remote bucket seems to be meant,
- * and it holds that bucket's location for later warnings. `configuredSse` is none either (see `optionsOfStore`).
+ * The options of a store, including two that no flag sets. The parser sets `storeMistakenFor` if --bucket was read as a local directory
+ * although it looks like a remote bucket. It contains that bucket's location, for later warnings. For `configuredSse`, see
+ * `optionsOfStore`.
  */
 type StoreOptions = RepositoryOptions & Partial<UploadOptions> & { storeMistakenFor?: string; configuredSse?: object };
 
-/** Matches the options that say how a server is reached, and so apply to all its buckets. */
+/** Matches the options that describe the connection to a server, and therefore apply to all its buckets. */
 export const CONNECTION_KEY = /^store(?!Folder|Sse)/;
 
 /** Flag for each field of the spec, to name it in errors. */
@@ -58,7 +59,7 @@ export function storeSpec(options: StoreOptions, flagPrefix = ''): ClusterSpec['
   });
 }
 
-/** The flags of the off-site store lack the word `store`, and its folder is a part of its bucket. */
+/** Returns the flag for an option. Off-site flags do not contain the word `store`, and the off-site folder is part of --offsite-bucket. */
 function spell(flagPrefix: string, key: string): string {
   return `--${flagPrefix}${flagName(key)}`
     .replace('offsite-store-folder', 'offsite-bucket')
@@ -93,7 +94,7 @@ function providerFieldsOf(
     if (values !== undefined && !Object.hasOwn(values, given)) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
-          en: `${spell(flagPrefix, key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`,
+          en: `${spell(flagPrefix, key)} ${given} is not valid for ${provider}, which supports ${Object.keys(values).join(' and ')}`,
           zh: `${spell(flagPrefix, key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}`,
         },
       });

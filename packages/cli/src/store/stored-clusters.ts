@@ -10,7 +10,7 @@ import { describeStore, repositoriesIn, type Options } from './places.ts';
 /** A repository in a bucket. */
 export interface StoredCluster {
   name: string;
-  /** If the cluster is not directly in the named location, these options lead to it. */
+  /** The options that locate the cluster, if it is not directly in the given location. */
   store?: Options;
 }
 
@@ -19,7 +19,7 @@ export interface StoreHost {
   openStore?: (options: Options) => Promise<ObjectStore & AsyncDisposable>;
 }
 
-/** Each folder costs a request. In a bucket with more, every folder is taken for a cluster. */
+/** Checking a folder costs one request. If a bucket has more folders than this, each is assumed to be a cluster without a check. */
 const FOLDERS_MAX = 32;
 const NAMES_SHOWN_MAX = 32;
 /** Subfolders that mark a repository: one of our timelines (`t00000001`), or another tool's `Backup-<date>` or `v2`. */
@@ -39,14 +39,14 @@ export async function fromStore<Result>(
 }
 
 async function openNamedStore(options: Options): Promise<ObjectStore & AsyncDisposable> {
-  // With --destination, --store-as-of is meant for that store.
+  // With --destination, --store-as-of applies to the destination, and not to this store.
   return await openGivenStore(
     storeSpec(options as RepositoryOptions),
     options['destination'] === undefined ? options : {},
   );
 }
 
-/** Returns the clusters that have backups in a bucket. The place may also be the folder of one cluster, such as `s3://backups/prod`. */
+/** Returns the clusters that have backups in a bucket. The location may also be one cluster's folder, such as `s3://backups/prod`. */
 export async function storedClusters(options: Options, host: StoreHost = {}): Promise<StoredCluster[]> {
   if (options['storageProvider'] === 'Local') {
     const bucket = resolve(String(options['bucket']));
@@ -77,7 +77,7 @@ export async function clustersIn(store: ObjectStore, options: Options): Promise<
   return usable.filter((_, index) => verdicts[index]).map((one) => ({ name: clusterNameOfFolder(one) }));
 }
 
-/** Other tools do not encode the names of their folders. */
+/** Returns the cluster name of a folder. Folders that other tools wrote have names that are not encoded. */
 function clusterNameOfFolder(folder: string): string {
   return decodeClusterName(folder) ?? folder;
 }
@@ -91,7 +91,10 @@ export function severalStored(stored: readonly StoredCluster[], store: Options):
       '--cluster-name',
       stored[0].name,
     ]);
-    return { en: `That is the folder of one cluster. Give ${flags}`, zh: `这是单个集群的目录，请给出 ${flags}` };
+    return {
+      en: `This location is the folder of one cluster. Use ${flags}`,
+      zh: `这是单个集群的目录，请给出 ${flags}`,
+    };
   }
   const shown = stored.slice(0, NAMES_SHOWN_MAX).map(({ name }) => name);
   const [names, place] = [
@@ -99,7 +102,7 @@ export function severalStored(stored: readonly StoredCluster[], store: Options):
     describeStore(store),
   ];
   return {
-    en: `${place} has the backups of ${names}. Name one with --cluster-name.`,
+    en: `${place} has the backups of ${names}. Select one with --cluster-name.`,
     zh: `${place} 中有 ${names} 的备份，请用 --cluster-name 指定。`,
   };
 }

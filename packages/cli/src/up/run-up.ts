@@ -25,8 +25,8 @@ import {
 import type { UpOptions } from './up-flags.ts';
 
 /**
- * Runs all services for all clusters of a file until a signal arrives. SIGHUP, or a change of the file, applies it again. `beside` runs
- * something else, such as the console, for the daemon's lifetime. The default runs nothing.
+ * Runs all services for all clusters in a file, until a signal stops the process. The file is reloaded on SIGHUP, and whenever it changes.
+ * `beside` runs something else, such as the web console, for the daemon's lifetime. The default runs nothing.
  */
 export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   const fleet = await readFleetFile(options.config, options);
@@ -54,7 +54,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   await identitiesAtStart(keys, logger);
   const stateDir = options.stateDir ?? settings.stateDir ?? defaultStateDir(fleet);
   registerDaemon({ stateDir, clusters: fleet.clusters, nats, identityFiles }, processEnvironment());
-  // Beside this daemon, a command needs only the name of its cluster.
+  // On this daemon's host, a suggested command needs only the cluster name to find the backups.
   await using monitor = new DaemonMonitor({ stateDir, notifications: settings.notifications, logger, nats, reach: {} });
   limitStop(logger);
   const daemon = await monitor.startDaemon({
@@ -99,7 +99,7 @@ async function startSettings(
   return { http, nats: natsAccess(options) ?? natsOfFile(fleet), identityFiles };
 }
 
-/** Returns where the private keys of encrypted backups come from. Flags and variables override the file. */
+/** Returns the options that supply the private keys of encrypted backups. Flags and environment variables override the file. */
 function keysOf(options: UpOptions, { settings }: Fleet): IdentityOptions {
   const identityCommand = options.identityCommand ?? settings.identityCommand;
   const identityFile = options.identityFile ?? settings.identityFiles ?? [];

@@ -12,19 +12,19 @@ import { presetFlags } from '../options/preset-option.ts';
 export const upFlags = {
   config: file({
     default: 'etcd-ops.yaml',
-    en: 'file of clusters; see docs/operations/fleet.md',
+    en: 'YAML file that lists the clusters; see docs/operations/fleet.md',
     zh: '集群配置文件；完整示例见 docs/zh/operations/fleet.md',
     notInFile: true,
   }),
   check: boolean({
     aliases: ['dry-run'],
-    en: 'only check the file and the files it names',
+    en: 'only validate the configuration file and the files that it refers to',
     zh: '只读取并检查配置文件及其引用的文件',
   }),
   stateDir: directory({
     section: 'daemon',
     defaultText: {
-      en: 'stateDir of the file, else <bucket>/.etcd-ops/up',
+      en: 'stateDir in the file, else <bucket>/.etcd-ops/up',
       zh: '文件中的 stateDir，否则为 <bucket>/.etcd-ops/up',
     },
     en: 'data directory of the private NATS server',
@@ -34,7 +34,7 @@ export const upFlags = {
     section: 'daemon',
     form: 'ascii',
     value: 'host:port',
-    defaultText: { en: 'http of the file, else 127.0.0.1:0', zh: '文件中的 http 或 127.0.0.1:0' },
+    defaultText: { en: 'http in the file, else 127.0.0.1:0', zh: '文件中的 http 或 127.0.0.1:0' },
     en: 'address for /livez, /readyz and /metrics',
     zh: '/livez、/readyz 和 /metrics 的监听地址',
   }),

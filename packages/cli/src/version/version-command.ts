@@ -1,7 +1,7 @@
 import { defineCommand } from '../options/define-command.ts';
 import { outputFlags } from '../options/general-flags.ts';
 
-/** `etcd-ops version`: the same as `-v`, and as JSON for programs. */
+/** Defines `etcd-ops version`, which prints the same as `-v`, or JSON for programs. */
 export const versionCommand = defineCommand({
   name: 'version',
   task: 'shell',
@@ -10,9 +10,9 @@ export const versionCommand = defineCommand({
   flags: { ...outputFlags },
   help: { flags: ['output'] },
   examples: [
-    { command: 'etcd-ops version', en: 'for people', zh: '供人阅读' },
+    { command: 'etcd-ops version', en: 'print the version as text', zh: '以文本显示版本' },
     { command: 'etcd-ops -v', en: 'the same, shorter', zh: '同上，更简短' },
-    { command: 'etcd-ops version -o json', en: 'for programs', zh: 'JSON 输出' },
+    { command: 'etcd-ops version -o json', en: 'print the version as JSON', zh: 'JSON 输出' },
   ],
   run: async ({ output }) => {
     const [{ version }, { emitJson, emitText }] = await Promise.all([

@@ -69,7 +69,13 @@ export async function runFirstDay(names = Object.keys(LAYOUTS), isVerbose = fals
         const shown = await runInTerminal(line, {
           ...others,
           env: { PATH: `${PROGRAM_FOLDER}/bin:${NODE_ENVIRONMENT.PATH}`, HOME: home, ...env },
-          answers: { '[sudo] password': `${PASSWORD}\r`, 'are shut down?': 'y\r', 'Go on?': 'y\r', ...answers },
+          answers: {
+            '[sudo] password': `${PASSWORD}\r`,
+            'are shut down?': 'y\r',
+            'Go on?': 'y\r',
+            'Continue?': 'y\r',
+            ...answers,
+          },
         });
         console.log(`  ${line}${isVerbose ? `\n${shown}` : ''}`);
         assert.ok(!shown.includes(PASSWORD), 'The password was shown');
