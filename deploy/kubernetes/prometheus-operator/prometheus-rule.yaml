@@ -1,4 +1,4 @@
-# Made by tools/docs/src/write-docs.ts of deploy/prometheus/alerts.yml. Needs the Prometheus operator.
+# Made by tools/docs/src/write-docs.ts from deploy/prometheus/alerts.yml. Needs the Prometheus operator.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -14,7 +14,7 @@ spec:
           for: 3m
           annotations:
             summary: '{{ or $labels.cluster "etcd-ops" }} has the problem {{ $labels.id }}'
-            description: '`etcd-ops status` explains it, and prints the command that helps.'
+            description: Run `etcd-ops status` for an explanation and the command to run next.
             runbook_url: docs/operations/notifications.md#prometheus
     - name: etcd-ops-capture
       rules:
@@ -26,8 +26,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: '{{ $labels.cluster }} is not captured'
-            description: 'No watcher has captured {{ $labels.cluster }} for five minutes: new writes exist only in etcd.'
+            summary: Changes in {{ $labels.cluster }} are not being captured
+            description: No watcher has captured changes from {{ $labels.cluster }} for five minutes. New writes are not backed up and exist only in etcd.
             runbook_url: docs/operations/monitoring.md#capture-falls-behind
         - alert: EtcdOpsCaptureLags
           expr: max by (cluster) (etcdops_watcher_lag_seconds) > 60
@@ -35,8 +35,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Capture of {{ $labels.cluster }} is behind
-            description: The oldest change of {{ $labels.cluster }} that has not reached NATS is {{ $value | humanizeDuration }} old.
+            summary: The capture of changes in {{ $labels.cluster }} is lagging
+            description: The oldest change in {{ $labels.cluster }} that has not been captured yet is {{ $value | humanizeDuration }} old.
             runbook_url: docs/operations/monitoring.md#capture-falls-behind
         - alert: EtcdOpsCaptureHeldBack
           expr: sum by (cluster) (rate(etcdops_watcher_blocked_seconds_total[5m])) > 0.5
@@ -44,8 +44,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Capture of {{ $labels.cluster }} waits for NATS
-            description: 'The watch of {{ $labels.cluster }} was paused more than half of the time: NATS is slow, or its event stream is full.'
+            summary: NATS is slowing down the capture of changes in {{ $labels.cluster }}
+            description: The watch on {{ $labels.cluster }} was paused more than half of the time. NATS is slow, or the stream that buffers the changes of this cluster is full.
             runbook_url: docs/operations/monitoring.md#capture-falls-behind
         - alert: EtcdOpsEventStreamFills
           expr: |
@@ -55,16 +55,16 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The event stream of {{ $labels.cluster }} fills
-            description: 'It is {{ $value | humanizePercentage }} full: deltas are not stored, or not trimmed. When it is full, capture waits.'
+            summary: The NATS stream that buffers the changes of {{ $labels.cluster }} is almost full
+            description: The stream is {{ $value | humanizePercentage }} full, because changes are not being uploaded, or are not removed after their upload. When the stream is full, new changes are not captured.
             runbook_url: docs/operations/monitoring.md#capture-falls-behind
         - alert: EtcdOpsGap
           expr: time() - max by (cluster) (etcdops_last_start_timestamp_seconds{cause="gap"}) < 3600
           labels:
             severity: critical
           annotations:
-            summary: Revisions of {{ $labels.cluster }} are lost
-            description: The cluster was compacted beyond what was captured. `etcd-ops list` shows the gap; the next full snapshot is the base of all later backups.
+            summary: The backups of {{ $labels.cluster }} have a gap
+            description: etcd compacted some revisions before they were captured, so those revisions cannot be restored. Backups continue from the next full snapshot. Run `etcd-ops list` to see the gap.
             runbook_url: docs/operations/monitoring.md#capture-falls-behind
         - alert: EtcdOpsFork
           expr: |
@@ -75,16 +75,16 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: '{{ $labels.cluster }} went back in time'
-            description: 'Its history does not continue from what was captured, and no restore explains it: it may have come back empty or on an old disk. A new timeline begins; the old one stays restorable.'
+            summary: The history of {{ $labels.cluster }} has diverged from its backups
+            description: The cluster does not continue from the last backed-up revision, and no restore explains this. It may have restarted empty or from an old disk. Backups continue on a new timeline, and the old timeline can still be restored.
             runbook_url: docs/operations/restore.md#a-fork-after-a-restore
         - alert: EtcdOpsKeysLost
           expr: time() - max by (cluster, what) (etcdops_last_loss_timestamp_seconds) < 3600
           labels:
             severity: critical
           annotations:
-            summary: Most keys of {{ $labels.cluster }} are gone, or another cluster answers
-            description: The newest full snapshot differs that much from the previous one. The state before stays restorable; `etcd-ops check` names it.
+            summary: Most keys of {{ $labels.cluster }} are gone, or its endpoints belong to a different cluster
+            description: The latest full snapshot has far fewer keys than the previous one, or comes from a different cluster. The previous state can still be restored. Run `etcd-ops check` to find that state.
             runbook_url: docs/operations/restore.md#most-keys-are-gone
         - alert: EtcdOpsDeletion
           expr: |
@@ -93,8 +93,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: 'A deletion in {{ $labels.cluster }} may be an accident: {{ $labels.what }}'
-            description: A namespace, a CRD, or a large share of a prefix or kind was deleted. `etcd-ops status` shows it, with the command that undoes it.
+            summary: 'A deletion in {{ $labels.cluster }} may be accidental: {{ $labels.what }}'
+            description: A namespace, a CRD, or a large share of the keys of one prefix or kind was deleted. Run `etcd-ops status` to see the deletion and the command that undoes it.
             runbook_url: docs/operations/deleted.md#an-alarm-reports-a-deletion
         - alert: EtcdOpsTwoOwners
           expr: sum by (cluster) (etcdops_watcher_owned) > 1
@@ -102,8 +102,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Two watchers own {{ $labels.cluster }}
-            description: No data is lost, because the event stream accepts only one writer, but etcd serves two watches. Look for watchers that cannot reach NATS.
+            summary: Two watchers are capturing {{ $labels.cluster }}
+            description: No data is lost, because NATS accepts the changes from only one watcher, but etcd has the load of two watches. Check for a watcher that cannot reach NATS.
             runbook_url: docs/operations/monitoring.md#capture-falls-behind
     - name: etcd-ops-backups
       rules:
@@ -115,8 +115,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: Changes of {{ $labels.cluster }} are not in the store
-            description: Nothing of {{ $labels.cluster }} was stored for {{ $value | humanizeDuration }}, although it changed; captured changes wait in NATS.
+            summary: Changes in {{ $labels.cluster }} are not being uploaded
+            description: No backup of {{ $labels.cluster }} was uploaded for {{ $value | humanizeDuration }}, although its data has changed. The captured changes are buffered in NATS.
             runbook_url: docs/operations/monitoring.md#backups-stand-still
         - alert: EtcdOpsNoFull
           expr: |
@@ -126,8 +126,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: '{{ $labels.cluster }} has no full snapshot of the last 26 hours'
-            description: A restore has to replay all deltas since the last one. `etcd-ops status` shows why full snapshots fail.
+            summary: No full snapshot of {{ $labels.cluster }} was taken in the last 26 hours
+            description: A restore has to apply all deltas since the last full snapshot, so it takes longer. Run `etcd-ops status` to see why full snapshots fail.
             runbook_url: docs/operations/monitoring.md#backups-stand-still
         - alert: EtcdOpsTaskGivenUp
           expr: |
@@ -137,24 +137,24 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The last {{ $labels.kind }} of {{ $labels.cluster }} was given up
-            description: It failed in all its attempts; `etcd-ops status` and `etcdops.dead.>` name the failure and what to do.
+            summary: The last {{ $labels.kind }} task for {{ $labels.cluster }} failed
+            description: All attempts of the task failed. `etcd-ops status` and the NATS subjects `etcdops.dead.>` show the error and what to do.
             runbook_url: docs/operations/failures.md#exit-codes-and-failures
         - alert: EtcdOpsRestoreFailed
           expr: sum by (cluster) (increase(etcdops_tasks_total{kind="restore",result="dead"}[1h])) > 0
           labels:
             severity: warning
           annotations:
-            summary: A restore of {{ $labels.cluster }} was given up
-            description: '`nats req etcdops.job` with its id names the failure.'
+            summary: A restore of {{ $labels.cluster }} failed
+            description: To see the error, run `nats req etcdops.job` with the id of the restore.
             runbook_url: docs/operations/failures.md#exit-codes-and-failures
         - alert: EtcdOpsTasksFail
           expr: sum by (cluster, kind) (increase(etcdops_tasks_total{result="failed"}[15m])) > 3
           labels:
             severity: warning
           annotations:
-            summary: 'Tasks of {{ $labels.cluster }} fail: {{ $labels.kind }}'
-            description: They are retried; `etcd-ops status` names the failure and what to do.
+            summary: '{{ $labels.kind }} tasks for {{ $labels.cluster }} keep failing'
+            description: The tasks are being retried. Run `etcd-ops status` to see the error and what to do.
             runbook_url: docs/operations/failures.md#exit-codes-and-failures
         - alert: EtcdOpsTickMissed
           expr: time() - max by (cluster, kind) (etcdops_next_tick_timestamp_seconds > 0) > 900
@@ -162,8 +162,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The schedule of {{ $labels.kind }} for {{ $labels.cluster }} has stopped
-            description: It was due fifteen minutes ago, and no scheduler has dispatched its task.
+            summary: Scheduled {{ $labels.kind }} tasks for {{ $labels.cluster }} are not being started
+            description: A task was due more than fifteen minutes ago, and no scheduler has started it.
             runbook_url: docs/operations/monitoring.md#backups-stand-still
         - alert: EtcdOpsQueueStands
           expr: |
@@ -173,8 +173,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: No service processes the tasks of the kind {{ $labels.kind }}
-            description: '{{ $value }} tasks wait or run, and none ended within an hour. Check that a service for this kind runs and reaches NATS.'
+            summary: No service is processing {{ $labels.kind }} tasks
+            description: '{{ $value }} tasks are queued or running, and none has finished in the last hour. Check that the service for these tasks is running and can reach NATS.'
             runbook_url: docs/operations/monitoring.md#backups-stand-still
         - alert: EtcdOpsStoreFails
           expr: sum by (provider, operation) (increase(etcdops_store_failures_total[15m])) > 5
@@ -182,8 +182,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: 'The store refuses or fails: {{ $labels.provider }}, {{ $labels.operation }}'
-            description: Backups wait in NATS until the store accepts them.
+            summary: 'Requests to the backup store are failing: {{ $labels.provider }}, {{ $labels.operation }}'
+            description: Captured changes are buffered in NATS until the store accepts uploads again.
             runbook_url: docs/operations/failures.md#exit-codes-and-failures
         - alert: EtcdOpsDestinationBehind
           expr: max by (cluster, destination) (etcdops_destination_lag_seconds) > 3600
@@ -191,8 +191,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The destination {{ $labels.destination }} of {{ $labels.cluster }} is behind
-            description: It has nothing of the last {{ $value | humanizeDuration }} yet. `etcd-ops status` names the cause. It catches up by itself, except for objects that the first store removes before that.
+            summary: The copy of the backups of {{ $labels.cluster }} in {{ $labels.destination }} is out of date
+            description: The backups of the last {{ $value | humanizeDuration }} have not been copied yet. The copy catches up automatically, except for backups that are deleted from the primary store in the meantime. Run `etcd-ops status` to see the cause.
             runbook_url: docs/operations/copies.md#off-site-copies
         - alert: EtcdOpsCollectionRefused
           expr: sum by (cluster) (increase(etcdops_gc_refused_total[1d])) > 0
@@ -200,7 +200,7 @@ spec:
             severity: warning
           annotations:
             summary: The store refuses to delete expired backups of {{ $labels.cluster }}
-            description: Objects are locked, or the credentials have no permission to delete.
+            description: The objects are locked, or the credentials do not have the permission to delete them.
             runbook_url: docs/operations/retention.md#what-is-kept
         - alert: EtcdOpsHostFilesFail
           expr: etcdops_host_files_failing == 1
@@ -209,7 +209,7 @@ spec:
             severity: warning
           annotations:
             summary: The files of the host {{ $labels.instance }} of {{ $labels.cluster }} are not backed up
-            description: The backups of etcd continue. `etcd-ops status` on that host names the file.
+            description: The etcd backups are not affected. Run `etcd-ops status` on that host to see which file causes the failure.
             runbook_url: docs/operations/kubernetes.md#files-of-hosts
         - alert: EtcdOpsSpoolShort
           expr: etcdops_spool_free_bytes < 2147483648 or etcdops_spool_free_bytes < on () group_left () (2 * max(etcdops_last_bytes{kind="full"}))
@@ -217,8 +217,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The spool of {{ $labels.instance }} is low on space
-            description: '{{ $value | humanize1024 }}B are free, and a full snapshot is written there as a whole before its upload.'
+            summary: The spool directory of {{ $labels.instance }} is low on disk space
+            description: Only {{ $value | humanize1024 }}B are free. Each full snapshot must fit in this directory before it is uploaded.
             runbook_url: docs/operations/monitoring.md#backups-stand-still
     - name: etcd-ops-proof
       rules:
@@ -230,8 +230,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: A proof of {{ $labels.cluster }} failed
-            description: The backups differ from what the cluster held. Do not rely on the chain that the log and `etcd-ops list` name.
+            summary: A test restore or consistency check of {{ $labels.cluster }} failed
+            description: The data in the backups differs from the data that etcd had. Do not rely on the affected backup chain. The log and `etcd-ops list` show which chain it is.
             runbook_url: docs/operations/proofs.md#a-proof-failed
         - alert: EtcdOpsDamaged
           expr: |
@@ -241,7 +241,7 @@ spec:
             severity: critical
           annotations:
             summary: Backups of {{ $labels.cluster }} are damaged
-            description: The last verification found objects that changed after they were written. `etcd-ops verify` names them.
+            description: The last verification found backup files that were modified after they were written. Run `etcd-ops verify` to list them.
             runbook_url: docs/operations/proofs.md#a-proof-failed
         - alert: EtcdOpsNotProven
           expr: |
@@ -252,8 +252,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: '{{ $labels.cluster }} was not proven for eight days'
-            description: No chain was rebuilt and compared successfully with hashes of the cluster.
+            summary: No test restore of {{ $labels.cluster }} has passed for eight days
+            description: In this period, no backup was restored and successfully compared with a hash recorded from etcd.
             runbook_url: docs/operations/proofs.md#what-proof-means
         - alert: EtcdOpsMembersDisagree
           expr: sum by (cluster) (increase(etcdops_witness_disagreements_total[1d])) > 0
@@ -261,7 +261,7 @@ spec:
             severity: critical
           annotations:
             summary: Members of {{ $labels.cluster }} hold different data
-            description: 'They gave different hashes for one revision: one of them is corrupt. Find it with `etcdctl endpoint hashkv --cluster` before you restore or compact anything.'
+            description: The members returned different hashes for the same revision, so one of them is corrupt. Find that member with `etcdctl endpoint hashkv --cluster` before you restore or compact anything.
             runbook_url: docs/operations/proofs.md#a-proof-failed
     - name: etcd-ops-clusters
       rules:
@@ -272,7 +272,7 @@ spec:
             severity: critical
           annotations:
             summary: '{{ $labels.cluster }} has no leader'
-            description: It takes no writes. `etcd-ops members` names the members that are missing, and the way out.
+            description: The cluster cannot accept writes. Run `etcd-ops members` to see which members are missing and how to recover.
             runbook_url: docs/operations/monitoring.md#health-of-the-clusters
         - alert: EtcdOpsClusterUnknown
           expr: max by (cluster) (etcdops_cluster_assessed) == 0
@@ -281,7 +281,7 @@ spec:
             severity: warning
           annotations:
             summary: The state of {{ $labels.cluster }} is unknown
-            description: Too few members can be asked to tell whether it has a leader, so the other alerts of its health may stay silent. Run `etcd-ops members`.
+            description: Too few members are reachable to determine whether the cluster has a leader, so other alerts about its health may not fire. Run `etcd-ops members`.
             runbook_url: docs/operations/monitoring.md#health-of-the-clusters
         - alert: EtcdOpsAlarmRaised
           expr: max by (cluster, alarm) (etcdops_cluster_alarm) == 1
@@ -289,7 +289,7 @@ spec:
             severity: critical
           annotations:
             summary: '{{ $labels.cluster }} has the alarm {{ $labels.alarm }}'
-            description: etcd refuses writes until it is disarmed. `etcd-ops members` names the command that repairs the cause.
+            description: etcd rejects writes until the alarm is disarmed. Run `etcd-ops members` to see the command that fixes the cause.
             runbook_url: docs/operations/monitoring.md#health-of-the-clusters
         - alert: EtcdOpsQuotaFills
           expr: max by (cluster) (etcdops_cluster_quota_used_ratio) >= 0.8
@@ -298,7 +298,7 @@ spec:
             severity: warning
           annotations:
             summary: '{{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its quota'
-            description: At the quota etcd refuses writes. `etcd-ops recover space` compacts and defragments; `etcd-ops usage` shows what takes the space.
+            description: When the database reaches the quota, etcd rejects writes. Run `etcd-ops recover space` to compact and defragment it, or `etcd-ops usage` to see which keys use the space.
             runbook_url: docs/operations/monitoring.md#health-of-the-clusters
         - alert: EtcdOpsMembersDiffer
           expr: max by (cluster) (max_over_time(etcdops_cluster_members_differ[15m])) == 1
@@ -306,7 +306,7 @@ spec:
             severity: critical
           annotations:
             summary: Members of {{ $labels.cluster }} have different revisions
-            description: One of them has lost writes. `etcd-ops members --hash` finds it, and names the command that replaces it.
+            description: One member has lost writes. Run `etcd-ops members --hash` to find that member and the command that replaces it.
             runbook_url: docs/operations/monitoring.md#health-of-the-clusters
         - alert: EtcdOpsCertificateExpires
           expr: min by (cluster, certificate, endpoint) (etcdops_cluster_certificate_expiry_days) < 30
@@ -314,7 +314,7 @@ spec:
             severity: warning
           annotations:
             summary: The {{ $labels.certificate }} certificate of {{ $labels.cluster }} {{ $labels.endpoint }} expires in {{ $value | printf "%.0f" }} days
-            description: Renew it. etcd-ops reads replaced files by itself.
+            description: Renew the certificate. etcd-ops loads replaced certificate files without a restart.
             runbook_url: docs/operations/monitoring.md#health-of-the-clusters
         - alert: EtcdOpsCertificateEnds
           expr: min by (cluster, certificate, endpoint) (etcdops_cluster_certificate_expiry_days) < 7
@@ -322,7 +322,7 @@ spec:
             severity: critical
           annotations:
             summary: The {{ $labels.certificate }} certificate of {{ $labels.cluster }} {{ $labels.endpoint }} has less than a week left, or has expired
-            description: Without it nothing connects, and nothing is backed up. Renew it now.
+            description: Once the certificate has expired, connections to etcd fail and backups stop. Renew the certificate now.
             runbook_url: docs/operations/monitoring.md#health-of-the-clusters
     - name: etcd-ops-services
       rules:
@@ -332,8 +332,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: No process of etcd-ops is scraped
-            description: 'No process of etcd-ops has been seen for 15 minutes: no other alert of this file can fire.'
+            summary: Prometheus is not scraping any etcd-ops process
+            description: No etcd-ops metrics have been collected for 15 minutes, so the other etcd-ops alerts cannot fire.
             runbook_url: docs/operations/monitoring.md#seeing-it
         - alert: EtcdOpsServiceDown
           expr: up{job="etcd-ops"} == 0
@@ -341,8 +341,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: A service of etcd-ops does not answer
-            description: '{{ $labels.instance }} has not answered for five minutes.'
+            summary: An etcd-ops service is not responding
+            description: '{{ $labels.instance }} has not responded to scrapes for five minutes.'
             runbook_url: docs/operations/fleet.md#ports-and-processes
         - alert: EtcdOpsServiceGone
           expr: count by (name) (count_over_time(etcdops_build_info[6h])) unless on (name) count by (name) (etcdops_build_info)
@@ -350,8 +350,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: No {{ $labels.name }} runs any more
-            description: One ran within the last six hours, but none has been scraped for ten minutes. Its work waits; other services continue.
+            summary: No {{ $labels.name }} service is running
+            description: An instance of this service ran within the last six hours, but none has been scraped for ten minutes. Its tasks are not being processed. The other services keep running.
             runbook_url: docs/operations/monitoring.md#backups-stand-still
         - alert: EtcdOpsNatsAway
           expr: etcdops_nats_connected == 0
@@ -360,7 +360,7 @@ spec:
             severity: critical
           annotations:
             summary: '{{ $labels.instance }} has no connection to NATS'
-            description: The account {{ $labels.account }} has been unreachable for five minutes.
+            description: The process has been unable to connect to the NATS account {{ $labels.account }} for five minutes.
             runbook_url: docs/operations/failures.md#exit-codes-and-failures
         - alert: EtcdOpsNatsDegraded
           expr: max(etcdops_problem{id="nats-degraded"}) > 0
@@ -368,8 +368,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: A NATS node is down or stays behind
-            description: The loss of another may stop all backups. `etcd-ops status` names the node.
+            summary: A NATS node is down or keeps lagging
+            description: If another node fails, all backups may stop. Run `etcd-ops status` to see which node is affected.
             runbook_url: docs/operations/fleet.md#three-nats-nodes
         - alert: EtcdOpsVersionBehind
           expr: |
@@ -380,7 +380,7 @@ spec:
             severity: warning
           annotations:
             summary: '{{ $labels.instance }} runs an older version than the rest of the fleet'
-            description: 'A newer etcd-ops wrote specs or tasks that this process cannot read: it continues with the last readable specs. Update it, too.'
+            description: A newer etcd-ops version wrote cluster configurations or tasks that this process cannot read. The process keeps using the last configurations that it could read. Upgrade this process too.
             runbook_url: docs/operations/fleet.md#upgrading-a-fleet
         - alert: EtcdOpsNotificationsDropped
           expr: sum(increase(etcdops_notifications_total{result="dropped"}[1h])) > 0
@@ -388,5 +388,5 @@ spec:
             severity: warning
           annotations:
             summary: Notifications could not be delivered
-            description: The webhook or the command failed in all attempts; the log of the scheduler names the events.
+            description: All attempts to call the notification webhook or command failed. The log of the scheduler lists the undelivered events.
             runbook_url: docs/operations/notifications.md#delivery

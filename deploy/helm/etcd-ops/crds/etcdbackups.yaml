@@ -67,7 +67,7 @@ spec:
           jsonPath: .status.restorable.toTime
       schema:
         openAPIV3Schema:
-          description: The continuous backup of one etcd. Deleting this resource ends it, and deletes no backup.
+          description: The continuous backup of one etcd cluster. Deleting this resource stops the backup, and keeps the existing backups.
           type: object
           required:
             - spec
@@ -97,7 +97,7 @@ spec:
                           description: The name of the Service.
                         port:
                           default: 2379
-                          description: Its port for clients.
+                          description: The client port of the Service.
                           type: integer
                           minimum: 1
                           maximum: 65535
@@ -116,18 +116,18 @@ spec:
                           - rule: self.matches(r'^(https?:\/\/)?[^\s/@?#]+$')
                             message: write host:port or http(s)://host:port, without a path or credentials
                     tls:
-                      description: Turns TLS on. Without any field, the public authorities are trusted.
+                      description: Enables TLS. If this object is empty, the public certificate authorities are trusted.
                       type: object
                       properties:
                         secretName:
-                          description: "A Secret as cert-manager writes it: `ca.crt`, and `tls.crt` with `tls.key`. Absent keys are not used."
+                          description: "A Secret in the format of cert-manager: `ca.crt`, and `tls.crt` with `tls.key`. Keys that are missing from the Secret are not used."
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                               message: write a name of lower-case letters, digits, dashes and dots
                         ca:
-                          description: The CA of the servers, if it is kept elsewhere.
+                          description: The CA certificate of the etcd servers, if it is not in the Secret `secretName`.
                           type: object
                           properties:
                             secretName:
@@ -148,7 +148,7 @@ spec:
                           required:
                             - secretName
                         cert:
-                          description: The client certificate, if it is kept elsewhere.
+                          description: The client certificate, if it is not in the Secret `secretName`.
                           type: object
                           properties:
                             secretName:
@@ -169,7 +169,7 @@ spec:
                           required:
                             - secretName
                         key:
-                          description: The key of that certificate.
+                          description: The private key of the client certificate.
                           type: object
                           properties:
                             secretName:
@@ -190,10 +190,10 @@ spec:
                           required:
                             - secretName
                       x-kubernetes-validations:
-                        - rule: has(self.cert) == has(self.key)
+                        - rule: cert and key must be set together
                           message: cert and key belong together
                     auth:
-                      description: A user who may read all keys.
+                      description: An etcd user with permission to read all keys.
                       type: object
                       properties:
                         username:
@@ -222,7 +222,7 @@ spec:
                                   message: write a key of letters, digits, dashes, underscores and dots
                           required:
                             - secretName
-                          description: Where the password of that user is kept.
+                          description: The Secret key that contains the password of the user.
                       required:
                         - password
                     maintenanceAuth:
@@ -255,15 +255,15 @@ spec:
                                   message: write a key of letters, digits, dashes, underscores and dots
                           required:
                             - secretName
-                          description: Where the password of that user is kept.
+                          description: The Secret key that contains the password of the user.
                       required:
                         - password
                   x-kubernetes-validations:
                     - rule: "((has(self.service) ? 1 : 0) + (has(self.endpoints) ? 1 : 0)) == 1"
-                      message: name either service or endpoints
+                      message: set either service or endpoints
                   description: The etcd to back up.
                 store:
-                  description: "The EtcdStore. Default: the one named `default` in the operator's namespace. Once backups exist, a change needs the annotation etcd-ops.io/new-store."
+                  description: "The EtcdStore for the backups. Default: the EtcdStore `default` in the operator's namespace. Once backups exist, a change must be confirmed with the annotation etcd-ops.io/new-store."
                   type: object
                   properties:
                     name:
@@ -283,11 +283,11 @@ spec:
                   required:
                     - name
                 suspend:
-                  description: Stops backups, maintenance, retention and tasks until it is unset. What is stored stays.
+                  description: Pauses backups, maintenance, retention and tasks while it is true. Existing backups are kept.
                   type: boolean
                 schedule:
                   default: "@daily"
-                  description: When full snapshots are taken, in cron fields or as @daily. The first one is taken at once.
+                  description: When to take full snapshots, as a cron expression or a shortcut such as @daily. The first full snapshot is taken immediately.
                   type: string
                   maxLength: 256
                   x-kubernetes-validations:
@@ -295,7 +295,7 @@ spec:
                       message: write five or six cron fields such as "0 3 * * *", or @hourly, @daily, @weekly or "@every 6h"
                 deltaPeriod:
                   default: 10s
-                  description: How often changes are stored; `0s` stores only fulls.
+                  description: How often changes are uploaded as a delta (an incremental backup). With `0s`, only full snapshots are taken.
                   type: string
                   maxLength: 32
                   x-kubernetes-validations:
@@ -309,112 +309,112 @@ spec:
                   maxLength: 64
                 compression:
                   default: zstd
-                  description: How fulls and deltas are compressed.
+                  description: How full snapshots and deltas are compressed.
                   type: string
                   enum:
                     - none
                     - gzip
                     - zstd
                 retention:
-                  description: "Default: every revision since the oldest of 240 fulls, and that of a week at least. With `preset=recommended` in the chart, a new repository keeps 7 fulls and every revision of a week."
+                  description: "The retention policy. Default: keeps 240 full snapshots and every revision since the oldest of them, and at least one week of revisions. With `preset=recommended` in the chart, a new repository keeps 7 full snapshots and one week of revisions."
                   type: object
                   properties:
                     pointInTimeWindow:
-                      description: Every revision younger than this, such as 7d, stays restorable.
+                      description: Keeps every revision of this period restorable, for example 7d.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches(r'^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$')
                           message: write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y
                     keepWithin:
-                      description: Keeps every full younger than this, such as 4w.
+                      description: Keeps every full snapshot of this period, for example 4w.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches(r'^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$')
                           message: write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y
                     keepLast:
-                      description: Keeps this number of the newest fulls.
+                      description: The number of most recent full snapshots to keep.
                       type: integer
                       minimum: 0
                       maximum: 1000000
                       format: int64
                     keepHourly:
-                      description: Keeps the last full of this number of hours.
+                      description: The number of hours for which the last full snapshot of each hour is kept.
                       type: integer
                       minimum: 0
                       maximum: 1000000
                       format: int64
                     keepDaily:
-                      description: Keeps the last full of this number of days.
+                      description: The number of days for which the last full snapshot of each day is kept.
                       type: integer
                       minimum: 0
                       maximum: 1000000
                       format: int64
                     keepWeekly:
-                      description: Keeps the last full of this number of weeks.
+                      description: The number of weeks for which the last full snapshot of each week is kept.
                       type: integer
                       minimum: 0
                       maximum: 1000000
                       format: int64
                     keepMonthly:
-                      description: Keeps the last full of this number of months.
+                      description: The number of months for which the last full snapshot of each month is kept.
                       type: integer
                       minimum: 0
                       maximum: 1000000
                       format: int64
                     keepYearly:
-                      description: Keeps the last full of this number of years.
+                      description: The number of years for which the last full snapshot of each year is kept.
                       type: integer
                       minimum: 0
                       maximum: 1000000
                       format: int64
                 maintenance:
-                  description: "What keeps the database of etcd small. Default: nothing."
+                  description: "Compaction and defragmentation, which keep the database of etcd small. Default: neither runs."
                   type: object
                   properties:
                     defrag:
-                      description: "Defragments one member after the other. Absent: never."
+                      description: "Defragments the members one at a time. Default: never."
                       type: object
                       properties:
                         schedule:
                           default: 0 0 */3 * *
-                          description: When, in cron fields or as @weekly.
+                          description: When to defragment, as a cron expression or a shortcut such as @weekly.
                           type: string
                           maxLength: 256
                           x-kubernetes-validations:
                             - rule: self.matches(r'^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$')
                               message: write five or six cron fields such as "0 3 * * *", or @hourly, @daily, @weekly or "@every 6h"
                     compaction:
-                      description: "Compacts history that is older and already in the store. Absent: never."
+                      description: "Compacts the older history of etcd once it has been backed up. Default: never."
                       type: object
                       properties:
                         keep:
-                          description: etcd keeps the history of this time, such as 1h.
+                          description: The period of history that etcd keeps, for example 1h.
                           type: string
                           maxLength: 32
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$')
                               message: write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y
                         keepRevisions:
-                          description: etcd keeps this number of revisions. With `keep`, the longer counts.
+                          description: The number of revisions that etcd keeps. If `keep` is also set, the longer history is kept.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                       x-kubernetes-validations:
                         - rule: "((has(self.keep) ? 1 : 0) + (has(self.keepRevisions) ? 1 : 0)) > 0"
-                          message: name keep or keepRevisions
+                          message: set keep or keepRevisions
                 proof:
-                  description: "When a restore is rehearsed and compared with etcd. Default: daily, and after the first fulls."
+                  description: "Scheduled test restores, whose result is compared with etcd. Default: daily, and after the first full snapshots."
                   type: object
                   properties:
                     enabled:
                       default: true
-                      description: Whether proofs run by themselves.
+                      description: Whether test restores run automatically.
                       type: boolean
                     schedule:
-                      description: "When, in cron fields or as @daily. Default: at 03:17."
+                      description: "When to run test restores, as a cron expression or a shortcut such as @daily. Default: daily at 03:17."
                       type: string
                       maxLength: 256
                       x-kubernetes-validations:
@@ -436,7 +436,7 @@ spec:
                           - rule: self.matches(r'^age1[0-9a-z]+$')
                             message: write a public age key, which begins with age1
                     identity:
-                      description: A private age key, with which proofs and tasks open the backups.
+                      description: The private age key with which test restores and tasks decrypt the backups.
                       type: object
                       properties:
                         secretName:
@@ -458,22 +458,22 @@ spec:
                         - secretName
               required:
                 - etcd
-              description: What is asked for.
+              description: The desired state.
             status:
               type: object
               properties:
                 observedGeneration:
-                  description: The generation of the spec that this describes.
+                  description: The generation of the spec that this status describes.
                   type: integer
                   minimum: 0
                   maximum: 9007199254740991
                   format: int64
                 observedAt:
-                  description: When the operator last confirmed this status. It does so every minute, and less often for over 60 backups.
+                  description: When the operator last confirmed this status. This happens every minute, or less often if there are more than 60 EtcdBackups.
                   type: string
                   format: date-time
                 store:
-                  description: "The place that holds the backups. Absent: none was made yet."
+                  description: The location of the backups. Absent until the first backup exists.
                   type: string
                 cluster:
                   description: The name of the repository, for `--cluster-name` and `restore.source`.
@@ -486,7 +486,7 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
-                      description: The timeline of the range. A new one begins when the history of etcd breaks.
+                      description: The timeline of the range. A new timeline begins when the history of etcd diverges, for example after a restore.
                       format: int64
                     fromRevision:
                       type: integer
@@ -513,59 +513,59 @@ spec:
                     - fromRevision
                     - toRevision
                 provenRevision:
-                  description: Up to here, a restore gave the hash that etcd had.
+                  description: The revision up to which a test restore matched the hash recorded from etcd.
                   type: integer
                   minimum: 0
                   maximum: 9007199254740991
                   format: int64
                 provenAt:
-                  description: When the last proof ended.
+                  description: When the last test restore ended.
                   type: string
                   format: date-time
                 lag:
-                  description: "The age of the oldest change that may not be stored. Absent: unknown."
+                  description: The age of the oldest change that may not be uploaded yet. Absent if unknown.
                   type: string
                 lagRevisions:
-                  description: "Revisions of etcd that are not stored. Absent: unknown."
+                  description: The number of revisions that are not uploaded yet. Absent if unknown.
                   type: integer
                   minimum: 0
                   maximum: 9007199254740991
                   format: int64
                 recoveryTime:
-                  description: "How long the last rehearsed restore took. Absent: none was made."
+                  description: How long the last test restore took. Absent if none has run.
                   type: string
                 lastFullAt:
-                  description: When the last full snapshot was stored.
+                  description: When the last full snapshot was uploaded.
                   type: string
                   format: date-time
                 conditions:
-                  description: "Accepted: this spec is in force. Ready: backups are current. Proven: the last proof succeeded. Healthy: neither etcd nor its backups have a problem."
+                  description: "Accepted: this spec is in effect. Ready: backups are current. Proven: the last test restore succeeded. Healthy: neither etcd nor its backups have a problem."
                   type: array
                   items:
                     type: object
                     properties:
                       type:
                         type: string
-                        description: What the condition is about.
+                        description: The type of the condition.
                       status:
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
-                        description: Whether it holds.
+                        description: Whether the condition is met.
                       reason:
                         type: string
-                        description: The cause in one word, for programs.
+                        description: A machine-readable reason for the status, in one word.
                       message:
                         type: string
-                        description: The cause, for people.
+                        description: A human-readable explanation of the status.
                       lastTransitionTime:
                         type: string
                         format: date-time
                         description: When the status last changed.
                       observedGeneration:
-                        description: The generation of the spec that this describes.
+                        description: The generation of the spec that this status describes.
                         type: integer
                         minimum: 0
                         maximum: 9007199254740991
@@ -579,7 +579,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-              description: What the operator has observed.
+              description: The state that the operator has observed.
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 63
-              message: the name has at most 63 characters
+              message: the name must have at most 63 characters

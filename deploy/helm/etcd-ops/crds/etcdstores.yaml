@@ -42,7 +42,7 @@ spec:
           priority: 1
       schema:
         openAPIV3Schema:
-          description: A bucket for backups of etcd. Deleting this resource deletes no backup.
+          description: A bucket for etcd backups. Deleting this resource keeps the backups in the bucket.
           type: object
           required:
             - spec
@@ -63,7 +63,7 @@ spec:
                     - OSS
                     - ABS
                     - GCS
-                  description: The kind of store.
+                  description: The object storage provider.
                 bucket:
                   type: string
                   maxLength: 255
@@ -77,9 +77,9 @@ spec:
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[A-Za-z0-9_=-][A-Za-z0-9._=-]*(\/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*\/?$')
-                      message: write folders such as etcd/prod, of letters, digits and . _ = -, and begin none with a dot or a slash
+                      message: write a path such as etcd/prod, using letters, digits and . _ = -; no folder may begin with a dot or a slash
                 endpoint:
-                  description: "host:port or http(s)://host:port. Default: the provider's own."
+                  description: "The address of the store, as host:port or http(s)://host:port. Default: the provider's standard endpoint."
                   type: string
                   maxLength: 1024
                   x-kubernetes-validations:
@@ -93,17 +93,17 @@ spec:
                     - rule: self.matches(r'^[A-Za-z0-9-]{1,64}$')
                       message: write a region such as eu-central-1
                 account:
-                  description: "ABS: the storage account. Default: that of the credentials."
+                  description: "For ABS only: the storage account. Default: the account in the credentials."
                   type: string
                   maxLength: 24
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]{3,24}$')
                       message: write 3 to 24 lower-case letters and digits
                 forcePathStyle:
-                  description: "S3: name the bucket in the path and not in the host. Default: found out by a request."
+                  description: "For S3 only: puts the bucket name in the URL path instead of the host name. Default: detected automatically."
                   type: boolean
                 sse:
-                  description: Asks the store to encrypt objects at rest, with its own keys or its key service.
+                  description: Enables server-side encryption of the objects at rest, with keys that the store manages or with a KMS key.
                   type: object
                   properties:
                     mode:
@@ -111,9 +111,9 @@ spec:
                       enum:
                         - AES256
                         - KMS
-                      description: "AES256: the store's own keys. KMS: its key service."
+                      description: AES256 uses keys that the store manages. KMS uses the provider's key management service.
                     kmsKeyId:
-                      description: "The key for KMS. Default: the provider's own."
+                      description: "The id of the KMS key. Default: the provider's default key."
                       type: string
                       minLength: 1
                       maxLength: 2048
@@ -136,8 +136,8 @@ spec:
                         - true
                   x-kubernetes-validations:
                     - rule: "((has(self.secretName) ? 1 : 0) + (has(self.podIdentity) ? 1 : 0)) == 1"
-                      message: name either secretName or podIdentity
-                  description: How the services sign in to the store.
+                      message: set either secretName or podIdentity
+                  description: How the services authenticate to the store.
                 encryption:
                   description: Encrypts all backups in this store before they leave the pods.
                   type: object
@@ -152,7 +152,7 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches(r'^age1[0-9a-z]+$')
                             message: write a public age key, which begins with age1
-                      description: Public age keys. Each of them can open every backup.
+                      description: The public age keys to which backups are encrypted. Any one of their private keys can decrypt every backup.
                   required:
                     - recipients
                 allowedNamespaces:
@@ -170,22 +170,22 @@ spec:
                 - bucket
                 - credentials
               x-kubernetes-validations:
-                - rule: "!has(self.forcePathStyle) || self.provider == 'S3'"
+                - rule: forcePathStyle is allowed only with the provider S3
                   message: forcePathStyle is a setting of S3
-                - rule: "!has(self.account) || self.provider == 'ABS'"
+                - rule: account is allowed only with the provider ABS
                   message: account is a setting of ABS
-              description: What is asked for.
+              description: The desired state.
             status:
               type: object
               properties:
                 observedGeneration:
-                  description: The generation of the spec that this describes.
+                  description: The generation of the spec that this status describes.
                   type: integer
                   minimum: 0
                   maximum: 9007199254740991
                   format: int64
                 observedAt:
-                  description: When the store was last checked, which is done every five minutes.
+                  description: When the store was last checked. The operator checks it every five minutes.
                   type: string
                   format: date-time
                 conditions:
@@ -196,26 +196,26 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What the condition is about.
+                        description: The type of the condition.
                       status:
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
-                        description: Whether it holds.
+                        description: Whether the condition is met.
                       reason:
                         type: string
-                        description: The cause in one word, for programs.
+                        description: A machine-readable reason for the status, in one word.
                       message:
                         type: string
-                        description: The cause, for people.
+                        description: A human-readable explanation of the status.
                       lastTransitionTime:
                         type: string
                         format: date-time
                         description: When the status last changed.
                       observedGeneration:
-                        description: The generation of the spec that this describes.
+                        description: The generation of the spec that this status describes.
                         type: integer
                         minimum: 0
                         maximum: 9007199254740991
@@ -229,7 +229,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-              description: What the operator has observed.
+              description: The state that the operator has observed.
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 63
-              message: the name has at most 63 characters
+              message: the name must have at most 63 characters

@@ -45,7 +45,7 @@ spec:
           priority: 1
       schema:
         openAPIV3Schema:
-          description: Something that is done once with an EtcdBackup. A task that writes to etcd waits for an approval.
+          description: A one-time operation on an EtcdBackup, such as a snapshot or a restore. A task that writes to etcd waits for approval.
           type: object
           required:
             - spec
@@ -60,7 +60,7 @@ spec:
               type: object
               properties:
                 backupName:
-                  description: The EtcdBackup in this namespace. With restore.source or removeOldData, it is that of the StatefulSet, and is left out if there is none.
+                  description: The name of an EtcdBackup in this namespace. With restore.source or removeOldData, name the EtcdBackup of the StatefulSet itself, or omit this field if it has none.
                   type: string
                   maxLength: 253
                   x-kubernetes-validations:
@@ -70,11 +70,11 @@ spec:
                   description: Takes a full snapshot now.
                   type: object
                 pin:
-                  description: Keeps a moment, whatever the retention says.
+                  description: Keeps a point in time restorable, regardless of the retention policy.
                   type: object
                   properties:
                     name:
-                      description: A word by which other tasks and commands name this moment.
+                      description: A name by which other tasks and commands can refer to this point in time.
                       type: string
                       minLength: 1
                       maxLength: 63
@@ -82,47 +82,47 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 500
-                      description: For those who find the pin later.
+                      description: Why the pin was created, for anyone who finds it later.
                     at:
-                      description: "Default: the present."
+                      description: "The point in time to pin. Default: now."
                       type: object
                       properties:
                         revision:
-                          description: This revision of etcd.
+                          description: Selects this etcd revision.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: The last revision that is certain to be no later.
+                          description: Selects the last revision that is known to have been written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
-                          description: The last revision before the newest deletion of this key.
+                          description: Selects the last revision before the most recent deletion of this key.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         beforeDeletePrefix:
-                          description: The same for keys with this prefix.
+                          description: Selects the last revision before the most recent deletion of keys with this prefix.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: The revision of this pin, by its name, its id or the last eight digits of that.
+                          description: Selects the revision of a pin, given by its name, its id or the last eight digits of its id.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                               message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "The timeline of the moment. Default: the newest one."
+                          description: "The timeline of the point in time. Default: the newest timeline."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                       x-kubernetes-validations:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
-                          message: name only one of revision, time, beforeDelete, beforeDeletePrefix, pin
+                          message: set only one of revision, time, beforeDelete, beforeDeletePrefix, pin
                         - rule: "!has(self.pin) || !has(self.timeline)"
                           message: a pin has its own timeline; leave timeline out
                     until:
@@ -132,11 +132,11 @@ spec:
                   required:
                     - reason
                 prove:
-                  description: Rebuilds what a restore would build, and compares it with the hashes of etcd.
+                  description: Runs a test restore, and compares the result with the hashes recorded from etcd.
                   type: object
                   properties:
                     all:
-                      description: Proves all backups, and not only the newest chains.
+                      description: Tests all backups instead of only the newest backup chains.
                       type: boolean
                 undelete:
                   description: Writes deleted keys back into the running etcd.
@@ -194,77 +194,77 @@ spec:
                       minLength: 1
                       maxLength: 1024
                     deletion:
-                      description: Undoes the deletion or accident with this id, or several whose ids are separated by commas. A selection narrows them.
+                      description: Undoes the deletion, or group of deletions, with this id. Separate several ids with commas. A key selection limits which keys are restored.
                       type: string
                       minLength: 1
                       maxLength: 4096
                     since:
-                      description: Undoes all deletions from this time on, except routine ones.
+                      description: Undoes all deletions since this time, except routine deletions such as expired leases.
                       type: string
                       format: date-time
                     from:
-                      description: "Default: just before the newest deletion of what is selected."
+                      description: "The point in time from which keys are restored. Default: just before the most recent deletion of the selected keys."
                       type: object
                       properties:
                         revision:
-                          description: This revision of etcd.
+                          description: Selects this etcd revision.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: The last revision that is certain to be no later.
+                          description: Selects the last revision that is known to have been written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
-                          description: The last revision before the newest deletion of this key.
+                          description: Selects the last revision before the most recent deletion of this key.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         beforeDeletePrefix:
-                          description: The same for keys with this prefix.
+                          description: Selects the last revision before the most recent deletion of keys with this prefix.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: The revision of this pin, by its name, its id or the last eight digits of that.
+                          description: Selects the revision of a pin, given by its name, its id or the last eight digits of its id.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                               message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "The timeline of the moment. Default: the newest one."
+                          description: "The timeline of the point in time. Default: the newest timeline."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                       x-kubernetes-validations:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
-                          message: name only one of revision, time, beforeDelete, beforeDeletePrefix, pin
+                          message: set only one of revision, time, beforeDelete, beforeDeletePrefix, pin
                         - rule: "!has(self.pin) || !has(self.timeline)"
                           message: a pin has its own timeline; leave timeline out
                     toPrefix:
-                      description: Restores below this prefix, which replaces the selected one or is put before each key.
+                      description: Restores the keys under this prefix. It replaces the selected prefix, or else is prepended to each key.
                       type: string
                       minLength: 1
                       maxLength: 262144
                     toNamespace:
-                      description: Restores the objects of one namespace into this one, as new objects.
+                      description: Restores the objects of one namespace into this namespace, as new objects.
                       type: string
                       minLength: 1
                       maxLength: 63
                     overwrite:
-                      description: Also reverts keys that exist with another value.
+                      description: Also overwrites existing keys that have a different value.
                       type: boolean
                     generated:
-                      description: Includes what controllers recreate.
+                      description: Also includes objects that controllers recreate.
                       type: boolean
                     orphans:
-                      description: Writes objects whose owner is gone without their ownerReferences.
+                      description: Also restores objects whose owner no longer exists, and removes their ownerReferences.
                       type: boolean
                     cancelDeletion:
-                      description: Takes claims and volumes out of a deletion that is only pending.
+                      description: Cancels the pending deletion of PersistentVolumeClaims and PersistentVolumes.
                       type: boolean
                     accept:
                       description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."
@@ -277,13 +277,13 @@ spec:
                           - rule: self.matches(r'^(encryption-key|api-version|address|encryption-key=.+)$')
                             message: write encryption-key, api-version, address or encryption-key=<name>
                     leasedKeys:
-                      description: Keys that had a lease get a new one, which is the default, or are left out. Only an explicit `renew` lets a rollback take a key from another live lease.
+                      description: Whether keys that had a lease get a new lease (the default) or are skipped. A rollback detaches a key from another live lease only if `renew` is set explicitly.
                       type: string
                       enum:
                         - renew
                         - leave-out
                     leaseUnknownTtlSeconds:
-                      description: The TTL of a lease whose own TTL is in no backup.
+                      description: The TTL to use for a lease whose original TTL is not in any backup.
                       type: integer
                       minimum: 1
                       maximum: 9000000000
@@ -292,7 +292,7 @@ spec:
                     - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0) + (has(self.selector) ? 1 : 0) + (has(self.deletion) ? 1 : 0) + (has(self.since) ? 1 : 0)) > 0"
                       message: select keys, a prefix, namespaces, kinds or names, or name a deletion
                 rollback:
-                  description: Makes a part of the running etcd equal to a past moment.
+                  description: Rolls selected keys of the running etcd back to a point in time.
                   type: object
                   properties:
                     keys:
@@ -347,7 +347,7 @@ spec:
                       minLength: 1
                       maxLength: 1024
                     release:
-                      description: Selects a Helm release of the one namespace.
+                      description: Selects a Helm release. Exactly one namespace must be selected.
                       type: string
                       minLength: 1
                       maxLength: 253
@@ -355,52 +355,52 @@ spec:
                       type: object
                       properties:
                         revision:
-                          description: This revision of etcd.
+                          description: Selects this etcd revision.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: The last revision that is certain to be no later.
+                          description: Selects the last revision that is known to have been written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
-                          description: The last revision before the newest deletion of this key.
+                          description: Selects the last revision before the most recent deletion of this key.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         beforeDeletePrefix:
-                          description: The same for keys with this prefix.
+                          description: Selects the last revision before the most recent deletion of keys with this prefix.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: The revision of this pin, by its name, its id or the last eight digits of that.
+                          description: Selects the revision of a pin, given by its name, its id or the last eight digits of its id.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                               message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "The timeline of the moment. Default: the newest one."
+                          description: "The timeline of the point in time. Default: the newest timeline."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                       x-kubernetes-validations:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
-                          message: name only one of revision, time, beforeDelete, beforeDeletePrefix, pin
+                          message: set only one of revision, time, beforeDelete, beforeDeletePrefix, pin
                         - rule: "!has(self.pin) || !has(self.timeline)"
                           message: a pin has its own timeline; leave timeline out
-                      description: The moment to go back to.
+                      description: The point in time to roll back to.
                     generated:
-                      description: Includes what controllers recreate.
+                      description: Also includes objects that controllers recreate.
                       type: boolean
                     orphans:
-                      description: Writes objects whose owner is gone without their ownerReferences.
+                      description: Also restores objects whose owner no longer exists, and removes their ownerReferences.
                       type: boolean
                     cancelDeletion:
-                      description: Takes claims and volumes out of a deletion that is only pending.
+                      description: Cancels the pending deletion of PersistentVolumeClaims and PersistentVolumes.
                       type: boolean
                     accept:
                       description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."
@@ -413,19 +413,19 @@ spec:
                           - rule: self.matches(r'^(encryption-key|api-version|address|encryption-key=.+)$')
                             message: write encryption-key, api-version, address or encryption-key=<name>
                     leasedKeys:
-                      description: Keys that had a lease get a new one, which is the default, or are left out. Only an explicit `renew` lets a rollback take a key from another live lease.
+                      description: Whether keys that had a lease get a new lease (the default) or are skipped. A rollback detaches a key from another live lease only if `renew` is set explicitly.
                       type: string
                       enum:
                         - renew
                         - leave-out
                     leaseUnknownTtlSeconds:
-                      description: The TTL of a lease whose own TTL is in no backup.
+                      description: The TTL to use for a lease whose original TTL is not in any backup.
                       type: integer
                       minimum: 1
                       maximum: 9000000000
                       format: int64
                     allowDelete:
-                      description: Allows deletions that may take data with them.
+                      description: Allows the deletions in these categories, which may destroy data.
                       type: array
                       items:
                         type: string
@@ -436,7 +436,7 @@ spec:
                           - definitions
                           - encrypted
                     keep:
-                      description: Does not delete these, nor what they would go with.
+                      description: Keeps the objects in these categories, and any object whose deletion would also delete them.
                       type: array
                       items:
                         type: string
@@ -447,16 +447,16 @@ spec:
                           - definitions
                           - encrypted
                     withoutPin:
-                      description: Writes without pinning the present, so it cannot be undone.
+                      description: Does not pin the current state first, so the rollback cannot be undone.
                       type: boolean
                     pinSeconds:
-                      description: "How long the present stays pinned. Default: 7 days."
+                      description: "How long the state before the rollback stays pinned. Default: 7 days."
                       type: integer
                       minimum: 1
                       maximum: 9000000000
                       format: int64
                     waitSeconds:
-                      description: "The limit of each wait, for the backups and for finalizers. Default: 120."
+                      description: "The timeout of each wait for the backups to catch up or for finalizers to finish. Default: 120."
                       type: integer
                       minimum: 0
                       maximum: 86400
@@ -467,7 +467,7 @@ spec:
                     - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0) + (has(self.selector) ? 1 : 0)) > 0"
                       message: select keys, a prefix, namespaces, kinds or names
                     - rule: has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix) || has(self.to.pin)
-                      message: name the moment in to
+                      message: set the point in time in the field to
                 restore:
                   description: Stops a StatefulSet, and replaces the data of all its members.
                   type: object
@@ -480,16 +480,16 @@ spec:
                           message: write a name of lower-case letters, digits, dashes and dots
                       description: The StatefulSet in this namespace whose data is replaced.
                     source:
-                      description: "The repository to restore from, which is only read. Default: that of the EtcdBackup."
+                      description: "The repository to restore from. The task never writes to it. Default: the repository of the EtcdBackup."
                       type: object
                       properties:
                         repository:
                           type: string
                           minLength: 1
                           maxLength: 200
-                          description: "Its name: `<namespace>_<name>` of the EtcdBackup that wrote it, or the `--cluster-name` of a daemon."
+                          description: "The name of the repository: `<namespace>_<name>` of the EtcdBackup that wrote it, or the `--cluster-name` of a daemon."
                         store:
-                          description: "The EtcdStore that holds it. One of another namespace opens only the repositories of this namespace. Default: the one named `default` in the operator's namespace."
+                          description: "The EtcdStore that contains the repository. An EtcdStore in another namespace gives access only to the repositories of this namespace. Default: the EtcdStore `default` in the operator's namespace."
                           type: object
                           properties:
                             name:
@@ -509,7 +509,7 @@ spec:
                           required:
                             - name
                         identity:
-                          description: "The private age key of encrypted backups. Default: that of the EtcdBackup in backupName."
+                          description: "The private age key for encrypted backups. Default: the key of the EtcdBackup in backupName."
                           type: object
                           properties:
                             secretName:
@@ -536,7 +536,7 @@ spec:
                       type: object
                       properties:
                         service:
-                          description: "A Service that selects its pods. Default: the pods themselves."
+                          description: "A Service that selects the pods of the restored etcd. Default: the task connects to the pods directly."
                           type: object
                           properties:
                             name:
@@ -548,7 +548,7 @@ spec:
                               description: The name of the Service.
                             port:
                               default: 2379
-                              description: Its port for clients.
+                              description: The client port of the Service.
                               type: integer
                               minimum: 1
                               maximum: 65535
@@ -556,18 +556,18 @@ spec:
                           required:
                             - name
                         tls:
-                          description: Turns TLS on. Without any field, the public authorities are trusted.
+                          description: Enables TLS. If this object is empty, the public certificate authorities are trusted.
                           type: object
                           properties:
                             secretName:
-                              description: "A Secret as cert-manager writes it: `ca.crt`, and `tls.crt` with `tls.key`. Absent keys are not used."
+                              description: "A Secret in the format of cert-manager: `ca.crt`, and `tls.crt` with `tls.key`. Keys that are missing from the Secret are not used."
                               type: string
                               maxLength: 253
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: write a name of lower-case letters, digits, dashes and dots
                             ca:
-                              description: The CA of the servers, if it is kept elsewhere.
+                              description: The CA certificate of the etcd servers, if it is not in the Secret `secretName`.
                               type: object
                               properties:
                                 secretName:
@@ -588,7 +588,7 @@ spec:
                               required:
                                 - secretName
                             cert:
-                              description: The client certificate, if it is kept elsewhere.
+                              description: The client certificate, if it is not in the Secret `secretName`.
                               type: object
                               properties:
                                 secretName:
@@ -609,7 +609,7 @@ spec:
                               required:
                                 - secretName
                             key:
-                              description: The key of that certificate.
+                              description: The private key of the client certificate.
                               type: object
                               properties:
                                 secretName:
@@ -630,7 +630,7 @@ spec:
                               required:
                                 - secretName
                           x-kubernetes-validations:
-                            - rule: has(self.cert) == has(self.key)
+                            - rule: cert and key must be set together
                               message: cert and key belong together
                         auth:
                           description: A user of the restored state with the role `root`.
@@ -662,135 +662,135 @@ spec:
                                       message: write a key of letters, digits, dashes, underscores and dots
                               required:
                                 - secretName
-                              description: Where the password of that user is kept.
+                              description: The Secret key that contains the password of the user.
                           required:
                             - password
                     to:
-                      description: "Default: the newest state, or the lost one while the EtcdBackup reports that etcd started without its data."
+                      description: "The point in time to restore. Default: the latest state. While the EtcdBackup reports that etcd started without its data, the default is the state before that loss."
                       type: object
                       properties:
                         revision:
-                          description: This revision of etcd.
+                          description: Selects this etcd revision.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: The last revision that is certain to be no later.
+                          description: Selects the last revision that is known to have been written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
-                          description: The last revision before the newest deletion of this key.
+                          description: Selects the last revision before the most recent deletion of this key.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         beforeDeletePrefix:
-                          description: The same for keys with this prefix.
+                          description: Selects the last revision before the most recent deletion of keys with this prefix.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: The revision of this pin, by its name, its id or the last eight digits of that.
+                          description: Selects the revision of a pin, given by its name, its id or the last eight digits of its id.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                               message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "The timeline of the moment. Default: the newest one."
+                          description: "The timeline of the point in time. Default: the newest timeline."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                       x-kubernetes-validations:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
-                          message: name only one of revision, time, beforeDelete, beforeDeletePrefix, pin
+                          message: set only one of revision, time, beforeDelete, beforeDeletePrefix, pin
                         - rule: "!has(self.pin) || !has(self.timeline)"
                           message: a pin has its own timeline; leave timeline out
                     allowOtherCluster:
-                      description: Replaces the data of the StatefulSet although it is not the etcd that the backup is taken from.
+                      description: Allows replacing the data of a StatefulSet that is not the etcd cluster from which the backup is taken.
                       type: boolean
                     keepPassword:
-                      description: "true: the users that the EtcdBackup or restore.etcd names keep the passwords of its Secrets. false: they get those of the restored state. Default: the same, and the summary of the plan warns if they differ."
+                      description: "If true, the users named in the EtcdBackup or in restore.etcd keep the passwords from their Secrets. If false, they get the passwords of the restored state. Default: like false, but the summary of the plan warns if the passwords differ."
                       type: boolean
                     jobs:
-                      description: The resources and the placement of the Jobs that write the volumes.
+                      description: The resources and scheduling of the Jobs that write to the volumes.
                       type: object
                       properties:
                         resources:
-                          description: Replaces the default, which requests 100m of CPU and 128Mi, and is limited to 2 CPUs and 1Gi.
+                          description: "The resources of each Job. Default: requests of 100m CPU and 128Mi, and limits of 2 CPUs and 1Gi."
                           type: object
                           properties:
                             requests:
-                              description: "What each Job reserves, such as `cpu: 100m`."
+                              description: "The resource requests of each Job, such as `cpu: 100m`."
                               type: object
                               additionalProperties:
                                 x-kubernetes-int-or-string: true
                             limits:
-                              description: "What each Job may use, such as `memory: 1Gi`."
+                              description: "The resource limits of each Job, such as `memory: 1Gi`."
                               type: object
                               additionalProperties:
                                 x-kubernetes-int-or-string: true
                         nodeSelector:
-                          description: "As in a pod. Default: that of etcd's pods."
+                          description: "The node selector of the Jobs' pods. Default: the same as for etcd's pods."
                           type: object
                           additionalProperties:
                             type: string
                         tolerations:
-                          description: "As in a pod. Default: those of etcd's pods."
+                          description: "The tolerations of the Jobs' pods. Default: the same as for etcd's pods."
                           maxItems: 100
                           type: array
                           items:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                         affinity:
-                          description: "As in a pod. Default: the node affinity of etcd's pods."
+                          description: "The affinity of the Jobs' pods. Default: the node affinity of etcd's pods."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         priorityClassName:
-                          description: "As in a pod. Default: that of etcd's pods."
+                          description: "The priority class of the Jobs' pods. Default: the same as for etcd's pods."
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                               message: write a name of lower-case letters, digits, dashes and dots
                         podLabels:
-                          description: Further labels, such as those that a network policy selects.
+                          description: Additional labels for the Jobs' pods, such as labels that a network policy selects.
                           type: object
                           additionalProperties:
                             type: string
                         podAnnotations:
-                          description: Annotations, such as one that keeps a sidecar out.
+                          description: Annotations for the Jobs' pods, for example to disable sidecar injection.
                           type: object
                           additionalProperties:
                             type: string
                     replicas:
-                      description: "The number of members. Default: the replicas of the StatefulSet, or at 0 its `--initial-cluster`."
+                      description: "The number of members. Default: the replicas of the StatefulSet or, if it is scaled to 0, the members in its `--initial-cluster`."
                       type: integer
                       minimum: 1
                       maximum: 9
                       format: int64
                     container:
-                      description: "Default: the only container, or the one named `etcd`."
+                      description: "The container that runs etcd. Default: the only container, or the container named `etcd`."
                       type: string
                       maxLength: 63
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                           message: write a name of lower-case letters, digits and dashes
                     dataDir:
-                      description: "etcd's data directory in its container. Default: from its flags or variables."
+                      description: "etcd's data directory in its container. Default: read from etcd's flags or environment variables."
                       type: string
                       maxLength: 1024
                       x-kubernetes-validations:
                         - rule: self.matches(r'^\/')
                           message: write an absolute path
                     memberName:
-                      description: "The name of a member; `{pod}` is that of its pod. Default: from its flags or variables."
+                      description: "The name of each member, where `{pod}` stands for the name of its pod. Default: read from etcd's flags or environment variables."
                       type: string
                       minLength: 1
                       maxLength: 253
                     peerUrl:
-                      description: "Where the other members reach a member, with `{pod}`. Default: from its flags or variables."
+                      description: "The peer URL of each member, where `{pod}` stands for the name of its pod. Default: read from etcd's flags or environment variables."
                       type: string
                       maxLength: 1024
                       x-kubernetes-validations:
@@ -799,7 +799,7 @@ spec:
                   required:
                     - statefulSetName
                 replaceMember:
-                  description: Lets one lost or damaged member join again with the data of the others, which keep serving.
+                  description: Replaces one lost or damaged member. The new member copies its data from the other members, which keep serving.
                   type: object
                   properties:
                     podName:
@@ -810,77 +810,77 @@ spec:
                           message: write the name of a pod of a StatefulSet, such as etcd-1
                       description: The pod of the member, which belongs to a StatefulSet in this namespace.
                     jobs:
-                      description: The resources and the placement of the Jobs that write the volumes.
+                      description: The resources and scheduling of the Jobs that write to the volumes.
                       type: object
                       properties:
                         resources:
-                          description: Replaces the default, which requests 100m of CPU and 128Mi, and is limited to 2 CPUs and 1Gi.
+                          description: "The resources of each Job. Default: requests of 100m CPU and 128Mi, and limits of 2 CPUs and 1Gi."
                           type: object
                           properties:
                             requests:
-                              description: "What each Job reserves, such as `cpu: 100m`."
+                              description: "The resource requests of each Job, such as `cpu: 100m`."
                               type: object
                               additionalProperties:
                                 x-kubernetes-int-or-string: true
                             limits:
-                              description: "What each Job may use, such as `memory: 1Gi`."
+                              description: "The resource limits of each Job, such as `memory: 1Gi`."
                               type: object
                               additionalProperties:
                                 x-kubernetes-int-or-string: true
                         nodeSelector:
-                          description: "As in a pod. Default: that of etcd's pods."
+                          description: "The node selector of the Jobs' pods. Default: the same as for etcd's pods."
                           type: object
                           additionalProperties:
                             type: string
                         tolerations:
-                          description: "As in a pod. Default: those of etcd's pods."
+                          description: "The tolerations of the Jobs' pods. Default: the same as for etcd's pods."
                           maxItems: 100
                           type: array
                           items:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                         affinity:
-                          description: "As in a pod. Default: the node affinity of etcd's pods."
+                          description: "The affinity of the Jobs' pods. Default: the node affinity of etcd's pods."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         priorityClassName:
-                          description: "As in a pod. Default: that of etcd's pods."
+                          description: "The priority class of the Jobs' pods. Default: the same as for etcd's pods."
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                               message: write a name of lower-case letters, digits, dashes and dots
                         podLabels:
-                          description: Further labels, such as those that a network policy selects.
+                          description: Additional labels for the Jobs' pods, such as labels that a network policy selects.
                           type: object
                           additionalProperties:
                             type: string
                         podAnnotations:
-                          description: Annotations, such as one that keeps a sidecar out.
+                          description: Annotations for the Jobs' pods, for example to disable sidecar injection.
                           type: object
                           additionalProperties:
                             type: string
                     container:
-                      description: "Default: the only container, or the one named `etcd`."
+                      description: "The container that runs etcd. Default: the only container, or the container named `etcd`."
                       type: string
                       maxLength: 63
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                           message: write a name of lower-case letters, digits and dashes
                     dataDir:
-                      description: "etcd's data directory in its container. Default: from its flags or variables."
+                      description: "etcd's data directory in its container. Default: read from etcd's flags or environment variables."
                       type: string
                       maxLength: 1024
                       x-kubernetes-validations:
                         - rule: self.matches(r'^\/')
                           message: write an absolute path
                     memberName:
-                      description: "The name of a member; `{pod}` is that of its pod. Default: from its flags or variables."
+                      description: "The name of each member, where `{pod}` stands for the name of its pod. Default: read from etcd's flags or environment variables."
                       type: string
                       minLength: 1
                       maxLength: 253
                     peerUrl:
-                      description: "Where the other members reach a member, with `{pod}`. Default: from its flags or variables."
+                      description: "The peer URL of each member, where `{pod}` stands for the name of its pod. Default: read from etcd's flags or environment variables."
                       type: string
                       maxLength: 1024
                       x-kubernetes-validations:
@@ -889,7 +889,7 @@ spec:
                   required:
                     - podName
                 unpin:
-                  description: "Accepts a loss or a deletion: releases the pin of the state before it, which ends its alarm."
+                  description: Accepts a data loss or a deletion. This releases the pin that protects the earlier state, and clears the alarm.
                   type: object
                   properties:
                     pin:
@@ -898,7 +898,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                           message: write the name or the id of a pin, as in status.result.pin of a task
-                      description: The pin that the status of the EtcdBackup names.
+                      description: The pin that is shown in the status of the EtcdBackup.
                   required:
                     - pin
                 removeOldData:
@@ -913,7 +913,7 @@ spec:
                           message: write a name of lower-case letters, digits, dashes and dots
                       description: The StatefulSet in this namespace whose volumes hold the old data.
                     folders:
-                      description: "Only the folders with these names. Default: all that restores and replacements have left."
+                      description: "Removes only the folders with these names. Default: all folders that restores and member replacements have left behind."
                       minItems: 1
                       maxItems: 40
                       type: array
@@ -924,83 +924,83 @@ spec:
                           - rule: self.matches(r'^(before-)?restore-[0-9a-f]{8}([.]part)?$')
                             message: write a name such as before-restore-0123abcd
                     replicas:
-                      description: "The number of members. Default: the replicas of the StatefulSet, or at 0 its `--initial-cluster`."
+                      description: "The number of members. Default: the replicas of the StatefulSet or, if it is scaled to 0, the members in its `--initial-cluster`."
                       type: integer
                       minimum: 1
                       maximum: 9
                       format: int64
                     jobs:
-                      description: The resources and the placement of the Jobs that write the volumes.
+                      description: The resources and scheduling of the Jobs that write to the volumes.
                       type: object
                       properties:
                         resources:
-                          description: Replaces the default, which requests 100m of CPU and 128Mi, and is limited to 2 CPUs and 1Gi.
+                          description: "The resources of each Job. Default: requests of 100m CPU and 128Mi, and limits of 2 CPUs and 1Gi."
                           type: object
                           properties:
                             requests:
-                              description: "What each Job reserves, such as `cpu: 100m`."
+                              description: "The resource requests of each Job, such as `cpu: 100m`."
                               type: object
                               additionalProperties:
                                 x-kubernetes-int-or-string: true
                             limits:
-                              description: "What each Job may use, such as `memory: 1Gi`."
+                              description: "The resource limits of each Job, such as `memory: 1Gi`."
                               type: object
                               additionalProperties:
                                 x-kubernetes-int-or-string: true
                         nodeSelector:
-                          description: "As in a pod. Default: that of etcd's pods."
+                          description: "The node selector of the Jobs' pods. Default: the same as for etcd's pods."
                           type: object
                           additionalProperties:
                             type: string
                         tolerations:
-                          description: "As in a pod. Default: those of etcd's pods."
+                          description: "The tolerations of the Jobs' pods. Default: the same as for etcd's pods."
                           maxItems: 100
                           type: array
                           items:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                         affinity:
-                          description: "As in a pod. Default: the node affinity of etcd's pods."
+                          description: "The affinity of the Jobs' pods. Default: the node affinity of etcd's pods."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         priorityClassName:
-                          description: "As in a pod. Default: that of etcd's pods."
+                          description: "The priority class of the Jobs' pods. Default: the same as for etcd's pods."
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                               message: write a name of lower-case letters, digits, dashes and dots
                         podLabels:
-                          description: Further labels, such as those that a network policy selects.
+                          description: Additional labels for the Jobs' pods, such as labels that a network policy selects.
                           type: object
                           additionalProperties:
                             type: string
                         podAnnotations:
-                          description: Annotations, such as one that keeps a sidecar out.
+                          description: Annotations for the Jobs' pods, for example to disable sidecar injection.
                           type: object
                           additionalProperties:
                             type: string
                     container:
-                      description: "Default: the only container, or the one named `etcd`."
+                      description: "The container that runs etcd. Default: the only container, or the container named `etcd`."
                       type: string
                       maxLength: 63
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                           message: write a name of lower-case letters, digits and dashes
                     dataDir:
-                      description: "etcd's data directory in its container. Default: from its flags or variables."
+                      description: "etcd's data directory in its container. Default: read from etcd's flags or environment variables."
                       type: string
                       maxLength: 1024
                       x-kubernetes-validations:
                         - rule: self.matches(r'^\/')
                           message: write an absolute path
                     memberName:
-                      description: "The name of a member; `{pod}` is that of its pod. Default: from its flags or variables."
+                      description: "The name of each member, where `{pod}` stands for the name of its pod. Default: read from etcd's flags or environment variables."
                       type: string
                       minLength: 1
                       maxLength: 253
                     peerUrl:
-                      description: "Where the other members reach a member, with `{pod}`. Default: from its flags or variables."
+                      description: "The peer URL of each member, where `{pod}` stands for the name of its pod. Default: read from etcd's flags or environment variables."
                       type: string
                       maxLength: 1024
                       x-kubernetes-validations:
@@ -1009,32 +1009,32 @@ spec:
                   required:
                     - statefulSetName
                 activeDeadlineSeconds:
-                  description: "The task fails this long after its creation, also while it waits for an approval. A write that has begun is completed. Default: never."
+                  description: "The task fails this many seconds after its creation, even if it is still waiting for approval. A write that has already begun is completed. Default: no deadline."
                   type: integer
                   minimum: 1
                   maximum: 2147483647
                   format: int64
                 ttlSecondsAfterFinished:
-                  description: "The task is deleted this long after its end. Its pins and backups stay. Default: never."
+                  description: "The task is deleted this many seconds after it has finished. Its pins and backups are kept. Default: never."
                   type: integer
                   minimum: 0
                   maximum: 2147483647
                   format: int64
               x-kubernetes-validations:
                 - rule: "((has(self.snapshot) ? 1 : 0) + (has(self.pin) ? 1 : 0) + (has(self.prove) ? 1 : 0) + (has(self.undelete) ? 1 : 0) + (has(self.rollback) ? 1 : 0) + (has(self.restore) ? 1 : 0) + (has(self.replaceMember) ? 1 : 0) + (has(self.unpin) ? 1 : 0) + (has(self.removeOldData) ? 1 : 0)) == 1"
-                  message: "name exactly one of snapshot, pin, prove, undelete, rollback, restore, replaceMember, unpin, removeOldData; one without fields is written as snapshot: {}"
+                  message: "set exactly one of snapshot, pin, prove, undelete, rollback, restore, replaceMember, unpin, removeOldData; write a type without fields as snapshot: {}"
                 - rule: has(self.backupName) || has(self.removeOldData) || (has(self.restore) && has(self.restore.source))
-                  message: name the EtcdBackup in backupName; only removeOldData and a restore with a source need none
+                  message: set backupName to an EtcdBackup; it is optional only for removeOldData and for a restore with a source
                 - rule: "!has(self.backupName) || !has(self.restore) || !has(self.restore.etcd)"
-                  message: the EtcdBackup in backupName says how etcd is reached; leave restore.etcd out
+                  message: omit restore.etcd, because the EtcdBackup in backupName defines how to connect to etcd
                 - rule: self == oldSelf
                   message: a task cannot be changed; create another one
-              description: What is asked for.
+              description: The desired state.
             status:
               type: object
               properties:
                 type:
-                  description: Which kind of task the spec names.
+                  description: The type of the task, as set in the spec.
                   type: string
                   enum:
                     - snapshot
@@ -1047,7 +1047,7 @@ spec:
                     - unpin
                     - removeOldData
                 phase:
-                  description: How far the task is.
+                  description: The phase of the task.
                   type: string
                   enum:
                     - Pending
@@ -1056,10 +1056,10 @@ spec:
                     - Succeeded
                     - Failed
                 message:
-                  description: What it does or waits for, or how it ended.
+                  description: What the task is doing or waiting for, or how it ended.
                   type: string
                 plan:
-                  description: What a task that writes will do when it is approved.
+                  description: The changes that the task will make once it is approved.
                   type: object
                   properties:
                     id:
@@ -1069,7 +1069,7 @@ spec:
                       type: string
                       description: The plan in a few sentences.
                     timeline:
-                      description: The timeline of the moment.
+                      description: The timeline of the target revision.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
@@ -1081,15 +1081,15 @@ spec:
                       maximum: 9007199254740991
                       format: int64
                     source:
-                      description: The repository of restore.source. The approval holds only for it.
+                      description: The repository of restore.source. The approval is valid only for this repository.
                       type: object
                       properties:
                         store:
                           type: string
-                          description: The place that holds it.
+                          description: The location of the store that contains the repository.
                         repository:
                           type: string
-                          description: Its name.
+                          description: The name of the repository.
                         clusterId:
                           type: string
                           description: The id of the etcd that the restored state was taken from.
@@ -1097,10 +1097,10 @@ spec:
                           type: integer
                           minimum: 0
                           maximum: 9007199254740991
-                          description: The revision at which its backups ended when the plan was made.
+                          description: The newest revision in the repository when the plan was made.
                           format: int64
                         newestTime:
-                          description: "The time of that revision. Absent: unknown."
+                          description: The time of the newest revision. Absent if unknown.
                           type: string
                           format: date-time
                       required:
@@ -1109,7 +1109,7 @@ spec:
                         - clusterId
                         - newestRevision
                     changes:
-                      description: What will be done; of keys, the first 50. Never a value.
+                      description: The changes that the task will make. At most 50 keys are listed, and values are never shown.
                       type: array
                       items:
                         type: string
@@ -1134,13 +1134,13 @@ spec:
                         - OtherCluster
                         - Unknown
                     statefulSetUid:
-                      description: Identifies the StatefulSet that was planned for.
+                      description: The uid of the StatefulSet for which the plan was made.
                       type: string
                     wasStopped:
-                      description: Whether it was scaled to 0 before the task.
+                      description: Whether the StatefulSet was scaled to 0 before the task.
                       type: boolean
                     clusterToken:
-                      description: The token from which the ids of the restored cluster are made.
+                      description: The initial cluster token, from which the ids of the restored cluster are derived.
                       type: string
                     members:
                       description: The members that are restored or replaced.
@@ -1158,7 +1158,7 @@ spec:
                             type: array
                             items:
                               type: string
-                            description: Where the other members reach it.
+                            description: The peer URLs of the member.
                           data:
                             type: object
                             properties:
@@ -1167,20 +1167,20 @@ spec:
                                 description: The directory in etcd's container.
                               claim:
                                 type: string
-                                description: The PersistentVolumeClaim that holds it.
+                                description: The PersistentVolumeClaim that contains the directory.
                               mountPath:
                                 type: string
                                 description: Where etcd's container mounts that claim.
                               subPath:
-                                description: The folder of the volume that is mounted there.
+                                description: The folder of the volume that is mounted at mountPath.
                                 type: string
                             required:
                               - path
                               - claim
                               - mountPath
-                            description: Its data directory.
+                            description: The data directory of the member.
                           wal:
-                            description: The directory of its log, if that is apart.
+                            description: The WAL directory of the member, if it is separate from the data directory.
                             type: object
                             properties:
                               path:
@@ -1188,12 +1188,12 @@ spec:
                                 description: The directory in etcd's container.
                               claim:
                                 type: string
-                                description: The PersistentVolumeClaim that holds it.
+                                description: The PersistentVolumeClaim that contains the directory.
                               mountPath:
                                 type: string
                                 description: Where etcd's container mounts that claim.
                               subPath:
-                                description: The folder of the volume that is mounted there.
+                                description: The folder of the volume that is mounted at mountPath.
                                 type: string
                             required:
                               - path
@@ -1210,7 +1210,7 @@ spec:
                       items:
                         type: string
                     locksOut:
-                      description: Whether the restored state has other passwords than the Secrets.
+                      description: Whether the passwords in the restored state differ from the passwords in the Secrets.
                       type: boolean
                     findings:
                       description: The warnings about the restored state, with ids that never change.
@@ -1220,15 +1220,15 @@ spec:
                         properties:
                           id:
                             type: string
-                            description: Such as encryptionKeysMissing.
+                            description: The id of the warning, such as encryptionKeysMissing.
                           message:
                             type: string
-                            description: Its entry in warnings.
+                            description: The text of the warning, as it appears in warnings.
                         required:
                           - id
                           - message
                     v2Keys:
-                      description: The first names of the v2 API, which a restore drops. Empty if they are unknown.
+                      description: The first key names in etcd's v2 store, which a restore drops. Empty if the names are unknown.
                       type: array
                       items:
                         type: string
@@ -1243,13 +1243,13 @@ spec:
                       items:
                         type: string
                     databaseBytes:
-                      description: "The expected size of the new database. Absent: unknown."
+                      description: The expected size of the new database. Absent if unknown.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
                       format: int64
                     volumes:
-                      description: The room that a restore or a replacement needs beside the old data.
+                      description: The free disk space that a restore or a replacement needs in addition to the old data.
                       type: array
                       items:
                         type: object
@@ -1258,13 +1258,13 @@ spec:
                             type: string
                             description: The PersistentVolumeClaim.
                           neededBytes:
-                            description: "The free space for the new data and etcd's log. Absent: unknown."
+                            description: The free disk space needed for the new data and etcd's WAL. Absent if unknown.
                             type: integer
                             minimum: 0
                             maximum: 9007199254740991
                             format: int64
                           capacityBytes:
-                            description: "The size that the claim reports. Absent: unknown."
+                            description: The capacity that the claim reports. Absent if unknown.
                             type: integer
                             minimum: 0
                             maximum: 9007199254740991
@@ -1282,12 +1282,12 @@ spec:
                             description: The pod whose volumes hold the folder.
                           name:
                             type: string
-                            description: Its name in the data directory, and in that of the log.
+                            description: The name of the folder in the data directory and in the WAL directory.
                           bytes:
                             type: integer
                             minimum: 0
                             maximum: 9007199254740991
-                            description: The space that it takes.
+                            description: The disk space that the folder uses.
                             format: int64
                         required:
                           - pod
@@ -1297,7 +1297,7 @@ spec:
                     - id
                     - summary
                 step:
-                  description: The step of a restore or a replacement. It continues here after an interruption.
+                  description: The current step of a restore or a replacement. After an interruption, the task continues with this step.
                   type: string
                   enum:
                     - Probe
@@ -1310,17 +1310,17 @@ spec:
                     - Undo
                     - Add
                 stepStartedAt:
-                  description: When that step began.
+                  description: When the current step began.
                   type: string
                   format: date-time
                 failure:
-                  description: Why a restore or a replacement is being given up.
+                  description: Why a restore or a replacement is being aborted.
                   type: string
                 progress:
-                  description: How much of the present step is done.
+                  description: The progress of the current step.
                   type: string
                 raisedRevision:
-                  description: The revision with which the restored etcd starts.
+                  description: The bumped revision with which the restored etcd starts.
                   type: integer
                   minimum: 1
                   maximum: 9007199254740991
@@ -1331,7 +1331,7 @@ spec:
                   properties:
                     memberId:
                       type: string
-                      description: Its id, in hexadecimal.
+                      description: The id of the member, in hexadecimal.
                     clusterId:
                       type: string
                       description: The id of its cluster.
@@ -1339,17 +1339,17 @@ spec:
                     - memberId
                     - clusterId
                 result:
-                  description: What the task has made.
+                  description: The result of the task.
                   type: object
                   properties:
                     timeline:
-                      description: The timeline of that revision.
+                      description: The timeline of the revision.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
                       format: int64
                     revision:
-                      description: The revision that was stored, pinned, proven or restored.
+                      description: The revision that was backed up, pinned, verified or restored.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
@@ -1364,7 +1364,7 @@ spec:
                       maximum: 9007199254740991
                       format: int64
                     freeBytes:
-                      description: What the fullest restored volume has left once etcd has started.
+                      description: The free disk space on the fullest restored volume after etcd has started.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
@@ -1378,33 +1378,33 @@ spec:
                   type: string
                   format: date-time
                 conditions:
-                  description: Planned, Complete and Failed.
+                  description: The conditions Planned, Complete and Failed.
                   type: array
                   items:
                     type: object
                     properties:
                       type:
                         type: string
-                        description: What the condition is about.
+                        description: The type of the condition.
                       status:
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
-                        description: Whether it holds.
+                        description: Whether the condition is met.
                       reason:
                         type: string
-                        description: The cause in one word, for programs.
+                        description: A machine-readable reason for the status, in one word.
                       message:
                         type: string
-                        description: The cause, for people.
+                        description: A human-readable explanation of the status.
                       lastTransitionTime:
                         type: string
                         format: date-time
                         description: When the status last changed.
                       observedGeneration:
-                        description: The generation of the spec that this describes.
+                        description: The generation of the spec that this status describes.
                         type: integer
                         minimum: 0
                         maximum: 9007199254740991
@@ -1418,7 +1418,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-              description: What the operator has observed.
+              description: The state that the operator has observed.
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 63
-              message: the name has at most 63 characters
+              message: the name must have at most 63 characters
