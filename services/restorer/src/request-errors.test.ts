@@ -15,6 +15,6 @@ test('the options of a recorded remedy become fields of the request, where it ha
 
 test('the general remedy of a code names fields, too', () => {
   expect(answered(new EtcdOpsError('NEWEST_NOT_RESTORABLE', { message: 'No' }))).toContain(
-    '"revision", or "allowOlder".',
+    '"revision" or "allowOlder".',
   );
 });

@@ -5,8 +5,8 @@ import { runCli } from '../fixture/index.ts';
 
 test.each([
   ['cluster', 2, 'needs a host of the cluster'],
-  ['quorum --time 10m --ssh admin@cp1', 2, 'recover quorum takes no --time'],
-  ['quorum --leases drop --ssh admin@cp1', 2, 'recover quorum takes no --leases'],
+  ['quorum --time 10m --ssh admin@cp1', 2, 'recover quorum does not accept --time'],
+  ['quorum --leases drop --ssh admin@cp1', 2, 'recover quorum does not accept --leases'],
   ['cluster --leases drop --lease-unknown-ttl 9s --ssh admin@cp1', 2, 'contradict each other'],
   [
     'cluster --only-prefix a --bump-revision 5 --quota-backend-bytes -1 --ssh admin@cp1.invalid:2222',

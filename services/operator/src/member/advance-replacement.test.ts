@@ -205,7 +205,7 @@ test('whichever request is lost, each change is made once', async () => {
 
 test.for<[Partial<ModelMember>[], RegExp]>([
   [[{}, {}, {}], /m3 is healthy/],
-  [[{}, {}, { state: 'hidden' }], /it runs/],
+  [[{}, {}, { state: 'hidden' }], /it is running/],
   [[{}, LOST, LOST], /needs a quorum.*"restore":\{"statefulSetName":"etcd"/],
   [[{}, LOST, {}], /might not keep a quorum/],
   [[{}, {}], /etcd-3 is not among them/],

@@ -72,7 +72,6 @@ export async function runFirstDay(names = Object.keys(LAYOUTS), isVerbose = fals
           answers: {
             '[sudo] password': `${PASSWORD}\r`,
             'are shut down?': 'y\r',
-            'Go on?': 'y\r',
             'Continue?': 'y\r',
             ...answers,
           },

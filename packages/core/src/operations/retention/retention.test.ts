@@ -237,7 +237,7 @@ test('a merged delta replaces smaller ones after the grace period, unless it is 
   const removed = (found: Inventory, nowMs: number): string[] =>
     names(planRetention(found, policy(), { ...OPTIONS, nowMs }).remove);
   expect(removed(inventory, OPTIONS.nowMs)).toEqual([
-    expect.stringMatching(/^11-15.*a merged delta contains the same revisions/),
+    expect.stringMatching(/^11-15.*a larger delta holds the same revisions/),
     expect.stringMatching(/^16-20/),
   ]);
   expect(removed(inventory, OPTIONS.nowMs - 1)).toEqual([]);
