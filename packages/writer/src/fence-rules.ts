@@ -17,13 +17,17 @@ export interface FenceEvidence {
   rows?: HistoryOutcome | undefined;
   /** Whether the other writer backs up the local etcd, as confirmed over several of its renewals (`DivergenceCheck`). */
   history?: HistoryOutcome | undefined;
-  /** The local etcd has a different cluster id than the etcd for which the fence was set. */
+  /** The local etcd has changes that the other writer captured later, or both writers use the same address on one machine. */
+  isKnownSameCluster?: boolean;
+  /** The local etcd has a different cluster id than the fence names. A fence file that `WriterFence` has set names none. */
   isEtcdReplaced?: boolean;
 
   /** Another process has renewed the lease under this writer id. */
   isIdInUse?: boolean;
   /** The other writer renews its lease on time. */
   isOtherActive?: boolean;
+  /** The last lease in the repository has ended or expired. */
+  isLeaseVacant?: boolean;
   /** The user has removed the cluster from the other writer, for example by deleting its `EtcdBackup`. */
   isOtherRemoved?: boolean;
   /** The other writer backs up a single-member etcd on the loopback address of a different host, and this host was the writer before it. */
@@ -78,7 +82,7 @@ const RULES: readonly FenceRule[] = [
   // Both writers back up the same etcd. The other writer has then continued this host's backups, and has not displaced it.
   { kind: 'both', from: ['free', 'fenced'], when: isSameCluster, first: 'forget-own-writes', to: 'free' },
   // A writer that has stopped confirms nothing, so one comparison must suffice. A fence file has a stricter rule at the end.
-  { kind: 'record', from: ['fenced'], when: (seen) => seen.rows === 'same' && !seen.isOtherActive, to: 'free' },
+  { kind: 'record', from: ['fenced'], when: matchesStoppedWriter, to: 'free' },
 
   // The histories have diverged. That suffices for a fence record, even if a revision bump has left no changes to compare, which is
   // usual in a recovery drill. A standby exists to take over, so it is fenced only if its etcd also contradicts the backups.
@@ -112,8 +116,12 @@ export function findFenceRule(kind: FenceKind, state: FenceState, evidence: Fenc
   );
 }
 
-function isSameCluster({ history }: FenceEvidence): boolean {
-  return history === 'same';
+function isSameCluster({ history, isKnownSameCluster }: FenceEvidence): boolean {
+  return history === 'same' || isKnownSameCluster === true;
+}
+
+function matchesStoppedWriter({ rows, isOtherActive }: FenceEvidence): boolean {
+  return rows === 'same' && isOtherActive === false;
 }
 
 /**
@@ -137,8 +145,8 @@ function isLost({ dispute }: FenceEvidence): boolean {
 }
 
 /** The winner waits until the loser has stopped writing. */
-function isWonAndVacant({ dispute, isOtherActive }: FenceEvidence): boolean {
-  return dispute === 'won' && isOtherActive === false;
+function isWonAndVacant({ dispute, isLeaseVacant }: FenceEvidence): boolean {
+  return dispute === 'won' && isLeaseVacant === true;
 }
 
 function backsUpRejectedHistory({ isTimelineRejected, rows }: FenceEvidence): boolean {

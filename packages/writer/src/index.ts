@@ -1,32 +1,33 @@
 /**
  * Decides who may write to a repository. A *writer* is one installation of etcd-ops: a daemon, or all services of a fleet.
  *
- * **The invariant.** A repository never receives the changes of two different etcd histories on one timeline. Ids cannot ensure that,
- * because a cloned VM or a restored copy has the ids of its original. So writers compare etcd's changes with the backups (`evidence/`).
+ * **The invariant.** A timeline (one unbroken history of revisions) never receives the changes of two different etcd clusters. Ids cannot
+ * ensure that, because a cloned VM has the ids of its original. So writers compare etcd's changes with the backups (`evidence/`).
  *
  * **The lease** (`lease/`). Each writer renews its own record in the repository, which goes from `claims` to `writes` to `ended`. While
  * another writer's record is live, a writer waits, unless both are shown to back up the same etcd. A lease expires after three missed
  * renewals. `core` has the formats of the records, and `otherWriters`, with which other services check for a live lease.
  *
- * **Failover** (`failover/`). A daemon with --standby polls the records, and takes over when the lease has ended or expired. The active
- * daemon hands over if it cannot capture and a standby can. `daemon-roles.ts` is the table of the roles.
+ * **Failover** (`failover/`). A daemon with --standby polls the records. It takes over when the lease has ended or expired, or when the
+ * writer has not reached etcd for five minutes. The active daemon hands over if it cannot capture and a standby can.
+ * `daemon-roles.ts` is the table of the roles, which `packages/daemon/src/standby` runs.
  *
  * **Fencing.** An expired lease must not let a clone take over, so a writer with a diverged history is barred from writing. It is `free`,
- * `fenced`, or `disputing`: displaced by a clone, and backed up separately until the user chooses. `fence-rules.ts` has every transition.
+ * `fenced`, or `disputing`: displaced by a clone, and backed up separately until the user chooses one of the two hosts.
+ * `fence-rules.ts` has every transition, and the reasons why the two fences differ.
  *
- * |             | fence file (`fence-file/`)                                 | fence record (`fence-record/`)                            |
- * |-------------|------------------------------------------------------------|-----------------------------------------------------------|
- * | saved in    | the daemon's state directory                               | the repository, because a fleet shares no disk            |
- * | begins when | another process renews the lease under this writer id,     | the etcd of a waiting writer has diverged                 |
- * |             | or the etcd of a standby has diverged                      |                                                           |
- * | used by     | each daemon with a private NATS; for a diverged etcd,      | fleets and all other daemons                              |
- * |             | only with --standby                                        |                                                           |
- * | enforced by | `WriterFence`, before each write to the store              | `RepositoryClaim`: the other writer's lease never expires |
- * | ends when   | etcd is replaced or matches the backups again,             | etcd is replaced or matches the backups again,            |
- * |             | or a clone's original stays down                           | or the user removes the cluster from the other writer     |
- * | by hand     | delete the file, or settle the dispute with `unpin`        | `cluster edit --set takeOver=ID`                          |
- *
- * The daemon runs these parts in `packages/daemon/src/standby`, and the watcher in its `service.ts`.
+ * |             | fence file (`fence-file/`)                                 | fence record (`fence-record/`)                             |
+ * |-------------|------------------------------------------------------------|------------------------------------------------------------|
+ * | saved in    | the daemon's state directory                               | the repository, because a fleet shares no disk             |
+ * | used by     | each daemon that runs its own NATS server                  | all writers, except such a daemon with --standby           |
+ * | begins when | another process renews the lease under this writer id,     | the etcd of a waiting writer has diverged                  |
+ * |             | the etcd of a standby has diverged,                        |                                                            |
+ * |             | or the user has chosen the other host in a dispute         |                                                            |
+ * | enforced by | `WriterFence`, before each write to the store              | `RepositoryClaim`: the other writer's lease never expires  |
+ * | ends when   | the diverged etcd matches the backups or is replaced,      | etcd matches the backups,                                  |
+ * |             | or a clone's original stays down and no data contradicts   | or is replaced while the other writer is not running       |
+ * | by hand     | delete the file, or choose this host with `unpin`          | `cluster edit --set takeOver=ID`, or remove the cluster    |
+ * |             |                                                            | from the other writer                                      |
  */
 export { DivergenceCheck } from './evidence/divergence-check.ts';
 export { ORIGINAL_BOOT_MS, isPossibleOriginal } from './evidence/possible-original.ts';

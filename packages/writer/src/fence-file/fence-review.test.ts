@@ -10,6 +10,7 @@ import {
   writerKey,
   type WriterRecord,
 } from '@etcd-ops/core';
+import { faultyStore } from '@etcd-ops/core/testing';
 import type { StoredEnd } from '../evidence/stored-end.ts';
 import { expect, test } from 'vitest';
 import type { Fencing } from './fence-files.ts';
@@ -148,4 +149,15 @@ test.for([
   });
   expect(decodeWriter(await fence.stamp(await store.get(fence.key))).state).toBe(expected);
   expect((await files.readFencing())?.reason).toBe(expected === 'ended' ? 'diverged' : undefined);
+});
+
+test('the fence of a replaced etcd ends even while the store cannot be listed', async () => {
+  await using site = await storedSite();
+  const store = faultyStore(site.repository.store);
+  store.faults.push({ call: 'list', nth: 0, kind: 'before' });
+  const fencing: Fencing = { reason: 'diverged', host: 'rival', at: '', isProven: true, clusterId: '1' };
+  await site.files.fence(fencing);
+  const end: StoredEnd = { timeline: 2, revision: 2, rows: 'other', clusterId: '9' };
+  await reviewFence(fencing, { store, cluster: 'test', files: site.files, end, nowMs: 0 });
+  expect(await site.files.readFencing()).toBeUndefined();
 });

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import {
   closeTimeline,
   isLiveWriter,
+  lazily,
   listWriters,
   openDispute,
   readClaimant,
@@ -26,16 +27,19 @@ interface Review {
   nowMs: number;
 }
 
-/** `other` is the writer that renewed its lease last. */
-type Reviewed = Review & { fencing: Fencing; other: WriterEntry | undefined };
+/** `readOther` returns the writer that renewed its lease last. */
+type Reviewed = Review & { fencing: Fencing; readOther: () => Promise<WriterEntry | undefined> };
 
 /** Reviews a fence file: collects the evidence, and applies at most one rule of `fence-rules.ts`. */
 export async function reviewFence(fencing: Fencing, review: Review): Promise<void> {
   const { files, end } = review;
   const state = fenceStateOf(fencing);
-  const reviewed = { ...review, fencing, other: await readNewestWriter(review) };
-  const evidence = state === 'disputing' ? await observeDispute(reviewed) : await observeFence(reviewed);
-  const rule = findFenceRule('file', state, { ...evidence, isEtcdReplaced: isEtcdReplaced(fencing, end) });
+  const reviewed = { ...review, fencing, readOther: lazily(() => readNewestWriter(review)) };
+  const observe = state === 'disputing' ? observeDispute : observeFence;
+  // The store is read only for the evidence that is needed, so that a failing request does not keep a fence that should end.
+  const rule =
+    findFenceRule('file', state, { isEtcdReplaced: isEtcdReplaced(fencing, end) }) ??
+    findFenceRule('file', state, await observe(reviewed));
   if (rule === undefined) return;
   const { first, to, reason = fencing.reason } = rule;
   // The step runs before the file changes, so that the next review repeats it after a failure.
@@ -59,7 +63,9 @@ async function readNewestWriter({ store, cluster }: Review): Promise<WriterEntry
   return (await readWriters(store, cluster, listed.slice(-1)))[0];
 }
 
-async function observeFence({ store, cluster, files, end, nowMs, fencing, other }: Reviewed): Promise<FenceEvidence> {
+async function observeFence(reviewed: Reviewed): Promise<FenceEvidence> {
+  const { store, cluster, files, end, nowMs, fencing } = reviewed;
+  const other = await reviewed.readOther();
   const isRejected = async (timeline: number): Promise<boolean> =>
     (await readClaimant(store, cluster, timeline))?.isChosen === true;
   if (end?.rows === 'other') {
@@ -81,15 +87,14 @@ async function observeFence({ store, cluster, files, end, nowMs, fencing, other 
   };
 }
 
-async function observeDispute({ store, cluster, end, nowMs, fencing, other }: Reviewed): Promise<FenceEvidence> {
+async function observeDispute({ store, cluster, end, nowMs, fencing, readOther }: Reviewed): Promise<FenceEvidence> {
   if (end !== undefined && (end.rows === 'same' || end.timeline !== fencing.disputes)) return { dispute: 'obsolete' };
   // The user chooses the other host by removing this host's pin, and the dispute then has no claimant.
   const claimant = await readClaimant(store, cluster, fencing.disputes!);
   if (claimant === undefined) return { dispute: 'lost' };
-  return {
-    dispute: claimant.isChosen ? 'won' : 'open',
-    isOtherActive: other !== undefined && isLiveWriter(other, nowMs),
-  };
+  if (!claimant.isChosen) return { dispute: 'open' };
+  const other = await readOther();
+  return { dispute: 'won', isLeaseVacant: other === undefined || !isLiveWriter(other, nowMs) };
 }
 
 /** Returns false if the step is not possible, so that the state must stay. */
@@ -112,10 +117,10 @@ async function runStep(step: FenceStep, reviewed: Reviewed): Promise<boolean> {
 }
 
 /** Returns false if a third host already disputes the timeline, or if the repository has none of this host's backups left. */
-async function joinDispute({ store, cluster, files, end, other }: Reviewed): Promise<boolean> {
+async function joinDispute({ store, cluster, files, end, readOther }: Reviewed): Promise<boolean> {
   const wrote = (await files.readState())?.wrote;
   if (wrote === undefined) return false;
-  const parties = { host: wrote.host, rival: other!.record.host, timeline: end!.timeline };
+  const parties = { host: wrote.host, rival: (await readOther())!.record.host, timeline: end!.timeline };
   const claimant = await readClaimant(store, cluster, parties.timeline);
   return claimant === undefined ? await openDispute(store, cluster, parties, wrote) : claimant.host === wrote.host;
 }

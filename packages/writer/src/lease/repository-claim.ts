@@ -141,7 +141,7 @@ export class RepositoryClaim {
     const isBlocked = kinship !== 'same-cluster' && rivals.length > 0;
     if (found.some(({ fence }) => fence !== undefined)) {
       // A fence record that stayed would block this writer again after the next outage.
-      const rule = findFenceRule('record', 'fenced', { history: isBlocked ? 'unknown' : 'same' });
+      const rule = findFenceRule('record', 'fenced', { isKnownSameCluster: !isBlocked });
       if (rule?.to !== 'free') throw this.#inUse(rivals);
       await liftFence(this.#options.store, { ...this.#options.facts(), signal });
     }
