@@ -37,13 +37,13 @@ export const DIFFERENCES: readonly Difference[] = [
     lines: { 'restore --all-members --data-dir out/etcd': { written: { was: 'etcd-default', is: 'etcd-m1' } } },
   },
   {
-    changelog: "Small work passes inside the disk's default reserve",
+    changelog: 'small operations may use the space that is reserved by default',
     release: '0.7',
     disks: ['tight'],
     lines: BACKUPS_INSIDE_RESERVE,
   },
   {
-    changelog: "Small work passes inside the disk's default reserve",
+    changelog: 'small operations may use the space that is reserved by default',
     release: '0.8',
     disks: ['tight'],
     lines: {
