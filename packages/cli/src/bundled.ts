@@ -53,14 +53,18 @@ function sourceOf(name: string): string {
 }
 
 /**
- * Opens the code cache only if it belongs to this build. Comparing the first chunk is enough, because it names the others by their hashes.
+ * Opens the code cache only if it belongs to this build. It is enough to compare the bundle's first chunk, because that chunk refers to all
+ * other chunks by their hashes.
  */
 function openCurrentPack(path: string): CodePack | undefined {
   const found = openCodePack(path);
   return found?.read('./start.js')?.source === sourceOf('./start.js') ? found : undefined;
 }
 
-/** Returns the path of the cache file. Each command has its own file, as does its plan-only mode, because they run different functions. */
+/**
+ * Returns the path of the cache file. Each command has a separate file, because commands run different functions. A run that only prints a
+ * plan also has a separate file.
+ */
 function cacheFile(): string | undefined {
   const root = process.env['NODE_COMPILE_CACHE'];
   const [command = '', ...args] = process.argv.slice(2);

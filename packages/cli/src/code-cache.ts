@@ -3,11 +3,11 @@ import { dirname, join } from 'node:path';
 import type { Script } from 'node:vm';
 import type { CodePack, PackIndex } from './code-pack.ts';
 
-/** Number of bundles whose code is kept; the same as in `tools/build/bundle.ts`. */
+/** The number of bundles (builds of the program) whose compiled code is kept. `tools/build/bundle.ts` uses the same number. */
 const BUNDLES_KEPT = 5;
 /** The size limit of the cache. It may share a disk with etcd, and the code of all commands would take over 200 MB per bundle. */
 const BYTES_MAX = 64 * 1024 * 1024;
-/** A file of this name in NODE_COMPILE_CACHE lifts that limit. The tests need it, because they run all commands in turn. */
+/** A file of this name in NODE_COMPILE_CACHE removes the cache's size limit. The tests need it, because they run all commands in turn. */
 const UNLIMITED = 'unlimited';
 
 export interface CompiledChunk {
@@ -43,7 +43,8 @@ export function keepCode(
     const head = Buffer.from(`    ${JSON.stringify(index)}`, 'latin1');
     head.writeUInt32LE(head.length - 4);
     try {
-      // V8 accepts any code with the right length and header, so the data must be synced to disk before the file is renamed.
+      // V8 accepts any code with the right length and header, even if a crash has corrupted it. The data must therefore be synced to disk
+      // before the file is renamed.
       writeFileSync(part, Buffer.concat([head, ...parts]), { mode: 0o600, flush: true });
       renameSync(part, path);
     } finally {

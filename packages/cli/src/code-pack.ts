@@ -57,13 +57,16 @@ export function openCodePack(path: string): CodePack | undefined {
   }
 }
 
-/** Returns a reader that reuses one buffer, because touching new memory costs more than the read. A service releases the buffer. */
+/**
+ * Returns a function that reads parts of the file into one reused buffer, because newly allocated memory costs more time than the read. The
+ * buffer is released in a long-running service.
+ */
 function readerOf(file: number): (position: number, length: number) => Buffer {
   let shared: WeakRef<Buffer> | undefined;
   return (position, length) => {
     let buffer = shared?.deref();
     if (buffer === undefined || buffer.length < length) {
-      // The buffer can be generous, because memory pages that are never written cost nothing.
+      // The buffer can be larger than needed, because memory pages that are never written cost nothing.
       buffer = Buffer.allocUnsafeSlow(Math.max(length, 2 * INDEX_BYTES_MAX));
       shared = new WeakRef(buffer);
     }

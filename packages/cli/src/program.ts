@@ -40,7 +40,7 @@ export async function runProgram(args: readonly string[], context: ProgramContex
   try {
     return (await dispatch(args, context)) ?? 0;
   } catch (error) {
-    // Loaded only here: it needs the core, which help and completion do not load.
+    // This module is loaded only after an error. It imports the core package, which would slow down help and completion.
     const { reportFailure } = await import('./failure/failure.ts');
     const language = languageOf(context.environment);
     const mask = secretMask(args, context.environment);

@@ -12,7 +12,8 @@ interface DiskCall {
 }
 
 /**
- * Runs a command that may write large files. Its flags select their directories, and the user's cache is deleted if they need the space.
+ * Runs a command that may write large files into the directories that its flags select. If those files need the disk space, the user's
+ * cache of restored databases is deleted.
  */
 export async function sharingDisk<Result>(
   { flags, purpose }: Pick<Command, 'flags' | 'purpose'>,

@@ -61,7 +61,7 @@ describe('etcd-ops at', skipFor(missingServers()), () => {
       at([String(history.moments.updated.revision)], [...etcdctl, 'get', '/config/colour']),
     );
     expect(stdout, stderr).toBe('/config/colour\ngreen\n');
-    expect(stderr).toContain('Writes to it are discarded');
+    expect(stderr).toContain('Writes to this copy are discarded');
   });
 
   test.each(['undelete', 'rollback'])('%s refuses the etcd of the past', async (command) => {

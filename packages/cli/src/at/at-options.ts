@@ -56,7 +56,7 @@ function contradiction(typed: string, flag: string): UsageError {
         zh: `时间点 "${typed}" 与 ${flag} 不能同时使用`,
       },
       remedy: {
-        en: 'Remove one of them, and put -- before the name of the program.',
+        en: 'Specify the point in time only once, and put -- before the name of the program.',
         zh: '请去掉其中一个，并在程序之前写 --。',
       },
     },

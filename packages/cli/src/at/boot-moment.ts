@@ -56,7 +56,7 @@ export async function bootMoment(
     bootRestore(planned, { ...boot, etcds, onProgress }),
   );
   say({
-    en: `etcd ${etcd.version} is running on a temporary copy of that point in time. Writes to it are discarded.`,
+    en: `etcd ${etcd.version} is running on a temporary copy of the selected point in time. Writes to this copy are discarded.`,
     zh: `etcd ${etcd.version} 运行在该时间点的副本上。对它的写入会被丢弃。`,
   });
   return etcd;
@@ -73,7 +73,7 @@ export async function planOpenMoment(
   fileOf: (() => Promise<string>) | undefined,
   signal: AbortSignal,
 ): ReturnType<typeof planSource> {
-  // The database of a data directory has no hash at its end.
+  // The database of a data directory has no checksum at its end, as a snapshot file does, so the checksum test is skipped.
   const file = fileOf && { fromFile: await fileOf(), skipHashCheck: true };
   const point =
     options.snapshot === undefined

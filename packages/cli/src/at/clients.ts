@@ -13,7 +13,7 @@ interface Client {
 
 const KUBECTL: Client = { api: 'kubernetes', addressFlags: ['--kubeconfig', '--server', '-s'] };
 
-/** The known client programs, each with the API that it uses and the flags that would override its environment variables. */
+/** The supported client programs. Each entry has the API that the program uses, and the flags that would connect it to another cluster. */
 export const CLIENTS: ReadonlyMap<string, Client> = new Map<string, Client>([
   ['kubectl', KUBECTL],
   ['oc', KUBECTL],
@@ -55,7 +55,8 @@ export function apiOfProgram([program = '', ...args]: readonly string[]): Client
 export interface MomentAddresses {
   kubeconfig: string;
   /**
-   * A private discovery cache for kubectl. kubectl caches by address, and a later `etcd-ops at` may serve another state on the same port.
+   * The directory of a private discovery cache for kubectl. The usual cache is keyed by the server's address, so it would be stale if a
+   * later `etcd-ops at` served another state on the same port.
    */
   cacheDirectory: string;
   etcd: Parameters<typeof pointedAtEtcd>[1];
@@ -63,7 +64,10 @@ export interface MomentAddresses {
   etcdTimeout: string | undefined;
 }
 
-/** Returns an environment in which kubectl, Helm and etcdctl reach only those temporary servers, and not the live cluster. */
+/**
+ * Returns an environment in which kubectl, Helm and etcdctl connect only to the temporary servers at `addresses`, and not to the live
+ * cluster.
+ */
 export function clientEnvironment(inherited: Environment, addresses: MomentAddresses): Environment {
   const { kubeconfig, cacheDirectory, etcd, etcdTimeout } = addresses;
   const isKept = ([name, value]: [string, string | undefined]): boolean =>
@@ -75,12 +79,12 @@ export function clientEnvironment(inherited: Environment, addresses: MomentAddre
     [PAST_VARIABLES.kubeconfig]: kubeconfig,
     KUBECONFIG: kubeconfig,
     KUBECACHEDIR: cacheDirectory,
-    // The user's kuberc file can set default flags for kubectl, including --server.
+    // Disable the user's kuberc file, because it can set default flags for kubectl, including --server.
     KUBERC: 'off',
   };
 }
 
-/** Matches the names that `clientEnvironment` removes, in the syntax of `sed -E`. */
+/** Matches the names of the environment variables that `clientEnvironment` removes, in the syntax of `sed -E`. */
 export const REMOVED_NAMES = 'KUBERNETES_MASTER|KUBERNETES_SERVICE_|HELM_KUBE|HELM_DRIVER_SQL|ETCDCTL_|ETCD_OPS_KUBE';
 
 /** Matches the text of a shell alias or function that selects a cluster. The pattern is valid in JavaScript, awk, zsh and fish. */

@@ -9,7 +9,7 @@ export interface Launch {
 }
 
 export interface ShellOptions {
-  /** A private directory for the start-up files. */
+  /** A private directory for the start-up files of the shell. */
   directory: string;
   /** The text to show in front of the prompt. It contains no characters that a shell expands in a prompt. */
   label: string;
@@ -31,9 +31,9 @@ export function isShell(words: readonly string[]): boolean {
 }
 
 /**
- * Prepares the interactive shell of `etcd-ops at`, in which clients reach a past state of the cluster. The user's start-up files often
- * export KUBECONFIG or define aliases that would lead to the live cluster. A guard function undoes that after those files, and again before
- * each prompt. An unsupported shell is replaced by `/bin/sh`.
+ * Prepares the interactive shell of `etcd-ops at`, in which clients connect to a past state of the cluster. The user's start-up files often
+ * export KUBECONFIG or define aliases that would lead to the live cluster. A guard function resets those variables and removes those
+ * aliases. It runs after the start-up files, and again before each prompt. An unsupported shell is replaced by `/bin/sh`.
  */
 export async function prepareShell(named: string | undefined, options: ShellOptions): Promise<Launch> {
   const { directory, label, environment } = options;
@@ -80,7 +80,7 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
   };
   const source = (path: string): string => `[ ! -r ${path} ] || . ${path}`;
   if (basename(shell) === 'bash') {
-    // This trap runs after each `source` command, because the sourced file may replace PROMPT_COMMAND.
+    // This trap runs the guard function after each `source` command, because the sourced file may have removed it from PROMPT_COMMAND.
     const hook = 'trap __etcd_ops_guard RETURN';
     return { words: [shell, '--rcfile', await write('bashrc', [source('~/.bashrc'), ...reset, hook])], environment };
   }
@@ -92,8 +92,8 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
     await write('.zshrc', ['ZDOTDIR=$__etcd_ops_home', source('"$ZDOTDIR/.zshrc"'), ...reset, hook]);
     return { words: [shell], environment: { ...environment, ZDOTDIR: directory } };
   }
-  // Other shells have no hook before the prompt, and dash cannot list its functions. These shells therefore read no start-up files, and the
-  // `.` command is blocked.
+  // Other shells have no hook before the prompt, and dash cannot list its functions, so the guard function cannot work there. These shells
+  // are therefore started without start-up files, and their `.` command is blocked.
   const refusal = ownText({
     en: 'etcd-ops: sourcing a file could connect this shell to the running cluster. Use bash, zsh or fish, or force it with: command . FILE',
     zh: 'etcd-ops: 文件可能使此 shell 访问运行中的集群。请改用 bash、zsh 或 fish；若仍要读取，请执行：command . FILE',

@@ -9,8 +9,8 @@ const SCRIPT_BYTES_MAX = 256 * 1024;
 
 /**
  * Puts a wrapper script for etcdctl first on PATH, if etcdctl is installed. `etcd-ops at` restores and starts its etcd only at the first
- * connection, and the wrapper waits for that. A longer timeout is not enough: `get` of etcdctl 3.5 ignores ETCDCTL_COMMAND_TIMEOUT, and
- * gives up after five seconds.
+ * connection, and the wrapper waits until that etcd is ready. A longer timeout is not enough: `get` of etcdctl 3.5 ignores
+ * ETCDCTL_COMMAND_TIMEOUT, and gives up after five seconds.
  */
 export async function withPatientEtcdctl(environment: Environment, directory: string): Promise<Environment> {
   const path = environment['PATH'] ?? '';
@@ -23,8 +23,8 @@ export async function withPatientEtcdctl(environment: Environment, directory: st
       ...['DIAL', 'COMMAND'].map(
         (name) => `[ "$ETCDCTL_${name}_TIMEOUT" != ${BOOT_TIMEOUT} ] || unset ETCDCTL_${name}_TIMEOUT`,
       ),
-      // The first connection starts etcd. If this call does not connect, for example because of a wrong environment variable, there is
-      // nothing to wait for.
+      // The wrapper first runs `endpoint status`, because the first connection starts etcd. If that command does not connect, for example
+      // because of a wrong environment variable, etcd does not start and the wrapper does not wait.
       `[ -e ${booted} ] || ${program} endpoint status </dev/null >/dev/null 2>&1`,
       `while [ -e ${booting} ]; do sleep 1; done`,
       `exec ${program} "$@"`,
@@ -46,7 +46,10 @@ export async function whileBooting<Started>(directory: string, boot: () => Promi
   }
 }
 
-/** Returns whether a command line or its script mentions etcdctl. A call by its full path would bypass the wrapper on PATH. */
+/**
+ * Returns whether a command line or its script mentions etcdctl. If so, etcd is started in advance, because running etcdctl by its full
+ * path would bypass the wrapper that waits for etcd.
+ */
 export async function mentionsEtcdctl(words: readonly string[]): Promise<boolean> {
   const scripts = await Promise.all(words.slice(0, 3).map((word) => readFileStart(word).catch(() => '')));
   return [...words, ...scripts].some((text) => /\betcdctl\b/i.test(text));

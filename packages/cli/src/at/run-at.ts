@@ -28,7 +28,8 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
   const options = await withMomentWord(flags, word);
   const encryption = await openApiServerKeys(options);
 
-  // A signal cancels only the preparation. Later signals are passed to the program, and the servers keep running until the program exits.
+  // A signal cancels this command only until the user's program starts. Later signals are passed on to that program, and the servers keep
+  // running until the program exits.
   using preparing = new DisposableStack();
   const stop = new AbortController();
   const { signal } = stop;
@@ -101,8 +102,8 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
 }
 
 /**
- * Returns the name for the kubectl context and the prompt, such as `prod@2026-11-20T06:00:00Z`. Other characters are avoided, because
- * prompts and k9s would interpret them.
+ * Returns the name for the kubectl context and the prompt, such as `prod@2026-11-20T06:00:00Z`. The name avoids special characters that a
+ * shell prompt or k9s would interpret.
  */
 function momentLabel({ facts }: ReadableMoment, timeMs: number | undefined): string {
   const when = timeMs === undefined ? `revision-${facts.revision}` : `${new Date(timeMs).toISOString().slice(0, 19)}Z`;

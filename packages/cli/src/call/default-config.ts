@@ -1,10 +1,10 @@
 /**
- * Decides whether a call uses the default configuration file, which `init` writes.
+ * Decides whether a call (one invocation of a command) uses the default configuration file, which `init` writes.
  *
- * The file is matched to a call with the comparisons in `choose-cluster/known-cluster.ts`, but it differs from a known cluster. A known
- * cluster only supplies the location of a cluster, after the options are validated. The file can contain any setting, such as encryption
- * recipients, retention or notification receivers. It takes precedence over etcdctl's environment variables and over all daemons, and it
- * also applies to commands that create a repository.
+ * The file is matched to a call with the comparisons in `choose-cluster/known-cluster.ts`, which also match a call to a cluster that a
+ * daemon or fleet backs up. Such a cluster supplies only the locations of etcd and the backups, after the options are validated. The file
+ * does more: it can contain any setting, such as encryption recipients, retention or notification receivers. It takes precedence over
+ * etcdctl's environment variables and over the settings of all daemons, and it also applies to commands that create a repository.
  */
 import { join, resolve } from 'node:path';
 import { followDiskRecord } from '@etcd-ops/core';
@@ -25,8 +25,9 @@ const USERS = /^(?:etcd|maintenance|write)(?:Username|Password)/;
 const CERTIFICATES = /^(?:cacert|cert|key|etcdCacert|etcdCert|etcdKey)$/;
 
 /**
- * Returns the configuration file that `init` wrote, unless the call names another cluster or another file. A call that names the file's own
- * cluster also uses the file, because suggested commands rely on it for the key and the credentials. Prints whether the file is used.
+ * Returns the configuration file that `init` wrote, unless the user specified another cluster or another file. The file is also used if the
+ * user specified the cluster that the file describes. The commands that our messages suggest do so, and they need the key and the
+ * credentials from the file. Prints whether the file is used.
  * @throws UsageError for a mistake in the file.
  */
 export async function chooseDefaultFile(
@@ -45,7 +46,8 @@ export async function chooseDefaultFile(
   const otherEndpoints = uses.etcd === undefined ? undefined : findOtherEndpoints(call, daemon);
   const isOtherEtcd = otherEndpoints !== undefined;
   const isOtherBackups = namesOtherBackups(call, daemon) && !copiesIntoSaved(call, daemon);
-  // This kind of call uses no cluster's backups without a name, so a note about the unused file would not help.
+  // This command uses no backups unless the user specifies a cluster name or a bucket. Without either, a note that the file is unused would
+  // not help.
   const lacksName = uses.repository === 'named' && !settings.has('clusterName') && !settings.has('bucket');
   if (lacksName && !isOtherBackups) return {};
   const correction = isOtherBackups
@@ -73,20 +75,23 @@ function findDefaultFile(host: Host): string | undefined {
   return Object.values(defaultConfigPaths(host)).find(isReadable);
 }
 
-/** Returns the endpoints of the call, or those of etcdctl's environment variables, if they differ from the daemon's endpoints. */
+/** Returns the endpoints from the command's options or from etcdctl's environment variables, if they differ from the daemon's endpoints. */
 function findOtherEndpoints({ options, environment }: Call, daemon: CallOptions): readonly string[] | undefined {
   const endpoints = options.endpoints ?? etcdctlEndpoints(environment);
   return endpoints === undefined || ownsEndpoints({ etcd: daemon }, endpoints) ? undefined : endpoints;
 }
 
-/** Returns the saved settings that a call for other backups may need, as flags. */
+/** Returns, as flags, the settings of the default file that the user may need to add when a command works on other backups. */
 async function suggestSavedFlags(call: Call, daemon: CallOptions, needsEtcd: boolean): Promise<string[]> {
   const { missingFlags } = await import('./dropped-settings.ts');
   const usable = Object.entries(call.command.flags).filter(([key]) => !isOverruled({ key, name: flagName(key) }, call));
   return missingFlags(Object.fromEntries(usable), call, daemon, needsEtcd);
 }
 
-/** Returns the flags to suggest if a call without a cluster name may mean another cluster, and undefined if the file applies. */
+/**
+ * Checks a command that has no cluster name. Returns the flags to suggest if the user may mean another cluster, and undefined if the
+ * default file applies.
+ */
 function suggestClusterName(
   { settings }: Call,
   daemon: CallOptions,
@@ -95,14 +100,16 @@ function suggestClusterName(
   if (settings.has('clusterName')) return undefined;
   // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
   const isCompared = uses.repository === 'finds' && uses.etcd === 'of-backups';
-  // The name is not suggested for a different etcd, because that etcd would then be backed up into this cluster's repository.
+  // The saved cluster name is not suggested for a different etcd. With that name, the other etcd would be backed up into the saved
+  // cluster's repository.
   if (isOtherEtcd && !isCompared) return [];
   const needsName = uses.repository === 'named' || (settings.has('stateDir') && !settings.has('bucket'));
   return needsName ? ['--cluster-name', String(daemon.clusterName)] : undefined;
 }
 
 /**
- * Returns whether a setting must not be used for a different etcd: the endpoints, the credentials and, for plain HTTP, the certificates.
+ * Returns whether a saved setting must be ignored when the command connects to a different etcd. This applies to the endpoints and the
+ * credentials, and also to the certificates if the other etcd uses plain HTTP.
  */
 function isWithheld({ key }: FileValue, otherEndpoints: readonly string[] | undefined): boolean {
   if (otherEndpoints === undefined) return false;
@@ -110,14 +117,20 @@ function isWithheld({ key }: FileValue, otherEndpoints: readonly string[] | unde
   return CERTIFICATES.test(key) && otherEndpoints.some((endpoint) => endpoint.startsWith('http:'));
 }
 
-/** Applies the host's saved disk information. It describes the host, so it also applies to calls that do not use the default file. */
+/**
+ * Applies the saved information about this host's disks. It does not depend on the cluster, so it is applied even if the command does not
+ * use the default file.
+ */
 export function followRecordOfHost({ saved }: Call, host: Host): void {
   followDiskRecord(saved?.path ?? findDefaultFile(host));
 }
 
-/** A call that uses the settings of the installed service also gets its proxy and CAs, without which the store may be unreachable. */
+/**
+ * Applies the proxy and CA settings of the installed service to a command that uses the service's configuration. The store may be
+ * unreachable without them.
+ */
 export function followNetworkOfService({ saved, options }: Call, host: Host): void {
-  // A local directory needs no proxy, and a proxy that was set for the webhook may be unable to reach the API server.
+  // A local store needs no proxy. The service's proxy is then meant for the webhook, and may be unable to reach the Kubernetes API server.
   if (options['kubeconfig'] !== undefined && options.storageProvider === 'Local') return;
   const file = join(host.service.settings, 'snapshot.env');
   const isOfService = saved !== undefined && resolve(saved.path) === defaultConfigPaths(host).system;
@@ -125,7 +138,8 @@ export function followNetworkOfService({ saved, options }: Call, host: Host): vo
 }
 
 /**
- * Returns whether the call copies into the saved store without naming a server, as `copy --bucket OLD --to-bucket NEW` does after a move.
+ * Returns whether the command copies into the store of the default file without specifying a server. An example is `copy --bucket OLD
+ * --to-bucket NEW` after a move to a new bucket.
  */
 function copiesIntoSaved({ options, settings }: Call, saved: CallOptions): boolean {
   const { toStorageProvider: storageProvider, toBucket: bucket, toStoreFolder: storeFolder } = options;
@@ -140,7 +154,10 @@ function copiesIntoSaved({ options, settings }: Call, saved: CallOptions): boole
   return isOwnCluster && isSameStore(saved, { storageProvider, bucket, storeFolder });
 }
 
-/** Returns whether a given flag conflicts with a setting of the default file. The flag wins, because the user did not ask for that file. */
+/**
+ * Returns whether a given flag conflicts with a setting of the default file. The flag wins, because the user did not explicitly select the
+ * default file.
+ */
 function isOverruled(
   { key, name = '' }: Pick<FileValue, 'key' | 'name'>,
   { command: { flags }, settings }: Call,

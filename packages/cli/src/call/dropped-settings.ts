@@ -14,7 +14,10 @@ const PLACE_KEYS = ['bucket', 'storageProvider', 'storeFolder'];
 const CLUSTER_KEYS = ['clusterName', 'identityFile', 'encryptionRecipients', 'encryptionRecipientsFile'];
 const ETCD_KEYS = ['endpoints', 'cacert', 'cert', 'key', 'etcdUsername', 'etcdPasswordFile'];
 
-/** Returns a note that the call does not use the configuration file of `init`, and that lists the `flags` that replace its settings. */
+/**
+ * Returns a note that the command does not use the configuration file of `init`. The note lists `flags`, with which the user can apply the
+ * file's settings anyway.
+ */
 export function droppedNote(path: string, saved: CallOptions, flags: readonly string[]): LocalizedText {
   const [name, store] = [String(saved.clusterName), describeStore(saved)];
   const note = {
@@ -29,8 +32,9 @@ export function droppedNote(path: string, saved: CallOptions, flags: readonly st
 }
 
 /**
- * Returns, as flags, the saved settings that a call for other backups may be missing. Credentials are included only together with the
- * server that they belong to. Suggesting `--config` would be shorter, but would also apply the saved retention policy and state directory.
+ * Returns, as flags, the settings of the default file that the user may need to add when a command works on other backups. Credentials are
+ * included only together with the server that they belong to. Suggesting `--config` would be shorter, but would also apply the saved
+ * retention policy and state directory.
  */
 export function missingFlags(flags: Flags, call: Call, saved: CallOptions, needsEtcd: boolean): string[] {
   const { options, settings } = call;

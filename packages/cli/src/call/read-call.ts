@@ -5,10 +5,11 @@
  * 1. The flags and environment variables are parsed (`command-line/command-line.ts`). Each setting records its source.
  * 2. One configuration file supplies the options that are still unset. It is the file of --config, or else the default file of `init` if
  *    the call is for that file's cluster (`default-config.ts`). Presets and defaults supply the rest.
- * 3. The file also determines the off-site copy, whether the saved ssh hosts match the endpoints, and how a workstation encrypts.
+ * 3. The file also determines the off-site copy, whether the saved ssh hosts match the endpoints, and which encryption settings a
+ *    workstation uses.
  *
- * `run-call.ts` then finds the cluster and runs the command. Neither file has special cases for particular commands: both read what the
- * command's definition declares (`options/define-command.ts`). Code that a call does not need is not loaded.
+ * `run-call.ts` then finds the cluster and runs the command. Neither that module nor this one has special cases for particular commands.
+ * Both follow what the command's definition declares (`options/define-command.ts`). Code that a call does not need is not loaded.
  */
 import type { DestinationSpec } from '@etcd-ops/bus';
 import type { Host } from '../choose-cluster/list-known.ts';

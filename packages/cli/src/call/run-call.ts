@@ -6,8 +6,8 @@ import type { RunnableCommand } from '../options/define-command.ts';
 const DISK_FLAGS = ['bucket', 'tempDir', 'stateDir'];
 
 /**
- * Finds the cluster of a call, runs its command, and returns the exit code.
- * @throws the error of the command, extended with context from the call.
+ * Finds the cluster that a command works on, runs the command, and returns the exit code.
+ * @throws the error of the command, extended with context from the command's settings.
  */
 export async function runCall(command: RunnableCommand, call: Call, host: TargetHost): Promise<number | void> {
   await using target = await findTarget(call, host);

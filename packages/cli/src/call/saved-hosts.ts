@@ -12,7 +12,7 @@ export async function hasForeignHosts({ options, settings, saved }: Call, host: 
   const endpointsSource = settings.get('endpoints')?.source ?? 'file';
   if (ssh?.source !== 'file' || endpointsSource === 'file') return false;
   const recorded = await fromStore(options, host, (store) => readRecordedEtcd(store, String(options.clusterName)));
-  // On this machine, a loopback address may be a tunnel to any cluster.
+  // Loopback addresses are not compared, because on this machine they may be a tunnel to any cluster.
   const members = recorded?.endpoints.filter((endpoint) => !isLoopback(addressOf(endpoint))) ?? [];
   const savedTexts = saved?.values.findLast(({ key }) => key === 'endpoints')?.texts ?? [];
   const known = [...savedTexts.flatMap((text) => text.split(',')), ...members];

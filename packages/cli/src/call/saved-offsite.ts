@@ -5,7 +5,8 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { offsiteSpec, requireOffsiteBucket } from '../store/offsite-spec.ts';
 
 /**
- * Returns the store to which the backups of this call are copied. A command without the off-site flags takes it from the daemon's settings.
+ * Returns the off-site store that holds a copy of the backups that this command works on. If the command has no --offsite flags, the store
+ * is taken from the daemon's settings.
  * @throws UsageError; EtcdOpsError CONFIG_INVALID naming the flag.
  */
 export function findOffsiteCopy(call: Call): DestinationSpec | undefined {

@@ -7,8 +7,8 @@ import { refuseReplica } from '../store/refuse-replica.ts';
 
 /**
  * Prevents a command on a workstation from adding unencrypted backups to an encrypted repository. The configuration that `init` writes for
- * a workstation has no encryption recipients and no retention policy. Returns true if a single backup needs `likeDaemon`, which applies the
- * settings that the daemon recorded in the repository.
+ * a workstation has no encryption recipients and no retention policy. Returns true if the command takes one backup and must set the option
+ * `likeDaemon`. That option applies the settings that the daemon recorded in the repository.
  * @throws EtcdOpsError USAGE for a daemon, an import, or a write to an off-site copy; any error of the store.
  */
 export async function needsRecordedEncryption(call: Call): Promise<boolean> {
@@ -18,7 +18,8 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
   if (writes === undefined || hasRecipients) return false;
   const place = options as RepositoryOptions;
   const { isEncrypted, isRecorded, lastHost } = await inspectRepository(place);
-  // The store's contents can be forged, but a saved key is reliable evidence: `init` saves a key only for encrypted backups.
+  // A saved private key shows that the backups are encrypted, because `init` saves a key only for encrypted backups. Unlike the store's
+  // contents, this evidence cannot be forged by someone with access to the store.
   const hasKey = (options.identityFile ?? options.identityCommand) !== undefined;
   if (!isEncrypted && !hasKey) return false;
   if (options['once'] === true && (isRecorded || hasKey)) return true;
@@ -48,7 +49,7 @@ async function inspectRepository(
   await using store = await openStore(storeSpec(place));
   await refuseReplica(store, cluster);
   const { timelines, writers = [] } = await readInventory(store, cluster);
-  // All full snapshots are checked, because the latest one may be unencrypted as a result of this same mistake.
+  // All full snapshots are checked, not only the latest. Another workstation may already have added an unencrypted snapshot by mistake.
   const hasEncrypted = timelines.some(({ fulls }) => fulls.some(({ manifest }) => manifest.encryption !== undefined));
   const isRecorded = (await readStoredSpec(store, cluster))?.spec?.encryption !== undefined;
   const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);

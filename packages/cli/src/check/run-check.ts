@@ -42,8 +42,8 @@ const TEXTS = {
 
 /**
  * Runs `etcd-ops check`: prints one line for each finding, and then the problems.
- * @throws EtcdOpsError with the code of the first failure, or with --strict of the first warning; CRITICAL_PROBLEM, USAGE, CONFIG_INVALID,
- * CANCELLED.
+ * @throws EtcdOpsError with the code of the first failed check (with --strict, a warning counts as a failure); CRITICAL_PROBLEM, USAGE,
+ * CONFIG_INVALID, CANCELLED.
  */
 export async function runCheck(options: CheckOptions): Promise<void> {
   using cancel = cancelOnSignal();
@@ -72,7 +72,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
   const etcd = options.etcd && (!isRehearsed || options.endpoints !== undefined) ? etcdSpec(options) : undefined;
   const identities = await identitiesOf(options);
   await using store = await openGivenStore(spec, options);
-  // With --store-as-of the bucket is read-only, and later changes to it are expected.
+  // With --store-as-of, the bucket is read-only, and changes to the bucket after that time are expected.
   const isPresent = options.storeAsOf === undefined;
   const stateDir = options.stateDir ?? stateDirectory(options);
   return await checkCluster({
@@ -158,7 +158,7 @@ function describeAll(
   language: Language,
   { omitsCheck = false } = {},
 ): DescribedProblem[] {
-  // The suggested command that starts a service does not accept a cluster name.
+  // The cluster name is not added to the suggested command that starts a service, because that command does not accept one.
   return problems.flatMap((problem) =>
     describeProblems(
       [problem],

@@ -9,8 +9,9 @@ import type { Host } from './list-known.ts';
 import { isReadable } from '../settings/service-folders.ts';
 
 /**
- * Reads the encryption keys of this host's API server, for a call about the cluster that `init` set up here. The key file is located each
- * time, because a key rotation may move it. The user did not ask for these keys, so a problem with the file causes only a note.
+ * Reads the keys with which this host's Kubernetes API server encrypts objects in etcd. This is done only if the command works on the
+ * cluster that `init` set up on this host. The key file is located each time, because a key rotation may move it. The user did not ask for
+ * these keys, so a problem with the file causes only a note.
  * @param call A call with complete options, as `resolveTarget` returns them.
  */
 export async function readFoundKeys(call: Call, { environment, tell }: Host): Promise<EncryptionConfig | undefined> {
@@ -22,7 +23,7 @@ export async function readFoundKeys(call: Call, { environment, tell }: Host): Pr
   const found = await findEncryptionConfig(search).catch(() => undefined);
   const daemon = found && readDaemonOptions(saved);
   if (found === undefined || daemon === undefined) return undefined;
-  // A control-plane host may also back up the etcd of an application.
+  // Check that the backups belong to the etcd of Kubernetes, because a control-plane host may also back up the etcd of an application.
   const isOfHost = found.endpoints.some((endpoint) => ownsEndpoints({ etcd: daemon }, [endpoint]));
   if (!isOfHost && daemon['controlPlaneFiles'] !== true) return undefined;
 
@@ -41,7 +42,7 @@ export async function readFoundKeys(call: Call, { environment, tell }: Host): Pr
   return keys;
 }
 
-/** Returns the daemon's options, or undefined if they are invalid. The call can still succeed then, but does not use the keys. */
+/** Returns the daemon's options, or undefined if they are invalid. In that case the command continues without the API server's keys. */
 function readDaemonOptions(saved: SavedSettings): CallOptions | undefined {
   try {
     return saved.daemonOptions();
@@ -57,7 +58,7 @@ function mayMeanOtherCluster(call: Call, daemon: CallOptions): boolean {
 
 function otherCluster(path: string): LocalizedText {
   return {
-    en: `This command may be for another cluster. If the keys are the right ones, add --encryption-config ${path}`,
+    en: `These backups may belong to another cluster. To use the keys anyway, add --encryption-config ${path}`,
     zh: `此命令可能指向另一个集群。若密钥适用，请给出 --encryption-config ${path}`,
   };
 }

@@ -15,7 +15,7 @@ import { specsOfStateDir, withoutMissingFiles } from '../store/daemon-specs.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
 import { isReadable } from '../settings/service-folders.ts';
 
-/** Where to find the NATS of a fleet or daemon. */
+/** Where to find the NATS server of a fleet or daemon. */
 export interface FleetPlace {
   options?: NatsOptions | undefined;
   access?: NatsAccess | undefined;
@@ -54,12 +54,12 @@ export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlac
   );
 }
 
-/** Returns the identity file of the cluster's restorers if this process can read it. */
+/** Returns the private key file that the restorer service uses for this cluster, if this process can read the file. */
 function readableKeyOf({ identityFile }: ClusterSpec): string[] | undefined {
   return identityFile !== undefined && isReadable(identityFile) ? [identityFile] : undefined;
 }
 
-/** Returns only the names of a fleet's clusters. Unlike their configuration, these are available to users of the NATS account OPS. */
+/** Returns only the names of a fleet's clusters. Users of the NATS account OPS may read the names, but not the clusters' configuration. */
 export async function namesOfFleet(options: RemoteOptions): Promise<string[]> {
   await using reader = await connectReader(options);
   const { clusters } = await askFleetStatus(reader.bus);

@@ -17,7 +17,7 @@ export function listOf(clusters: readonly Choice[]): string {
   return [...shown, ...(clusters.length > NAMES_SHOWN_MAX ? ['...'] : [])].join(', ');
 }
 
-/** Returns the message for a call that could mean several known clusters, and the flag that selects one. */
+/** Returns the error message for a command that matches several clusters, and a remedy that names the flag for selecting one of them. */
 export function several(clusters: readonly Choice[]): Record<'message' | 'remedy', LocalizedText> {
   const isOneName = clusters.length > 1 && clusters.every(({ name }) => name === clusters[0]!.name);
   const flag = isOneName ? '--bucket' : '--cluster-name';
@@ -30,7 +30,7 @@ export function several(clusters: readonly Choice[]): Record<'message' | 'remedy
   };
 }
 
-/** Returns the message for an unknown cluster name, with the known ones and the most similar name. */
+/** Returns the error message for an unknown cluster name. It lists the existing clusters, and suggests the most similar name. */
 export function notKnown(name: string, clusters: readonly Choice[]): LocalizedText {
   const nearest = nearestName(
     name,

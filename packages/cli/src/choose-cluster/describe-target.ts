@@ -112,7 +112,7 @@ function describeFleet({ nats, stateDir }: Options): LocalizedText {
   return { en: `the daemon of ${resolve(stateDir)}`, zh: `${resolve(stateDir)} 的守护进程` };
 }
 
-/** Describes a target that a flag names, such as --data-dir or --to-bucket. The first of `writes.options` that is set counts. */
+/** Describes a target that a flag names, such as --data-dir or --to-bucket. It uses the first option in `writes.options` that is set. */
 function describePlace(
   options: Options,
   writes: Exclude<Uses['writes'], string | undefined>,

@@ -17,8 +17,9 @@ import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 
 /**
- * Finds the daemon or fleet that may have a backlog for a repository. If --bucket is given, a fleet is used only if --nats is on the
- * command line, because a NATS server named in an environment variable may be exactly what was lost.
+ * Finds the daemon or fleet that may have captured changes for a repository and not yet uploaded them. If --bucket is given, a fleet is
+ * used only if --nats is on the command line. A NATS address from an environment variable is then ignored, because the user may be
+ * recovering from the loss of that server.
  * @param given The options before `resolveTarget` completed them.
  */
 export async function findCapture(
@@ -26,7 +27,8 @@ export async function findCapture(
   { options: given, settings }: Pick<Call, 'options' | 'settings'>,
   host: Host,
 ): Promise<CapturedBy | undefined> {
-  // Uploading the backlog changes neither a secondary store nor an earlier version of the primary store.
+  // No daemon is needed if the command reads a secondary store or an earlier version of the primary store. Uploading the backlog would
+  // change neither.
   if ((options['destination'] ?? options['storeAsOf']) !== undefined) return undefined;
   const source = settings.get('nats')?.source;
   const isNamed = source === 'flag' || (source !== undefined && !settings.has('bucket'));

@@ -14,7 +14,7 @@ import { askFleet, fleetOfEnvironment, listKnown, listStopped, type Host, type K
 import { describeStore, holdsRepository } from '../store/places.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 
-/** The state of the search for a call's cluster. Each step fills in more of the options. */
+/** The state of the search for the cluster that a command works on. Each step fills in more of the options. */
 export interface ClusterSearch {
   options: Options;
   /** What the command works on: backups (`repository`), a running cluster (`etcd`), or the services of a fleet or daemon (`fleet`). */
@@ -29,16 +29,20 @@ export interface Found {
   name?: string | undefined;
   /** Corrected store options, if --bucket named the cluster's own folder instead of its parent. */
   store?: Options | undefined;
-  /** The state directory of the daemon that backs up all matching clusters, for commands that show several clusters. */
+  /**
+   * The state directory of the daemon that backs up all matching clusters, if there is one. It is used by commands that show several
+   * clusters.
+   */
   stateDir?: string | undefined;
   /** The flags that connect to that daemon, if it uses an external NATS. */
   nats?: Options | undefined;
 }
 
 /**
- * Works out which cluster the user means when the options omit the store, the cluster name or the endpoints. It searches the "stored"
- * clusters, which have backups in the store, and the "known" ones, which a daemon, a systemd service or a fleet backs up. A command that
- * `finds` its repository accepts the only candidate. With `named` it needs --cluster-name, and with `creates` nothing is searched.
+ * Works out which cluster the user means when the options omit the store, the cluster name or the endpoints. It searches two lists.
+ * "Stored" clusters have backups in the store. "Known" clusters are backed up by a daemon, a systemd service or a fleet. If the command's
+ * `uses.repository` is `finds`, a single candidate is selected automatically. If it is `named`, --cluster-name is required. If it is
+ * `creates`, nothing is searched.
  * @throws UsageError if the command needs one cluster and several match; EtcdOpsError if a named fleet or daemon fails.
  */
 export async function findCluster(search: ClusterSearch, host: Host): Promise<Found> {
@@ -55,7 +59,8 @@ export async function findCluster(search: ClusterSearch, host: Host): Promise<Fo
   const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(search));
   const instead = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(search, host) : undefined;
   if (instead !== undefined) return { cluster: instead };
-  // A safety backup must not go into the repository of a different etcd, so for these commands the endpoints select the repository.
+  // Some commands take a safety backup before they change etcd. Their endpoints select the repository, so that this backup does not go into
+  // the repository of a different etcd.
   const isChosenByEtcd = uses.backsUpFirst === true && options['endpoints'] !== undefined;
   const needsName = readsStore && name === undefined && !isInLocalFolder && !isChosenByEtcd;
   const stored = needsName ? await storedClusters(options, host) : [];
@@ -75,14 +80,14 @@ export async function findCluster(search: ClusterSearch, host: Host): Promise<Fo
   return only ?? {};
 }
 
-/** Whether the command must reach etcd and has no endpoints yet. For `if-named` commands, etcd is optional. */
+/** Whether the command must reach etcd and has no endpoints yet. A command whose `uses.etcd` is `if-named` can run without etcd. */
 export function needsEndpoints({ options, uses }: Omit<ClusterSearch, 'isSet'>): boolean {
   return uses.etcd !== undefined && uses.etcd !== 'if-named' && options['endpoints'] === undefined;
 }
 
 /**
- * Handles the case that the default directory contains backups while a known cluster uses another store, and prints which backups are used.
- * Returns the known cluster if the directory contains only stray backups of the same etcd.
+ * Chooses between the backups in the default directory and those of a known cluster (one that a daemon or fleet backs up to another store),
+ * and prints the choice. Returns the known cluster if the directory contains only stray backups of the same etcd.
  */
 async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promise<KnownCluster | undefined> {
   const { options, uses, isSet } = search;
@@ -118,11 +123,11 @@ interface Wanted {
   /** The cluster name, if a flag or the contents of the store have determined it. */
   wanted: string | undefined;
   hasStore: boolean;
-  /** The store has backups of some cluster. */
+  /** Whether the store has backups of any cluster. */
   hasStored: boolean;
 }
 
-/** Chooses among the clusters of daemons, services and the fleet. */
+/** Chooses among the clusters that daemons, the systemd services and the fleet back up. */
 async function chooseAmongKnown(
   search: ClusterSearch,
   { wanted, hasStore, hasStored }: Wanted,
@@ -202,7 +207,10 @@ export async function findByEtcd(search: ClusterSearch, host: Host): Promise<Fou
   return (await repositoriesOf(etcd, located, host))[0]?.one ?? {};
 }
 
-/** Returns whether the command finds its cluster by asking the fleet or daemon itself. A standby daemon has no NATS and cannot be asked. */
+/**
+ * Returns whether the command finds its cluster by asking the fleet or daemon itself. A standby daemon runs no NATS server and cannot be
+ * asked.
+ */
 export function isLeftToFleet({ options: { nats, stateDir }, uses }: Omit<ClusterSearch, 'isSet'>): boolean {
   if (uses.fleet === undefined) return false;
   if (nats !== undefined) return true;
@@ -217,7 +225,8 @@ async function knownFor(
   host: Host,
   scope: { withFleet: boolean },
 ): Promise<KnownClusters> {
-  // The container image always sets ETCD_OPS_STATE_DIR, even in the containers of a fleet.
+  // ETCD_OPS_STATE_DIR does not always mean that there is a local daemon. The container image always sets it, even in the containers of a
+  // fleet.
   const isOverruled =
     options['stateDir'] === host.environment['ETCD_OPS_STATE_DIR'] && fleetOfEnvironment(host) !== undefined;
   const stateDir = isOverruled ? undefined : (options['stateDir'] as string | undefined);

@@ -11,8 +11,8 @@ interface NoteHost {
 }
 
 /**
- * Chooses how to print "idle notes", the warnings about flags that have no effect. They are text or log lines, so that a program can still
- * parse standard error. `logs` is true for a command whose standard error is a structured log.
+ * Chooses how to print "idle notes", the warnings about flags that have no effect. They are normally plain text. If the command's standard
+ * error is a structured log (`logs` is true), they are log lines, so that a program can still parse the log.
  */
 export async function openIdleNotes(options: Options, { logs }: Uses, host: NoteHost): Promise<IdleNotes> {
   const { isTerminal, tell, stderr: stream = process.stderr } = host;

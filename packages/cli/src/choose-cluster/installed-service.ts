@@ -22,7 +22,7 @@ export interface ServiceFolders {
 
 /**
  * Returns the cluster of etcd-ops-snapshot.service, whether or not the service is running. The package installs the service's settings file
- * on every host, so a cluster with a local store is returned only once it has backups.
+ * on every host, even where the service is never used. A cluster with a local store is therefore returned only if it has backups.
  * @throws UsageError for an invalid setting; a system error if a file cannot be read.
  */
 export async function clusterOfSnapshotService({ settings, state }: ServiceFolders): Promise<KnownCluster[]> {

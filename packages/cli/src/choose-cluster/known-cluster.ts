@@ -34,20 +34,20 @@ export function knownBySpec(spec: ClusterSpec, about: Omit<KnownCluster, 'name' 
 }
 
 /**
- * Returns whether two sets of options name the same store. Endpoint and account count too, so that credentials never go to another service
- * with a bucket of the same name.
+ * Returns whether two sets of options name the same store. The endpoint and the account are compared too, so that credentials are never
+ * sent to another service with a bucket of the same name.
  */
 export function isSameStore(known: Options, given: Options): boolean {
   const isUnsetOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
   return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isUnsetOrSame);
 }
 
-/** Returns whether a call names another cluster or store than the `saved` options do. */
+/** Returns whether a command's options select a different cluster or store than the `saved` options. */
 export function namesOtherBackups(
   { options, settings }: Pick<Call, 'options' | 'settings'>,
   saved: CallOptions,
 ): boolean {
-  // The account is not compared, because a call may add one that the file leaves to its credentials.
+  // The account is not compared. The configuration file may omit it because the credentials contain it, while the user passes it as a flag.
   const { storageProvider, bucket, storeFolder } = options;
   const differs = (key: string): boolean => settings.has(key) && options[key] !== saved[key];
   return (

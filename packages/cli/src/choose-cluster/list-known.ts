@@ -28,7 +28,7 @@ export interface Host extends StoreHost {
 
 export interface KnownClusters {
   clusters: KnownCluster[];
-  /** False if a source could not be read, so the list of clusters may be incomplete. */
+  /** False if a daemon, service or fleet could not be queried. In that case the list of clusters may be incomplete. */
   isComplete: boolean;
 }
 
@@ -41,7 +41,7 @@ export async function askFleet(place: FleetPlace): Promise<KnownCluster[]> {
 
 /**
  * Lists the clusters that this user's running daemons and the installed systemd services back up.
- * @param scope.withFleet If there are none, asks the fleet at ETCD_OPS_NATS_URL.
+ * @param scope.withFleet If no cluster is found, asks the fleet at ETCD_OPS_NATS_URL.
  * @param scope.stateDir The state directory of one more daemon to ask, such as the one of this pod.
  */
 export async function listKnown(
@@ -75,13 +75,15 @@ function sourceOf(daemon: {
 
 function installedServices(folders: ServiceFolders): Source[] {
   const load = async () => {
-    // The state directory belongs to the service's user. Without this check, its backups would appear to be missing for other users.
+    // Fail if the state directory is not readable. It belongs to the service's user, so other users would otherwise be told that there are
+    // no backups.
     if (existsSync(folders.state)) accessSync(folders.state, constants.R_OK | constants.X_OK);
     return await import('./installed-service.ts');
   };
   const [snapshot, up] = [join(folders.settings, 'snapshot.env'), join(folders.settings, 'clusters.yaml')];
   const sources: Source[] = [];
-  // The package installs the settings file on workstations, too. A service without a state directory has never run.
+  // Skip a service that has never run, which is the case if it has no state directory. The package installs the settings file on
+  // workstations, too.
   const isUnused = !existsSync(folders.state) && !isReadable(snapshot);
   if (!isUnused && (existsSync(snapshot) || existsSync(join(folders.state, 'backups')))) {
     sources.push({ name: snapshot, read: async () => await (await load()).clusterOfSnapshotService(folders) });
@@ -101,7 +103,7 @@ async function readAll(sources: readonly Source[], { tell }: Host): Promise<Know
   let isComplete = true;
   for (const { name, read } of sources) {
     try {
-      // Several sources may report the same repository, such as a daemon and its standby. The first one wins.
+      // Several sources may report the same repository, such as a daemon and its standby. The first report is used.
       for (const cluster of await read()) {
         const repository = `${describeStore(cluster.store)}\n${cluster.name}`;
         if (!found.has(repository)) found.set(repository, cluster);

@@ -1,15 +1,15 @@
 /**
  * Decides which cluster a command works on, before the command runs. `uses` in the command's definition declares what it needs.
  *
- * 1. Flags, environment variables and the configuration file always take precedence. The file of `init` applies only to its own cluster
- *    (`call/default-config.ts`).
+ * 1. Flags, environment variables and the configuration file always take precedence. The file of `init` applies only to the cluster that it
+ *    describes (`call/default-config.ts`).
  * 2. If a bucket is given without a cluster name, the bucket is listed (`store/stored-clusters.ts`). If it has one cluster, that cluster is
  *    used.
  * 3. A known cluster supplies the remaining options (`list-known.ts`). Clusters are known from a daemon, the installed service or a fleet.
  *    If a daemon does not respond, the record in its state directory is read. Stopped daemons are considered last.
  * 4. etcdctl's environment variables are used, unless they name a different etcd than the backups belong to.
- * 5. If the endpoints are still unset, they come from the repository (`store/recorded-etcd.ts`), unless an etcd listens on the default
- *    address.
+ * 5. If the endpoints are still unset, they come from the repository (`store/recorded-etcd.ts`). This step is skipped if an etcd listens on
+ *    the default address.
  * 6. If a command changes etcd and was given only endpoints, the repository of that etcd is located for the safety backup (`same-etcd.ts`).
  *
  * These rules always apply:
@@ -50,7 +50,7 @@ export interface TargetHost extends Host {
   stderr?: { write(text: string): unknown };
 }
 
-/** The completed options of a call. Disposing of the target deletes the temporary password file, if there is one. */
+/** The completed options of a command. Disposing of the target deletes the temporary password file, if there is one. */
 export interface Target extends AsyncDisposable {
   readonly options: CallOptions;
   readonly idleFlags?: IdleFlagReporter;
@@ -86,8 +86,8 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   if (uses.etcd !== undefined) {
     options = await withVariables({ ...search, options }, found.cluster, { ...host, tellUsed });
   }
-  // The etcd user that takes backups never writes keys. A user from --user or etcdctl's environment variables is the operator, and may
-  // write.
+  // The etcd user that is saved for backups is never used to write keys. A user from --user or from etcdctl's environment variables was
+  // chosen by the operator, and may be used to write.
   const isPerson =
     options['etcdUsername'] !== undefined && (settings.get('etcdUsername')?.origin ?? '--user') === '--user';
   if (uses.etcd !== undefined) options = withKnownEtcd(options, found.cluster, search);
@@ -139,7 +139,10 @@ async function withWorkingEndpoints(
   return { ...options, endpoints: await findWorkingEndpoints(known, options, host) };
 }
 
-/** Describes the command's target. For a cluster of a fleet, it asks the fleet for the store. If that fails, the command reports why. */
+/**
+ * Describes the command's target. For a cluster of a fleet, it asks the fleet for the store. A failure of that request is ignored here,
+ * because the command reports it later.
+ */
 async function nameTarget(options: Options, uses: Uses): Promise<LocalizedText | undefined> {
   if (uses.writes !== 'repository' || !isLeftToFleet({ options, uses })) return describeTarget(options, uses);
   const clusters = await askFleet({ options }).catch(() => []);
@@ -202,7 +205,8 @@ function withFound(command: Command, { options, uses, isSet }: ClusterSearch, fo
   };
   const isUnset = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && key in command.flags && !isSet(key);
-  // `cluster` takes the store and the name as the settings of a cluster to add or remove.
+  // The command `cluster` gets only the state directory. Its store and name flags describe the cluster to add or remove, so they must not
+  // be filled in from another cluster.
   const offered =
     uses.fleet === 'all-clusters' && (uses.repository ?? uses.etcd) === undefined
       ? { stateDir: known.stateDir }
@@ -214,12 +218,15 @@ function withFound(command: Command, { options, uses, isSet }: ClusterSearch, fo
     ...Object.fromEntries(Object.entries(offered).filter(isUnset)),
     ...found.store,
   };
-  // This command takes --nats only to look up the cluster, which is done now.
+  // This command accepts --nats only to look up the cluster. The lookup is finished, so the option is removed.
   if (command.flags['nats']?.section === 'finding' && uses.takesNats !== true) delete completed['nats'];
   return completed;
 }
 
-/** Adds the settings from etcdctl's environment variables. That code reads stores, so it is loaded only if one of the variables is set. */
+/**
+ * Adds the settings from etcdctl's environment variables. The module for this imports the store clients, so it is loaded only if one of the
+ * variables is set.
+ */
 async function withVariables(
   { options, uses }: ClusterSearch,
   known: KnownCluster | undefined,

@@ -15,8 +15,8 @@ interface WantedEtcd {
 }
 
 /**
- * Selects the repositories that back up an etcd. It compares configured endpoints, then recorded members, then the cluster id, because the
- * user may name any member or a load balancer.
+ * Selects the repositories that back up an etcd. The user may have specified any member or a load balancer. The function therefore compares
+ * the configured endpoints first, then the recorded members, and then the cluster id.
  */
 export async function repositoriesOf<One extends Repository>(
   { endpoints, readId }: WantedEtcd,
@@ -34,8 +34,9 @@ export async function repositoriesOf<One extends Repository>(
 }
 
 /**
- * Returns the known cluster to which the stray backups in a directory belong. Versions up to 0.4 wrote safety backups into the default
- * directory. A repository that was copied there is not stray, and is recognised because it records another location.
+ * Returns the cluster to which the stray backups in a directory belong. Stray backups are the safety backups that versions up to 0.4 wrote
+ * into the default directory instead of the cluster's store. A repository that was copied into the directory is not stray. It is recognised
+ * by the other location that it records.
  */
 export async function ownerOfStray(
   folder: Repository,
@@ -57,7 +58,8 @@ async function loadRecordedEtcd(
 }
 
 /**
- * Returns the endpoints of a known cluster, or the endpoints of its other members if the daemon's own member no longer reaches the cluster.
+ * Returns the configured endpoints of a cluster. If the member at those endpoints is no longer connected to the cluster, returns the
+ * endpoints of the other members.
  */
 export async function findWorkingEndpoints(
   { name, store }: KnownCluster,

@@ -28,7 +28,7 @@ const OTHER_VARIABLES: ReadonlySet<string> = new Set([
 
 const PREFIX = 'ETCD_OPS_';
 
-/** Returns the names of the environment variables that can only be meant for a flag. */
+/** Returns the names of the `ETCD_OPS_*` environment variables that are set, except those that have no flag. */
 export function variablesForFlags(environment: Environment): string[] {
   return Object.keys(environment).filter((name) => name.startsWith(PREFIX) && !OTHER_VARIABLES.has(name));
 }

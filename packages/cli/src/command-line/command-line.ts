@@ -26,7 +26,7 @@ export type CommandLine =
 type GivenCall = Omit<Call, 'saved' | 'options' | 'notes'>;
 
 /**
- * Reads a call from the command line, the environment, and the configuration file that either of them names.
+ * Reads a command's settings from the command line, the environment variables, and the configuration file that one of these two selects.
  * @throws UsageError listing every mistake in all three sources.
  */
 export async function readCommandLine(

@@ -10,7 +10,7 @@ import { version } from '../version.ts';
 const WIDTH_MIN = 50;
 const WIDTH_MAX = 120;
 
-/** Uses the width of the terminal, within a readable range. */
+/** Returns the language and the width of help pages. The width is that of the terminal, limited to a readable range. */
 export function helpOptions(
   environment: Readonly<Record<string, string | undefined>>,
   columns: number | undefined,
@@ -25,7 +25,7 @@ export function helpOptions(
  */
 export async function helpPage(words: readonly string[], options: HelpOptions): Promise<string> {
   const isAllAsked = words.includes('--help-all') || words.includes('--all');
-  // The last line of a page, `etcd-ops help storage, etcd, time`, may be pasted whole.
+  // Split at commas, because users may paste the whole last line of a help page, such as `etcd-ops help storage, etcd, time`.
   const names = words.filter((word) => !word.startsWith('-')).flatMap((word) => word.split(/[,、]/));
   const [name = isAllAsked ? 'all' : 'help', action] = names;
   if (name === 'help') return renderFirstPage(COMMANDS, version(), options);

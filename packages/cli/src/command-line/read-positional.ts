@@ -58,7 +58,7 @@ function withSuggestion(suggestion: LocalizedText | undefined, remedy: Localized
   return suggestion === undefined ? remedy : { en: `${suggestion.en} ${remedy.en}`, zh: suggestion.zh + remedy.zh };
 }
 
-/** Prepends "a" or "an" by the first letter, which is correct for the names of all arguments. */
+/** Prepends "a" or "an", depending on the noun's first letter. This simple rule is correct for the names of all arguments. */
 function withArticle(noun: string): string {
   return `${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}`;
 }

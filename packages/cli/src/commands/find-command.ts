@@ -12,7 +12,7 @@ export function isCommand(name: string): boolean {
 export async function findCommand(name: string, otherNames: readonly string[] = []): Promise<RunnableCommand> {
   const found = COMMANDS.find((command) => command.name === name);
   if (found !== undefined) return found;
-  // The search for a similar name needs the core, which help and `version` do not load.
+  // This module is loaded only after an error. It imports the core package, which would slow down help and `version`.
   const { unknownCommand } = await import('../options/unknown-names.ts');
   throw unknownCommand(name, [...COMMANDS.map((command) => command.name).toSorted(), 'help', ...otherNames]);
 }

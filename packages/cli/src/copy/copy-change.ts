@@ -11,7 +11,7 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 
 /**
- * Copies a new backup or a change of pins to the off-site store immediately, because there may be no daemon that would copy it.
+ * Copies a new backup or an added or removed pin to the off-site store immediately, because there may be no daemon that would copy it.
  * @throws EtcdOpsError if copying a backup fails. If copying a pin fails, it only warns, because repeating the command would create a
  * second pin.
  */

@@ -18,7 +18,7 @@ import { hasStoreKeys } from '../store/store-env.ts';
 
 /**
  * Returns the store of --to-bucket. If that bucket is on the server that `init` saved, the saved connection settings are used. Otherwise
- * the --to-... flags and the provider's defaults apply, as for a copy from a private server to a cloud.
+ * the --to-... flags and the provider's defaults apply, for example when backups are copied from a private server to a cloud.
  * @throws EtcdOpsError of the target store, with a remedy that names the --to-... flags.
  */
 export async function reachTarget(
@@ -46,7 +46,7 @@ export async function reachTarget(
 }
 
 /**
- * Adds the connection settings that `init` saved to the target's options. Returns undefined if the target has its own server or
+ * Adds the connection settings that `init` saved to the target's options. Returns undefined if the target already has a server or
  * credentials.
  */
 export function withSavedConnection(

@@ -13,7 +13,7 @@ import { optionsOfStore } from '../store/options-of-store.ts';
 import type { CopyOptions } from './copy-flags.ts';
 
 const { bucket: _, storageProvider: __, storeFolder: ___, clusterName: ____, ...connectionFlags } = repositoryFlags;
-// The arguments of --identity-command may contain a token, so only the file is repeated.
+// The flags that are repeated in the suggested command. --identity-command is left out, because its arguments may contain a token.
 const REPEATED = { ...connectionFlags, identityFile: identityFlags.identityFile };
 
 /**
@@ -26,7 +26,8 @@ export function restoreCommand(
   environment: Readonly<Record<string, string | undefined>>,
 ): string {
   const store = optionsOfStore(target);
-  // A restore writes a hold (a marker that protects the backups it reads), and the bucket may require server-side encryption for that.
+  // A restore writes a hold (a marker that protects the backups it reads), and the bucket may require server-side encryption for every
+  // write.
   const sse = target.provider === 'Local' ? undefined : target.sse;
   const options = { ...store, storeSse: sse?.mode, storeSseKmsKeyId: sse?.kmsKeyId, identityFile };
   const unset = flagsOf({ flags: { ...repositoryFlags, ...asOfFlags, ...destinationFlags } })

@@ -105,7 +105,8 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
   const to = { ...(uploads as Partial<UploadOptions>), ...repositoryOf(options, { clusterName, bucket: toBucket }) };
   const source = await chosenStoreSpec(read);
   const specs = { source, target: await reachTarget(to, options, source) };
-  // With --store-as-of, a versioned bucket may be copied onto itself. That brings back the objects that were deleted since that time.
+  // With --store-as-of, a versioned bucket may be copied onto itself. Such a copy brings back the objects that were deleted since that
+  // time.
   if (options.storeAsOf === undefined && storePlace(specs.source) === storePlace(specs.target)) {
     throw new EtcdOpsError('USAGE', {
       message: { en: 'The source and the target are the same location', zh: '源与目标是同一位置' },

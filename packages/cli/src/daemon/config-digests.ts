@@ -34,7 +34,7 @@ async function readSettings(path: string): Promise<Record<string, unknown> | und
     remedy: TEXT_REMEDY,
   });
   const { snapshot, ...top } = (readYaml(text, { uniqueKeys: false }).document.toJS() ?? {}) as Record<string, unknown>;
-  // A section may have the name of a flag, as `ui` does.
+  // Skip the sections of commands by their type, because a section can have the same name as a flag. `ui` is an example.
   const shared = Object.entries(top).filter(([, value]) => typeof value !== 'object' || Array.isArray(value));
   return { ...Object.fromEntries(shared), ...(typeof snapshot === 'object' && snapshot) };
 }

@@ -17,7 +17,7 @@ export async function accessFromFlags(
   await using opened = new AsyncDisposableStack();
   const password = opened.use(await passwordFileOf(options));
   const spec = clusterSpecSchema.parse({
-    // The schema requires a name and a store; neither is used.
+    // The schema requires a name and a store, so placeholders are given. Neither is used.
     version: 1,
     name: 'given',
     store: { provider: 'Local', bucket: '/' },

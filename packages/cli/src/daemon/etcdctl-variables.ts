@@ -41,7 +41,7 @@ export interface EtcdctlContext {
 
 /**
  * Adds connection settings from etcdctl's environment variables, unless a flag, an `ETCD_OPS_` variable or the configuration file sets
- * them. An existing repository keeps its cluster, even if the variables name another cluster.
+ * them. The variables are not used if they would connect an existing repository to a different etcd cluster.
  * @throws UsageError for an invalid variable; EtcdOpsError if the store cannot be searched for the repository.
  */
 export async function withEtcdctlVariables<Options extends ConnectionOptions & ChosenStoreOptions>(
@@ -64,7 +64,8 @@ export async function withEtcdctlVariables<Options extends ConnectionOptions & C
 }
 
 /**
- * Like `withEtcdctlVariables`, for a command without a repository. There is no recorded cluster to check the variables against.
+ * Like `withEtcdctlVariables`, for a command without a repository. The variables are used unchecked, because no recorded cluster exists to
+ * compare them with.
  * @throws UsageError for a variable that cannot be read.
  */
 export function withEtcdctlReach<Options extends ConnectionOptions>(
@@ -112,7 +113,7 @@ function variablesFor(
   const user = options.etcdUsername ?? (found.etcdUsername as string | undefined);
   if (options.etcdPasswordFile !== undefined || user === undefined) delete found.etcdPassword;
   const password = options.etcdPasswordFile ?? options.etcdPassword ?? found.etcdPassword;
-  // etcdctl would prompt for the password; a daemon cannot.
+  // Ignore a user without a password unless there is a terminal. etcdctl would prompt for the password, but a daemon cannot.
   if (user?.includes(':') === false && password === undefined && !process.stdin.isTTY) delete found.etcdUsername;
   return found;
 }
@@ -139,7 +140,8 @@ async function selectCompatibleValues(
     sharesAddress(wanted, (await readRecordedEtcd(store, clusterName))?.endpoints ?? []);
   if (options.endpoints === undefined && !sharesAddress(wanted, [...known]) && !(await isOfMember())) {
     const of = [...known].join(', ');
-    // The default endpoint would also be another cluster, so the user must name the right one.
+    // Without the variables, the default endpoint would be used. If that is not the backed-up cluster either, the user must specify
+    // --endpoints.
     if (!ENDPOINTS_DEFAULT.some((endpoint) => known.has(addressOf(endpoint)))) throw otherCluster(clusterName, of);
     const reason = {
       en: `the repository ${clusterName} contains backups of the cluster at ${of}. To back up another cluster, use --endpoints`,

@@ -1,11 +1,14 @@
 import { exitProcess, monotonicMs } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 
-/** The systemd units allow 60 s for a stop, and the private NATS server must also exit within that time. */
+/** The time limit for stopping the daemon. The systemd units allow 60 s, and the private NATS server must also exit within that time. */
 const STOP_MS_MAX = 50_000;
 const POLL_MS = 1_000;
 
-/** After a signal, exits the daemon's process once its command has returned or the timeout has expired, even if requests are pending. */
+/**
+ * Limits how long the daemon takes to stop. After a signal, the process exits as soon as the command has returned or the time limit has
+ * expired, even if requests are pending.
+ */
 export function limitStop(logger: Logger): void {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.prependOnceListener(signal, () => {

@@ -21,9 +21,10 @@ const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Builds the notification settings from the flags, or returns undefined if none is given. It reads their files at once, so that a mistake
- * shows at the start and not with the first alert.
- * @param onAmbiguous If given, an ambiguous URL file is reported to it instead of thrown, so that a daemon still starts after an upgrade.
+ * Builds the notification settings from the flags, or returns undefined if none is given. It reads the files that the flags refer to
+ * immediately, so that a mistake is reported at startup and not at the first alert.
+ * @param onAmbiguous If given, this callback receives the error about an ambiguous URL file. The error is then not thrown, so that a daemon
+ * still starts after an upgrade.
  * @throws UsageError; EtcdOpsError CONFIG_INVALID.
  */
 export async function notificationsFromOptions(

@@ -67,7 +67,8 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   const http = parseAddress(options.http);
   const nats = natsAccess(options);
   if (once) {
-    // A backup of a cluster without a quorum is an emergency, so outdated keys must not prevent it.
+    // The check for outdated encryption keys is skipped with --allow-stale. That flag is for a cluster without a quorum, where any backup
+    // is urgent.
     if (cluster.snapshots.allowStale !== true) await requireCurrentHostKeys(options);
     using cancel = cancelOnSignal();
     const full = await runOnceFromMajority({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });
@@ -92,7 +93,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   }
   using _announcement = announceDefaultStorage([cluster], logger);
   const alert = new HostFilesAlert(cluster.name, stateDir);
-  // An earlier daemon may have left an alert behind.
+  // Clear any alert that an earlier run of the daemon left behind.
   await alert.clear();
   void hostFiles?.follow(alert);
   const addMetrics = hostFiles === undefined ? undefined : alert.addTo;

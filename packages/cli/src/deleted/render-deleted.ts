@@ -12,8 +12,8 @@ import {
 import { reachFlags } from '../output/reach-flags.ts';
 
 /**
- * Maximum number of deletions listed under one accident (a group of related deletions). For example, a loop over namespaces causes one
- * deletion for each namespace.
+ * The maximum number of deletions that are listed for one accident (a group of related deletions). A group can be large, for example if a
+ * script deletes many namespaces in a loop.
  */
 const PARTS_MAX = 8;
 

@@ -39,14 +39,15 @@ export const ensureFlags = {
     en: 'revision to restore if a restore is needed; must be the same for all members',
     zh: '需要恢复时使用的 revision：所有成员必须相同',
   }),
-  // An environment variable that was set for `restore` must not make an unattended start restore an older state.
+  // These flags are accepted only on the command line. Otherwise an environment variable that was set for `restore` could make an
+  // unattended start restore an older state.
   snapshot: { ...momentFlags.snapshot, conflicts: ['revision', 'timeline'], lineOnly: true },
   timeline: momentFlags.timeline,
   ...changeFlags,
   initialClusterState: choice(['new', 'existing'], {
     section: 'member',
     default: 'new',
-    en: 'as in etcd; existing leaves an empty directory empty, for a new member that joins a running cluster',
+    en: 'as in etcd; with `existing`, an empty directory stays empty, for a new member that joins a running cluster',
     zh: '与 etcd 的同名参数相同；existing：空目录保持为空，用于加入运行中集群的新成员',
   }),
   ...memberFlags,

@@ -15,7 +15,7 @@ export async function explainByBucket(error: EtcdOpsError, options: CallOptions)
   if (storageProvider === 'Local' || cluster === undefined || fromFile !== undefined) return error;
   let explained = error;
   try {
-    // The command has already closed its store, so it is opened again. This extra cost arises only after an error.
+    // The command has already closed its store, so it is opened again. The delay is acceptable, because this code runs only after an error.
     const { openChosenStore } = await import('../store/chosen-store.ts');
     await using store = await openChosenStore(options as ChosenStoreOptions);
     if (readsVersions) explained = (await explainByVersions(error, { store, cluster })) as EtcdOpsError;
@@ -27,8 +27,8 @@ export async function explainByBucket(error: EtcdOpsError, options: CallOptions)
 }
 
 /**
- * Returns whether a wrong cluster name could explain NO_BACKUP. The name is right if object versions show deleted backups, or if a copy
- * destination was found under it.
+ * Returns whether a wrong cluster name could be the cause of the error NO_BACKUP. The name is correct if the bucket's object versions show
+ * deleted backups of that name, or if a secondary store was found for that name.
  */
 function mayBeMisnamed(error: EtcdOpsError, { destination }: CallOptions): boolean {
   return error.code === 'NO_BACKUP' && error.facts['versions'] !== 'changed' && destination === undefined;

@@ -1,11 +1,12 @@
 /**
- * Adds context from the call to a command's error: the settings, their sources, and the resources that the command uses. For example, the
- * core reports that it found no backup, but not that the directory is missing, or that it contains a repository with a similar name.
+ * Adds context to a command's error, using the command's settings, their sources, and the resources that the command uses. For example, the
+ * core package reports only that it found no backup. This module adds that the directory is missing, or that it contains a repository with
+ * a similar name.
  *
  * 1. The store that the settings name, and the key that `init` saved, are checked for a likely cause.
  * 2. Notes about the saved settings are appended to the remedy (`remedy-notes.ts`).
  * 3. If a path exists only for the services of a fleet, the remedy is replaced (`fleet-paths.ts`).
- * 4. The flags of the call are added to the suggested commands (`suggested-commands.ts`).
+ * 4. The flags of the failed command are added to the suggested commands (`suggested-commands.ts`).
  *
  * If the search for an explanation fails, the original error is reported unchanged.
  */

@@ -24,7 +24,8 @@ const PATH_GROUPS = [
 export async function explainByFleet(error: EtcdOpsError, call: FailedCall, host: Host): Promise<EtcdOpsError> {
   const { options, target } = call;
   if (error.code.startsWith('BUS_')) return error;
-  // The fleet's restorer ran this command, so the path is missing there, and a local copy would not help.
+  // If the fleet's restorer service ran this command, the path is missing on the host of that service. A copy on this machine would not
+  // help.
   if (usesOfCall(call).fleet === 'runs-command') return error;
   const named = describeError(error).match(/(?<=^|[\s'"])\/[^\s'":,;]+/g) ?? [];
   if (named.every((path) => existsSync(path))) return error;
@@ -55,7 +56,7 @@ export function explainFleetPaths(
   const flags = absent.map((key) => `--${flagName(key)}`);
   const paths = absent.map(pathOf);
   return EtcdOpsError.relayed(error.code, {
-    // Whether the cluster has backups is not known here.
+    // The message must not say that there are no backups, because they may exist where the services run.
     message: absent.includes('bucket')
       ? { en: 'The backups are not on this machine', zh: '备份不在本机上' }
       : error.message,

@@ -7,17 +7,17 @@ import { withoutSecrets } from '../options/hide-secrets.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 
 /**
- * Makes the commands that an error's remedy suggests ready to paste, by adding the connection flags of the call that failed. For example,
- * `etcd-ops list` becomes `etcd-ops list --bucket /backups`.
+ * Makes the commands that an error's remedy suggests ready to paste, by adding the connection flags of the command that failed. For
+ * example, `etcd-ops list` becomes `etcd-ops list --bucket /backups`.
  */
 export function completeSuggestedCommands(error: EtcdOpsError, { command, args }: Call): EtcdOpsError {
   if (!readsConfigFile(command)) return error;
   const given = failureTexts(error).remedy;
   const remedy = { ...failureTexts(error, TERMINAL).remedy };
   const { code, message, facts, cause, retriable } = error;
-  // LOSS_OPEN means that etcd lost data that an earlier timeline of the backups still has. Suggest the same call for that timeline, unless
-  // the call contains a secret (`withoutSecrets` returns undefined if it has none). If two hosts have diverged histories, nothing is
-  // suggested, because only the user can choose between them.
+  // LOSS_OPEN means that etcd lost data that an earlier timeline of the backups still has. Suggest the same command line for that timeline,
+  // unless the command line contains a secret (`withoutSecrets` returns undefined if it has none). If two hosts have diverged histories,
+  // nothing is suggested, because only the user can choose between them.
   if (code === 'LOSS_OPEN' && facts['rival'] === undefined && withoutSecrets(args, command) === undefined) {
     const again = shellLine(['etcd-ops', command.name, ...args, '--timeline', String(facts['timeline'])]);
     remedy.en += ` To get the lost data back: \`${again}\`.`;

@@ -4,7 +4,7 @@ interface FailureReportTexts {
   readonly why: (text: string) => string;
   readonly remedy: (text: string) => string;
   readonly remedyInList: (text: string) => string;
-  /** Formats the original English message, which follows a translation because it has more details and is the text to search for. */
+  /** Formats the original English message. It is printed after a translation, because it has more details and users can search for it. */
   readonly original: (text: string) => string[];
   readonly end: (code: string, exitCode: number) => string;
   readonly step: (message: string) => string;

@@ -14,7 +14,7 @@ import { isCancelBySignal } from '../output/cancel-on-signal.ts';
 import { FAILURE_TEXTS } from './failure-texts.ts';
 
 const UNEXPECTED_EXIT_CODE = 1;
-/** Programs read the fields of a JSON document, so these do not change with the user's language. */
+/** The language of errors in JSON. It does not follow the user's language, because programs read these fields. */
 const DOCUMENT_LANGUAGE: Language = 'en';
 
 export interface FailureAudience {
@@ -27,7 +27,7 @@ export interface FailureAudience {
 export interface FailureDocument extends FailureDescription {
   code: string;
   exitCode: number;
-  /** Whether the same call may succeed later without any change by the user. */
+  /** Whether the same command may succeed later without any change by the user. */
   retriable: boolean;
   /** The mistakes in a command line or configuration file. */
   problems?: { message: string; remedy: string }[];
@@ -79,7 +79,8 @@ export function reportFailure(
 }
 
 /**
- * Returns whether the error code's general cause should be omitted. If a search found no deletion, it would wrongly suggest lost backups.
+ * Returns whether the error code's general cause should be omitted. For example, when a search finds no deletion, the general cause would
+ * wrongly suggest that backups are lost.
  */
 function explainsItself({ code, facts }: EtcdOpsError): boolean {
   return ['USAGE', 'CONFIG_INVALID', 'NOTHING_TO_DO'].includes(code) || facts['deletions'] === 0;

@@ -6,7 +6,10 @@ import { TERMINAL } from '../output/reach-flags.ts';
 
 type KeyOptions = IdentityOptions & SavedOptions & { config?: string };
 
-/** Makes a decryption error ask for the recovery key. A user of `init` has the recovery key, but not the daemon's key file. */
+/**
+ * Extends the remedy of a decryption error with the advice to pass the recovery key. After `init`, that is the key that the user has; the
+ * daemon's key file stays on the hosts.
+ */
 export function withRecoveryKey(error: EtcdOpsError, options: KeyOptions): EtcdOpsError {
   if (error.facts['encryptedTo'] === undefined || !hasSavedKey(options)) return error;
   const { code, message, facts, cause } = error;

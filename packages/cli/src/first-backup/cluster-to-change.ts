@@ -34,7 +34,8 @@ export interface ClusterToChange<Options> extends AsyncDisposable {
 /**
  * Returns the configuration of a cluster that a command is about to back up and then change, as `recover` and `members remove` do. This
  * safety backup must match the daemon's backups, so its settings come from the fleet (--nats) or from the record in the repository, and
- * flags override them. The record could be forged, so it decides neither the encryption recipients nor which server receives a password.
+ * flags override them. The record could be forged, so it is not trusted to select the encryption recipients or the server that receives a
+ * password.
  * @throws EtcdOpsError of the store or of NATS, USAGE, CONFIG_INVALID.
  */
 export async function clusterToChange<Options extends ClusterOptions>(
@@ -62,7 +63,8 @@ export async function clusterToChange<Options extends ClusterOptions>(
     timeouts: {
       ...stored?.timeouts,
       connectMs: options.etcdConnectionTimeout,
-      // A flag that is not given has its default value, which may be shorter than the timeout that was configured for a large database.
+      // Use the longer timeout. If the flag is not given, its default may be shorter than the timeout that was configured for a large
+      // database.
       snapshotMs: Math.max(options.etcdSnapshotTimeout, stored?.timeouts.snapshotMs ?? 0),
       defragMs: Math.max(options.etcdDefragTimeout, stored?.timeouts.defragMs ?? 0),
     },
@@ -107,7 +109,7 @@ async function readManagedSpec(options: ClusterOptions): Promise<ClusterSpec> {
   return (await readFleetSpec(bus, options.clusterName)).spec;
 }
 
-/** Opens the store for one read. It honours --store-as-of, because the record may have been forged after that time. */
+/** Opens the store for one read. It honours --store-as-of, because the cluster's recorded settings may have been forged after that time. */
 async function withStore<Result>(
   place: ClusterSpec['store'],
   options: AsOfOptions,

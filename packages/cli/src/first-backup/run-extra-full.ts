@@ -114,8 +114,8 @@ async function askFleet(
 }
 
 /**
- * Rejects an etcd that is not the backed-up cluster. The repository was found automatically, and the snapshot would become its newest
- * state.
+ * Refuses to back up an etcd that is not the cluster of the repository. The repository was selected automatically, and a snapshot of
+ * another cluster would become its newest backup.
  */
 async function requireOwnEtcd(store: ObjectStore, options: ExtraFullOptions): Promise<void> {
   const { endpoints, clusterName } = options;

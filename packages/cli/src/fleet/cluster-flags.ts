@@ -15,7 +15,7 @@ const { etcdPassword: _, ...reachFlags } = etcdFlags;
 
 /**
  * Flags whose defaults for a fleet differ from those of `snapshot`. They equal the defaults of a clusters file, so that a cluster gets the
- * same settings either way.
+ * same settings whether it is added with flags or from a file.
  */
 const fleetFlags = {
   etcdConnectionTimeout: duration({ ...etcdFlags.etcdConnectionTimeout, ...fieldWithDefault('timeouts.connectMs') }),
@@ -51,7 +51,7 @@ export const clusterFlags = {
   }),
   revision: count({
     value: 'revision',
-    en: 'edit, remove: proceed only if the configuration still has this revision, which show prints',
+    en: 'edit, remove: proceed only if the configuration still has this revision, which `cluster show` prints',
     zh: 'edit、remove：仅当集群配置仍为该版本（见 show）时执行',
     notInFile: true,
   }),

@@ -24,7 +24,7 @@ export const fleetFlags = {
   encryptionRecipients: {
     ...packingFlags.encryptionRecipients,
     lineOnly: true,
-    en: 'your public keys; each cluster is encrypted to those of them that its saved configuration lists, or to all if it lists none of them',
+    en: 'your public keys; a cluster uses the keys that are also in its saved configuration, or all of your keys if none is',
     zh: '你的公钥：每个集群加密给其记录中列出的那些；若均未列出，则加密给全部',
   },
   ...storeFlags,

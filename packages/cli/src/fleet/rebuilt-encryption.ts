@@ -5,8 +5,8 @@ import { ignoredRecipients, recipientsInUse } from '../store/confirm-recipients.
 
 /**
  * Restricts the encryption recipients of a cluster that `fleet rebuild` registers. If the user has given public keys (`named`), the cluster
- * gets those that its saved configuration lists, or else all of them. Otherwise the saved recipients can only be compared with those of the
- * newest full snapshot.
+ * uses the given keys that are also in its saved configuration, or all given keys if none is. Without given keys, the saved recipients are
+ * only compared with the recipients of the newest full snapshot.
  */
 export async function withCheckedRecipients(
   store: ObjectStore,

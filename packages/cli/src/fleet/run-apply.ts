@@ -59,8 +59,8 @@ export async function runApply(options: ApplyOptions): Promise<void> {
   if (options.check && options.plan) throw new UsageError([CHECK_OR_PLAN]);
   try {
     const { config, prune, preset, unattended } = options;
-    // An empty list of clusters only creates the streams. With --prune it is refused, because it would stop all backups, which is probably
-    // a mistake.
+    // An empty list of clusters only creates the streams. With --prune, an empty list would stop all backups. That is probably a mistake,
+    // so it is refused.
     const read = () => readFleetFile(config, { mayBeEmpty: !prune, preset, refusesPlaceholder: unattended });
     if (options.check) await reportCheck(await read(), options.output);
     else if (options.whenEmpty && !options.plan) await applyWhenEmpty(options, read);
@@ -102,7 +102,7 @@ async function applyWhenEmpty(options: ApplyOptions, read: () => Promise<Fleet>)
   const setUp = async (added: readonly ClusterSpec[]): Promise<void> => {
     const fleet = await read();
     const further = added.filter(({ name }) => !fleet.clusters.some((one) => one.name === name));
-    // `keepFleet` retries after a failure, and can be stopped between attempts, so this call does not wait.
+    // This call gets no waiting time of its own. `keepFleet` already retries after a failure, and can be stopped between attempts.
     await applyFile({ ...options, wait: 0 }, { ...fleet, clusters: [...fleet.clusters, ...further] });
     say({
       en: 'NATS had no data for this fleet, so the file was applied.',

@@ -4,7 +4,7 @@ import { type HelpOptions, page, table } from './render-help.ts';
 import { TEXTS } from './texts.ts';
 import { TOPIC_NAMES, TOPIC_SUMMARIES } from './topic-list.ts';
 
-/** The commands that most people need, by the job that they do. */
+/** The commands that most people need, grouped by task. */
 const FIRST_PAGE: readonly (LocalizedText & { readonly commands: readonly string[] })[] = [
   { en: 'Get started', zh: '开始使用', commands: ['demo', 'init', 'snapshot'] },
   { en: 'Take, show and remove backups', zh: '创建、查看与删除备份', commands: ['backup', 'list', 'gc'] },
@@ -76,7 +76,7 @@ function usageLine({ language }: HelpOptions): string {
   return `${TEXTS.usage[language]}etcd-ops ${TEXTS.command[language]} ${TEXTS.flags[language]}`;
 }
 
-/** Starts the right column of all groups at the same position. */
+/** Renders groups of two-column rows, so that the right column starts at the same position in all groups. */
 function alignedGroups(groups: readonly { heading: string; rows: TwoColumnRow[] }[], width: number): string[][] {
   const leftMax = Math.max(...groups.flatMap(({ rows }) => rows.map(({ left }) => left.length)));
   return groups.map(({ heading, rows }) => {

@@ -15,7 +15,7 @@ import { TEXTS } from './texts.ts';
 import { topicsFor } from './topic-list.ts';
 
 const EXAMPLES_MAX = 3;
-/** The actions that a flag applies to, at the start of its text: `member, quorum: `. */
+/** Matches the list of actions at the start of a flag's description, such as `member, quorum: `. */
 const ACTIONS_OF_FLAG = /^([\w-]+(?:(?:, |、)[\w-]+)*)(?:: |：)/;
 
 /** Renders the page of `etcd-ops recover --help`, or that of `etcd-ops recover space --help` if the command has this action. */

@@ -6,7 +6,7 @@ import type { Topic } from './topic-list.ts';
 const { defragSchedule, defragWindow, defragThreshold, etcdKeepHistory, etcdKeepRevisions, proofSchedule, timezone } =
   scheduleFlags;
 
-/** The help topics that list the steps of tasks that have no single command. */
+/** The help topics for tasks that no single command performs. Each topic lists the steps of its tasks. */
 export const TASK_TOPICS = {
   changes: {
     text: {
@@ -51,7 +51,7 @@ export const TASK_TOPICS = {
       },
       {
         command: 'hosts',
-        en: 'To add a host, run the `init` command that the first host printed. After you remove a host, run `etcd-ops snapshot --retire-standby HOST` on one of the remaining hosts.',
+        en: 'To add a host, run the command that `init` printed on the first host. After you remove a host, run `etcd-ops snapshot --retire-standby HOST` on one of the remaining hosts.',
         zh: '增减主机：在新主机上运行第一台主机输出的 `init` 命令。某台主机撤除后，在另一台上运行 `etcd-ops snapshot --retire-standby HOST`。',
       },
       {
@@ -257,7 +257,7 @@ export const TASK_TOPICS = {
   },
   erasure: {
     text: {
-      en: 'To erase a value, such as a leaked secret or personal data under the GDPR, you must delete all backups from before the value was deleted in etcd. Afterwards, no earlier point in time can be restored.',
+      en: 'To erase a value, such as a leaked secret or personal data under the GDPR, first delete the value in etcd. Then delete all backups that were taken before that deletion. Afterwards, no earlier point in time can be restored.',
       zh: '要清除某个值（如泄露的机密，或 GDPR 要求删除的个人数据），必须删除该值在 etcd 中被删除之前的全部备份。此后无法再恢复到更早的时间点。',
     },
     forms: [

@@ -3,7 +3,7 @@ import type { Command, Example, Flags } from '../options/define-command.ts';
 
 export interface Topic {
   readonly text: LocalizedText;
-  /** Values as they are typed, each with its meaning, or tasks with their steps. */
+  /** The entries of the topic's table. An entry is either an example value with its meaning, or a task with its steps. */
   readonly forms?: readonly Example[];
   readonly flags?: Flags;
 }

@@ -98,7 +98,7 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   notifications: {
     text: {
-      en: 'The daemon sends a notification when a problem of `status` begins and when it is resolved, including the command that fixes the problem. A daemon that has stopped cannot send anything, so also give it a heartbeat URL from Healthchecks or Uptime Kuma. Those services alert you when the heartbeats stop. `etcd-ops notify test` tests both the webhook and the heartbeat, and `etcd-ops help changes` shows how to add or remove them. `up` reads these settings from `notifications` in its file, and a fleet reads them from the environment variable ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
+      en: 'The daemon sends a notification when a problem that `status` reports begins, and again when it is resolved. The notification includes the command that fixes the problem. A daemon that has stopped cannot send anything, so also give it a heartbeat URL from Healthchecks or Uptime Kuma. Those services alert you when the heartbeats stop. `etcd-ops notify test` tests both the webhook and the heartbeat, and `etcd-ops help changes` shows how to add or remove them. `up` reads these settings from `notifications` in its file, and a fleet reads them from the environment variable ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
       zh: '`status` 中的每个问题在开始和结束时，守护进程都会发送通知，并附上处理命令。已停止的守护进程无法发送通知，因此请同时给出 Healthchecks 或 Uptime Kuma 的心跳地址：调用停止时它们会告警。`etcd-ops notify test` 可测试二者，添加或移除的方法见 `etcd-ops help changes`。`up` 从配置文件的 `notifications` 读取这些设置，多集群部署则从 ETCD_OPS_SCHEDULER_NOTIFICATIONS 读取。',
     },
     flags: notifyFlags,

@@ -69,7 +69,8 @@ const STEPS: Record<InitStep, Step> = {
     run: async (plan, context) => {
       const { service, draft, storeSpec: spec } = plan;
       await writeFiles(plan, context);
-      // A bucket with object lock may reject this record. The only consequence is a warning that the recipients have changed.
+      // A failure to record the key rotation is ignored, because a bucket with object lock may reject the write. The only consequence is a
+      // later warning that the encryption recipients have changed.
       if (plan.isRotation) await orError(() => recordRotation(plan.store, plan.name, draft));
       for (const [key, receipt] of plan.takeover ?? []) await writeReceipt(plan.store, key, receipt, context.signal);
       if (draft.has('sealedFiles')) {
@@ -154,8 +155,8 @@ export function dueSteps(plan: InitPlan): InitStep[] {
  * @throws CommandFailure; EtcdOpsError of the store, DISK_FAILED, HOST_FAILED.
  */
 export async function applyInit(plan: InitPlan, context: InitContext): Promise<void> {
-  // The daemon's proxy and CA settings have been in effect since planning began. They stay, because the copies of the CA files do not exist
-  // yet.
+  // The proxy and CA variables are not replaced. Planning has already applied the daemon's values, and the copies of the CA files that the
+  // service will use do not exist yet.
   const isReplaced = (name: string): boolean => isConnectionVariable(name) && !isNetworkVariable(name);
   using _variables = replaceVariables(daemonEnvironment(plan, context), isReplaced);
   // The store is reopened, because the instance from planning still uses the credentials of this shell.
@@ -170,7 +171,7 @@ export async function applyInit(plan: InitPlan, context: InitContext): Promise<v
 
 /** Takes a backup, and retries while the repository is in use. Hosts that are set up in parallel can only back up one at a time. */
 async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<void> {
-  // The recipients are passed explicitly, because the store still records the recipients that this run replaces.
+  // The encryption recipients are passed explicitly, because the store still records the old recipients that this run of `init` replaces.
   const recipients =
     plan.draft.values.get('encryptionRecipients')?.flatMap((one) => ['--encryption-recipients', one]) ?? [];
   for (let tries = 1; ; tries++) {

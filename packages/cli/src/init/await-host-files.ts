@@ -6,12 +6,13 @@ import { serviceFailure } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
 
 const POLL_MS = 2_000;
-/** The daemon checks for new files every 30 seconds. */
+/** How long to wait for the upload. The daemon checks for new files every 30 seconds. */
 const TIMEOUT_MS = 120_000;
 
 /**
  * Waits until the daemon has uploaded the current control-plane files of this host (certificates, keys and manifests). `sealedFiles` is the
- * local encrypted archive of them. The newest full snapshot has one version of that archive per host, and a version is a timestamp.
+ * local encrypted archive of them. The store keeps one such archive per host with the newest full snapshot. A timestamp identifies the
+ * version of an archive.
  */
 export async function awaitHostFiles({ draft, store, name }: InitPlan, { signal }: InitContext): Promise<void> {
   const host = draft.get('filesHost') ?? hostname();

@@ -102,7 +102,8 @@ export class LastingFailure {
 }
 
 function lastingMs(code: string): number {
-  // A daemon that may be running on a cloned host first waits for the original host to boot, and only then becomes active.
+  // Allow more time for this error. A daemon that may be running on a cloned host waits for the original host to boot before it becomes
+  // active.
   if (code === 'REPOSITORY_IN_USE') return ORIGINAL_BOOT_MS + LASTING_MS.final;
   const isFinal = Object.hasOwn(ERROR_CODES, code) && !ERROR_CODES[code as ErrorCode].retriable;
   return LASTING_MS[isFinal ? 'final' : 'retriable'];

@@ -45,7 +45,7 @@ const NON_KUBERNETES_RUNTIMES = new Set(['unit', 'process', 'container', 'none']
  */
 export async function chooseCluster(context: InitContext, reached: ReachedStore): Promise<ChosenCluster> {
   const { given, draft, ask, warnings } = context;
-  // `init` writes the setting `standby` on every host, so an existing file that has it belongs to a host.
+  // Infer the role from the existing configuration file. `init` writes the setting `standby` on every host, but never on a workstation.
   const role = given.role ?? (draft.earlier.has('standby') || given.installService ? 'host' : undefined);
   const named = draft.get('clusterName');
   const hasBackups = reached.clusters.some(({ cluster }) => named === undefined || cluster === named);
@@ -82,7 +82,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const isKubernetes = !NON_KUBERNETES_RUNTIMES.has(runtime);
   const name = named ?? (await chooseName(context, reached, etcd)) ?? (isKubernetes ? 'kubernetes' : 'etcd');
   const stored = reached.clusters.find(({ cluster }) => cluster === name);
-  // A restore may have changed the cluster id. The user confirms that with --overwrite.
+  // Check that the backups belong to this etcd. A restore may have changed the cluster id, so --overwrite skips the check.
   if (stored !== undefined && !given.overwrite && !(await checkBackupsMatch(reached, name, etcd))) {
     throw otherCluster(name);
   }
@@ -152,7 +152,8 @@ async function checkBackupsMatch(
   );
   const newest = newestFullOf(await readInventory(store, name));
   const recorded = newest?.manifest ?? (await readClusterRecord(store, name));
-  // A recovery gives the cluster a new id, and the record of the lost daemon stays valid for a few minutes afterwards.
+  // Accept an etcd that was recovered from these backups, although the recovery gave it a new cluster id. This check comes first, because
+  // the lost daemon still appears to be active for a few minutes afterwards.
   const recovered = await readRecoveredIds();
   if (recovered?.to === clusterId && recovered.from?.toString(16) === recorded?.clusterId) {
     return true;

@@ -77,11 +77,11 @@ async function askWhich(
     },
     runsOnHostToo ? [outside, ...labels] : labels,
   );
-  // A non-interactive call gets no answer, and then prefers the etcd that runs directly on the host.
+  // Without a terminal there is no answer. In that case, the etcd that runs directly on the host is preferred.
   if (answer !== undefined || runsOnHostToo) {
     return containers.find((container) => labelOf(container) === answer);
   }
-  // Scripts rely on this default: the container that serves the endpoint which was detected on the host.
+  // The default is the container that serves the endpoint detected on the host. Scripts rely on this default.
   const defaultEndpoint = client?.endpoints[0];
   const served = containers.find((one) =>
     one.client?.endpoints.some((url) => addressOf(url) === addressOf(defaultEndpoint ?? '')),
@@ -108,7 +108,8 @@ async function askWhich(
 /** Returns whether all containers are members of one etcd cluster, judging by their --initial-cluster. */
 function isOneCluster(containers: readonly EtcdContainer[]): boolean {
   const members = containers[0]?.initialCluster ?? '';
-  // Two copies of one Compose project have the same member list, but together they have more containers than the list has members.
+  // Also compare the counts. Two copies of one Compose project have the same member list, but together they have more containers than the
+  // list has members.
   return members.split(',').length >= containers.length && containers.every((one) => one.initialCluster === members);
 }
 

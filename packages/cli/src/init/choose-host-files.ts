@@ -27,11 +27,11 @@ const REMEDIES = {
     zh: '没有它们，加密的 Secret 会随主机一起丢失。请自行保存副本，或在每台主机上运行 `sudo etcd-ops init --control-plane-files`。',
   },
   elsewhere: {
-    en: "No manifest or systemd unit of an API server was found on this host. Keep a copy of the files, or run `sudo etcd-ops init --role host --control-plane-files` with --endpoints on the API server's host.",
+    en: "No manifest or systemd unit of an API server was found on this host. Keep your own copy of the control-plane files, or run `sudo etcd-ops init --role host --control-plane-files` with --endpoints on the API server's host.",
     zh: '本机未找到 API server 的清单或 unit。请自行保存副本，或在它的主机上带 --endpoints 运行 `sudo etcd-ops init --role host --control-plane-files`。',
   },
   noKey: {
-    en: 'These files must be encrypted with a recovery key that no daemon has. Run init again with --control-plane-files, and pass the public part of that key in --files-recipients.',
+    en: 'These files must be encrypted with a recovery key that no daemon has. Run init again with --control-plane-files, and pass the public key of the recovery key in --files-recipients.',
     zh: '它们需要一把任何守护进程都不持有的恢复密钥。请带上 --control-plane-files，并用 --files-recipients 给出其公钥，再次运行 init。',
   },
 };
@@ -54,7 +54,7 @@ export async function chooseHostFiles(
   const { given, draft, ask, environment, warnings } = context;
   const { controlPlaneFiles: configured, withFiles = [], filesExclude = [] } = await draft.options();
   const chosen = given.controlPlaneFiles ?? (draft.has('controlPlaneFiles') ? configured : undefined);
-  // A user who backs up files with --with-files has made a choice already.
+  // Do not ask a user who already backs up files with --with-files.
   if (chosen === undefined && (isKubernetes !== true || withFiles.length > 0)) {
     return [];
   }
@@ -110,8 +110,8 @@ export function planSealedFiles(draft: SettingsDraft): void {
 }
 
 /**
- * Returns the public keys with which the files are encrypted. These are the user's --files-recipients, or else the recovery keys, which are
- * the recipients of the backups whose private keys no daemon has.
+ * Returns the public keys with which the files are encrypted. These are the user's --files-recipients, or else the recovery keys. A
+ * recovery key is a recipient of the backups whose private key no daemon has.
  */
 async function chooseRecipients(
   { given, draft }: InitContext,

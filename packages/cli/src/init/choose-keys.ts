@@ -34,7 +34,7 @@ const WHICH_KEY = {
 };
 
 const KEY_IS_KEPT = {
-  en: 'The bucket has no daemon key that can decrypt the backups, so the key that you provided is saved on this machine.',
+  en: 'The bucket contains no encryption key of a daemon that can decrypt the backups, so the key that you provided is saved on this machine.',
   zh: 'bucket 中没有能解密备份的守护进程密钥，因此本机会保存你给出的密钥。',
 };
 
@@ -119,7 +119,8 @@ export async function obtainKey(
 
   adoptExistingKey(draft);
   const own = await identitiesOf(await draft.options());
-  // The newest backup may come from a host that could not confirm this host's key, but that encrypts to the same recovery key.
+  // The newest backup may come from a host that could not verify this host's key, and so did not encrypt to it. That backup is accepted if
+  // it is encrypted to the same recovery key.
   const ownError =
     own &&
     (await checkKey(
@@ -170,7 +171,10 @@ export async function obtainKey(
   return secrets;
 }
 
-/** Warns and returns true if this host's key cannot decrypt the newest backup. That happens if another host could not confirm the key. */
+/**
+ * Warns and returns true if this host's key cannot decrypt the newest backup. That happens if another host could not verify this host's
+ * key, and so did not encrypt to it.
+ */
 export async function warnIfLockedOut(
   { draft, warnings }: InitContext,
   store: ObjectStore,
@@ -199,7 +203,10 @@ function warnOfMissingKey({ warnings }: InitContext): void {
   });
 }
 
-/** Returns the encryption settings from before a misconfigured daemon turned encryption off, so that a new host still encrypts. */
+/**
+ * Returns the earlier encryption settings of a repository in which a misconfigured daemon has turned encryption off. A new host uses them,
+ * so that it still encrypts.
+ */
 async function readDroppedEncryption(
   { given, draft }: InitContext,
   store: ObjectStore,
@@ -218,7 +225,7 @@ function unfinishedSetUp(cluster: string): EtcdOpsError {
       zh: `另一次 init 已为 ${cluster} 选定密钥，但尚未上传任何备份`,
     },
     remedy: {
-      en: `Finish init on the host where it was started, or pass its recovery key with --identity-file. If both are lost, delete ${clusterRecordKey(cluster)} from the bucket.`,
+      en: `Finish init on the host where it was started, or pass its recovery key with --identity-file. If that host and the recovery key are both lost, delete ${clusterRecordKey(cluster)} from the bucket.`,
       zh: `请在那台主机上完成 init，或用 --identity-file 给出它的恢复密钥。若两者均已丢失，请从 bucket 中删除 ${clusterRecordKey(cluster)}。`,
     },
   });
@@ -248,7 +255,8 @@ async function obtainFromUser(
 }
 
 /**
- * Returns an error unless the keys decrypt the newest backup, the backup is encrypted to all `accepted` recipients, or no backup exists.
+ * Checks that the keys can decrypt the newest backup, and returns an error if they cannot. There is no error if no backup exists, or if the
+ * backup is encrypted to all `accepted` recipients.
  */
 async function findDecryptionError(
   store: ObjectStore,

@@ -87,8 +87,8 @@ export async function chooseOffsite(
 }
 
 /**
- * Saves the connection settings of a new off-site store from this shell, or prompts for them. Returns false if it gets no credentials of
- * its own.
+ * Saves the connection settings of a new off-site store from this shell, or prompts for them. Returns false if no separate credentials were
+ * found for the off-site store.
  */
 async function chooseConnection(
   context: InitContext,
@@ -116,8 +116,8 @@ async function chooseConnection(
     return true;
   }
   if (isHost && !isShared) await askForServer(context, place.provider, 'offsite');
-  // A script cannot be prompted. In this shell the SDK would also use the primary store's environment variables for the off-site store, but
-  // the daemon does not get them, so those credentials are saved.
+  // A script cannot be prompted for credentials. In this shell, the SDK would use the primary store's environment variables for the
+  // off-site store too. The daemon does not get those variables, so their values are saved as the off-site store's credentials.
   const usesSameKeys = isHost && context.ask === NON_INTERACTIVE && (hasOwnKeys || !isShared);
   const source = usesSameKeys ? ofShell : found;
   if (source?.keys !== undefined && !source.isTemporary) {

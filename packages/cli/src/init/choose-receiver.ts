@@ -111,7 +111,10 @@ function missingReceiver(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsErr
   });
 }
 
-/** Validates the URLs early. Later checks read them from temporary files, whose names in an error would mean nothing to the user. */
+/**
+ * Validates the URLs early. Later checks read them from temporary files, and an error that names such a file would mean nothing to the
+ * user.
+ */
 function checkUnsavedUrls(draft: SettingsDraft): void {
   for (const key of ['notifyUrl', 'heartbeatUrl'] as const) {
     const text = draft.secrets.get(draft.get(`${key}File`) ?? '');

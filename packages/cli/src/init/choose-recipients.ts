@@ -17,7 +17,8 @@ export async function readOwnRecipients(draft: SettingsDraft): Promise<readonly 
 }
 
 /**
- * Sets the recipients of a host that joins existing backups. The host's own settings take precedence, and `confirmed` is the fallback.
+ * Sets the encryption recipients of a host that joins existing backups. The recipients in the host's settings are used if there are any.
+ * Otherwise `confirmed` is used, the recipients from the bucket that could be verified.
  * @throws EtcdOpsError USAGE if no recipient remains, or if the host's settings are missing a confirmed recipient.
  */
 export async function chooseRecipients(
@@ -39,7 +40,8 @@ export async function chooseRecipients(
   } else if (!draft.has('encryptionRecipientsFile')) {
     const missing = confirmed.filter((one) => recorded.includes(one) && !recipients.includes(one));
     const lockedOut = missing.filter((one) => !held.includes(one));
-    // If the shared secrets have no MAC, the confirmed list is missing the first host's key, and that host must keep its key.
+    // If the shared secrets are not authenticated (they have no MAC), the list `confirmed` does not include the first host's key. That host
+    // must still keep its key.
     const isOutdated = (options.isAuthentic === true ? missing : lockedOut).length > 0;
     if (isOutdated && given.overwrite) recipients = [...confirmed];
     else if (lockedOut.length > 0) throw lacksRecipients(lockedOut);
@@ -56,7 +58,10 @@ function noRecipient(cluster: string): EtcdOpsError {
   return missingAnswer(message, '--identity-file');
 }
 
-/** Returns the error for missing recipients. After a failover, the recovery key might not decrypt this host's backups. */
+/**
+ * Returns the error for a host that would not encrypt to all recipients of the active host. After a failover, the recovery key might then
+ * not decrypt this host's backups.
+ */
 function lacksRecipients(missing: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {

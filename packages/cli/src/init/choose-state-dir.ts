@@ -49,7 +49,8 @@ export async function chooseStateDir(
   const options = await draft.options();
   const ofUser = join(environment['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'etcd-ops');
   if (storeSpec.provider !== 'Local') {
-    // For a remote store, the default depends on the working directory, which is constant only for the service.
+    // For a remote store, the default state directory depends on the working directory. Only the service has a fixed working directory, so
+    // without the service the path is saved.
     if (service === undefined && etcd !== undefined) draft.set('stateDir', stateDirectory(options, ofUser));
     return undefined;
   }

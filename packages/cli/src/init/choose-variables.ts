@@ -15,9 +15,9 @@ const SWITCHES = [
 ];
 
 /**
- * Adds the environment variables of this shell that the daemon needs to the draft. They may be the user's personal settings, so they are
- * treated like credentials: an existing service gets none of them from a call that changes other settings, and a saved value is replaced
- * only with --overwrite.
+ * Adds the environment variables of this shell that the daemon needs to the planned settings. They may be the user's personal settings, so
+ * they are treated like credentials. They are not added to an existing service if the same run of `init` changes other settings, and a
+ * saved value is replaced only with --overwrite.
  */
 export function chooseVariables(context: InitContext): void {
   const { given, draft, environment, unitEnvironment = {} } = context;
@@ -25,7 +25,7 @@ export function chooseVariables(context: InitContext): void {
   const isNew = (name: string): boolean => valueOf(name, unitEnvironment) === undefined;
   const differing = [...readShellVariables(environment)].filter(([name, value]) => {
     const saved = valueOf(name, unitEnvironment);
-    // The service may have a copy of a CA file.
+    // CA files are compared by content, because the service may use a copy at another path.
     return saved === undefined || (CA_VARIABLES.includes(name) ? textOf(saved) !== textOf(value) : saved !== value);
   });
   for (const [name, value] of differing) {
@@ -44,8 +44,8 @@ export function chooseVariables(context: InitContext): void {
 }
 
 /**
- * Saves the shell's region variables for a store without a saved region. A custom endpoint may reject the shell's region, so it is not
- * saved as a setting, but the store's client still falls back to these environment variables.
+ * Saves the shell's region variables for a store without a saved region. The region is not saved as a setting, because a custom endpoint
+ * may reject it. As an environment variable, it is only a fallback for the store's client.
  */
 export function chooseRegionVariables(context: InitContext, stores: readonly (StoreSpec | undefined)[]): void {
   const { draft, environment, unitEnvironment = {} } = context;
@@ -61,7 +61,10 @@ export function chooseRegionVariables(context: InitContext, stores: readonly (St
   }
 }
 
-/** Returns the other settings that this call changes. The first setup of the service has no earlier state to protect, so it has none. */
+/**
+ * Returns the other settings that this run of `init` changes. The list is empty at the first setup of the service, because there are no
+ * earlier settings to protect.
+ */
 function findOtherChanges(context: InitContext): string[] {
   return context.unitEnvironment?.['ETCD_OPS_CONFIG'] ? findUnrelatedChanges(context, 'store') : [];
 }

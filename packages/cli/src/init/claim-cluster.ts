@@ -50,10 +50,12 @@ export async function claimCluster(plan: InitPlan, context: InitContext): Promis
   const outcome = await createRecord(plan, body, signal);
   if (store.capabilities.conditionalPut && outcome === 'created') return;
   if (!store.capabilities.conditionalPut) await systemClock.sleep(SETTLE_MS, signal);
-  // A retried put reports a conflict with its own first attempt, so the content decides who has won.
+  // Read the record back to learn which host created it. A conflict error is not conclusive, because a retried write can conflict with its
+  // own first attempt.
   const winner = await readClusterRecord(store, cluster, { signal });
   if (isDeepStrictEqual(winner, decodeClusterRecord(body))) return;
-  // If the hosts share a directory, the winner may have adopted this host's recovery key file. That file must then be kept.
+  // If the hosts share a directory, the host that created the record may have adopted this host's recovery key file. That file must then be
+  // kept.
   const theirs = parseRecordedSpec(winner?.spec)?.encryption?.recipients ?? [];
   const isUsed = spec.encryption?.recipients?.some((one) => theirs.includes(one)) === true;
   if (recoveryKey?.text !== undefined && !isUsed) await rm(recoveryKey.path, { force: true });

@@ -24,7 +24,8 @@ import type { ReachedStore } from './reach-store.ts';
 import { missingAnswer } from './questions.ts';
 
 /**
- * A running daemon renews the copy receipt (the record of its last copy) every five minutes, so after this time it has missed two renewals.
+ * The age at which a copy receipt (the record of the last off-site copy) counts as abandoned. A running daemon renews the receipt every
+ * five minutes, so this age means two missed renewals.
  */
 const ABANDONED_MS = 11 * 60_000;
 
@@ -34,8 +35,8 @@ interface OffsitePlan extends ChosenCluster, ReachedStore {
 
 /**
  * Prevents a recovery drill from writing to production's off-site copy, whether the drill uses that copy as its primary or its off-site
- * store. Returns the copy receipts that a host must write to take the copy over when it replaces production, by their object keys in the
- * primary store.
+ * store. If this host replaces production, it must write copy receipts (records of the last copy) to take over the off-site copy. Returns
+ * those receipts, keyed by their object keys in the primary store.
  * @throws EtcdOpsError REPOSITORY_IN_USE, STORE_EXISTS, or an error of either store.
  */
 export async function planTakeover(
@@ -70,7 +71,8 @@ export async function planTakeover(
     await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
   } else if (!isMove || followsOther(found, ownHost)) throw hasOtherBackups(target, cluster);
   if (!followsOther(found, ownHost)) {
-    // A duplicate of the primary store also has the current receipt, until production makes its next copy.
+    // A matching receipt does not prove that this is production's primary store. A duplicate of that store has the same receipt until
+    // production makes its next copy.
     const isMoved = stored?.spec === undefined ? isMove : !isSamePlace(stored.spec.store, storeSpec);
     const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
     if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {
@@ -105,7 +107,7 @@ function requireAbandoned(
     Date.now() >= freeMs
       ? { en: '', zh: '' }
       : {
-          en: ` This is possible from ${free} on, or after you delete ${key} in the copy.`,
+          en: ` You can replace ${host} from ${free} on, or after you delete ${key} in the copy.`,
           zh: `这须等到 ${free} 之后，或先删除副本中的 ${key}。`,
         };
   throw new EtcdOpsError('REPOSITORY_IN_USE', {

@@ -20,7 +20,10 @@ export async function findBackups(spec: StoreSpec, cluster: string): Promise<boo
   });
 }
 
-/** Returns the access that would be lost if the `offered` credentials replaced the `saved` ones, or undefined if none would be lost. */
+/**
+ * Checks whether replacing the `saved` credentials with the `offered` ones would lose access to the store. Returns a description of the
+ * loss, or undefined.
+ */
 export async function findLostAccess(
   saved: StoreSpec,
   offered: StoreSpec,

@@ -1,10 +1,10 @@
 /**
- * The checks of `init` run with the daemon's environment variables. With the shell's variables, they could pass for a setup that cannot
- * work.
+ * Determines the daemon's environment variables, with which `init` runs its checks. With the shell's variables, the checks could pass even
+ * though the daemon cannot work.
  *
  * - A systemd service has its own environment variables, plus those that `choose-variables.ts` adds.
- * - A daemon that the user starts can have any environment. It is assumed to have this shell's, without settings, endpoints and access
- *   keys.
+ * - A daemon that the user starts can have any environment. It is assumed to have this shell's environment variables, except those for
+ *   etcd-ops settings, endpoints and access keys.
  */
 import type { StoreSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';

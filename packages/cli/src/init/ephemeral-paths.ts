@@ -4,7 +4,10 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { systemPath } from '../settings/service-folders.ts';
 import type { InitContext } from './init-context.ts';
 
-/** Only the etcd-ops image has this file. Other containers may be long-lived machines, such as kind nodes, so they get only a warning. */
+/**
+ * A file that exists only in the etcd-ops image. In other containers, `init` only warns about temporary paths, because those containers may
+ * be long-lived machines such as kind nodes.
+ */
 const IMAGE_MARKER = '/usr/local/bin/etcd-ops-ready';
 const CONTAINER_MARKERS = [IMAGE_MARKER, '/.dockerenv', '/run/.containerenv'];
 /** Matches temporary volumes: `docker run --rm` removes an anonymous volume, and an emptyDir is deleted with its pod. */

@@ -53,7 +53,10 @@ export async function findEtcd(context: InitContext, mayOnlyRead = false): Promi
   return facts;
 }
 
-/** Says where the address and the TLS files of etcd came from, because the etcd of this machine may have nothing to do with the backups. */
+/**
+ * Returns a note that says where the address and the TLS files of etcd came from. The user needs it because the etcd of this machine may
+ * have nothing to do with the backups.
+ */
 export function describeDetected({ way, client, container, etcd }: FoundEtcd): LocalizedText | undefined {
   if (client === undefined) return undefined;
   const source = `${way} ${container ?? etcd?.service.id.replace(/^\/proc\//, '') ?? ''}`.trim();

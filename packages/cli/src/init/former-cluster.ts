@@ -29,7 +29,7 @@ export function leaveFormerCluster(
   if (former === undefined || former === name) return;
   const flags: Record<string, unknown> = { ...given };
   const isGiven = (key: string): boolean =>
-    // The flags for keys are inputs of `createKeys`, and not copied into the draft.
+    // The flags for encryption keys are not copied into the draft, because `createKeys` reads them directly.
     (OF_CLUSTER.includes(key) || key === 'identityCommand') &&
     (flags[key] ?? flags[key.replace(/File$/, '')]) !== undefined;
   const dropped = [...OF_CLUSTER, ...(stored === undefined ? KEYS : [])].filter(

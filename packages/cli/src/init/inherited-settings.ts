@@ -5,7 +5,10 @@ import { parseSettings, type SettingTexts } from './settings-draft.ts';
 import type { Flags } from '../options/define-command.ts';
 import { isPathFlag, optionsOfFields } from '../options/spec-fields.ts';
 
-/** Paths are not inherited, because they differ from host to host. Another step of `init` sets the encryption. */
+/**
+ * The flags whose values a new host inherits from the other hosts. Paths are excluded, because they differ from host to host. Another step
+ * of `init` sets the encryption.
+ */
 const SHARED_FLAGS: Flags = Object.fromEntries(
   Object.entries(settingFlags).filter(([, flag]) => !isPathFlag(flag) && flag.section !== 'encryption'),
 );
@@ -14,7 +17,8 @@ const UNITS = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, 
 /** Returns the fewest settings that reproduce a recorded spec, so that a joining host gets the same retention and schedules. */
 export function inheritedSettings(recorded: ClusterSpec): SettingTexts {
   const wanted = settingsOf(recorded);
-  // The recommended preset sets a point-in-time window that no flag can unset.
+  // The preset `recommended` is used only if the recorded spec has a point-in-time window. The preset sets such a window, and no flag can
+  // unset it.
   const settings: SettingTexts = new Map([['preset', [wanted.has('pointInTimeWindow') ? 'recommended' : 'none']]]);
   // Some defaults depend on other settings, so each setting is compared with its default after the preceding settings are applied.
   for (const [key, texts] of wanted) {

@@ -7,7 +7,7 @@ import type { SettingsDraft } from './settings-draft.ts';
 /** The state that all steps of `etcd-ops init` share. */
 export interface InitContext {
   given: InitOptions;
-  /** All commands, because the configuration file may also have settings for others. */
+  /** All commands, because the configuration file may also have settings for commands other than `init`. */
   commands: readonly Command[];
   environment: Readonly<Record<string, string | undefined>>;
   /** The environment variables in the service's snapshot.env. `environment` includes them, but the shell's values take precedence there. */

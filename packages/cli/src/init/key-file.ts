@@ -7,7 +7,8 @@ export interface KeyFileUpdate {
   cluster: string;
   added?: readonly (Identities | undefined)[];
   /**
-   * The confirmed public keys. Other keys in the file, from before a rotation or from an unauthenticated record, are only used to decrypt.
+   * The public keys that are verified, and may be used to encrypt. The file may have other keys, from before a key rotation or from an
+   * unauthenticated record. Those are used only to decrypt.
    */
   confirmed: readonly string[];
   recoveryKey?: Identities | undefined;

@@ -51,7 +51,8 @@ export function findPackagedService(): PackagedService | undefined {
     const isPath = !/bucket$/i.test(named.key) && named.flag.completes !== undefined;
     if (text !== undefined) settings.set(named.key, [isPath ? resolve(SERVICE_FOLDERS.state, text) : text]);
   }
-  // The package sets this preset by default. It must not override the retention policy of backups that other hosts have started.
+  // Ignore the preset that the package sets by default. It must not override the retention policy that other hosts already use for these
+  // backups.
   if (!settings.has('bucket') && variables['ETCD_OPS_PRESET'] === 'recommended') settings.delete('preset');
   return { uid, gid, variables, settings };
 }

@@ -30,7 +30,7 @@ export async function planMove(
   if (former.clusterName !== name || (from === to && !isOtherServer)) return false;
 
   const stateDir = draft.get('stateDir') ?? stateDirectory(former, SERVICE_FOLDERS.state);
-  // The default state directory depends on the bucket. The old directory is kept, because with an empty bucket only the daemon's state
+  // Keep the old state directory, although the default would change with the bucket. While the new bucket is empty, only the daemon's state
   // records the current timeline.
   if (hasService && stored === undefined && former.storageProvider !== 'Local') draft.setDefault('stateDir', stateDir);
   const running = given.plan || (hasService && given.startService) ? undefined : await readConnectionFile(stateDir);

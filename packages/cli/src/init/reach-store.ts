@@ -105,7 +105,7 @@ function explainRefusal(
 /** Adopts the server-side encryption setting of the other hosts, because the bucket's policy may reject every write without it. */
 export async function adoptSse({ draft }: InitContext, reached: ReachedStore, recorded?: StoreSpec): Promise<void> {
   if (recorded === undefined || recorded.provider === 'Local' || recorded.sse === undefined) return;
-  // In a copy, the record describes the source store, so its setting does not apply.
+  // If this store is a copy, its record describes the source store. The recorded encryption setting then does not apply.
   const { provider, bucket } = reached.storeSpec;
   if (draft.has('storeSse') || recorded.provider !== provider || recorded.bucket !== bucket) return;
   draft.set('storeSse', recorded.sse.mode);
@@ -186,7 +186,8 @@ async function listClusters({ draft }: InitContext): Promise<ReachedStore> {
   if (own?.denial !== undefined) {
     throw own.denial;
   }
-  // In a shared bucket, a daemon's IAM policy allows access only to the directory of its own cluster.
+  // Skip the folders that may not be read. In a shared bucket, a daemon's IAM policy allows access only to the directory of its own
+  // cluster.
   const clusters = folders.filter(({ denial }) => denial === undefined);
   const isUnknown = clusters.length === 0 && !draft.has('clusterName');
   return { store, storeSpec: spec, clusters, denial: isUnknown ? folders[0]?.denial : undefined };

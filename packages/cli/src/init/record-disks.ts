@@ -41,7 +41,10 @@ export async function recordDisks(
     }));
 }
 
-/** Returns whether a user can measure a directory's disk. That needs only search permission on each parent directory (statfs(2)). */
+/**
+ * Returns whether a user can measure the free space on a directory's disk. That needs only search permission on each parent directory
+ * (statfs(2)).
+ */
 function mayReach(path: string, account: Account): boolean {
   if (path === '/') return true;
   const parent = statSync(dirname(path), { throwIfNoEntry: false });

@@ -20,14 +20,14 @@ import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 
 const POLL_MS = 2_000;
-/** The allowance for a busy host that renews its record late, so that it is not mistaken for a lost host. */
+/** The factor by which a busy host may be late in renewing its record, before the host is considered lost. */
 const LATE_RENEWAL = 1.5;
 /** The time for a replacement daemon to show up: a minute to start, plus the wait before its first write. */
 const SUCCESSOR_MS = 60_000 + ORIGINAL_BOOT_MS;
 
 /**
- * Distinguishes a recovery drill from a real recovery. In a drill, the original etcd still runs, and its daemon keeps recording responses
- * from it in the repository.
+ * Distinguishes a recovery drill from a real recovery. In a drill, the original etcd still runs, and the original daemon keeps recording in
+ * the repository that this etcd responds.
  * @throws EtcdOpsError ETCD_WRONG_CLUSTER for a drill, before this host has sent a notification or written anything.
  */
 export async function refuseRehearsal(
@@ -70,25 +70,33 @@ export async function refuseRehearsal(
       );
     };
     const renewed = (await pollUntil(findRenewal, { everyMs: POLL_MS, timeoutMs, clock, signal }))?.record;
-    // A daemon that was running throughout a real recovery reports the new etcd by this time.
+    // If a daemon kept running during a real recovery, its record names the new etcd by now. A record that names another etcd therefore
+    // means a drill.
     if (renewed?.state === 'writes' && (await hasOtherEtcd(renewed))) throw stillRuns(name, renewed.host);
   }
 }
 
-/** Returns the maximum age that a record can reach, if its cluster still runs, before its daemon or a replacement writes a new record. */
+/**
+ * Returns the maximum age of a daemon's record while its cluster still runs. By that age, the daemon or its replacement must have written a
+ * new record.
+ */
 function longestSilenceMs(
   record: WriterRecord,
   { isRunning, isNewest }: Record<'isRunning' | 'isNewest', boolean>,
 ): number {
   const dueMs = renewalDueMs({ record, modifiedAtMs: 0 });
   const lateMs = isRunning ? dueMs * LATE_RENEWAL : 0;
-  // No replacement is awaited for an older record, which already has one, or for this host's stopped daemon, which `init` is replacing.
+  // There are two cases in which no replacement daemon is expected. An older record already has a replacement, and this host's stopped
+  // daemon is being replaced by `init`.
   if (!isNewest || (!isRunning && record.host === hostname())) return lateMs;
   if (record.state !== 'ended') return Math.max(lateMs, dueMs + SUCCESSOR_MS);
   return isPossibleOriginal(record) ? SUCCESSOR_MS : 0;
 }
 
-/** Returns whether a daemon runs on this machine, by the boot id. Containers with different host names may share one loopback interface. */
+/**
+ * Returns whether a daemon runs on this machine. It compares boot ids, not host names, because containers with different host names may
+ * share one loopback interface.
+ */
 function isOnThisMachine({ process }: WriterRecord): boolean {
   return process?.place.split(' ')[0] === placeOfPids().split(' ')[0];
 }
@@ -96,7 +104,7 @@ function isOnThisMachine({ process }: WriterRecord): boolean {
 function stillRuns(name: string, host: string): EtcdOpsError {
   return new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `The cluster ${name} still runs and is backed up by ${host}, so this etcd is a copy`,
+      en: `The cluster ${name} still runs and is backed up by ${host}, so this etcd is a copy of that cluster`,
       zh: `集群 ${name} 仍在运行，并由 ${host} 备份，因此这个 etcd 是副本`,
     },
     remedy: {

@@ -35,7 +35,8 @@ export async function rehearseSsh(
 ): Promise<string[] | undefined> {
   const { given, draft, warnings, signal } = context;
   const isShown = given.output !== 'json';
-  // If the file now names another cluster, drop its saved hosts. Otherwise `recover` would change the hosts of the wrong cluster.
+  // If the configuration file is changed to another cluster, remove the saved ssh hosts. Otherwise `recover` would change the hosts of the
+  // wrong cluster.
   if (!given.plan && (draft.earlier.get('clusterName')?.[0] ?? plan.name) !== plan.name) {
     await saveHosts(draft.path, []);
   }

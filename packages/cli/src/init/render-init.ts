@@ -45,7 +45,7 @@ const EN = {
   unsaved: 'none are saved; each command uses its environment variables or the IAM role of this machine',
   isNew: 'new',
   joins: 'this host joins the existing backups',
-  reads: 'this machine only reads them',
+  reads: 'this machine only reads the backups',
   recommended: 'a full snapshot every day; defragments etcd every three days',
   offsite: (place: string, keep: string) => `${place}, keeps every point in time for ${keep}`,
   offsiteProven: 'A backup from the off-site copy was also restored, and is EQUAL to etcd.',
@@ -63,7 +63,7 @@ const EN = {
   safeForEtcd: 'Keep these in a safe place outside the cluster. A restore of etcd needs them:',
   rotated:
     'This host now uses the new keys. Run the same command on every other host, and then delete the key file from all hosts.',
-  moveKey: (path: string) => `the recovery key ${path}; then remove it from this host`,
+  moveKey: (path: string) => `the recovery key ${path}; after you have copied it, remove it from this host`,
   ownKey: 'your recovery key',
   credentials: 'the credentials of the store',
   command: 'this command, which also sets up the other hosts (with sudo) and your workstation:',

@@ -1,9 +1,9 @@
 /**
  * When `init` runs again, its shell may have different credentials than the saved ones. They can be a rotated access key, but they can also
  * be the user's personal credentials that happen to be set. They therefore replace the saved credentials only with the user's confirmation,
- * and only if they have the same read and write access to the store. --overwrite is needed for any change of a setting, so it counts as
- * confirmation only if the call changes nothing else, or changes the store itself. Otherwise `init` continues with the saved credentials,
- * and prints the reason.
+ * and only if they have the same read and write access to the store. --overwrite alone is not always a confirmation, because any change of
+ * a setting needs that flag. It confirms new credentials only if the command changes nothing else, or changes the store itself. Otherwise
+ * `init` continues with the saved credentials, and prints the reason.
  */
 import { resolve } from 'node:path';
 import { isEtcdOpsError, type StoreEnvironment, type StoreSpec } from '@etcd-ops/core';
@@ -104,7 +104,8 @@ function whyUnfit(
   { variable, path, keys, profile = 'default', isTemporary }: StoreEnvironment,
 ): LocalizedText | undefined {
   const fileFlag = `--${of}-credentials-file FILE`;
-  // After a rotation, snapshot.env still contains the original access key, which must not replace the newer saved key.
+  // Ignore a key that comes from snapshot.env. After a key rotation, that file still contains the original access key, which must not
+  // replace the newer saved key.
   if (variable !== undefined && serviceVariables[variable] === environment[variable]) {
     return {
       en: `remove them from snapshot.env, or pass them with ${fileFlag} --overwrite`,
@@ -191,7 +192,7 @@ function needs(flags: string): LocalizedText {
 
 export function needsOwnCall(changes: readonly string[]): LocalizedText {
   return {
-    en: `this call also changes ${changes.join(', ')}; to use them, run init again with --overwrite and no other change`,
+    en: `this command also changes ${changes.join(', ')}; to use them, run init again with --overwrite and no other change`,
     zh: `本次调用还更改了 ${changes.join('、')}；如需改用它们，请带上 --overwrite 再次运行 init，且不做其他更改`,
   };
 }

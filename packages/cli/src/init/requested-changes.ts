@@ -8,7 +8,7 @@ import { removeReceivers } from './remove-receivers.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 /**
- * Returns the names of the flags with which this call of `init` changes an existing setup. A flag that repeats a saved value is not a
+ * Returns the names of the flags with which this run of `init` changes an existing setup. A flag that repeats a saved value is not a
  * change, and neither is a setting that `init` adds automatically, for example after an upgrade.
  */
 export function findRequestedChanges(context: InitContext): string[] {
@@ -30,7 +30,7 @@ function isChanged({ earlier, values, secrets }: SettingsDraft, key: string): bo
   return isRewritten || String(values.get(key)) !== String(earlier.get(key));
 }
 
-/** Returns the changes by flags that later planning steps handle. Such a flag counts as a change unless it matches the saved settings. */
+/** Returns the given flags that later planning steps will handle, and that differ from the saved settings. */
 function findOtherRequests({ given, draft: { earlier }, serviceVariables }: InitContext): string[] {
   const addsTo = (key: string, texts: readonly string[] = []): boolean =>
     texts.some((text) => earlier.get(key)?.includes(text) !== true);

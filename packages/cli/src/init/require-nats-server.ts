@@ -7,8 +7,8 @@ import type { InitContext } from './init-context.ts';
 const SERVICE_TOOLS = '/var/cache/etcd-ops';
 
 /**
- * Checks that a host can start its private nats-server, before any key or setting is written. With --plan it only warns, because the
- * launcher downloads nothing for a plan.
+ * Checks that a host can start its private nats-server, before any key or setting is written. With --plan, a missing nats-server is only a
+ * warning, because the launcher script downloads it only for a real run.
  * @throws EtcdOpsError BINARY_MISSING
  */
 export async function requireNatsServer(context: InitContext, hasService: boolean): Promise<void> {
@@ -17,7 +17,7 @@ export async function requireNatsServer(context: InitContext, hasService: boolea
   const find = (more = {}) => findNatsServer({ ...environment, ...more }).catch(() => undefined);
   const path = await find();
   if (path !== undefined && askVersion('nats-server', path) !== undefined) return;
-  // The service's user can modify the service's copy of nats-server, so root must not run that copy.
+  // The service's copy of nats-server is accepted without running it. The service's user can modify that file, so root must not execute it.
   if (path === undefined && hasService && (await find({ ETCD_OPS_TOOLS_DIR: SERVICE_TOOLS })) !== undefined) return;
   const named = path ?? environment['ETCD_OPS_NATS_SERVER'];
   const message = {

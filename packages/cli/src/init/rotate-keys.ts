@@ -21,7 +21,7 @@ const KEYS_REPLACED = 2;
 /**
  * Plans `init --rotate-key`. Backups are encrypted to two age keys: the user's recovery key, and the daemon's encryption key. Both are
  * replaced, because the old recovery key can decrypt the copy of the old daemon key in the bucket. The new daemon key is derived from the
- * new recovery key, so all hosts get the same key in any order, without having to trust the bucket.
+ * new recovery key, so all hosts compute the same key. They can be rotated in any order, and need not trust the bucket.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function rotateKeys(
@@ -58,7 +58,7 @@ export async function rotateKeys(
   if (recoveryKey.recipients.length > 1 || (!isRepeated && earlier.includes(recoveryKey.recipients[0]!))) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${path} must contain exactly one key, which is not in use yet`,
+        en: `${path} must contain exactly one key, and it must be a new key that is not in use yet`,
         zh: `${path} 必须只含一把尚未使用的密钥`,
       },
       remedy: {
@@ -73,7 +73,7 @@ export async function rotateKeys(
   const dropped = earlier.filter((one) => !confirmed.includes(one));
   if (dropped.length > (isRepeated ? 0 : KEYS_REPLACED)) {
     warnings.push({
-      en: `New backups cannot be decrypted with ${dropped.join(', ')}. To keep one of these keys, such as an escrow key, repeat the command and pass it with --encryption-recipients.`,
+      en: `New backups cannot be decrypted with ${dropped.join(', ')}. To keep one of these keys, such as an escrow key, repeat the command and pass that key with --encryption-recipients.`,
       zh: `新的备份不再能用 ${dropped.join('、')} 打开。若其中有应当保留的托管密钥，请带上 --encryption-recipients 重新运行。`,
     });
   }

@@ -17,8 +17,10 @@
  * - No private key is deleted, not even by a key rotation, and no setting is replaced without confirmation.
  * - The tests run with the daemon's environment variables (`daemon-environment.ts`).
  * - The configuration file contains no secrets. It refers to private files instead.
- * - A machine with a key or a fingerprint encrypts only to recipients that the key or fingerprint confirms (`store/confirm-recipients.ts`).
- * - If the other hosts send alerts, a host cannot join without a receiver unnoticed, because it may be the only host that survives.
+ * - If a machine has a private key or a fingerprint, it uses that to verify the recipients in the bucket, and encrypts only to verified
+ *   ones (`store/confirm-recipients.ts`).
+ * - If the other hosts send alerts, a new host needs an alert receiver too, unless the user explicitly declines one. It may be the only
+ *   host that survives.
  * - The address of the off-site copy is never taken from an unauthenticated record, and a recovery drill never writes to that copy.
  * - A joining host adopts the retention policy of the other hosts, because its daemon runs the garbage collection after a failover.
  */

@@ -7,12 +7,15 @@ import { CA_VARIABLES } from '../store/store-env.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 /**
- * Paths that systemd's `ProtectHome` and `PrivateTmp` hide from the service. Users other than root can write there, so files from these
- * paths are copied once and never refreshed.
+ * Paths that systemd's `ProtectHome` and `PrivateTmp` hide from the service. Users other than root can write there, so a file in these
+ * paths could be replaced later. Such files are therefore copied once and never refreshed.
  */
 export const HIDDEN = /^\/(?:home|root|tmp|var\/tmp|run\/user|dev)\//;
 
-/** A copy that etcd-ops-files.timer refreshes, so that the service gets a renewed certificate. */
+/**
+ * A copy of a file that the service cannot read itself. etcd-ops-files.timer refreshes the copy, so that the service gets a renewed
+ * certificate.
+ */
 export interface FileCopy {
   original: string;
   copy: string;

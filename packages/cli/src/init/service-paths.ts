@@ -42,7 +42,7 @@ export function refuseHiddenPaths(
     service,
   }: { storeSpec: StoreSpec; offsite?: DestinationSpec | undefined; service?: PackagedService | undefined },
 ): void {
-  // A service that already has such a setting may have a drop-in that allows it.
+  // Only new settings are checked. If the service already has a hidden path, a systemd drop-in may allow access to it.
   const isNew = (key: string): boolean =>
     service?.unitSource !== undefined || String(draft.earlier.get(key)) !== String(draft.values.get(key));
   const command = draft.get('identityCommand');

@@ -32,7 +32,7 @@ export class SettingsDraft {
   readonly credentialSources = new Map<StorePrefix, string>();
   /** Notes on values that this run received but does not save, each with the reason. */
   readonly notTaken: LocalizedText[] = [];
-  /** The existing keys on this machine belong to a different cluster, and are moved to a separate file. */
+  /** Whether the existing keys on this machine belong to a different cluster. If so, they are moved to a separate file. */
   hasNewKeyFile = false;
   readonly #scratch: string;
 
@@ -45,7 +45,7 @@ export class SettingsDraft {
     this.#scratch = scratch;
   }
 
-  /** Returns a draft on which a change can be tried. */
+  /** Returns a copy of the draft, so that a change can be tried without affecting the original. */
   copy(): SettingsDraft {
     const copy = new SettingsDraft(this.path, this.values, this.#scratch);
     for (const [path, text] of this.secrets) copy.secrets.set(path, text);
@@ -82,7 +82,10 @@ export class SettingsDraft {
     return join(this.secretsFolder, flagName(key).replace(/-(?:file|dir)$/, ''));
   }
 
-  /** Returns the path of the symbolic link to a copy's original. deploy/systemd/etcd-ops-files.service follows it to refresh the copy. */
+  /**
+   * Returns the path of the symbolic link that points from a copied file to its original. deploy/systemd/etcd-ops-files.service follows the
+   * link to refresh the copy.
+   */
   originalLink(copy: string): string {
     return join(this.secretsFolder, 'originals', relative(this.secretsFolder, copy));
   }
@@ -104,7 +107,8 @@ export class SettingsDraft {
     const isRewritten = (path: string): boolean =>
       this.secrets.has(path) && existsSync(path) && !this.secrets.get(path)!.startsWith(readFileSync(path, 'utf8'));
     const changed = [...this.earlier].filter(([key, texts]) => String(this.values.get(key)) !== String(texts));
-    // The key file only gains keys, and its comments follow the recipients.
+    // A rewritten key file loses nothing, so it is not reported. Keys are only added to it, and its comments are generated from the
+    // recipients.
     const rewritten = [...this.values].filter(([key, texts]) => key !== 'identityFile' && texts.some(isRewritten));
     return [...new Set([...changed, ...rewritten].map(([key]) => flagName(key)))];
   }

@@ -42,9 +42,12 @@ const PARAGRAPHS: readonly (LocalizedText & { sections: readonly string[] })[] =
     zh: '推荐的预设每天做一次全量备份，并保留一周内的每个时间点。',
   },
 ];
-/** The comment on the `snapshot` section. All other settings go there, because some have a different meaning for other commands. */
+/**
+ * The comment on the `snapshot` section. Settings that belong to none of the paragraphs above go into that section, because some of them
+ * have a different meaning for other commands.
+ */
 const DAEMON_COMMENT = {
-  en: 'Settings of the daemon. With standby, it waits while the daemon on another host is active.',
+  en: 'Settings of the daemon. With the setting standby, this daemon waits while the daemon on another host is active.',
   zh: '守护进程。设置了 standby 时，它会在另一台主机工作期间待命。',
 };
 

@@ -42,7 +42,7 @@ export function adoptOffsite(draft: SettingsDraft, shared: HostSecrets['fields']
   }
 }
 
-/** Adds the other hosts' alert receivers to the draft if they are authenticated, unless the draft has its own. */
+/** Adds the other hosts' alert receivers to the draft if they are authenticated, unless the draft already has receivers. */
 export function adoptReceivers(draft: SettingsDraft, { fields: shared, isAuthentic }: HostSecrets): void {
   if (!isAuthentic) return;
   const hasWebhook = draft.has('notifyUrlFile');
@@ -104,8 +104,8 @@ async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: In
   const plain = JSON.stringify(withMacs(fields, cluster, key.only(recipients)));
   const earlier = await openHostSecrets(record, { cluster, key, trusted: recipients });
   if (JSON.stringify(earlier?.fields) === plain) return record.hostSecrets!;
-  // Secrets without a MAC may have been written by version 0.6. They are kept if they have a recipient that this host could not confirm,
-  // because that may be the recovery key.
+  // Secrets without a MAC may have been written by version 0.6. They are not replaced if they are encrypted to a recipient that this host
+  // could not verify, because that recipient may be the recovery key.
   const locksOut = earlier?.isAuthentic === false && earlier.recipients.some((one) => !recipients.includes(one));
   if (locksOut && !given.overwrite && given.rotateKey === undefined) {
     warnings.push({

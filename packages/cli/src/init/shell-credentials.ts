@@ -49,8 +49,8 @@ export function hasOtherCredentials(
 }
 
 /**
- * Returns the saved credentials path if `init` must not overwrite it: the user maintains it, or it has fields that `keys` would not
- * replace.
+ * Returns the path of the saved credentials if `init` must not overwrite that file. This is the case if the user maintains the file, or if
+ * it has fields that are missing in `keys`.
  */
 export function ownFileOf(draft: SettingsDraft, of: StorePrefix, keys: object): string | undefined {
   const saved = credentialsPath(draft, of);

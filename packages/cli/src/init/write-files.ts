@@ -66,7 +66,10 @@ async function writeRecoveryKey(
   if (SUDO_UID && SUDO_GID) await chown(recoveryKey.path, Number(SUDO_UID), Number(SUDO_GID)).catch(() => undefined);
 }
 
-/** Links to the recovery key on a workstation instead of copying it, so that a recovery finds the key for as long as the file exists. */
+/**
+ * On a workstation, creates a symbolic link to the user's recovery key file instead of a copy. A recovery finds the key through the link
+ * for as long as that file exists.
+ */
 async function linkRecoveryKey({ draft, etcd }: InitPlan, { given }: InitContext): Promise<void> {
   const [path] = given.identityFile ?? [];
   if (

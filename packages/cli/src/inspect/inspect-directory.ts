@@ -32,7 +32,7 @@ async function inspectLog(path: string, { signal }: InspectContext): Promise<Ins
     const wal = await inspectWal(listWalSegments(path), signal);
     return { ...base, facts: walFacts(wal), warnings: walWarnings(wal) };
   } catch (error) {
-    // Exit code 4 means damaged data, which is a finding and not a failure of the inspection.
+    // Exit code 4 means damaged data, which is a result to report and not a failure of the inspection.
     if (!isEtcdOpsError(error) || error.exitCode !== 4) throw error;
     return { ...base, damages: [error] };
   }

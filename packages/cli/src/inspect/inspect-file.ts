@@ -94,7 +94,7 @@ async function inspectAs(path: string, recognised: RecognisedFile, context: Insp
   }
 }
 
-/** Returns the facts of an encrypted file that are readable without a key. */
+/** Returns the properties of an encrypted file that can be read without a key. */
 async function encryptionFacts(path: string, { encryption, bytes }: RecognisedFile): Promise<Record<string, unknown>> {
   if (encryption === undefined) return {};
   await using file = await open(path, 'r');

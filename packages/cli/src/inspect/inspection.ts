@@ -1,6 +1,6 @@
 import type { EtcdOpsError, Identities, Warning } from '@etcd-ops/core';
 
-/** Result of `inspect` for any path. Unknown facts are left out. */
+/** The result of `inspect` for a file or directory. Properties that could not be determined are left out. */
 export interface Inspection {
   kind: string;
   facts: Record<string, unknown>;

@@ -15,7 +15,7 @@ export function inspectionDocument(path: string, { kind, facts, warnings, damage
   };
 }
 
-/** Returns the rows of the table: the most important facts first, and one row for each item of a list or part. */
+/** Returns the rows of the table, with the most important properties first. A list or a nested object gets one row for each item. */
 export function inspectionRows(path: string, { facts, warnings, damages }: Inspection): string[][] {
   return [
     [factLabel('path'), path],

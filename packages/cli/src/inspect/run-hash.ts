@@ -87,7 +87,8 @@ async function findDatabase(path: string, signal: AbortSignal): Promise<string> 
 }
 
 /**
- * Refuses revision ranges for which etcd would hash different rows than the file contains, because the result would be misleading.
+ * Refuses a revision or compact revision for which the file does not contain the key versions that etcd would hash. The hash would then be
+ * misleading.
  * @throws EtcdOpsError USAGE for a compact revision that the file cannot reproduce, REVISION_NOT_RESTORABLE.
  */
 export function checkHashRange(

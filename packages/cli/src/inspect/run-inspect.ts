@@ -14,8 +14,8 @@ import { kindLabel } from './fact-labels.ts';
 import type { InspectOptions } from './inspect-flags.ts';
 
 /**
- * Runs `etcd-ops inspect`: recognises a file or directory, and prints its facts and any damage.
- * @throws EtcdOpsError for damage, after printing all known facts; STORE_NOT_FOUND, DATA_DIR_IN_USE, DATA_DIR_FOREIGN.
+ * Runs `etcd-ops inspect`: recognises a file or directory, and prints its properties and any damage.
+ * @throws EtcdOpsError for damage, after printing all properties that could be read; STORE_NOT_FOUND, DATA_DIR_IN_USE, DATA_DIR_FOREIGN.
  */
 export async function runInspect(options: InspectOptions, file: string): Promise<void> {
   const path = resolve(file);

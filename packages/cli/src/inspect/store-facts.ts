@@ -7,7 +7,7 @@ export function storeFacts({ info, rows, pages, hash, ...store }: InspectedStore
     revision: info.revision,
     compactRevision: info.compactRevision,
     firstRevision: rows.firstRevision,
-    // etcd resumes the compaction when it starts.
+    // A compaction is unfinished if it was scheduled but not completed. etcd resumes it at the next start.
     unfinishedCompaction: info.scheduledCompact > info.finishedCompact ? info.scheduledCompact : undefined,
     rows: rows.count,
     tombstones: rows.tombstones,

@@ -10,7 +10,7 @@ import { upToPinFlags } from '../options/pin-options.ts';
 
 export const exportFlags = {
   layout: choice(['seed', 'gardener'], {
-    en: 'output format: seed for the Go etcd-ops (Backup-YYYYMMDD/), or gardener (v2/)',
+    en: 'output format: `seed` for the Go etcd-ops (folders Backup-YYYYMMDD/), or `gardener` (folder v2/)',
     zh: '导出格式：Go 版 etcd-ops（Backup-YYYYMMDD/）或 gardener（v2/）',
   }),
   toDir: directory({

@@ -17,8 +17,8 @@ import type { AdoptingOptions } from '../options/layout-options.ts';
 import { deltaFacts, fullFacts, totalBytes, type Facts } from '../store/object-facts.ts';
 
 /**
- * Returns the facts of `etcd-ops info` for another tool's backups. A repository is summarized from its object names, and a single object is
- * read completely.
+ * Returns the fields that `etcd-ops info` shows for another tool's backups. A repository is summarized from its object names, and a single
+ * object is read completely.
  */
 export async function foreignFacts(
   store: ObjectStore,
@@ -68,8 +68,8 @@ function repositoryFacts(store: ObjectStore, { layout, objects, inventory }: For
 }
 
 /**
- * Converts ("adopts") the object into a temporary repository of our own format, and reads its facts there. The cluster name and id of that
- * repository are placeholders, so they are left out of the result.
+ * Converts ("adopts") the object into a temporary repository of our own format, and reads the object's properties from that repository. The
+ * cluster name and id of that repository are placeholders, so they are left out of the result.
  */
 async function objectFacts(store: ObjectStore, object: ForeignObject, tempDir: string | undefined): Promise<Facts> {
   await using scratch = await makeScratch(tempDir);

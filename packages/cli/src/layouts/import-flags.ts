@@ -31,7 +31,7 @@ export const importFlags = {
   }),
   layout: choice(['auto', 'seed', 'gardener'], {
     default: 'auto',
-    en: 'source format: seed for the Go etcd-ops (Backup-YYYYMMDD/), or gardener (v2/ or v1/); auto detects the format',
+    en: 'source format: `seed` for the Go etcd-ops (folders Backup-YYYYMMDD/), or `gardener` (folder v2/ or v1/); `auto` detects the format',
     zh: '备份格式：Go 版 etcd-ops（Backup-YYYYMMDD/）或 gardener（v2/、v1/）；auto 自动识别',
   }),
   clusterId: text({

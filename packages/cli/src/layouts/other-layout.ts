@@ -12,14 +12,17 @@ import { failureTexts } from '@etcd-ops/texts/failures';
 import { flagWords } from '../options/flag-words.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
 
-/** The tool behind each foreign layout. A layout is the way in which a backup tool names and formats its objects in a bucket. */
+/**
+ * The name of the tool that writes each foreign layout. A layout is the way in which a backup tool names and formats its objects in a
+ * bucket.
+ */
 export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
   seed: { en: 'the Go etcd-ops', zh: 'Go 版 etcd-ops' },
   gardener: { en: 'gardener etcd-backup-restore', zh: 'gardener etcd-backup-restore' },
 };
 const MISSING_BACKUP_CODES: readonly ErrorCode[] = ['NO_BACKUP', 'TIME_NOT_RESTORABLE', 'REVISION_NOT_RESTORABLE'];
 
-/** Backups that another tool wrote for a cluster, in the folder with exactly its name. */
+/** Backups that another tool wrote for a cluster. They are in the folder that has exactly the cluster's name. */
 export interface OtherLayout {
   layout: ForeignLayout;
   fulls: number;

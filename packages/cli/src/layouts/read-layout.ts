@@ -19,7 +19,7 @@ import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.
 export interface ReadLayout {
   store: ObjectStore;
   inventory: Inventory;
-  /** Set for another tool's repository; the inventory then comes from object names. */
+  /** Set if another tool wrote the repository. The list of backups is then derived from the object names alone. */
   foreign?: ForeignRepository;
   unstored?: UnstoredChanges | undefined;
 }
@@ -28,10 +28,10 @@ export interface ReadLayout {
 type ListBackups = (store: ObjectStore) => Promise<Inventory>;
 
 /**
- * Opens the store and lists a cluster's backups. --layout says which tool wrote them: `native` (this one), `seed` (the earlier Go etcd-ops)
- * or `gardener` (etcd-backup-restore). `auto` prefers native backups, and otherwise looks for those of the other tools in the folder with
- * exactly the cluster's name.
- * @throws EtcdOpsError NO_BACKUP when a layout was named and has no objects; STORE_..., CANCELLED.
+ * Opens the store and lists a cluster's backups. --layout says which tool wrote them: `native` (this program), `seed` (the earlier Go
+ * etcd-ops) or `gardener` (etcd-backup-restore). `auto` prefers native backups, and otherwise looks for those of the other tools in the
+ * folder with exactly the cluster's name.
+ * @throws EtcdOpsError NO_BACKUP if the user specified a layout and no backups have it; STORE_..., CANCELLED.
  */
 export async function readLayout(
   options: ChosenStoreOptions & LayoutOptions,
@@ -58,8 +58,8 @@ function hasObjects({ timelines, incomplete, damaged }: Inventory): boolean {
 }
 
 /**
- * Reads a repository whose folder name is used literally. A folder that was copied or renamed by hand has an unencoded name (`prod.old`
- * instead of `prod=2Eold`), and a user may also type an encoded name (`etcd=2Ebak`).
+ * Reads a repository from the folder that has exactly the given name, without encoding the name first. A folder that was copied or renamed
+ * by hand has an unencoded name (`prod.old` instead of `prod=2Eold`). A user may also type a name that is already encoded (`etcd=2Ebak`).
  */
 async function readCopiedFolder(store: ObjectStore, name: string, list: ListBackups): Promise<ReadLayout | undefined> {
   const shown = clusterPrefix(name);

@@ -44,7 +44,8 @@ export async function runExport(options: ExportOptions): Promise<void> {
   const alreadyExported = await readForeignRepository(target, folder, { layout, signal });
   const upTo = options.revision ?? Infinity;
   requireBase(timeline, upTo);
-  // A link is one full snapshot with the deltas after it. Its revisions above `reached`, up to `to`, still have to be written.
+  // A link is one full snapshot with the deltas after it. The target already has its revisions up to `reached`, and the revisions from
+  // there up to `to` still have to be written.
   const links = planExport(timeline, { upTo, onlyNewest: options.newest, target: alreadyExported });
   const work = links.filter(({ writesFull, reached, to }) => writesFull || reached < to);
   if (work.length === 0) {

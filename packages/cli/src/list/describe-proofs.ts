@@ -19,7 +19,8 @@ import {
 } from '@etcd-ops/texts';
 
 /**
- * Returns the summary line on what is restorable and when the last test restore passed, followed by a line for each failed verification.
+ * Returns a summary line that says what can be restored and when the last test restore passed. One more line follows for each failed
+ * verification.
  */
 export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);

@@ -25,7 +25,7 @@ const proof = z.object({
 export const listSchema = z.object({
   cluster: z.string(),
   formerCluster: z.string().describe('the original name, if the directory was copied or renamed').optional(),
-  store: z.string().describe('only with --all, as is retention').optional(),
+  store: z.string().describe('present only with --all, like the field retention').optional(),
   retention: shownRetentionSchema.optional(),
   restorable: z.array(rangeSchema),
   gaps: z.array(

@@ -83,7 +83,7 @@ export async function runList(
   } else if (foreign !== undefined) {
     emitText([...foreignLines(foreign), renderInventory(inventory, { all })].join('\n'));
   }
-  // Empty tables would only distract from the message below.
+  // Print the tables only if they have content. Empty tables would distract from the error message that follows.
   else if (holdsAnything(inventory)) {
     const behind = other === undefined ? [] : ['', ownText(otherLayoutLine(other))];
     emitText(
@@ -101,7 +101,7 @@ export async function runList(
   }
 }
 
-/** What --all adds for an auditor. */
+/** The additional information that --all prints for an auditor. */
 interface Audit {
   store: string;
   retention: ShownRetention | undefined;
@@ -122,7 +122,9 @@ function holdsAnything({ timelines, incomplete, damaged, foreign }: Inventory): 
   return timelines.length + incomplete.length + damaged.length + foreign.length > 0;
 }
 
-/** Returns the note above a list of another tool's backups. Their object names show only one revision of each full snapshot. */
+/**
+ * Returns the note that is printed above a list of another tool's backups. Their object names show only one revision of each full snapshot.
+ */
 function foreignLines({ layout }: ForeignRepository): string[] {
   return [
     ownText({

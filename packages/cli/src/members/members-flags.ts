@@ -56,7 +56,7 @@ export const membersFlags = {
   ...recipientFlags,
   clusterName: clusterName({
     section: 'daemon',
-    en: 'with --nats or --state-dir: show only this cluster; otherwise the repository for the backup before a change, by default etcd.bak',
+    en: 'with --nats or --state-dir: show only this cluster; otherwise, the repository that receives the backup taken before a member change (default: etcd.bak)',
     zh: '配合 --nats 或 --state-dir：只查看该集群；否则为变更前备份所用的仓库，默认 etcd.bak',
   }),
   label: texts({

@@ -16,7 +16,7 @@ test('the plan of a recovery names each step in a sentence', () => {
     '  2. Remove m4 from the cluster.',
     '  3. Remove m5 from the cluster.',
     '  4. Add m4 as a learner (a non-voting member).',
-    '  5. Wait for you to start etcd on the host of m4. The commands are printed at this step.',
+    '  5. Wait for you to start etcd on the host of m4. The commands to run are printed when this step begins.',
     '  6. Promote m4 to a voting member once it has caught up.',
     '  7. Add m5 as a learner (a non-voting member).',
   ]);

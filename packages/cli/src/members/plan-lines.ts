@@ -15,7 +15,7 @@ const SENTENCES: Readonly<Record<Step, (name: string) => LocalizedText>> = {
   add: addLearner,
   'add-learner': addLearner,
   start: (name) => ({
-    en: `Wait for you to start etcd on the host of ${name}. The commands are printed at this step.`,
+    en: `Wait for you to start etcd on the host of ${name}. The commands to run are printed when this step begins.`,
     zh: `等待你在 ${name} 的主机上启动 etcd，届时会给出所需的命令。`,
   }),
   promote: (name) => ({

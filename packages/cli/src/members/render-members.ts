@@ -102,7 +102,7 @@ function rowsOf({ cluster = '', assessment, failure }: ListedCluster, language: 
 function describeMemberProblems(member: AssessedMember, language: Language): string[] {
   const { status, failure, alarms, sound } = member;
   const reported = (status?.errors ?? []).filter((error) => !/alarm:/.test(error));
-  // If the member reports errors itself, our own "no leader" failure would only repeat them.
+  // If the member reports errors itself, a "no leader" failure of our request is not shown, because it would only repeat those errors.
   const addsInformation = failure !== undefined && !(failure.code === 'ETCD_NO_LEADER' && reported.length > 0);
   return [
     ...alarms,

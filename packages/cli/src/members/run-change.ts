@@ -32,7 +32,7 @@ import type { MembersOptions } from './members-flags.ts';
 export type ChangeAction = Change['kind'];
 
 /**
- * Changes the members of one cluster: plans, asks before a removal, and reports each step.
+ * Changes the members of one cluster. It plans the change, asks for confirmation before it removes a member, and reports each step.
  * @throws UsageError; EtcdOpsError MEMBER_CHANGE_REFUSED, PROOF_FAILED, ETCD_*, CANCELLED.
  */
 export async function runChange(
@@ -67,7 +67,8 @@ export async function runChange(
   const plan = await planMemberChange({ ...options, change, timeoutMs: options.timeout }, context);
   const { start, steps, why } = plan;
   if (start !== undefined) for (const note of settingsNotes(start)) say(note);
-  // If the member has already been added, an interrupted call may have written the start files, so they are allowed to exist.
+  // If the member has already been added, an interrupted run of this command may have written the start files, so they are allowed to
+  // exist.
   if (change.kind === 'add' && steps.length > 0) refuseExistingFiles(change.name, options);
   if (options.plan) return report(plan.result, plan, options);
   if (change.kind === 'remove') {

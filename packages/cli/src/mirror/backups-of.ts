@@ -22,8 +22,8 @@ export function backupsOf(
 }
 
 /**
- * Resolves a point in time in the source's backups. An outdated "newest" state is accepted here, because the mirror itself refuses a state
- * that is older than the captured changes.
+ * Resolves a point in time in the source's backups. If the newest state cannot be restored, an older one is accepted here. The mirror
+ * checks this later, and refuses a state that is older than the captured changes.
  */
 export async function resolveInSource(
   backups: ReturnType<typeof backupsOf>,

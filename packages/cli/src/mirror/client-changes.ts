@@ -1,7 +1,10 @@
 import type { ClientChanges } from '@etcd-ops/actions/mirror';
 import type { Language } from '@etcd-ops/texts';
 
-/** Lists what clients must change after `mirror promote`, which ends the replication so that they can switch to the target etcd. */
+/**
+ * Lists what the clients of etcd must change after `mirror promote`. That action ends the replication, so that the clients can switch to
+ * the target etcd.
+ */
 export function describeChanges(changes: ClientChanges, language: Language): string {
   const { endpoints, prefix, toPrefix, sourceRevision, watchFrom, leases, leaseSecondsMin, isKubernetes } = changes;
   const lines = [

@@ -28,7 +28,7 @@ const EN = {
     promoted: 'promoted',
     unknown: 'unknown',
   } satisfies Record<MirrorStatus['state'], string>,
-  /** For each reason, the explanation and the remedy. */
+  /** The explanation and the remedy for each reason why a mirror is not making progress. */
   reasons: {
     'foreign-write': [
       'another client wrote to the mirrored key range',
@@ -47,7 +47,7 @@ const EN = {
       "check the source cluster, the daemon that backs it up, and the mirror's log",
     ],
     'older-version': [
-      'the position was written by an older etcd-ops version, which does not report whether it is running',
+      'the position was written by an older etcd-ops version, which does not report whether the mirror is running',
       'check whether the mirror process is running, or upgrade it',
     ],
   } satisfies Record<NonNullable<MirrorStatus['reason']>, string[]>,

@@ -16,7 +16,7 @@ export interface OpenTarget extends OpenEtcd {
 
 /**
  * Connects to the etcd that a mirror writes to.
- * @throws UsageError without --to-endpoints, because a default address could be the source.
+ * @throws UsageError without --to-endpoints, because a default address could point to the source cluster.
  */
 export async function openTarget(options: TargetEtcdOptions, signal: AbortSignal): Promise<OpenTarget> {
   const { toEndpoints, toCacert, toCert, toKey, toEtcdUsername, toEtcdPasswordFile, toEtcdPassword } = options;

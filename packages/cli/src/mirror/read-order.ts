@@ -49,7 +49,8 @@ export function readOrder(given: OrderFlags, action: MirrorAction, words: readon
 }
 
 /**
- * Refuses an ambiguous argument. `147,148` is read as one number, but could mean two revisions if the mirror has reached neither.
+ * Refuses an ambiguous argument. `147,148` is normally read as one number. It could also mean the revisions 147 and 148, if the mirror has
+ * not applied those yet.
  * @param position Returns the mirror's current revision.
  * @throws UsageError
  */

@@ -8,8 +8,8 @@ type Given = Pick<
 >;
 
 /**
- * Refuses flags that belong to another action of `mirror`. Ignoring them would write what the operator meant to keep out, such as the
- * changes after `--time`.
+ * Refuses flags that belong to another action of `mirror`. If they were ignored, the mirror could write changes that the operator meant to
+ * exclude, such as those after `--time`.
  * @throws UsageError
  */
 export function refuseStrayFlags(options: Given, action: MirrorAction): void {

@@ -109,7 +109,8 @@ export async function forgetMirror(options: MirrorCommandOptions, name: string):
 }
 
 /**
- * Removes the mirror's report from NATS if possible. Errors are ignored, because a promotion often follows the loss of the source's site.
+ * Removes the mirror's report from NATS if possible. Errors are ignored, because a mirror is often promoted after the source's site,
+ * including its NATS server, has been lost.
  */
 async function removeReport({
   events,

@@ -46,16 +46,18 @@ async function runWithReports(mirror: Mirror, helpers: BackgroundTaskOptions, si
   if (outcome === 'promoted') await reporter.end();
 }
 
-/** How many times per delay period a mirror without an event stream polls for new backups. The interval has a minimum and a maximum. */
+/**
+ * How often a mirror polls for new backups within one --delay period, if it gets no live changes from a daemon. The resulting interval has
+ * a minimum and a maximum.
+ */
 const POLLS_PER_DELAY = 20;
 const POLL_MS_MIN = 5_000;
 const POLL_MS_MAX = 60_000;
 
 /**
  * Runs `etcd-ops mirror`, which replicates a cluster into a second etcd (the target). By default it reads the backups and then the daemon's
- * event stream. --from-repository reads only the backups, and --from-cluster only the live source.
- * It runs until a signal or `mirror promote`. With --from-repository and no --delay, it reaches one state, prints the result unless
- * `isSilent`, and exits.
+ * event stream. --from-repository reads only the backups, and --from-cluster only the live source. It runs until a signal or `mirror
+ * promote`. With --from-repository and no --delay, it updates the target once, prints the result unless `isSilent`, and exits.
  */
 export async function runMirror(options: MirrorCommandOptions, { isSilent = false } = {}): Promise<void> {
   const { delay, clusterName, mirrorName = clusterName, progress } = options;

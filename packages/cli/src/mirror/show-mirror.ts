@@ -70,7 +70,7 @@ function stateRows(
   { labels, states, reasons }: MirrorTexts,
 ): Row[] {
   if (reason === undefined) {
-    // The state mentions a stopped process, because `mirror resume` alone would not continue a paused mirror in that case.
+    // If the mirror process has stopped, the row says so, because `mirror resume` alone would then not continue a paused mirror.
     return [[labels.state, isRunning === false ? `${states[state]} (${reasons['not-running'][0]})` : states[state]]];
   }
   const [why, remedy] = reasons[reason];

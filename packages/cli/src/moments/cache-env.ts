@@ -6,7 +6,7 @@ import type { CacheOptions } from '../options/keys-options.ts';
 
 /**
  * Returns the settings of the cache in which commands such as `get` keep databases restored to a past revision ("moments"). The default
- * directory follows the XDG Base Directory Specification, which ignores relative paths.
+ * directory follows the XDG Base Directory Specification, so a relative path in XDG_CACHE_HOME is ignored.
  */
 export function momentCacheOf({ cacheDir, cacheSize, cacheAge }: CacheOptions): MomentCacheOptions {
   return {
@@ -21,8 +21,8 @@ export function defaultCacheDirectory(): string {
   if (named.startsWith('/')) return join(named, 'etcd-ops');
   const home = homedir();
   if (isWritable(join(home, '.cache', 'etcd-ops')) && existsSync(home)) return join(home, '.cache', 'etcd-ops');
-  // In a pod, the root file system is read-only. These environment variables of the image point to writable volumes; the spool is the
-  // larger one.
+  // In a pod, the root file system is read-only. The container image sets these environment variables to writable volumes. The spool
+  // directory is tried first, because its volume is larger.
   const volume = [process.env['ETCD_OPS_SPOOL_DIR'], process.env['ETCD_OPS_STATE_DIR']].find(
     (path) => path !== undefined && existsSync(path) && isWritable(path),
   );

@@ -34,7 +34,7 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${options.fromFile} is a ${kind}, from which keys cannot be read on its own`,
+        en: `${options.fromFile} is a ${kind}, and keys cannot be read from such a file alone`,
         zh: `${options.fromFile} 的类型是 ${kind}，其本身不含 key`,
       },
       remedy: {

@@ -12,8 +12,8 @@ import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/texts
 const CONTROLLERS = /^(?:kube-controller-manager|kube-scheduler|kube-apiserver|kubelet|k3s)\b/;
 const BOOKKEEPING_KINDS = new Set(['Event', 'Lease', 'Endpoints', 'EndpointSlice']);
 /**
- * Kinds of objects that controllers replace. A deletion does not show whether the object had a controller, but nearly all objects of these
- * kinds have one.
+ * Kinds of objects that controllers replace. The record of a deletion does not say whether a controller owned the object, but that is true
+ * of nearly all objects of these kinds.
  */
 const REPLACED_KINDS = new Set(['Pod', 'ReplicaSet', 'ControllerRevision']);
 /** A run is a series of similar changes, each within `RUN_GAP_MS` of the previous one. Only its first entries are shown. */
@@ -53,7 +53,7 @@ export class HistoryFolder {
     return { isShown: this.#run.length <= RUN_SHOWN_MAX, before };
   }
 
-  /** Returns the last lines, which count what was not shown. */
+  /** Returns the closing lines of the output, which say how many changes were hidden. */
   end(): LocalizedText[] {
     const count = this.#routineCount;
     const routine = {
@@ -81,7 +81,8 @@ export class HistoryFolder {
     if (put?.version === 1 && kind === 'ServiceAccount' && location.name === 'default') return true;
     const { managers = [], fields = [], moreFields } = note ?? {};
     const isByController = managers.length > 0 && managers.every((name) => CONTROLLERS.test(name));
-    // A write that only removes a field has no field manager, and the status fields are listed last.
+    // Detect a change of the status from the changed fields, because a write that only removes a field has no field manager. Status fields
+    // are listed last, so a list of only status fields means that nothing else changed.
     const isStatus = fields.length > 0 && fields.every(({ path }) => /^status\b/.test(path));
     if (isByController || (isStatus && (moreFields === undefined || managers.length > 0))) return true;
     if (BOOKKEEPING_KINDS.has(kind)) return kind === 'Event' || kind === 'Lease' || managers.length === 0;

@@ -10,7 +10,7 @@ export const getCommand = defineCommand({
   task: 'look',
   summary: { en: 'read keys and values at any point in time', zh: '读取任意时间点的 key 与 value' },
   description: {
-    en: 'Reads keys from the backups, a snapshot file or the data directory of a stopped etcd. It has the flags and output formats of `etcdctl get`, and needs no running etcd. The first call restores the point in time into a cache, so later calls are fast. Binary values are escaped on a terminal, and written unchanged to a file or pipe.',
+    en: 'Reads keys from the backups, a snapshot file or the data directory of a stopped etcd. It has the flags and output formats of `etcdctl get`, and needs no running etcd. The first run restores the point in time into a cache, so later runs are fast. Binary values are escaped on a terminal, and written unchanged to a file or pipe.',
     zh: '从备份、快照文件或已停止的数据目录中读取 key，参数与输出格式同 `etcdctl get`，无需 etcd。首次调用会把该时间点恢复到缓存，之后只读取所需内容。在终端上，非文本字节会被转义；写入文件或管道时保持原样。',
   },
   argument: {
@@ -76,7 +76,7 @@ function getUses({ options }: CallView<OptionsOf<typeof getFlags>>): Uses {
     }),
     ...idleIf(options.output !== 'simple', {
       options: ['printValueOnly'],
-      because: { en: 'it applies only to the output format simple', zh: '它只适用于 simple 格式' },
+      because: { en: 'it applies only to the output format `simple`', zh: '它只适用于 simple 格式' },
     }),
   ];
   return { ...uses, idle };

@@ -3,7 +3,7 @@ import { deletedObjectsOf } from '@etcd-ops/actions/restore';
 import type { MomentOptions } from '../options/moment-options.ts';
 
 export interface SelectionOptions {
-  /** It is empty if --prefix was given without a value. */
+  /** The value of --prefix. It is empty if the flag was given without a value. */
   prefix?: string;
   fromKey?: boolean;
 }
@@ -20,7 +20,7 @@ export function withDeletion<Options extends Pick<MomentOptions, 'beforeDelete' 
   const { key, end, fromKey, prefix } = request;
   const { beforeDelete, ...rest } = options;
   if (beforeDelete !== '') return options;
-  // `rest` has all required properties: the removed one is optional.
+  // The cast is safe, because the only property that `rest` is missing is optional.
   if (key !== undefined && end === undefined && fromKey !== true) return { ...rest, beforeDelete: key } as Options;
   if (prefix !== undefined && prefix !== '') return { ...rest, beforeDeletePrefix: prefix } as Options;
   if (namesObjects(request)) {

@@ -27,7 +27,10 @@ export const usageSchema = z.object({
   ),
 });
 
-/** `get -w json`, as etcdctl prints it: names with underscores, and 64-bit numbers where other commands have hex strings. */
+/**
+ * Describes the output of `get -w json`, which matches that of etcdctl. Field names have underscores, and 64-bit ids are numbers instead of
+ * the hex strings that other commands print.
+ */
 export const getSchema = z.object({
   header: z.object({
     revision: z.int(),

@@ -3,7 +3,7 @@ import { etcdIdleWithout, idleIf, isOn, STORE_BESIDE_FILE } from '../options/com
 
 export const CACHE_KEYS = ['cacheDir', 'cacheSize', 'cacheAge'];
 
-/** The options that choose between a repository, a file and the restorers of a fleet. */
+/** The options that choose between a repository, a file and the restorer service of a fleet. */
 export interface SourceOptions {
   fromFile?: unknown;
   dataDir?: unknown;
@@ -11,8 +11,8 @@ export interface SourceOptions {
 }
 
 /**
- * Returns the requirements of a command that reads past states from a repository, a file or the restorers of a fleet. `uses` lists its
- * other requirements.
+ * Returns the requirements of a command that reads past states from a repository, a file or the restorer service of a fleet. `uses` lists
+ * the command's other requirements.
  */
 export function readsMoments(options: SourceOptions, uses: Uses = {}): Uses {
   const isFile = isOn(options, 'fromFile', 'dataDir');
@@ -24,7 +24,7 @@ export function readsMoments(options: SourceOptions, uses: Uses = {}): Uses {
       sections: ['store', 'etcd', 'write', 'encryption'],
       options: ['bucket', 'storageProvider', ...CACHE_KEYS],
       because: {
-        en: 'with --nats, the restorers use their own settings',
+        en: "with --nats, the fleet's restorer services use their own settings",
         zh: '使用 --nats 时，restorer 使用自己的设置',
       },
     }),
@@ -34,7 +34,10 @@ export function readsMoments(options: SourceOptions, uses: Uses = {}): Uses {
   return { ...uses, repository: 'finds', flushes: true, idle };
 }
 
-/** Like `readsMoments`, for a command that also reads the running cluster if `isLive` is set. `flag` is the flag that enables this. */
+/**
+ * Like `readsMoments`, for a command that also reads the running cluster if `isLive` is set. `flag` is the flag that makes it read the
+ * running cluster.
+ */
 export function readsMomentsOrLive(options: SourceOptions, isLive: boolean, flag: string): Uses {
   if (isLive) return readsMoments(options, { etcd: 'alone' });
   return readsMoments(options, { idle: idleIf(!isOn(options, 'nats'), etcdIdleWithout(flag)) });

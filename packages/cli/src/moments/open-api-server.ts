@@ -14,12 +14,12 @@ export function checkKubeconfigFlags(
   if (kubeconfig !== undefined && nats !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: '--kubeconfig cannot be used with --nats: a kubeconfig is never sent to restorers',
+        en: '--kubeconfig cannot be used with --nats: a kubeconfig is never sent to the restorer service',
         zh: '--kubeconfig 不能与 --nats 同用：kubeconfig 绝不会发送给 restorer',
       },
       remedy: hasKubeTarget
         ? {
-            en: 'Omit --nats, or use --kube-target to choose a kubeconfig that the restorers already have.',
+            en: 'Omit --nats, or use --kube-target to choose a kubeconfig that the restorer service already has.',
             zh: '请去掉 --nats，或用 --kube-target 选择 restorer 已有的 kubeconfig。',
           }
         : { en: 'Remove one of the two flags.', zh: '请去掉其中之一。' },

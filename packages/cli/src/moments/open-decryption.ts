@@ -14,7 +14,7 @@ export async function openDecryption({
   return await DecryptedValues.open(encryptionConfig);
 }
 
-/** Returns the keys of `--encryption-config`, or else those that were found on this host. */
+/** Returns the keys of `--encryption-config`, or else the keys of the Kubernetes API server on this host. */
 export async function openApiServerKeys(
   options: EncryptionAtRestOptions & FoundKeysOptions,
 ): Promise<EncryptionConfig | undefined> {

@@ -40,7 +40,7 @@ export interface SourceOptions
  * Opens a point in time ("moment") for reading: the keys of etcd at the revision or time that the flags specify. The data comes from a
  * repository, a snapshot file or a data directory. Progress is shown while the state is restored, and warnings are printed to standard
  * error.
- * @param layout Returns the listing that all points in time of one command share.
+ * @param layout Returns the list of backups. A command that opens several points in time reads this list only once.
  */
 export async function openSource(
   options: SourceOptions,
@@ -57,12 +57,15 @@ export async function openSource(
   return moment;
 }
 
-/** Lists the backups after the changes up to the requested point in time have been uploaded. */
+/** Asks the daemon to upload the changes up to the requested point in time, and then lists the backups. */
 export async function layoutForRead(options: SourceOptions, signal: AbortSignal): Promise<ReadLayout> {
   return await readFlushedLayout(options, { upTo: wantedMomentOf(options), timeoutMs: READ_FLUSH_MS, signal });
 }
 
-/** Returns the options with --revision, --time and the like replaced by those of `point`. --timeline stays unless `point` has one. */
+/**
+ * Returns the options with the flags for a point in time (--revision, --time and so on) replaced by the values in `point`. --timeline is
+ * kept unless `point` specifies a timeline.
+ */
 export function momentOptionsAt(point: ReadPoint, options: SourceOptions): SourceOptions {
   const { revision, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, beforeDeleteObjects } = point;
   const { time, timeline = options.timeline, allowOlder = options.allowOlder } = point;

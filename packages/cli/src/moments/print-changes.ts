@@ -40,7 +40,7 @@ export async function printChanges(compared: DiffResult, options: PrintChangesOp
     return isJson ? `${isFirst ? '' : ','}\n${changeDocument(change, values)}` : changeLine(change, words);
   };
   if (readValues === undefined && Symbol.iterator in changes) {
-    // Awaiting each of 100,000 lines separately would take longer than printing them.
+    // Wait for the output only when its buffer is full. Awaiting each of 100,000 lines separately would take longer than printing them.
     for (const change of changes) if (output.add(textOf(change)) && !(await output.flush())) return;
   } else {
     for await (const change of changes) {

@@ -69,7 +69,7 @@ function noteLine({ note }: NotedEntry): string {
   return line === '' ? '' : `${' '.repeat(15)}${line}\n`;
 }
 
-/** The value of each key after its last entry. */
+/** Remembers the most recent value of each key, so that --diff can compare the next value with it. */
 class LastValues {
   readonly #values = new Map<string, KeyValue>();
   #bytes = 0;

@@ -40,7 +40,7 @@ export function objectPrinter(format: 'yaml' | 'json', tell: (text: LocalizedTex
   };
 }
 
-/** Adds the revision of the key: the API server shows it, but does not store it in the object. */
+/** Adds the key's revision to an object as its `resourceVersion`. The API server shows that field, but does not store it in etcd. */
 function withRevision(object: JsonObject, { modRevision }: KeyValue): JsonObject {
   return { ...object, metadata: { ...metadataOf(object), resourceVersion: String(modRevision) } };
 }

@@ -9,7 +9,7 @@ import type { GetOptions } from './get-flags.ts';
 interface TableJob {
   options: GetOptions;
   request: KeysRequest;
-  /** The point in time as the flags name it, such as --time or --revision. */
+  /** The point in time as the user specified it, such as --time or --revision. */
   asked: ReturnType<typeof momentFields>;
   /** The revision and timeline that this point resolved to. */
   facts: KeysResult['moment']['facts'];
@@ -49,7 +49,7 @@ async function* decryptUpToLimit(
 /** Reads another key at the same point in time, such as the CRD that defines the columns of a custom resource. */
 async function readValue(key: string, job: TableJob): Promise<Uint8Array | undefined> {
   const { options, asked, facts, context, decrypt } = job;
-  // A bare --before-delete would now refer to the deletion of this other key, so the resolved revision is used instead.
+  // Use the revision that was already resolved. Otherwise a --before-delete without a value would refer to the deletion of this other key.
   const point =
     asked.beforeDeleteSelected === true ? given({ revision: facts.revision, timeline: facts.timeline }) : asked;
   const source = given({ live: options.live, destination: options.destination });

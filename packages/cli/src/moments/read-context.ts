@@ -41,8 +41,8 @@ export function historyOfFlags(options: ReadOptions, scope: Scope): KeySource | 
 }
 
 /**
- * Returns a lookup of the keys at a point in time, which decides whether a word like `pods` is a key or a kind. Returns undefined with
- * --nats.
+ * Returns a lookup of the keys at a point in time. It is used to decide whether an argument such as `pods` is an etcd key or a Kubernetes
+ * kind. Returns undefined with --nats.
  */
 export function keysAt(point: ReadPoint, context: ReadContext): KeySource | undefined {
   return 'restorers' in context ? undefined : momentSource(() => context.backups.open(point));

@@ -14,7 +14,7 @@ export interface RemoteOptions extends RemoteReadOptions {
   progress: ProgressMode;
 }
 
-/** The connection through which one command lets the restorers of a fleet read backups. */
+/** The NATS connection over which a command asks the restorer service of a fleet to read backups. */
 export interface RemoteReader extends AsyncDisposable {
   bus: Bus;
   /** The request fields that select the backups. `destination` names a secondary store that holds copies of them. */
@@ -51,13 +51,13 @@ export async function connectReader(options: RemoteOptions): Promise<RemoteReade
   };
 }
 
-/** Connects to the restorers that --nats names, until `opened` is disposed. */
+/** Connects to the restorer service at --nats. The connection is closed when `opened` is disposed. */
 export async function connectRestorers(options: RemoteOptions, opened: AsyncDisposableStack): Promise<Restorers> {
   const { bus, onProgress, clearProgress } = opened.use(await connectReader(options));
   return { bus, cluster: options.clusterName, onOpening: onProgress, onAnswer: clearProgress };
 }
 
-/** Prints the warnings about a point in time that a restorer has opened. */
+/** Prints the warnings about a point in time that the restorer service has opened. */
 export function sayWarnings(moment: Pick<MomentDescription, 'warnings' | 'warningFacts'>): void {
   for (const warning of sentWarningsIn(terminalLanguage(), moment)) writeStderr(`etcd-ops: ${warning}\n`);
 }
@@ -66,7 +66,7 @@ export function sayWarnings(moment: Pick<MomentDescription, 'warnings' | 'warnin
 export function momentFields(options: MomentOptions): MomentPoint & { beforeDeleteSelected?: true } {
   const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder } = options;
   const isOlder = allowOlder ? true : undefined;
-  // A bare --before-delete ('') refers to the selected keys. That is the default of undelete, so the field is left out.
+  // A --before-delete without a value ('') refers to the selected keys. That is the default of undelete, so the field is left out.
   const ofKey = beforeDelete === '' ? undefined : beforeDelete;
   const named = { revision, time: isoTime(time), snapshot, beforeDelete: ofKey, beforeDeletePrefix, timeline };
   const ofObjects = {

@@ -60,7 +60,8 @@ async function splitArguments(
   if (second === undefined || second.startsWith('/')) return ['latest', more];
   const mayBeKind = (options.allNamespaces || namesObjects(options)) && /^[a-z][\w.,/-]*$/i.test(second);
   if (!mayBeKind || (kindOfMoment(second) ?? 'snapshot') !== 'snapshot') return [second, rest];
-  // A pin that is named like a kind, such as `deploy`, must not change what `diff 10m deploy -A` means.
+  // Decide whether the second argument can be a pin's name. A pin that is named like a Kubernetes kind, such as `deploy`, must not change
+  // the meaning of `diff 10m deploy -A`.
   const mayBePin = kindOfMoment(first) === 'snapshot' || /^[^.]*[-_\d]/.test(second);
   return mayBePin && findPin(await readPins(options), second) !== undefined ? [second, rest] : ['latest', more];
 }

@@ -26,8 +26,8 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
-  // The existing keys decide whether a word such as `pods` is a key or a kind. With a bare --before-delete (''), the point in time depends
-  // on that decision, so the newest restorable state is used instead.
+  // The existing keys decide whether a word such as `pods` is a key or a kind. They are normally read at the selected point in time. If
+  // --before-delete has no value (''), that point depends on this very decision, so the keys of the newest restorable state are used.
   const stored = keysAt(
     options.beforeDelete === '' ? { allowOlder: true, isLookup: true } : momentFields(options),
     context,
@@ -53,7 +53,8 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   }
   await output.flush();
   decryption?.assertAllDecrypted();
-  // Scripts use --count-only to check quickly whether a key exists, so the history is not searched for a hint in that case.
+  // Scripts use --count-only to check quickly whether a key exists, so the history is not searched for a hint about missing keys in that
+  // case.
   if (printed !== undefined) await found.explainMissing({ isEmpty: printed === 0 });
   if (printed === 0 && request.prefix === undefined) sayNone(request, found.moment.facts.revision);
   const [word = ''] = words;
@@ -73,7 +74,7 @@ function chooseFormat(options: GetOptions, isObjects: boolean): PairFormat | 'ta
   return wantsTables && isObjects && !keysOnly && !printValueOnly && !hex ? 'tables' : 'simple';
 }
 
-/** Returns the request fields that limit how much is read. A restorer can sort and limit only by key. */
+/** Returns the request fields that limit how much is read. The restorer service can sort and limit only by key. */
 function readFields(options: GetOptions): object {
   const { live, destination, countOnly, limit, sortBy, order } = options;
   return given({
@@ -94,7 +95,10 @@ function sayNone(request: KeysRequest, revision: number): void {
   });
 }
 
-/** yaml always prints objects; json does so only if the keys were selected as objects. */
+/**
+ * Chooses the printer for an output format. `yaml` always prints Kubernetes objects. `json` prints objects only if the keys were selected
+ * as objects.
+ */
 async function choosePrinter(options: GetOptions, format: PairFormat, isObjects: boolean): Promise<PairPrinter> {
   if (format === 'yaml' || (format === 'json' && isObjects)) {
     const { objectPrinter } = await import('./print-objects.ts');

@@ -30,7 +30,10 @@ export async function runHistory(options: HistoryOptions, words: readonly string
   noteEarlierTimeline(history.origin.timeline!, history.earlierTimeline);
 }
 
-/** Passes the entries through, and clears the progress line before each. At the end, prints hints on why keys may be missing. */
+/**
+ * Yields the history entries, and clears the progress line before each one. At the end, it prints hints on why expected keys may be
+ * missing.
+ */
 async function* withHints({ entries, explainMissing }: HistoryResult, context: ReadContext): HistoryResult['entries'] {
   const progress = 'backups' in context ? context.progress : undefined;
   let isEmpty = true;

@@ -34,7 +34,8 @@ export async function runUsage(typed: UsageOptions, words: readonly string[]): P
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(typed, { opened, signal: cancel.signal });
-  // The keys at this point decide whether an argument is a key or a Kubernetes kind. A bare --before-delete ('') uses the newest state.
+  // The keys that exist at this point in time decide whether an argument is a key or a Kubernetes kind. If --before-delete has no value
+  // (''), the keys of the newest state are used.
   const point = typed.beforeDelete === '' ? { allowOlder: true } : momentFields(typed);
   const settled = await settleWords(typed, words, keysAt(point, context));
   // A key argument is treated as a prefix, because the size of a single key is rarely of interest.
@@ -88,7 +89,7 @@ export function renderUsage({ report, facts, since }: Usage, { isPart = false } 
     ownText(
       isPart
         ? {
-            en: `At revision ${at}, the selected keys use ${formatBytes(total.bytes)} of the ${database} database: ${live} in ${keys}, and ${older} in older revisions, which a compaction removes.`,
+            en: `At revision ${at}, the selected keys use ${formatBytes(total.bytes)} of the ${database} database: ${live} in ${keys}, and ${older} in older revisions (a compaction removes those).`,
             zh: `revision ${at} 的数据库共 ${database}，所选的 key 占 ${formatBytes(total.bytes)}：${formatCount(total.keys)} 个 key 占 ${live}，旧 revision 占 ${older}（压缩可清除）。`,
           }
         : {

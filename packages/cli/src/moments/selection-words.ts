@@ -15,7 +15,8 @@ export interface SettledWords<Options> {
 
 /**
  * Parses the arguments that select keys, as etcdctl and kubectl do: `KEY --prefix`, `deploy web -n shop`, `deploy/web svc/web`.
- * @param moment The stored keys, which decide whether a bare `deploy web` names keys or objects. Without them, it names keys.
+ * @param moment The stored keys. They decide whether arguments such as `deploy web` mean etcd keys or Kubernetes objects. If this is not
+ * given, the arguments mean keys.
  * @throws SelectionError
  */
 export async function settleWords<Options extends WordOptions>(
@@ -50,7 +51,9 @@ function joinedAtCommas(words: readonly string[]): string[] {
   return joined;
 }
 
-/** Accepts `--prefix` as a switch after a key, as etcdctl does. Without a key, `true` is a prefix like any other. */
+/**
+ * Accepts `--prefix` as a switch after a key, as etcdctl does. Without a key, the flag's value is always a prefix, even if it is `true`.
+ */
 function withPrefixSwitch<Options extends WordOptions>(
   options: Options,
   words: readonly string[],

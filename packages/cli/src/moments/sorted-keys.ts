@@ -8,7 +8,7 @@ export interface SortOptions {
   descending: boolean;
 }
 
-/** Memory limit for sorting. etcd also holds the whole result in memory, once for each concurrent request. */
+/** The memory limit for sorting keys. etcd sorts in memory too, and holds the whole result once for each concurrent request. */
 const SORTED_BYTES_MAX = 512 * 1024 * 1024;
 /** Memory overhead of the object for each key. */
 const ENTRY_BYTES = 250;

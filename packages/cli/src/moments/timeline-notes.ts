@@ -13,7 +13,10 @@ export function noteDroppedChanges(count: number, timeline: number): void {
   });
 }
 
-/** Points the user to the earlier timeline, because a history omits the revisions that a restore has dropped. */
+/**
+ * Prints a note that suggests the earlier timeline. The output of `history` omits revisions that a restore of the cluster discarded, and
+ * those are in that timeline.
+ */
 export function noteEarlierTimeline(timeline: number, earlier: number | undefined): void {
   if (earlier === undefined) return;
   note({

@@ -68,14 +68,14 @@ export interface Call {
   readonly failureNote?: LocalizedText | undefined;
 }
 
-/** Returns what the definition of the command declares for this call. */
+/** Returns the resources that this invocation needs, as the command's definition declares them in `uses`. */
 export function usesOfCall(call: Pick<Call, 'command' | 'options' | 'words' | 'settings'>): Uses {
   return call.command.uses?.(call) ?? {};
 }
 
 let current: Call | undefined;
 
-/** Returns the call that this process runs. Suggested commands copy some of its flags. */
+/** Returns the command invocation that this process runs. Commands that are suggested in messages copy some of its flags. */
 export function currentCall(): Call | undefined {
   return current;
 }

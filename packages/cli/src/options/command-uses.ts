@@ -4,7 +4,7 @@ import type { SectionName } from './sections.ts';
 /** Where the value of an option comes from. A flag overrides an environment variable, which overrides the configuration file. */
 export type SettingSource = 'flag' | 'variable' | 'file';
 
-/** The part of a call that a command's definition reads to decide which resources the call needs. */
+/** The parts of an invocation that a command's definition may read to decide which resources the command needs. */
 export interface CallView<Options> {
   readonly options: Options;
   /** The arguments, of which the first may be an action such as `plan` in `gc plan`. */
@@ -13,7 +13,10 @@ export interface CallView<Options> {
   readonly settings: ReadonlyMap<string, { readonly source: SettingSource }>;
 }
 
-/** Flags that have no effect in this call, and the reason why. They are selected by their help section or by their option keys. */
+/**
+ * Flags that have no effect in this invocation of a command, and the reason why. They are selected by their help section or by their option
+ * keys.
+ */
 export interface IdleFlags {
   sections?: readonly SectionName[];
   options?: readonly string[];
@@ -21,19 +24,19 @@ export interface IdleFlags {
 }
 
 /**
- * When a group of flags has an effect: only with one of the subcommands in `actions`, or only together with one of the flags in `needs`.
- * The group is named by option keys (`options`) or by whole sections of the help (`sections`).
+ * The condition under which a group of flags has an effect. It requires either one of the subcommands in `actions`, or one of the flags in
+ * `needs`. The group is specified by option keys (`options`) or by whole sections of the help (`sections`).
  */
 export type FlagScope<Key extends string = string> = {
   sections?: readonly SectionName[];
   options?: readonly Key[];
 } & ({ actions: readonly string[] } | { needs: readonly Key[] });
 
-/** What one call of a command needs, such as a repository, a live etcd or a fleet. The code that prepares a call reads only this. */
+/** What one invocation of a command needs, such as a repository, a live etcd or a fleet. The code that prepares a call reads only this. */
 export interface Uses {
   /**
-   * How the backups are located when flags are missing. `finds` uses the backups of the only cluster known on this host, for example from
-   * its daemon. `named` uses a known cluster only if --cluster-name names it. `creates` uses only flags and defaults.
+   * How the backups are located when flags are missing. `finds` uses the backups of the cluster that a daemon or service on this host backs
+   * up, if there is only one. `named` uses such a cluster only if --cluster-name selects it. `creates` uses only flags and defaults.
    */
   repository?: 'finds' | 'named' | 'creates' | undefined;
   /**
@@ -42,20 +45,27 @@ export interface Uses {
    */
   etcd?: 'alone' | 'of-backups' | 'if-named' | undefined;
   /**
-   * What the command needs from a fleet or daemon. With `runs-command`, the restorers do its work. With `one-cluster`, it asks for the
-   * settings of one cluster. With `all-clusters`, it works on every cluster unless one is named.
+   * What the command needs from a fleet or daemon. With `runs-command`, the restorer service does the command's work. With `one-cluster`,
+   * it asks for the settings of one cluster. With `all-clusters`, it works on every cluster unless one is named.
    */
   fleet?: 'runs-command' | 'one-cluster' | 'all-clusters' | undefined;
-  /** What the command changes: the repository, etcd, the fleet, or the location named by the first of `options` that is set. */
+  /**
+   * What the command changes: the repository, etcd, the fleet, or a location that an option specifies. In the last case, the first option
+   * in `options` that is set is used.
+   */
   writes?: 'repository' | 'etcd' | 'fleet' | { options: readonly string[]; otherwise?: string } | undefined;
-  /** The command compares the cluster IDs itself, so the backups of a known cluster may be combined with other endpoints. */
+  /**
+   * The command compares the cluster IDs itself, so the backups of a cluster that was found automatically may be combined with other
+   * endpoints.
+   */
   checksCluster?: boolean;
   /** The command takes a full snapshot before it changes the cluster. */
   backsUpFirst?: boolean;
   /** The command connects to the etcd members that are recorded in the backups, if it finds any backups. */
   asksRecordedMembers?: boolean;
   /**
-   * The command maintains or copies a repository, often from cron, so it never switches from the default directory to a daemon's backups.
+   * The command maintains or copies a repository, often from cron. It must always work on the same repository, so it never switches from
+   * the default directory to a daemon's backups.
    */
   tendsBackups?: boolean;
   /** The etcd user of --user is also used to write keys. */
@@ -63,7 +73,8 @@ export interface Uses {
   /** The command uses the state directory of a known cluster only while that cluster's daemon is running. */
   needsRunningDaemon?: boolean;
   /**
-   * The command also uses the NATS connection of a known daemon. Other commands do not, because --nats would pass their work to a fleet.
+   * The command also uses the NATS connection of the daemon that was found. Other commands do not, because for them the option `nats` means
+   * that a fleet does the work.
    */
   takesNats?: boolean;
   /** The command writes a structured log to standard error, unless standard error is a terminal. */
@@ -72,18 +83,24 @@ export interface Uses {
   isDaemon?: boolean;
   /** The command asks the daemon to upload its backlog before it reads the backups (`store/flush-captured.ts`). */
   flushes?: boolean;
-  /** The command logs in to the hosts of --ssh, so the saved hosts apply only if the endpoints belong to the same cluster. */
+  /**
+   * The command logs in to the hosts of --ssh. Hosts from the configuration file are then used only if the endpoints belong to the cluster
+   * that the file describes.
+   */
   logsInOnHosts?: boolean;
   /** The command decrypts Kubernetes objects with the keys of this host's API server, unless a flag names other keys. */
   findsApiServerKeys?: boolean;
   /** The command needs the notification receivers that `init` saved. */
   needsSavedReceivers?: boolean;
-  /** The command only saves its flags as settings, so the off-site store that they name is not opened in advance. */
+  /**
+   * The command only saves its flags as settings. The off-site store that those flags specify is therefore not opened before the command
+   * runs.
+   */
   savesSettings?: boolean;
   /** After the command succeeds, its backup or pins are copied to the off-site store, because there may be no daemon to copy them. */
   copiesOffsite?: 'backup' | 'pins' | undefined;
   /** The command may write to the off-site store, so its error messages do not suggest reading from that store. */
   mayWriteOffsite?: boolean;
-  /** The flags that have no effect in this call. The user is warned if one of them is given. */
+  /** The flags that have no effect in this invocation. The user is warned if one of them is given. */
   idle?: readonly IdleFlags[];
 }

@@ -24,13 +24,17 @@ export const CONSOLE_SCOPE = {
 } as const;
 
 export const STORE_BESIDE_FILE: IdleFlags = {
-  // The repository's help section is not listed as a whole, because it includes --temp-dir, which is needed to unpack a file.
+  // The options are listed one by one, instead of by their help section. That section includes --temp-dir, which is needed to unpack a
+  // file.
   options: ['storageProvider', 'bucket', 'clusterName', 'destination', 'layout', 'storeAsOf'],
   sections: ['store'],
   because: { en: 'the command reads a file, not a repository', zh: '读取的是文件，而不是仓库' },
 };
 
-/** Declares that the etcd connection flags have no effect without `flag`, which makes the command read the running cluster. */
+/**
+ * Declares that the etcd connection flags have no effect unless `flag` is given. `flag` is the flag that makes the command read the running
+ * cluster.
+ */
 export function etcdIdleWithout(flag: string): IdleFlags {
   return {
     sections: ['etcd'],

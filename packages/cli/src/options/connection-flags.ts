@@ -38,7 +38,7 @@ export function connectionFlags(group: keyof typeof GROUPS, options: object): st
   // The default bucket needs no flag, because `recover` then finds the daemon's repository by itself.
   const isFound = group === 'repository' && bucket === repositoryFlags.bucket.defaultValue;
   if (isFound || storageProvider !== 'Local' || (fromFile ?? dataDir) !== undefined) given['bucket'] = bucket;
-  // Commands write keys only as the user of --write-username.
+  // Pass the etcd user as --write-username too, because commands write keys only as that user.
   if (given['writeUsername'] === undefined && typeof user === 'string') {
     given['writeUsername'] = given['etcdPasswordFile'] === undefined ? user.split(':')[0] : user;
     given['writePasswordFile'] = given['etcdPasswordFile'];
@@ -46,14 +46,17 @@ export function connectionFlags(group: keyof typeof GROUPS, options: object): st
   return flagWords(given, GROUPS[group]);
 }
 
-/** Returns the flags with which an undelete or rollback uses the same backups and cluster. The copy destination is part of its request. */
+/**
+ * Returns the flags with which an undelete or rollback uses the same backups and cluster. --destination is left out, because the undelete
+ * or rollback request already contains it.
+ */
 export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefined = currentCall()): string[] {
   const { destination: _, ...given } = options as Options;
   if (given['nats'] !== undefined) {
     return ['--cluster-name', String(given['clusterName']), ...connectionFlags('fleet', given)];
   }
   const { encryptionConfig, writeUsername, writePasswordFile } = liveWriteFlags;
-  // With --user, the password file is a temporary one.
+  // If the same user reads and writes, as with --user, the flags for the writing user are left out, because its password file is temporary.
   const writer = given['etcdUsername'] === given['writeUsername'] ? {} : { writeUsername, writePasswordFile };
   return flagWords(withoutSaved(given, call), {
     config: ANY_VALUE,
@@ -67,8 +70,9 @@ export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefi
 }
 
 /**
- * Omits the settings that the printed command will read again from the configuration file of `init`. The cluster name is kept, so that
- * another cluster's file is not applied. JSON output keeps every setting, because a program may run the command on another machine.
+ * Omits the settings that the printed command will read again from the configuration file of `init`. The cluster name is kept, so that the
+ * command does not apply a configuration file that describes another cluster. JSON output keeps every setting, because a program may run
+ * the command on another machine.
  */
 function withoutSaved(options: Options & SavedOptions, call: Pick<Call, 'settings'> | undefined): Options {
   const { savedByInit: saved, configPath, output } = options;

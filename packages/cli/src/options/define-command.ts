@@ -16,7 +16,7 @@ export type OptionsOf<F extends Flags> = { [Key in RequiredKeys<F>]: ValueOf<F[K
   [Key in Exclude<keyof F, RequiredKeys<F>>]?: Exclude<ValueOf<F[Key]>, undefined>;
 };
 
-/** Requires a flag of the same name and type for each property of `Options`. */
+/** A set of flags that has, for each property of `Options`, a flag of the same name and type. */
 export type FlagsFor<Options> = Flags & { readonly [Name in keyof Options]-?: Flag<Options[Name] | undefined> };
 
 export interface ArgumentSpec extends LocalizedText {
@@ -39,7 +39,7 @@ export interface Example extends LocalizedText {
 export interface ShortHelp<Key extends string = string> {
   /** What the command or action does. The default is the description of the command. */
   readonly about?: LocalizedText;
-  /** The flags that most calls need. */
+  /** The flags that users need most often. */
   readonly flags: readonly Key[];
   /** Commands that do a similar job, each with the situation in which it is the better choice. */
   readonly instead?: readonly Example[];
@@ -72,7 +72,7 @@ export const TASKS = {
 
 export type TaskName = keyof typeof TASKS;
 
-/** A parsed call with its raw sources, for `CommandSpec.check`. */
+/** The parsed options of a command together with their raw sources, for `CommandSpec.check`. */
 export interface ResolvedCall {
   /** The final values, after flags, variables, the configuration file and defaults were merged. */
   readonly options: Readonly<Record<string, unknown>>;
@@ -86,11 +86,11 @@ export interface ResolvedCall {
   readonly read?: (text: string, form: 'word') => string;
 }
 
-/** A command that a report or an error message of the current call suggests. */
+/** A command that a report or an error message of the running command suggests. */
 export interface Suggestion {
   /** Its first argument, such as `quorum` in `recover quorum`. */
   readonly action: string;
-  /** Whether the current call is the same command with the same action. */
+  /** Whether the suggested command and action are the same as those that are running. */
   readonly isRepeated: boolean;
 }
 
@@ -110,29 +110,39 @@ export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOpti
   readonly runsProgram?: boolean;
   readonly flags: F;
   readonly help: CommandHelp<NoInfer<keyof F & string>>;
-  /** `--help` shows the first three, and `--help-all` the others, too. */
+  /** Example command lines. `--help` shows the first three, and `--help-all` shows all of them. */
   readonly examples: readonly Example[];
   /** Specific exit codes of this command, in addition to 0, 1, 2 and 130. */
   readonly exitCodes?: readonly number[];
-  /** The resources that a call needs, such as backups or a running etcd. They are located before `run`, and their options are filled in. */
+  /**
+   * The resources that the command needs, such as backups or a running etcd. They are located before `run`, and their options are filled
+   * in.
+   */
   readonly uses?: (call: CallView<NoInfer<Options>>) => Uses;
   /**
-   * The flags that apply only to some actions, or only with another flag. Otherwise they cause a warning. A test checks their help texts.
+   * The flags that apply only to some actions, or only together with another flag. Using such a flag elsewhere causes a warning. A test
+   * checks that their help texts state the restriction.
    */
   readonly flagScopes?: readonly FlagScope<NoInfer<keyof F & string>>[];
-  /** The flags that this command copies from the current call when a report or an error message suggests this command. */
+  /** Returns the flags whose values are copied from the running command when one of its messages suggests this command. */
   readonly inherits?: (suggestion: Suggestion) => Flags;
-  /** Replaces saved settings that do not apply to this call. It runs before the cluster is located. */
+  /** Replaces saved settings that do not apply to this invocation. It runs before the cluster is located. */
   readonly overrideSettings?: (call: CallView<NoInfer<Options>>) => NoInfer<Options>;
   /** Rules that guess what the user meant by an unexpected positional argument. The first rule that matches is used. */
   readonly strayWords?: readonly StrayWordRule[];
   /** Returns a hint for an unknown flag, for cases in which the most similar flag name would be a wrong suggestion. */
   readonly flagHint?: (spelling: string) => LocalizedText | undefined;
-  /** The purpose of the call. When disk space is short, a recovery may use more of it. The default is `routine`. */
+  /**
+   * Returns the purpose of this invocation, such as a recovery. When disk space is short, a recovery may use more of it than other work.
+   * The default is `routine`.
+   */
   readonly purpose?: (options: NoInfer<Options>) => Purpose;
-  /** Validates the raw call, for mistakes that the merged options hide, such as a flag that was given twice. */
+  /**
+   * Validates the raw arguments and settings. It finds mistakes that are not visible in the merged options, such as a flag that was given
+   * twice.
+   */
   readonly check?: (call: ResolvedCall) => UsageProblem[];
-  /** Loads its dependencies with `import()` when it is called, so that help and completion stay fast. */
+  /** Runs the command. It must load its dependencies with `import()`, so that help and completion stay fast. */
   run(options: OptionsOf<F>, argument: string | undefined, more: readonly string[]): Promise<number | void>;
 }
 

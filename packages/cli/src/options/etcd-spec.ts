@@ -61,8 +61,8 @@ function authOf(options: ConnectionOptions): Pick<EtcdSpec, 'auth' | 'maintenanc
 }
 
 /**
- * Removes the etcd users from a configuration if the flags name a user, which is then used for everything. The password files of the
- * configured users may exist only on another host.
+ * Removes the configured etcd users from a cluster's configuration if the flags specify a user. That user is then used for everything,
+ * because the password files of the configured users may exist only on another host.
  */
 export function withoutReplacedUsers(
   configured: ClusterSpec,

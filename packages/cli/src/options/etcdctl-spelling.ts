@@ -63,7 +63,7 @@ function withCommandFirst(args: readonly string[], isOurs: (name: string) => boo
   const commands = [...args.keys()].filter((index) => isOurs(args[index]!) || args[index] === 'member');
   const at = commands.find((index) => !/^-[^=]*$/.test(args[index - 1]!)) ?? commands[0];
   if (at === undefined) return { args };
-  // The arguments stay before the flags, because a flag such as --prefix may take the next word.
+  // Keep the positional arguments before the flags. After a flag such as --prefix, an argument could be mistaken for the flag's value.
   const end = beforeDashes(args).length;
   return at > end ? { args } : respell([...args.slice(at, end), ...args.slice(0, at), ...args.slice(end)], isOurs);
 }

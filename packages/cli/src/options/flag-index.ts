@@ -2,7 +2,7 @@ import { type Command, flagName, type Flags } from './define-command.ts';
 import type { Flag } from './flag.ts';
 import { configFlag, verboseFlags } from './general-flags.ts';
 
-/** A flag of a command, with its name in help. */
+/** A flag of a command, together with the name that the help shows for it. */
 export interface NamedFlag {
   /** Key in the command's options: `dataDir`. */
   readonly key: string;

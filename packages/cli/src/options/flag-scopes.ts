@@ -1,7 +1,10 @@
 import type { IdleFlags } from './command-uses.ts';
 import { type Command, flagName } from './define-command.ts';
 
-/** Returns the flags that belong to another action of the command, or to a flag that is not given. */
+/**
+ * Returns the flags that have no effect, because they apply only to another action of the command, or only together with a flag that is not
+ * given.
+ */
 export function flagsOutOfScope(
   { name, argument, flagScopes = [] }: Command,
   options: Readonly<Record<string, unknown>>,

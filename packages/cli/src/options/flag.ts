@@ -46,7 +46,7 @@ export interface FlagSpec extends LocalizedText {
   readonly behindAt?: string;
   /** The text that help shows instead of the raw default value. */
   readonly defaultText?: LocalizedText;
-  /** Printed to standard error when the flag is used. */
+  /** A warning that is printed to standard error when the flag is used. */
   readonly warning?: LocalizedText;
   /** Like `warning`, but computed from the options. `origin` is the flag, environment variable or line of the file that set the value. */
   readonly note?: (origin: string, options: Readonly<Record<string, unknown>>) => LocalizedText | undefined;
@@ -58,13 +58,22 @@ export interface FlagSpec extends LocalizedText {
   readonly form?: ValueForm;
   /** Accepted on the command line and in the environment only, not in the configuration file. */
   readonly notInFile?: boolean;
-  /** Accepted on the command line only, because its name means another flag in environment variables and configuration files. */
+  /**
+   * If true, the flag is accepted only on the command line. In environment variables and configuration files, the same name means another
+   * flag.
+   */
   readonly lineOnly?: boolean;
-  /** An exception to `lineOnly`: the values for which the command's own section of the configuration file may set this flag. */
+  /**
+   * An exception to `lineOnly`. If this function returns true for a value, the command's section of the configuration file may set the flag
+   * to that value.
+   */
   readonly claims?: (text: string) => boolean;
-  /** Aliases for environment variables and configuration files only, because on this command's command line they name another flag. */
+  /**
+   * Aliases that are accepted only in environment variables and configuration files. On this command's command line, the same names mean
+   * another flag.
+   */
   readonly settingNames?: readonly string[];
-  /** The value to use if the flag has none, because it is at the end of the line or directly before another flag. */
+  /** The value to use if the flag is given without one, that is, at the end of the line or directly before another flag. */
   readonly bare?: string;
   /** For a preset: maps each value of this flag to new defaults of other options. */
   readonly implies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -104,7 +113,7 @@ function flagOf<Value>(
   return { ...rest, kind, parse, ...(defaultValue === undefined ? {} : { defaultValue }) };
 }
 
-/** Free text and passwords may contain anything, including line breaks. */
+/** Returns whether a flag's value must be a single line. Free text and passwords may contain anything, including line breaks. */
 function isOneLine({ form = 'word' }: FlagSpec): boolean {
   return form !== 'verbatim' && form !== 'user';
 }

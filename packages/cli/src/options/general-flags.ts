@@ -11,7 +11,7 @@ const formats = choice(['table', 'json'], {
   zh: '数据输出格式；json 字段见 docs/COMMANDS.md',
 });
 
-/** The output format of commands that print data. etcdctl's `simple` and kubectl's `wide` are tables, too. */
+/** The output format of commands that print data. etcdctl's `simple` and kubectl's `wide` are accepted as names for `table`. */
 export const outputFlags = { output: { ...formats, parse: parseFormat } };
 
 function parseFormat(given: string): ReturnType<typeof formats.parse> {
@@ -49,7 +49,7 @@ export const yesFlags = {
   }),
 };
 
-/** Added to every command without its own `config` flag. */
+/** The --config flag. It is added to every command that does not define a flag of that name. */
 export const configFlag = file({
   section: 'general',
   en: 'YAML configuration file, whose keys are flag names',

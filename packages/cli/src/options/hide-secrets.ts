@@ -4,8 +4,8 @@ import { flagsOf, spellings } from './flag-index.ts';
 const MASK = '********';
 
 /**
- * Returns the command line for the process list: masks the values of secret flags, and in `name:password` the part after the colon. Returns
- * undefined when there is nothing to hide.
+ * Returns the command line to show in the process list. The values of secret flags are masked, and so is the password in `name:password`.
+ * Returns undefined when there is nothing to hide.
  */
 export function withoutSecrets(args: readonly string[], command: Pick<Command, 'flags'>): string[] | undefined {
   const secretOf = new Map(
@@ -44,8 +44,9 @@ function withoutSignatures(text: string): string {
 }
 
 /**
- * Returns a function that masks this call's passwords in a message. Error messages quote invalid values, even the values of unknown flags.
- * Secrets are therefore recognised by the names of flags and environment variables, and not by the command's definition.
+ * Returns a function that masks the passwords from this command's arguments and environment in a message. Error messages quote invalid
+ * values, even the values of unknown flags. Secrets are therefore recognised by the names of flags and environment variables, and not by
+ * the command's definition.
  */
 export function secretMask(
   args: readonly string[],

@@ -3,7 +3,7 @@ import { historyOfAutoCompaction, parseHistory, parseQuota } from '@etcd-ops/tex
 import type { OptionsOf } from './define-command.ts';
 import { bytes, choice, text, type Flag } from './flag.ts';
 
-/** Even an empty database is larger than this, so a smaller quota was probably typed without its unit. */
+/** The smallest plausible quota. Even an empty database is larger, so a smaller value was probably typed without its unit. */
 const QUOTA_BYTES_MIN = 16_384;
 
 const keepHistory: Flag<string | undefined> = {
@@ -12,7 +12,7 @@ const keepHistory: Flag<string | undefined> = {
     value: 'all|none|duration|revisions',
     form: 'ascii',
     defaultText: { en: 'as much as the cluster had', zh: '与集群当时一致' },
-    en: 'how much history the restored database keeps, such as 2h or 10000 (revisions); all may exceed the quota',
+    en: 'how much history the restored database keeps, such as 2h or 10000 (revisions); with `all`, the database may exceed its quota',
     zh: '恢复出的数据库保留多少历史，如 2h 或 10000；all 可能超出配额',
   }),
   parse: (given) => {

@@ -30,7 +30,7 @@ const UNREAD = { en: 'the command did not need this setting', zh: '本次执行�
 
 const reporters = new WeakMap<object, IdleFlagReporter>();
 
-/** Warns once about each flag on the command line that has no effect in this call. */
+/** Warns once about each flag on the command line that has no effect in this invocation. */
 export class IdleFlagReporter {
   readonly #unreported: Set<Setting>;
   readonly #unread = new Set<string>();
@@ -68,7 +68,8 @@ export class IdleFlagReporter {
   watch(options: Options): Options {
     const watched = { ...options };
     reporters.set(watched, this);
-    // Users add --plan to the flags of the real call, so unread flags are expected in a preview.
+    // Do not warn about unread flags in a preview. Users add --plan to the command line that they will run later, and the preview does not
+    // read all of its flags.
     if (['plan', 'dryRun', 'check'].some((key) => options[key] === true)) {
       return watched;
     }

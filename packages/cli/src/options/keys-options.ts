@@ -67,11 +67,14 @@ const formats = choice(['simple', 'json', 'fields', 'yaml', 'wide'], {
   aliases: ['write-out'],
   section: 'general',
   default: 'simple',
-  en: "etcdctl's formats (json uses base64). Kubernetes objects are printed as by kubectl with yaml, or with json and --namespace, --kind or --object-name; wide, and the default on a terminal, print them as tables",
+  en: 'output format, as in etcdctl (`json` uses base64). `yaml` prints Kubernetes objects as kubectl does, and so does `json` with --namespace, --kind or --object-name. `wide` prints objects as tables, which is the default on a terminal',
   zh: '与 etcdctl 相同的格式（json 中的 key 与 value 为 base64）；yaml，以及用 --namespace、--kind 或 --object-name 选择对象时的 json，按 kubectl 的形式显示对象；wide 以及终端上的默认格式把对象显示为表格',
 });
 
-/** The output format of keys and values. The environment variable and the file apply to all commands, so `table` there means `simple`. */
+/**
+ * The output format of keys and values. A format in an environment variable or the configuration file applies to all commands, and may be
+ * `table`. That value is treated as `simple`.
+ */
 export const pairOutputFlags = {
   output: {
     ...formats,
@@ -80,7 +83,7 @@ export const pairOutputFlags = {
   },
 };
 
-/** The flags for the cache of databases that were restored to a past revision ("moments" in the code), which later calls can reuse. */
+/** The flags for the cache of databases that were restored to a past revision ("moments" in the code), which later commands can reuse. */
 export const cacheFlags = {
   cacheDir: directory({
     section: 'source',

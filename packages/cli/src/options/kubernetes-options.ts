@@ -43,7 +43,7 @@ export const kubernetesFlags = {
   registryPrefix: list({
     section: 'kubernetes',
     value: 'prefixes',
-    // Only its type is imported, because --help does not load core.
+    // Only the type of `REGISTRY_PREFIX` is imported, because --help must not load the core package.
     default: ['/registry' satisfies typeof REGISTRY_PREFIX],
     en: '--etcd-prefix of the API servers; OpenShift uses /kubernetes.io,/openshift.io',
     zh: 'API server 的 --etcd-prefix；OpenShift 有两个：/kubernetes.io,/openshift.io',
@@ -65,6 +65,9 @@ export const encryptionAtRestFlags = {
 export type EncryptionAtRestOptions = Partial<OptionsOf<typeof encryptionAtRestFlags>>;
 
 export interface FoundKeysOptions {
-  /** The encryption keys of this host's API server, if the call may use them and names no other keys. No flag sets this option. */
+  /**
+   * The encryption keys of this host's API server, if the command may use them and the user specified no other keys. No flag sets this
+   * option.
+   */
   foundKeys?: EncryptionConfig | undefined;
 }

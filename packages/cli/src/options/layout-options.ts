@@ -6,7 +6,7 @@ export const layoutFlags = {
   layout: choice(['auto', 'native', 'seed', 'gardener'], {
     section: 'repository',
     default: 'auto',
-    en: 'format of the backups: native, seed (the Go etcd-ops, Backup-YYYYMMDD/) or gardener (etcd-backup-restore, v2/); auto detects it',
+    en: 'format of the backups: `native`, `seed` (the Go etcd-ops, folders Backup-YYYYMMDD/) or `gardener` (etcd-backup-restore, folder v2/); `auto` detects it',
     zh: '备份的目录格式：本工具、 Go 版 etcd-ops（Backup-YYYYMMDD/）或 gardener etcd-backup-restore（v2/）；auto 自动识别',
   }),
 };

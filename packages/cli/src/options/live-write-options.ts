@@ -41,7 +41,7 @@ export const liveWriteFlags = {
     zh: '逐一列出所有将写入和不写入的 key',
   }),
   leaseUnknownTtl: duration({
-    en: 'TTL for leases whose TTL is not in the backup; without this flag they get 60s, and the command exits with code 8',
+    en: 'TTL for leases whose TTL is not in the backup; without this flag, such leases get 60s, and the command exits with code 8',
     zh: '备份中没有 TTL 的租约所用的 TTL；未指定时为 60s，且退出码为 8',
   }),
   ...keysFlags,
@@ -58,7 +58,7 @@ export const liveWriteFlags = {
   ...remoteReadFlags,
   nats: {
     ...remoteReadFlags.nats,
-    en: "let the fleet's restorer services plan and write, through this NATS, such as nats://host:4222; needs operator permissions (operator-ops), and etcd credentials on the restorers",
+    en: "let the fleet's restorer services plan and write, through this NATS, such as nats://host:4222; needs operator permissions (operator-ops), and etcd credentials on those services",
     zh: '由该 NATS 上的 restorer 制定计划并写入，如 nats://host:4222；需要 operator-ops 权限，且 restorer 上配有 etcd 凭证',
   },
   ...cacheFlags,

@@ -120,5 +120,8 @@ export const mirrorFlags = {
 export type TargetEtcdOptions = OptionsOf<typeof targetEtcdFlags>;
 export type MirrorFlags = OptionsOf<typeof mirrorFlags>;
 
-/** Matches an argument of `promote` that names a pin: a word that begins with a letter. Any other name or ID needs --snapshot. */
+/**
+ * Matches an argument of `promote` that names a pin: a word that begins with a letter. A pin with any other name, or a pin's ID, must be
+ * passed with --snapshot.
+ */
 export const PIN_WORD = /^(?!latest$)\p{L}/u;

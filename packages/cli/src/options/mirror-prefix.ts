@@ -8,8 +8,8 @@ export function looksLikeKeys(text: string): boolean {
 
 /**
  * Checks that the key prefix of `etcd-ops mirror` is unambiguous, because `--replace` with too wide a range deletes unrelated keys. It
- * reports two mistakes: a prefix flag with several values, and `prefix` in the environment or the configuration file, where it is also an
- * alias of `cluster-name`.
+ * reports two mistakes. One is a prefix flag with several values. The other is the setting `prefix` in the environment or the configuration
+ * file, because there it is also an alias of `cluster-name`.
  */
 export function checkMirrorPrefixes(call: ResolvedCall): UsageProblem[] {
   const isRun = (call.argument ?? 'run') === 'run';
@@ -47,7 +47,8 @@ function findAmbiguousSetting({ options, environment, file, read = (text) => tex
   ];
   return settings.flatMap(({ where, text: written }) => {
     const text = read(written, 'word');
-    // A value that is used as the cluster name is harmless. If it was meant as a key prefix, no backups are found, and nothing is written.
+    // The setting is harmless if it is being used as the cluster name. If the user meant a key prefix, no backups of that name are found,
+    // and nothing is written.
     const isName = !looksLikeKeys(text) && options['fromCluster'] !== true && options['clusterName'] === text;
     if (text === '' || isName) return [];
     const word = shellWord(text);

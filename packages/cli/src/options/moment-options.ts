@@ -15,7 +15,7 @@ const MOMENTS = [
 ] as const;
 const others = (own: (typeof MOMENTS)[number]): string[] => MOMENTS.filter((name) => name !== own);
 
-/** Help text for every command that takes the newest state. */
+/** The help text of --allow-older, for every command that reads the newest state. */
 export const OLDER_WILL_DO = {
   en: 'accept an older state if the latest cannot be restored because backups are missing or damaged',
   zh: '中间的备份缺失或损坏、较新的备份无法恢复时，接受仍可恢复的最新 revision',
@@ -64,7 +64,7 @@ export const momentFlags = {
     section: 'point',
     value: 'name',
     conflicts: others('before-delete-namespace'),
-    en: 'the last revision before the latest deletion of this Kubernetes namespace, or in it',
+    en: 'the last revision before the latest deletion of this Kubernetes namespace, or of objects in it',
     zh: '恢复到该 Kubernetes 命名空间（或其中的对象）最近一次被删除之前的最后一个 revision',
   }),
   timeline: count({ section: 'point', value: 'number', en: 'timeline to use', zh: '选择时间线' }),
@@ -100,7 +100,7 @@ export const changeFlags = {
   safeBump: boolean({
     section: 'change',
     conflicts: ['bump-revision'],
-    en: 'bump the revision above any that a watcher of the old cluster can have seen, judging by the backups, and mark it compacted',
+    en: 'bump the revision above any that a watcher of the old cluster can have seen (estimated from the backups), and mark it compacted',
     zh: '根据已备份的历史计算足够大的提升值，旧集群的任何 watch 都不可能超过；同时标记为已压缩',
   }),
   leases: choice(['renew', 'keep', 'drop'], {
@@ -125,7 +125,7 @@ export const changeFlags = {
 export const keepPasswordFlag = texts({
   section: 'change',
   value: '[user=]file',
-  en: 'file or restored data directory that has the current password of root, or of the named user; replaces the password in the backup',
+  en: 'replace the etcd password of root, or of the given user, that is in the backup; the current password is read from this file or restored data directory',
   zh: '保存 root（或所指用户）当前密码的文件或已恢复的数据目录；该密码将取代备份中的密码',
 });
 

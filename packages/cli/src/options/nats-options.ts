@@ -55,7 +55,7 @@ export const runningNatsFlags = {
   nats: { ...natsFlags.nats, defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' } },
 };
 
-/** Credentials for operators' requests, for a NATS with a separate OPS account. */
+/** The credentials with which an operator's requests are sent, if the NATS server has a separate account OPS for them. */
 export const natsOpsFlags = {
   natsOpsUser: text({ section: 'ops', en: 'NATS user name in the account OPS', zh: 'OPS 账户中的 NATS 用户名' }),
   natsOpsPasswordFile: file({

@@ -3,9 +3,9 @@ import { text, time } from './flag.ts';
 
 const name = text({
   value: 'name',
-  // In environment variables and configuration files, `name` is the name of an etcd member.
+  // The flag is accepted only on the command line. In environment variables and configuration files, `name` is the name of an etcd member.
   lineOnly: true,
-  en: 'keep the backup under this name, which --snapshot, at and diff accept',
+  en: 'keep the backup under this name, for --snapshot, `at` and `diff`',
   zh: '以该名称保留；--snapshot、at 与 diff 可用该名称指定时间点',
 });
 

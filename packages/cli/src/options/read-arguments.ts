@@ -1,7 +1,7 @@
 import { flagsByName, type NamedFlag, shortForms } from './flag-index.ts';
 import type { UsageProblem } from '@etcd-ops/texts';
 
-/** Values accepted after a switch. Digits and single letters are excluded, because they may be file names. */
+/** Matches the values that are accepted after a boolean flag. Digits and single letters are excluded, because they may be file names. */
 const SWITCH_WORD = /^(?:true|false|yes|no|on|off)$/i;
 
 export const HELP_FLAGS: ReadonlySet<string> = new Set(['-h', '--help', '--help-all']);
@@ -22,7 +22,7 @@ export interface ReadArguments {
   /** The words after `--`. They are also included at the end of the positional arguments. */
   readonly behindDashes: readonly string[];
   readonly helpAsked: HelpDetail | undefined;
-  /** Spellings that match no flag, without their values; the caller suggests the nearest name. */
+  /** The flags that were typed but do not exist, without their values. The caller suggests the most similar names. */
   readonly unknown: readonly string[];
   readonly problems: readonly UsageProblem[];
 }
@@ -48,8 +48,8 @@ class ArgumentReader implements ReadArguments {
   readonly #byName: ReadonlyMap<string, NamedFlag>;
   readonly #byShort: ReadonlyMap<string, NamedFlag>;
   /**
-   * The given flag that a switch can turn into another: with `--prefix`, `--before-delete KEY` becomes `--before-delete-prefix KEY`.
-   * `#isWide` says whether that switch was given.
+   * The flag on the command line whose meaning a boolean flag can change. For example, with `--prefix`, `--before-delete KEY` becomes
+   * `--before-delete-prefix KEY`. `#isWide` says whether that switch was given.
    */
   readonly #widened: NamedFlag | undefined;
   #isWide = false;
@@ -84,7 +84,8 @@ class ArgumentReader implements ReadArguments {
     const equals = argument.indexOf('=');
     const spelling = equals < 0 ? argument : argument.slice(0, equals);
     const inline = equals < 0 ? undefined : argument.slice(equals + 1);
-    // `-oyaml`, `-lapp=web`, as in kubectl. `-endpoints` is a misspelt long flag instead.
+    // Accept a value that is attached to a short flag, as in kubectl's `-oyaml` and `-lapp=web`. A word such as `-endpoints` is treated as
+    // a misspelt long flag instead.
     const joined = /^-[a-zA-Z][^=]/.test(argument) ? this.#byShort.get(argument[1]!) : undefined;
     if (joined !== undefined && joined.flag.kind !== 'boolean' && !this.#byName.has(spelling.slice(1))) {
       this.#readValue(joined, { spelling: argument.slice(0, 2), inline: argument.slice(2) });
@@ -105,8 +106,8 @@ class ArgumentReader implements ReadArguments {
   }
 
   /**
-   * Parses the switch `--prefix` in `--before-delete KEY --prefix`. If `--prefix` has a value, it is a separate flag, and the user must
-   * choose between the two meanings.
+   * Parses the boolean flag `--prefix` in `--before-delete KEY --prefix`. If `--prefix` has a value there, it is unclear whether the user
+   * means a key prefix or the other flag of that name, so a usage error asks which.
    */
   #readSwitch(widened: NamedFlag, { spelling, inline }: { spelling: string; inline: string | undefined }): void {
     const isValue = (text: string | undefined): text is string => text !== undefined && !text.startsWith('-');
@@ -145,7 +146,7 @@ class ArgumentReader implements ReadArguments {
     if (other === undefined || before === undefined || behind === undefined) return;
     const index = this.given.indexOf(value);
     this.given[index] = { named, spelling, text: before };
-    // Only the last value of a repeated flag counts, so an earlier value must not set the timeline.
+    // Only the last value of a repeated flag is used, so an earlier value must not set the timeline.
     if (this.given.findLastIndex((one) => one.named === named) !== index) return;
     const explicit = this.given.findLast((one) => one.named === other);
     if (explicit !== undefined && Number(explicit.text) !== Number(behind)) {
@@ -179,7 +180,7 @@ class ArgumentReader implements ReadArguments {
       });
     } else {
       this.unknown.push(spelling);
-      // The next word is most likely the value of the unknown flag; a separate error for it would only confuse.
+      // Skip the next word, which is most likely the value of the unknown flag. A separate error for it would only confuse the user.
       if (inline === undefined && this.#rest[0]?.startsWith('-') === false) this.#rest.shift();
     }
   }

@@ -2,7 +2,10 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { Flag } from './flag.ts';
 import type { GivenValue } from './read-arguments.ts';
 
-/** Help placeholders, as in `--limit <count>`, of flags that only tune a command. These may be repeated without a warning. */
+/**
+ * The value placeholders, such as `count` in `--limit <count>`, that mark a flag as one that only tunes a command. Such a flag may be
+ * repeated without a warning.
+ */
 const TUNING = new Set(['count', 'bytes', 'size', 'duration', 'percent', 'level', 'cron', 'zone', 'port', 'host:port']);
 
 /**

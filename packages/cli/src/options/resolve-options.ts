@@ -6,7 +6,7 @@ import type { NamedFlag } from './flag-index.ts';
 import type { GivenValue } from './read-arguments.ts';
 import { type UsageProblem, ValueError } from '@etcd-ops/texts';
 
-/** A value from the configuration file; a list has several texts. */
+/** A value from the configuration file. A YAML list has one text for each item. */
 export interface FileValue {
   readonly key: string;
   /** The key as it is spelled in the file. */
@@ -45,7 +45,7 @@ export interface Setting {
   readonly problems: readonly UsageProblem[];
 }
 
-/** The settings of a call by option key, in the order of the command's flags. */
+/** The settings of a command by option key, in the order of the command's flags. */
 export type Settings = ReadonlyMap<string, Setting>;
 
 export interface ResolvedOptions {
@@ -91,7 +91,7 @@ function collectSettings(flags: readonly NamedFlag[], find: (named: NamedFlag) =
   return settings;
 }
 
-/** Returns the values that a preset gives to those flags of the command that no other source sets. */
+/** Returns the values that a preset supplies for the flags that are not set in any other way. */
 function impliedOptions(
   flags: readonly NamedFlag[],
   options: ResolvedOptions['options'],
@@ -141,7 +141,7 @@ function contradictions(named: NamedFlag, sources: readonly { origin: string; te
   ];
 }
 
-/** `--no-x` counts as the spelling `--x`. */
+/** Converts the spelling `--no-x` to `--x`, so that both count as the same spelling. */
 function positive(spelling: string): string {
   return spelling.replace(/^--no-/, '--');
 }
@@ -197,7 +197,7 @@ function parseSetting(setting: Setting, texts: readonly string[]): Setting {
     // A relative time such as `10m` gives a new result each time it is parsed. Use the same result that is shown to the user.
     const time = flag.readTime?.(text);
     if (time !== undefined) return { ...setting, value: time.timeMs, text, time };
-    // Repeated lists are joined; for any other flag the last value counts.
+    // Repeated lists are joined; for any other flag the last value is used.
     return { ...setting, value: flag.kind === 'list' ? values.flat() : values.at(-1), text };
   } catch (error) {
     if (!(error instanceof ValueError)) throw error;

@@ -1,6 +1,8 @@
 import { files } from './flag.ts';
 
-/** The directories to which a restore may write if it was requested over NATS. Every command that runs a restorer has this flag. */
+/**
+ * The directories to which a restore may write if it was requested over NATS. Every command that runs the restorer service has this flag.
+ */
 export const restoreRootFlags = {
   restoreRoot: files({
     section: 'daemon',

@@ -6,7 +6,7 @@ import { boolean, choice, count, duration, text, type SpecField } from './flag.t
 import { presetFlags } from './preset-option.ts';
 import { fieldWithDefault, fieldsOfOptions } from './spec-fields.ts';
 
-/** Returns the reason why `--max-backups` has no effect, if it has none. */
+/** If `--max-backups` has no effect with these options, returns the reason. */
 function whyNotCounted(options: Partial<RetentionFlagOptions>): LocalizedText | undefined {
   const policy = policyNameOf(retentionSpec(options));
   if (policy === 'LimitBased') return undefined;
@@ -81,16 +81,16 @@ export const retentionFlags = {
     section: 'retention',
     value: 'rule',
     defaultText: {
-      en: 'with-base; with --point-in-time-window newest-chain',
+      en: 'with-base, or newest-chain if --point-in-time-window is set',
       zh: 'with-base；指定 --point-in-time-window 时为 newest-chain',
     },
-    en: 'which deltas to keep outside --point-in-time-window: with-base keeps the deltas of every kept full snapshot, newest-chain only those of the latest',
+    en: 'which deltas to keep outside --point-in-time-window: `with-base` keeps the deltas of every kept full snapshot, and `newest-chain` keeps only those of the latest full snapshot',
     zh: '窗口之外的增量备份：with-base：随所依赖的全量备份一同保留或删除；newest-chain：仅保留最新全量备份的增量',
   }),
   garbageCollectionGrace: duration({
     ...fieldWithDefault('retention.graceMs'),
     section: 'retention',
-    en: 'delay from marking a backup to deleting it; a restore with read-only access must finish within this time',
+    en: 'grace period between marking a backup for deletion and deleting it; a restore with read-only access must finish within this time',
     zh: '从标记到真正删除的间隔；无法写入存储的恢复任务须在此时间内完成',
   }),
 };
@@ -112,7 +112,7 @@ export function retentionSpec(options: Partial<RetentionFlagOptions>): NonNullab
   return fieldsOfOptions(retentionFlags, options).retention ?? {};
 }
 
-/** The time zone that defines the hours, days, weeks, months and years of the retention rules, for commands without a schedule. */
+/** The time zone that defines the hours, days, weeks, months and years of the retention rules, in commands that have no schedule. */
 export const retentionZoneFlag = {
   timezone: text({
     section: 'retention',

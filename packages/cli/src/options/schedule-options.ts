@@ -37,7 +37,7 @@ export const scheduleFlags = {
     field: 'defrag.windowMs',
     section: 'schedule',
     defaultText: { en: 'no limit', zh: '不限' },
-    en: 'how long after the time of --defrag-schedule members may be defragmented; an unhealthy cluster is retried until then',
+    en: 'how long after the time of --defrag-schedule members may be defragmented; if the cluster is unhealthy, the defragmentation is retried during this time',
     zh: '从 --defrag-schedule 开始允许碎片整理的时长；在此期间，集群不健康时会重试',
   }),
   defragThreshold: count({
@@ -75,7 +75,7 @@ export const scheduleFlags = {
   clusterWitnesses: choice(['follower', 'free', 'off'], {
     ...fieldWithDefault('proof.witnesses'),
     section: 'schedule',
-    en: 'which hashes to record from etcd to verify the backups. free: only those that etcd computes during compaction (3.5.5 and later); follower: if there are none, also request a hash from a follower, at most once an hour, in clusters of three or more members; off: none',
+    en: 'which hashes to record from etcd to verify the backups. `free` records only the hashes that etcd computes during compaction (3.5.5 and later). If there are none, `follower` also requests a hash from a follower, at most once an hour, in clusters of three or more members. `off` records none',
     zh: '验证备份时向成员请求哪些哈希：free：仅压缩留下的哈希（etcd 3.5.5 起）；follower：没有时可由三成员以上集群的一个 follower 计算，每小时至多一次；off：不询问',
   }),
   mergeDeltas: boolean({

@@ -12,7 +12,10 @@ import {
 import { invalidValueProblem, type ResolvedOptions } from './resolve-options.ts';
 import { type LocalizedText, type UsageProblem, ValueError } from '@etcd-ops/texts';
 
-/** The option keys of each store that a command can name: --bucket, --to-bucket and --from-bucket. `store` is a prefix of further keys. */
+/**
+ * The option keys of each store that the user can specify: --bucket, --to-bucket and --from-bucket. `store` is the prefix of the store's
+ * other option keys.
+ */
 const PLACES = [
   { bucket: 'bucket', provider: 'storageProvider', folder: 'storeFolder', store: 'store' },
   { bucket: 'toBucket', provider: 'toStorageProvider', folder: 'toStoreFolder', store: 'toStore' },
@@ -21,8 +24,9 @@ const PLACES = [
 
 /**
  * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and saves them in `options`. If a value is read as a
- * local directory although it looks like a remote bucket, it warns, and saves that bucket in `storeMistakenFor`. It reports a problem if an
- * earlier version interpreted the same text as another directory, such as a literal `~/b`, and left backups there.
+ * local directory although it looks like a remote bucket, the function warns, and saves that bucket in `storeMistakenFor`. Earlier versions
+ * read some values differently. The function reports a problem if they left backups in another directory, such as a literal `~/b`, and left
+ * backups there.
  */
 export function settlePlaces(
   { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,
@@ -103,7 +107,7 @@ function findBackupsUnderRawName(
   try {
     return oldRepository(join(resolve(bucket), encode(written)), join(resolve(bucket), encode(clusterName)));
   } catch {
-    // No directory can have this name, so there are no backups under it. The error is reported where the name is used.
+    // The name is not a valid directory name, so there are no backups under it. The invalid name is reported later, where it is used.
     return undefined;
   }
 }

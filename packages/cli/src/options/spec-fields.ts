@@ -25,8 +25,8 @@ export function isPathFlag({ completes }: Flag): boolean {
 }
 
 /**
- * Converts the options of the flags that have a `field` to a partial spec, without validating it. Paths become absolute. Switches with
- * their default value and empty groups are omitted, because older services reject unknown fields.
+ * Converts the options of the flags that have a `field` to a partial spec, without validating it. Paths become absolute. Boolean flags that
+ * have their default value are omitted, and so are empty groups of fields, because older services reject unknown fields.
  */
 export function fieldsOfOptions(flags: Flags, options: object): Partial<ClusterSpecInput> {
   const spec: Values = {};

@@ -5,14 +5,14 @@ import { repositoryFlags, type RepositoryOptions } from './repository-options.ts
 const { clusterName: _, bucket: __, ...copiedFlags } = repositoryFlags;
 type CopiedFlags = typeof copiedFlags;
 
-/** `storeEndpoint` -> `toStoreEndpoint`. */
+/** Converts an option key of the source store to that of the target store, such as `storeEndpoint` to `toStoreEndpoint`. */
 type Target<Key extends string> = `to${Capitalize<Key>}`;
 type TargetFlags = { [Key in keyof CopiedFlags as Target<Key>]: CopiedFlags[Key] };
 type TargetKey = keyof TargetFlags;
 
 /** All target flags share this description, so that docs/COMMANDS.md can list them on one line. */
 const LIKE_SOURCE = {
-  en: 'like the same flag without to-, but for the target store',
+  en: 'like the same flag without the prefix `to-`, but for the target store',
   zh: '与不带 to- 的参数相同，用于目标存储',
 };
 

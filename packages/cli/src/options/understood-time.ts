@@ -17,7 +17,10 @@ export function understoodTime(
   return { en: `${typed} is ${instant}`, zh: `${typed} 即 ${instant}` };
 }
 
-/** Returns the time zone of the first time that the user typed, or else `TZ`. The host's own zone is ignored, so that all hosts agree. */
+/**
+ * Returns the time zone of the first time that the user typed, or else `TZ`. The system's time zone is ignored, so that the result is the
+ * same on all hosts.
+ */
 export function zoneOfReader(
   options: Iterable<{ time?: TypedTime | undefined }>,
   environment: Readonly<Record<string, string | undefined>>,

@@ -18,7 +18,8 @@ export function unknownCommand(name: string, names: readonly string[]): UsageErr
       },
     ]);
   }
-  // In restic, `key` is the command for encryption keys. In `help key`, the word means a key of etcd.
+  // The word `key` is a special case. As a command, users know it from restic, where it manages encryption keys. As a help topic, it means
+  // a key of etcd.
   const meant = name === 'key' ? 'help rotation' : formsOf(name).map(commandForWord).find(Boolean);
   const nearest = meant === undefined ? nearestName(name, names) : `\`etcd-ops ${meant}\``;
   const suggestion = nearest === undefined ? NO_SUGGESTION : didYouMean(nearest);
@@ -41,7 +42,7 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
   ]);
   const equivalents = FLAG_WORDS.find(([word]) => word.test(spelling))?.[1];
   const meant = equivalents?.filter((flag) => known.includes(flag.split(' ')[0]!));
-  // Other tools use one dash, camel case or underscores.
+  // Normalise the spelling first, because users of other tools may type one dash, camel case or underscores.
   const nearest = meant?.join(' / ') || nearestName(`--${kebab(spelling.replace(/^-+/, ''))}`, known);
   const owners = commands.filter((other) => flagsByName(flagsOf(other)).has(spelling.replace(/^-+/, '')));
   const suggestion = command.flagHint?.(spelling) ?? (nearest === undefined ? belongsTo(owners) : didYouMean(nearest));

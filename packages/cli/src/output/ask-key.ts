@@ -8,7 +8,10 @@ const EMPTY = {
 };
 const COMMENT = { en: 'That line is a comment.', zh: '这一行是注释。' };
 
-/** Asks for a private key, whose whole file may be pasted, and does not show it. Returns Clack's symbol when the user cancels. */
+/**
+ * Prompts for a private key without showing the input. The user may paste the whole key file. If the user cancels, it returns the cancel
+ * symbol of the prompt library Clack.
+ */
 export async function askKey(question: LocalizedText, terminal?: Terminal): Promise<string | symbol> {
   const { password } = await import('@clack/prompts');
   let wasEmpty = false;

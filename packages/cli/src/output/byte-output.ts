@@ -16,7 +16,7 @@ export class ByteOutput {
     this.#stream = stream;
   }
 
-  /** Returns false once the reader has closed the pipe (`| head`): further output has no use. */
+  /** Writes a part of the output. Returns false once the reader has closed the pipe (`| head`), so that the caller can stop. */
   async write(part: string | Uint8Array): Promise<boolean> {
     return !this.add(part) || (await this.flush());
   }

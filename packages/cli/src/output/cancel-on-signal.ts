@@ -8,7 +8,10 @@ export interface SignalledCancel extends Disposable {
   readonly signal: AbortSignal;
 }
 
-/** For one-shot commands: the first SIGINT or SIGTERM cancels the work, so that it can clean up; a second ends the process at once. */
+/**
+ * Cancels the work of a short-lived command at the first SIGINT or SIGTERM, so that it can clean up. A second signal ends the process at
+ * once.
+ */
 export function cancelOnSignal(): SignalledCancel {
   const cancel = new AbortController();
   const onSignal = (): void => {

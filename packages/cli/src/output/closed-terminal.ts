@@ -16,8 +16,8 @@ interface Program extends EventEmitter {
 
 /**
  * Keeps the program running when its output is closed. Write errors of a closed pipe or terminal are ignored, and do not affect the exit
- * code. If the program has a terminal, the first SIGHUP stops it like SIGTERM. Under nohup or a supervisor, SIGHUP is ignored. This must be
- * done here, because Node resets the signal that nohup ignores, and cannot detect that it was ignored.
+ * code. If the program has a terminal, the first SIGHUP stops it like SIGTERM. Under nohup or a supervisor, SIGHUP is ignored. nohup alone
+ * is not enough, because Node resets the handling of SIGHUP at startup, and cannot detect that nohup had set it to be ignored.
  */
 export function surviveClosedTerminal(program: Program): void {
   for (const output of [program.stdout, program.stderr]) {

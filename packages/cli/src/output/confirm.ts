@@ -35,7 +35,7 @@ export async function confirm({
   throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was not yes' });
 }
 
-/** Returns whether the user can be asked the questions that --yes does not answer. */
+/** Returns whether the user can be prompted. This is needed for questions that --yes does not answer. */
 export function canAsk({ yes }: { yes: boolean }): boolean {
   return !yes && isTerminal(process.stdin, process.stderr);
 }
@@ -44,7 +44,7 @@ function isTerminal(input: { isTTY?: boolean }, output: { isTTY?: boolean }): bo
   return input.isTTY === true && output.isTTY === true;
 }
 
-/** Only `y` and `yes` count as yes. */
+/** Asks a yes-or-no question. Only `y` and `yes` count as yes. */
 export async function askYesOrNo(
   question: LocalizedText,
   terminal: { input: Readable; output: Writable } = { input: process.stdin, output: process.stderr },
@@ -67,7 +67,7 @@ export async function choose({ what, choices }: { what: LocalizedText; choices: 
   throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was none of the choices' });
 }
 
-/** A closed terminal or Ctrl-C gives an empty answer. */
+/** Prompts for one line. A closed terminal or Ctrl-C gives an empty answer. */
 async function ask(question: string, terminal: { input: Readable; output: Writable }): Promise<string> {
   const prompt = createInterface(terminal);
   try {

@@ -11,7 +11,10 @@ import {
 
 const WHETHER = { en: 'whether ', zh: '' };
 
-/** Returns a table row for each health invariant, with its state and description. `only` selects the invariants in one state. */
+/**
+ * Returns a table row for each health check (invariant), with its state and description. `only` selects the checks that have one particular
+ * state.
+ */
 export function invariantRows(
   invariants: Invariants,
   language: Language,

@@ -3,8 +3,8 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { say } from './say.ts';
 
 /**
- * The diagnostics channel on which the core publishes notices for the user. The name is repeated here, because some commands start without
- * the core.
+ * The diagnostics channel on which the core package sends notices for the user. The name is repeated here instead of imported, because some
+ * commands do not load that package.
  */
 const CHANNEL = 'etcd-ops:notice';
 

@@ -15,9 +15,9 @@ const JSON_PERIOD_MS = 1_000;
 const PLAIN_PERIOD_MS = 2_000;
 /** Before this time has passed, rate and ETA are too inaccurate to show. */
 const ETA_AFTER_MS = 500;
-/** A smaller amount says nothing about the work, so the line shows only the phase, and the percentage if it is known. */
+/** The smallest number of bytes that is shown. Below it, the line shows only the phase, and the percentage if it is known. */
 const SHOWN_BYTES_MIN = 10_000;
-/** A lower rate, in bytes per second, means that the command is mostly waiting, so it is not shown. */
+/** The lowest rate that is shown, in bytes per second. A lower rate means that the command is mostly waiting. */
 const SHOWN_RATE_MIN = 1_000;
 const OF = { en: 'of', zh: '/' };
 const CLEAR_LINE = '\r\u001B[K';
@@ -117,7 +117,7 @@ const PERIODS_MS = { line: REDRAW_PERIOD_MS, plain: PLAIN_PERIOD_MS, json: JSON_
 export interface ProgressFacts {
   phase: string;
   bytesDone: number;
-  /** 0 when unknown. */
+  /** The total number of bytes, or 0 if it is unknown. */
   bytesTotal: number;
   bytesPerSecond: number;
   etaSeconds?: number;

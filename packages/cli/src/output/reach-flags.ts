@@ -3,12 +3,15 @@ import { currentCall, usesOfCall } from '../options/call.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { flagWords, withoutLogin } from '../options/flag-words.ts';
 
-/** The only flags that commands in a daemon's alerts keep. Users also paste those commands on hosts without the daemon's files or etcd. */
+/**
+ * Matches the only flags that are kept in the commands that a daemon's alerts suggest. Users may paste those commands on hosts that do not
+ * have the daemon's files or access to etcd.
+ */
 const PORTABLE_FLAGS = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
 
 /**
- * Returns the flags of the current call that locate the cluster and its backups, without passwords. A suggested command gets the flags that
- * its definition `inherits`, so that it can be pasted unchanged. Settings from environment variables are not repeated.
+ * Returns the flags of the running command that locate the cluster and its backups, without passwords. A suggested command gets the flags
+ * that its definition `inherits`, so that it can be pasted unchanged. Settings from environment variables are not repeated.
  * @param advised The arguments of the suggested command.
  */
 export function reachFlags(advised: readonly string[], call = currentCall()): string[] {
@@ -23,7 +26,7 @@ export function reachFlags(advised: readonly string[], call = currentCall()): st
   return givenFlags(isWanted, call);
 }
 
-/** Returns the wanted flags of a call's command line, without passwords. */
+/** Returns the flags on the command line that `isWanted` selects, without passwords. */
 export function givenFlags(isWanted: (name: string) => boolean, call = currentCall()): string[] {
   if (call === undefined) return [];
   return call.given.flatMap(({ named: { name, key: option, flag }, spelling, text }) => {
@@ -31,11 +34,12 @@ export function givenFlags(isWanted: (name: string) => boolean, call = currentCa
     if (flag.kind === 'boolean') {
       return text === 'true' || spelling.startsWith('--no-') ? spelling : `${spelling}=${text}`;
     }
-    // A relative time such as `2h` would mean a different point in time when the command is pasted later.
+    // A relative time such as `2h` is replaced by the exact time, because it would mean a different point in time when the command is
+    // pasted later.
     if (flag.readTime !== undefined && !text.endsWith('Z')) return flagWords(call.options, { [option]: flag });
     return [`--${name}`, withoutLogin(option, flag, text)];
   });
 }
 
-/** Formats the commands and flags that this call's reports and error messages suggest, for use in a shell. */
+/** Formats the commands and flags that this command's reports and error messages suggest, for use in a shell. */
 export const TERMINAL = shellSurface(reachFlags);

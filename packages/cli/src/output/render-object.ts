@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from '@etcd-ops/kubernetes/objects';
 import { Document, visit } from 'yaml';
 
-/** Plain text that kubectl reads as a number, but the `yaml` library's 1.1 schema does not. */
+/** Matches unquoted text that kubectl reads as a number, although the YAML 1.1 schema of the `yaml` library reads it as a string. */
 const NUMBER_TO_KUBECTL = /^[-+]?0o[0-7_]+$/;
 /** Control characters that the `yaml` library does not escape, and marks that change the text direction. */
 const UNSAFE = /[\u007f-\u009f\u202a-\u202e\u2066-\u2069]/;
@@ -20,7 +20,7 @@ export function renderYaml(object: JsonObject): string {
       }
     },
   });
-  // Unsafe characters are only between double quotes now, where YAML has escapes.
+  // At this point, unsafe characters occur only inside double quotes, where YAML allows them to be escaped.
   return document.toString({ lineWidth: 0, directives: false }).replaceAll(new RegExp(UNSAFE, 'g'), escaped);
 }
 

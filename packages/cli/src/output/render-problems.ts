@@ -32,7 +32,8 @@ const TEXTS = { en: EN, zh: ZH };
 
 /**
  * Describes problems for the user. The suggested commands get the flags with which the current command located the cluster.
- * @param lacksKey The backups are encrypted, and no flag, environment variable or daemon names the key, so the user must supply it.
+ * @param lacksKey True if the backups are encrypted, and no flag, environment variable or daemon provides the key. The user must then
+ * supply it.
  */
 export function describeProblems(
   problems: readonly HealthProblem[],

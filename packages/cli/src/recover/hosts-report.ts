@@ -80,7 +80,7 @@ function describeTargetState({
     return [
       ...freshness,
       {
-        en: `If a member's disk has newer data than ${state}, it is used instead of the backups.`,
+        en: `If a member's disk has newer data than ${state}, that data is used instead of the backups.`,
         zh: `若某个磁盘的数据比 ${state} 更新，则使用该磁盘而非备份。`,
       },
     ];
@@ -157,7 +157,7 @@ export function describeConsequence({ hosts, steps, absent, record }: RebuildPla
   };
 }
 
-/** Returns whether some host has old data that `recover undo` could put back. A recovery keeps it in `member.lost-<keptAs>`. */
+/** Returns whether some host has old data that `recover undo` could put back. A recovery keeps that data in `member.lost-<keptAs>`. */
 export function hasOldData({ hosts, steps, record }: RebuildPlan): boolean {
   const names = [`member.lost-${record.keptAs}`, ...(steps.includes('swap') ? ['member'] : [])];
   return hosts.some(({ disk }) => names.some((name) => disk.entries.includes(name)));

@@ -17,7 +17,7 @@ const LASTING: readonly WarningId[] = [
 export function warningsBefore(plan: RebuildPlan): LocalizedText[] {
   const { notes = [], otherApiServers } = plan;
   const stop = {
-    en: 'Stop them before the recovery, and start them afterwards.',
+    en: 'Stop those API servers before the recovery, and start them afterwards.',
     zh: '请在恢复之前停止它们，恢复之后再启动。',
   };
   const warnings = rebuildWarnings(plan, false).map((one) => warningTexts(one, TERMINAL));
@@ -27,7 +27,7 @@ export function warningsBefore(plan: RebuildPlan): LocalizedText[] {
 /** Returns the manual steps that remain after a recovery. */
 export function warningsAfter(plan: RebuildPlan, { otherApiServers }: HostsResult): LocalizedText[] {
   const restart = {
-    en: 'Restart them now, with their controllers and schedulers.',
+    en: 'Restart those API servers now, with their controllers and schedulers.',
     zh: '请立即重启它们及其控制器和调度器。',
   };
   const lasting = rebuildWarnings(plan, true).filter((one) => LASTING.includes(one.id) || isMomentDoubt(one));

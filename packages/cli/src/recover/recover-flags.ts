@@ -104,7 +104,7 @@ export const recoverFlags = {
   hash: choice(['auto', 'always', 'never'], {
     default: 'auto',
     bare: 'always',
-    en: "member, space: compare the members' data by HashKV; auto compares them, except in space if the database exceeds 100 MB",
+    en: "member, space: compare the members' data by HashKV; `auto` compares it, except that `recover space` skips databases above 100 MB",
     zh: 'member、space：用 HashKV 比较各成员；auto 会比较，但 space 在数据库超过 100 MB 时跳过',
   }),
   defragment: boolean({
@@ -114,7 +114,7 @@ export const recoverFlags = {
   }),
   skipDiskCheck: boolean({
     lineOnly: true,
-    en: 'space: also defragment a member that seems to have too little free disk space; it may crash if the disk fills up',
+    en: 'space: also defragment a member that seems to have too little free disk space; the member may crash if the disk fills up',
     zh: 'space：即使成员的磁盘看起来不够也整理碎片；磁盘写满时该成员可能崩溃',
   }),
   ...joinFlags,
@@ -148,7 +148,7 @@ export const recoverFlags = {
   dataDir: directory({
     section: 'member',
     defaultText: { en: 'recovered-<id>/{name}', zh: 'recovered-<id>/{name}' },
-    en: 'quorum: data directories to create on this host; with restorers, they are created on each host, by default inside --start-data-dir',
+    en: 'quorum: data directories to create on this host; with the restorer service, they are created on each host, by default inside --start-data-dir',
     zh: 'quorum：在本机生成各成员数据目录的位置；由 restorer 恢复时位于各主机，默认在 --start-data-dir 内部',
   }),
   fromDataDir: list({
@@ -169,7 +169,7 @@ export const recoverFlags = {
     section: 'member',
     value: 'member=pool',
     defaultText: { en: 'the name of each member', zh: '各成员的名称' },
-    en: 'quorum with --nats: ETCD_OPS_RESTORE_POOL of the restorer on the host of each member',
+    en: 'quorum with --nats: ETCD_OPS_RESTORE_POOL of the restorer service on the host of each member',
     zh: 'quorum 配合 --nats：各成员主机上 restorer 的 ETCD_OPS_RESTORE_POOL',
     notInFile: true,
   }),

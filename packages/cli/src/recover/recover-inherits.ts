@@ -30,7 +30,7 @@ const REPEATED: Readonly<Record<string, Flags>> = {
   undo: { tempDir: ANY_VALUE },
 };
 
-/** Returns the flags that a suggested `recover` takes from the current call. */
+/** Returns the flags that are copied from the running command when one of its messages suggests `recover`. */
 export function inheritedByRecover({ action, isRepeated }: Suggestion): Flags {
   const { etcdUsername, etcdPasswordFile, ...connection } = BACKUPS_AND_ETCD;
   // `recover undo` needs no etcd user, and would fail if it got a user name without the password.

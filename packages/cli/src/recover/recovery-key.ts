@@ -48,8 +48,8 @@ export async function obtainRecoveryKey(
 }
 
 /**
- * Reads the key that the user typed. Input that is not an existing file is parsed as a key, so that a mistyped key never appears in an
- * error as a path.
+ * Reads the key that the user typed. Input that is not the path of an existing file is parsed as a key. Otherwise a mistyped key would be
+ * printed in a "file not found" error.
  */
 export async function readTypedKey(text: string): Promise<Identities> {
   const path = findIdentities(text).length > 0 ? '' : parsePath(text);

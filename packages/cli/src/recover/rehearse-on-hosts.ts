@@ -41,8 +41,8 @@ export async function rehearseOnHosts(
       ...sshConnector(options),
       credentials,
       signal,
-      // An unreachable host fails the recovery drill. Answering "no" instead would produce an error that suggests a real recovery without
-      // that host.
+      // A recovery would ask whether an unreachable host is shut down. In a drill, that question fails with its own error. Answering "no"
+      // instead would produce an error that suggests a real recovery without that host.
       confirmStopped: (risk) => Promise.reject(unreachable(risk)),
       onProgress() {},
       openBackups: () => openBackups({ ...options, layout: 'auto' }, signal),

@@ -10,7 +10,7 @@ import { runRecovery } from './run-recover.ts';
 import type { RecoverOptions } from './recover-flags.ts';
 
 /**
- * Replaces lost or damaged members. Prints the commands for the host of each, and waits until they were run.
+ * Replaces lost or damaged members. It prints the commands to run on each member's host, and waits until the user has run them.
  * @throws UsageError; EtcdOpsError NOTHING_TO_DO, MEMBER_CHANGE_REFUSED, PROOF_FAILED, ETCD_*, STORE_*, CANCELLED.
  */
 export async function runRecoverMember(given: RecoverOptions, members: readonly string[]): Promise<void> {
@@ -25,7 +25,8 @@ export async function runRecoverMember(given: RecoverOptions, members: readonly 
   await runRecovery(given, async ({ options, context }) => {
     const plan = await planMemberRecovery({ ...options, members: [...members], timeoutMs: options.timeout }, context);
     const { why, rejoins, alsoRemoved } = plan;
-    // If a member has already been added, an interrupted call may have written its start files, so they are allowed to exist.
+    // If a member has already been added, an interrupted run of this command may have written its start files, so they are allowed to
+    // exist.
     for (const { name, steps: own } of rejoins) if (own.includes('add')) refuseExistingFiles(name, options);
     if (options.plan) {
       for (const note of plan.starts.flatMap((start) => assumptionNotes(start))) say(note);

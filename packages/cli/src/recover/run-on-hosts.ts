@@ -67,7 +67,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
   };
   await withHosts(options, async (context) => {
     await using plan = await planRebuild(request, context).catch(async (error: unknown) => {
-      // The recovery that was started on this machine may have been finished from another machine.
+      // If there is nothing to resume, remove this machine's note about the recovery. It may have been finished from another machine.
       if (isEtcdOpsError(error, 'NOTHING_TO_DO') && options.resume) await saveRecoveryNote(options, undefined);
       throw error;
     });
@@ -170,8 +170,8 @@ const TARGET_FLAGS = [
 ] as const;
 
 /**
- * Returns the flags that select and change the state to restore. A time is kept as typed, because `10m` resolves differently when the
- * command is repeated.
+ * Returns the flags that select and change the state to restore. A time is kept as typed, because a relative time such as `10m` would
+ * resolve to a different point when the command is repeated.
  */
 function targetFlagsOf(options: HostsOptions): string[] {
   const words = TARGET_FLAGS.flatMap((key) => {

@@ -22,9 +22,9 @@ import { runRecovery } from './run-recover.ts';
 import type { RecoverOptions } from './recover-flags.ts';
 
 /**
- * Rebuilds a cluster that lost its quorum. The first call backs up the last state of a live member, and asks the operator to stop
- * every old member. The next call restores the newest state for all members, writes a script for each host, waits until they run, and
- * compares them.
+ * Rebuilds a cluster that lost its quorum, in two runs of the command. The first run backs up the last state of a live member, and asks the
+ * operator to stop every old member. The second run restores the newest state for all members, and writes a script for each host. It then
+ * waits until the members are running, and compares their data.
  * @throws EtcdOpsError NOTHING_TO_DO, DATA_DIR_IN_USE while an old member runs, NO_BACKUP, USAGE, ETCD_UNREACHABLE when members are not
  * started in time, PROOF_FAILED when they differ, CANCELLED.
  */
@@ -40,7 +40,8 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
       isDataOnly: options.output === 'json',
       history: wantedHistoryOf(options),
     };
-    // The plan has the kind `stop-first` in the first of the two calls. With `here`, the data directories are restored on this machine.
+    // The plan has the kind `stop-first` in the first of the two runs. If its kind is `here`, the data directories are restored on this
+    // machine.
     await using plan = await withProgress(options.progress, (onRestoreProgress) =>
       planQuorumRecovery(request, { ...context, onRestoreProgress }),
     );

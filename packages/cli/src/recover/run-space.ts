@@ -7,11 +7,11 @@ import { runRecovery } from './run-recover.ts';
 import type { RecoverOptions } from './recover-flags.ts';
 
 const QUESTION = {
-  en: 'A backup will be taken, and the history before it will be compacted in etcd. Each member then pauses while it is defragmented.',
+  en: "A backup will be taken, and etcd's history up to that backup will be compacted. Each member then pauses while it is defragmented.",
   zh: '将先做一次备份，再从 etcd 中删除此前的历史；每个成员在碎片整理期间会暂停服务。',
 };
 const DEFRAG_QUESTION = {
-  en: 'The members will be defragmented one at a time, and each pauses while that runs. Keys and history are kept.',
+  en: 'The members will be defragmented one at a time, and each member pauses during its defragmentation. Keys and history are kept.',
   zh: '各成员将依次暂停服务以整理碎片。key 与历史均保留。',
 };
 const HEADINGS = [
@@ -27,7 +27,8 @@ const HEADINGS = [
 export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
   await runRecovery(given, async ({ options, cluster, context }) => {
     const { hash, skipDiskCheck } = options;
-    // An interactive user sees how much space would be freed before confirming, but a scheduled job does not.
+    // On a terminal, defragmentation is always offered, because the user sees how much space it would free before confirming. A scheduled
+    // job cannot decide that, so it must pass --defragment.
     const isAsked = canAsk(options);
     const defragment = options.defragment || isAsked;
     const request = { defragTimeoutMs: cluster.timeouts.defragMs, hash, defragment, skipDiskCheck };

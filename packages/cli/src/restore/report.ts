@@ -42,7 +42,7 @@ type Output = 'table' | 'json';
 
 /**
  * The warning that clients' watches may miss changes, because the restore lowers the revision. In JSON it has a field of its own, because
- * programs may take any entry of `warnings` for a failure.
+ * programs may treat any entry of `warnings` as a failure.
  */
 interface WatchNote {
   staleWatches?: Warning | undefined;
@@ -144,7 +144,7 @@ export function emitFile(
   output: Output,
 ): void {
   if (output === 'json') {
-    // Members and ids are set when the file is restored.
+    // The members and the cluster id are left out, because they are only assigned when the snapshot file is restored.
     const { members: _, clusterId: __, ...rest } = describeRestore(report, planned);
     return emitJson({ ...rest, ...watchField(planned), file });
   }
@@ -163,7 +163,7 @@ export function emitFile(
   ]);
 }
 
-/** Reports a restore that an earlier, interrupted call had already completed. `finished` is the JSON result that it saved. */
+/** Reports a restore that an earlier, interrupted run had already completed. `finished` is the JSON result that it saved. */
 export function emitFinished(
   finished: Readonly<Record<string, unknown>>,
   startFiles: readonly StartFiles[],
@@ -329,7 +329,7 @@ function explainBump({ explanation, highestCaptured, ratePerSecond, lagMs, revis
   };
 }
 
-/** Formats the time at which the revision had certainly been reached. */
+/** Formats the time by which etcd is known to have reached the revision. */
 export function describeObserved(timeMs: number | undefined): string {
   return timeMs === undefined ? ownText({ en: 'at an unknown time', zh: '时间未知' }) : formatReached(timeMs);
 }

@@ -27,7 +27,7 @@ export interface SourceOptions
   progress: ProgressMode;
 }
 
-/** Opens the backups that the flags name, and plans the restore that they ask for. */
+/** Opens the backups that the flags specify, and plans the requested restore. */
 export async function planSource(options: SourceOptions, signal: AbortSignal): Promise<PlannedRestore> {
   const { target, allowOlder, skipHashCheck, maxFetchers, fromFile, keepPassword } = options;
   const wanted = {
@@ -47,13 +47,14 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
   if (fromFile !== undefined) {
     return await plan({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
   }
-  // A safe bump depends on the highest revision, so all captured changes are uploaded first, regardless of the point in time.
+  // --safe-bump needs the highest revision of the cluster. With that flag, all captured changes are uploaded first, regardless of the point
+  // in time.
   const backups = await openBackups(options, signal, wanted.safeBump === true ? undefined : wanted.to);
   if (backups.kind === 'foreign') return await plan(backups);
   return await orOtherLayout(() => plan(backups), { store: backups.store, options, signal });
 }
 
-/** Returns the restore point that the flags name. A `before-delete` point still has to be searched for in the backups. */
+/** Returns the restore point that the flags specify. A `before-delete` point still has to be searched for in the backups. */
 export function wantedMomentOf(options: MomentOptions): WantedRestore['to'] {
   const {
     beforeDelete: key,
@@ -81,7 +82,10 @@ export function targetOf(options: MomentOptions, beforeDelete: BeforeDelete | un
   return { kind: 'latest', ...timeline };
 }
 
-/** Opens the repository that the flags specify, in any layout, after the captured changes `upTo` a point in time have been uploaded. */
+/**
+ * Asks the daemon to upload its captured changes up to the point in time `upTo`, and then opens the repository that the flags specify.
+ * Other tools' layouts are supported too.
+ */
 export async function openBackups(
   options: RepositoryOptions & AdoptingOptions & IdentityOptions,
   signal: AbortSignal,

@@ -26,7 +26,8 @@ import { emitText } from '../output/emit.ts';
 import type { RestoreOptions } from './restore-flags.ts';
 
 /**
- * Plans a restore, prints the plan, restores and reports. A signal cancels it and removes everything written.
+ * Runs `etcd-ops restore`: plans the restore, prints the plan, restores the data and reports the result. A signal cancels the restore, and
+ * removes everything that it has written.
  */
 export async function runRestore(options: RestoreOptions): Promise<void> {
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
@@ -46,7 +47,8 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   }
   const { members, recordedClientUrls } = chooseMembers(source, options);
   const restoring = withMemberNotes(source, members, options);
-  // Start files need the YAML library, which takes longer to load than a small restore takes.
+  // The code for start files is loaded only if needed. It imports the YAML library, which takes longer to load than a small restore takes
+  // to run.
   const files =
     (options.startFiles ?? options.memberConfig) === undefined ? undefined : await import('./start-files.ts');
   const startOptions = recordedClientUrls === undefined ? options : { clientUrls: recordedClientUrls, ...options };
@@ -72,7 +74,10 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0))}`);
 }
 
-/** Returns the keys that a restore writes last, so that a mirror of this name can continue from the restored state. */
+/**
+ * Returns the keys that are added at the end of a restore. They record the replication position, so that the mirror of this name can
+ * continue from the restored state.
+ */
 async function lastKeysFor(
   name: string,
   { plan }: PlannedRestore,
@@ -82,7 +87,7 @@ async function lastKeysFor(
   return (restored) => keysForMirror({ name, cluster, plan }, restored);
 }
 
-/** Adds notes about the members that this call does not restore. */
+/** Adds notes about the members that this command does not restore. */
 function withMemberNotes(source: PlannedRestore, members: MemberPlan, options: RestoreOptions): PlannedRestore {
   const planned = withWarnings(source, sameRevisionHints(source, members, options));
   const others = otherMembersWarnings(source, members, options, asFlags);
@@ -92,7 +97,7 @@ function withMemberNotes(source: PlannedRestore, members: MemberPlan, options: R
   return origin && others[0] ? { ...planned, origin: { ...origin, otherMembers: others[0].text } } : planned;
 }
 
-/** If only some members are restored here, names the flags that give the other members exactly the same data. */
+/** If only some members are restored here, returns hints with the flags that restore exactly the same data for the other members. */
 function sameRevisionHints(planned: PlannedRestore, members: MemberPlan, options: RestoreOptions): Warning[] {
   const { fromFile, skipHashCheck, fromVersion, forMirror, keepPassword } = options;
   const file = fromFile === undefined ? undefined : { fromFile, skipHashCheck, fromVersion };

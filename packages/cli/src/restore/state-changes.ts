@@ -13,7 +13,8 @@ const asFlag: SayChange = (name, value) => `--${flagName(name)}${value === undef
 export function wantedChangesOf(options: Partial<ChangeOptions>): WantedChanges {
   const { leaseUnknownTtl } = options;
   const leaseUnknownTtlSeconds = leaseUnknownTtl === undefined ? undefined : leaseUnknownTtl / 1000;
-  // Copying the options would count as a use of every flag, and hide those that have no effect.
+  // Read the options one by one. Copying the whole object would count as a use of every flag, and suppress the warning about flags that
+  // have no effect.
   const wanted = pickChanges({
     ...pickChanges(options),
     ...wantedHistoryOf(options),

@@ -63,7 +63,8 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
 }
 
 /**
- * Confirms a pending retention change if `gc apply` has just applied the same rules. Otherwise the daemon would unmark those backups again.
+ * Confirms a pending retention change if `gc apply` has just applied the same rules. Otherwise the daemon, which still follows the old
+ * rules, would remove the deletion marks that `gc apply` has set.
  */
 export async function confirmApplied(
   store: ObjectStore,

@@ -22,7 +22,7 @@ export interface Removal {
   signal: AbortSignal;
 }
 
-/** Returns the value of --before that means the same in every store, and in a later call. */
+/** Returns a value of --before that selects this same cutoff in every store, and also when the command is run later. */
 export function fixedMoment({ timeMs, revision, timeline }: Cutoff): string {
   return timeMs === undefined ? `${revision}@${timeline}` : new Date(timeMs).toISOString();
 }

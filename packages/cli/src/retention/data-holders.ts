@@ -29,7 +29,7 @@ import { stateDirectory } from '@etcd-ops/daemon';
 /** A location that contains, or may contain, data from before the cutoff of `gc --before`. */
 export interface Holder {
   kind: string;
-  /** The location is part of the backups, so the deletion is incomplete. */
+  /** Whether the location is part of the backups. If so, the deletion is incomplete. */
   isBackup: boolean;
   text: LocalizedText;
 }
@@ -39,7 +39,7 @@ interface Looking extends Removal {
   options: ChosenStoreOptions & { offsite?: DestinationSpec; stateDir?: string };
   spec: ClusterSpec | undefined;
   isFlushed: boolean;
-  /** The planned deletions have not been carried out yet. */
+  /** Whether this is a preview, in which the planned deletions have not been carried out yet. */
   isPreview: boolean;
   includesOffsite: boolean;
   /** The flags that select the stores to delete from. */
@@ -113,8 +113,8 @@ function inRepository(
 }
 
 /**
- * Lists the separate repositories of hosts with a diverged history. The cutoff cannot be applied to them, because they number their own
- * timelines. Each may also be the only backup of its host.
+ * Lists the separate repositories of hosts with a diverged history. The cutoff cannot be applied to them, because their timelines are
+ * numbered independently. Each of these repositories may also be the only backup of its host.
  */
 function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): Holder[] {
   return displaced.map((folder) =>
@@ -127,7 +127,7 @@ function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection):
 
 /**
  * Lists old object versions. In a versioned bucket, a deletion only hides an object. etcd-ops never deletes a version, so that its
- * credentials cannot destroy backups.
+ * credentials need no permission to destroy backups permanently.
  */
 async function inVersions(
   { inventory, plan }: CutoffCollection,
@@ -171,8 +171,8 @@ async function inVersions(
 }
 
 /**
- * Checks the cluster's other stores. A server that appears only in the record is not contacted, because it would receive the user's
- * credentials.
+ * Checks the cluster's other stores for older data. A server whose address comes only from the cluster's record in the store is not
+ * contacted. The record could be forged, and the server would receive the user's credentials.
  */
 async function inOtherStores(looking: Looking): Promise<Holder[]> {
   const { options, spec, cutoff } = looking;
@@ -209,7 +209,10 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
   return holders;
 }
 
-/** Returns whether a store has older data, or undefined if that is unknown. If a deletion `isPlanned` there, only what remains counts. */
+/**
+ * Returns whether a store has older data, or undefined if that is unknown. If `isPlanned` is true, data that the planned deletion will
+ * remove is ignored.
+ */
 async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boolean): Promise<boolean | undefined> {
   const found = await planElsewhere(store, looking);
   if (found === undefined) return undefined;
@@ -221,14 +224,15 @@ async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boole
 }
 
 /**
- * Lists changes that were captured late. Only the user can know whether they happened before the cutoff, so they do not fail the command.
+ * Lists changes that were captured late. Only the user can know whether they happened before the cutoff, so they are reported without
+ * making the command fail.
  */
 function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking): Holder[] {
   if (uncertainTo === undefined) return [];
   const later = command('gc', 'apply', '--before', `${uncertainTo}@${timeline}`, ...scope);
   return [
     other('pause', {
-      en: `The changes up to revision ${uncertainTo} were captured after a pause, and may be older than that time. So older data may remain. To delete revision ${revision} as well, run ${later}.`,
+      en: `The changes up to revision ${uncertainTo} were captured after a pause, and may be older than the time of --before. Older data may therefore remain. To delete revision ${revision} as well, run ${later}.`,
       zh: `直到 revision ${uncertainTo} 的变更是在一次中断之后捕获的，可能早于该时间，因此可能仍留有更早的数据。若要连 revision ${revision} 一并放弃，请执行 ${later}。`,
     }),
   ];
@@ -263,7 +267,7 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
       }),
     existsSync(nats) &&
       other('state', {
-        en: `${nats} contains recent changes in plain text. Stop the daemon, and then delete this directory. The next start continues from the backups.`,
+        en: `${nats} contains recent changes in plain text. Stop the daemon, and then delete this directory. At its next start, the daemon continues from the backups.`,
         zh: `${nats} 以明文保存着最近的变更。请在停止守护进程后删除它；下次启动会从备份接续。`,
       }),
     other('hosts', {

@@ -11,7 +11,7 @@ export const gcFlags = {
   before: text({
     value: 'moment',
     lineOnly: true,
-    en: 'ignore the rules, and immediately delete all data from before this time, revision, named backup or latest',
+    en: 'immediately delete backups older than a time, revision, named backup or `latest`, ignoring the retention rules',
     zh: '不按规则，立即删除该时间、revision、已命名的备份或 latest 之前的全部数据',
   }),
   includeOffsite: boolean({

@@ -10,7 +10,10 @@ const KINDS: Readonly<Record<RetentionDecision['kind'], LocalizedText>> = {
   damaged: { en: 'damaged object', zh: '损坏的对象' },
 };
 
-/** The Chinese reasons, by the code of a decision. The decision itself contains the English reason, with more details. */
+/**
+ * The Chinese text of each reason for keeping or deleting a backup, by its code. The English reason, which has more details, is part of the
+ * decision itself.
+ */
 const REASONS_ZH: Readonly<Record<RetentionDecision['code'], string>> = {
   newest: '属于最新的备份链',
   proven: '属于最近通过恢复测试的备份链',

@@ -5,7 +5,10 @@ import { TERMINAL } from '../output/reach-flags.ts';
 const ROWS_MAX = 12;
 const DAY_MS = 86_400_000;
 
-/** Renders until when the bucket's object locks protect each range of revisions from deletion. Returns no lines without locks. */
+/**
+ * Renders a table that shows, for each range of revisions, how long the bucket's object locks protect it from deletion. Returns no lines
+ * without locks.
+ */
 export function protectionLines(protection: Protection): string[] {
   if (protection.kind === 'unlocked') return [];
   if (protection.kind === 'unknown') {
@@ -53,8 +56,8 @@ export function protectionLines(protection: Protection): string[] {
 }
 
 /**
- * Returns whether a range loses its protection over a day before its newest object does (`couldBeMs`). A restore also needs the older full
- * snapshot, whose lock expires first. A few hours are normal.
+ * Returns whether a range of revisions loses its protection more than a day before the lock on its newest object expires (`couldBeMs`).
+ * This happens because a restore also needs the older full snapshot, whose lock expires first. A difference of a few hours is normal.
  */
 function endsEarly({ untilMs = Date.now(), couldBeMs = 0 }: ProtectedRange): boolean {
   return couldBeMs - untilMs > DAY_MS;

@@ -115,7 +115,7 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   if (failure !== undefined || holders.some(({ isBackup }) => isBackup)) {
     const again = ['--before', fixedMoment(cutoff), ...scope];
     throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
-      message: `Some backups of ${cluster} from before that point in time may still exist`,
+      message: `Some backups of ${cluster} from before the point in time of --before may still exist`,
       cause: failure,
       remedy: (say) => ({
         en: `Resolve the items in the report, and run ${say.command('gc', 'apply', ...again)}.`,
@@ -154,8 +154,9 @@ async function planOffsite(
 }
 
 /**
- * Deletes from the off-site store. It copies first, so that the store has the state to keep, and so that a copy of a different source is
- * rejected.
+ * Deletes the older backups from the off-site store. It first copies the current backups to that store, for two reasons. The off-site store
+ * then has the state that must be kept. And the copy fails if the off-site store holds the backups of another source, before anything is
+ * deleted from it.
  */
 async function removeOffsite({ spec, store }: Offsite, removing: Removing): Promise<void> {
   const { store: source, cluster, signal } = removing;
@@ -198,14 +199,15 @@ async function isCapturing({ capturedBy: { nats, stateDir } = {} }: BeforeOption
 }
 
 /**
- * Rejects a time after the end of the backups. The newest backup would be kept instead, and may contain the value that should be erased.
+ * Refuses a time that is later than the end of the backups. With such a time, the newest backup would still be kept, although it may
+ * contain the value that the user wants to erase.
  */
 function requireReached(inventory: Inventory, target: RestoreTarget, isCurrent: boolean): void {
   const endMs = isCurrent ? Date.now() : (restorableRanges(inventory).at(-1)?.toTimeMs ?? 0);
   if (target.kind !== 'time' || target.timeMs <= endMs) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The backups end at ${formatReached(endMs)}, so none would be left`,
+      en: `The backups end at ${formatReached(endMs)}. Nothing is deleted, because all backups are older than the time of --before, so none would be left`,
       zh: `备份止于 ${formatReached(endMs)}，删除后将不剩任何备份`,
     },
     remedy: (say) => ({
@@ -216,8 +218,8 @@ function requireReached(inventory: Inventory, target: RestoreTarget, isCurrent: 
 }
 
 /**
- * Rejects the deletion during a data-loss alarm. A rewritten snapshot no longer shows that etcd restarted empty, which would clear the
- * alarm.
+ * Refuses the deletion while a data-loss alarm is open. The deletion rewrites a full snapshot, and the new snapshot would not show that
+ * etcd restarted empty. The alarm would then clear although the data is still lost.
  */
 function refuseDuringLoss(inventory: Inventory): void {
   const [loss] = openLosses(inventory);
@@ -228,7 +230,7 @@ function refuseDuringLoss(inventory: Inventory): void {
       zh: `etcd 已丢失时间线 ${loss.before.timeline} 的数据，因此不删除任何内容`,
     },
     remedy: (say) => ({
-      en: `Restore the data or accept the loss first, as ${say.command('status')} shows.`,
+      en: `Restore the data or accept the loss first. ${say.command('status')} shows how.`,
       zh: `请先按 ${say.command('status')} 的提示恢复数据或接受该丢失。`,
     }),
   });

@@ -53,11 +53,12 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
     await confirm({ what: describeRemoval(collection, retention), yes: options.yes });
   }
   const report = await applyCollection(collection, collecting);
-  // A store without free space rejects this record. `status` then continues to show the pending retention change.
+  // A failure to record the confirmation is ignored, because a full store rejects that write. `status` then continues to show the pending
+  // retention change.
   if (mark.length + remove.length > 0) await orError(() => confirmApplied(store, retention, options));
   emitApplied(collection, report, { settings, output: options.output });
   const refusals = [...report.refused, ...report.recordsRefused];
-  // The records about deleted backups are deleted too, as the service does, because their deletion summaries contain key names.
+  // Also delete the records that describe the deleted backups, as the daemon does. Their deletion summaries contain key names.
   await removeObsoleteEvidence(store, collection.inventory, { signal: cancel.signal }).catch((error: unknown) => {
     if (refusals.length === 0) throw error;
   });

@@ -101,7 +101,8 @@ async function reportRemoval(
 }
 
 /**
- * Matches the name of a full snapshot, as opposed to a time: a timeline directory, the word `full`, an extension or a 20-digit revision.
+ * Matches an argument that names a full snapshot instead of a time. Such a name contains a timeline directory, the word `full`, an
+ * extension or a 20-digit revision.
  */
 const NAME_OF_FULL = /(?:^|\/)t\d{8}|full|\.[a-z]{2,4}$|\d{20}/i;
 

@@ -74,7 +74,9 @@ function rollbackReportOf(result: RollbackResult, style: ReportStyle): Report {
   return { ...report, texts: { ...report.texts, hints } };
 }
 
-/** Lists the planned changes. Each action gets its own rows, so that a long list of restored keys never hides a deletion. */
+/**
+ * Lists the planned changes. Each action gets its own rows, so that deletions are still shown when a long list of restored keys is cut off.
+ */
 function changeLines(changes: readonly RollbackChange[], report: Report): string[] {
   const { nameOf, showAll, language } = report;
   const texts = ROLLBACK_TEXTS[language];

@@ -35,7 +35,7 @@ export const rollbackFlags = {
   allowDelete: list({
     value: 'kinds',
     lineOnly: true,
-    en: 'confirm the deletion of claims (PVCs), volumes (PVs), namespaces, definitions (CRDs) or encrypted (Secrets and ConfigMaps whose finalizers cannot be read); --yes does not confirm these deletions',
+    en: 'confirm the deletion of `claims` (PVCs), `volumes` (PVs), `namespaces`, `definitions` (CRDs) or `encrypted` (Secrets and ConfigMaps whose finalizers cannot be read); --yes does not confirm these deletions',
     zh: '确认删除 claims（PVC）、volumes（PV）、namespaces、definitions（CRD）或 encrypted（看不到 finalizer 的加密 Secret 与 ConfigMap）；--yes 不包含此项确认',
   }),
   keep: list({

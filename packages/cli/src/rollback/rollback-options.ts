@@ -10,7 +10,10 @@ import type { RollbackCommandOptions, ConvertedRollbackOption } from './rollback
 const DIFFS = 40;
 const ALL_DIFFS = 1_000_000;
 const WAIT_SECONDS_MAX = 86_400;
-/** What --allow-delete and --keep accept for each "guarded" kind, whose deletion needs explicit consent. kubectl's names work too. */
+/**
+ * The values that --allow-delete and --keep accept for each "guarded" kind, that is, a kind whose deletion needs explicit confirmation.
+ * kubectl's names for these kinds are accepted too.
+ */
 const SPELLINGS: Readonly<Record<Guarded, RegExp>> = {
   claims: /^(claim|pvc|persistentvolumeclaim)s?$/i,
   volumes: /^(volume|pv|persistentvolume)s?$/i,
@@ -41,7 +44,7 @@ export function rollbackRequestOf(options: RollbackCommandOptions, words: readon
   return request;
 }
 
-/** `--before-delete` without a value means the selected key, prefix or namespace. */
+/** Fills in a --before-delete that has no value with the selected key, prefix or namespace. */
 function resolveBareBeforeDelete(
   { beforeDelete, prefix, namespace = [] }: RollbackCommandOptions,
   words: readonly string[],

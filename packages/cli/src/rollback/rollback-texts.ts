@@ -12,7 +12,7 @@ const EN = {
   moment: (when: string, revision: string) => `Roll back to revision ${revision}, written at ${when}.`,
   continues: (time: string) => `This resumes the interrupted rollback that was started at ${time}.`,
   unpinnable:
-    'The cluster is not being backed up to these backups, so its current state cannot be pinned for an undo. To roll back anyway, add --no-pin.',
+    'The cluster is not being backed up to this repository, so its current state cannot be pinned for an undo. To roll back anyway, add --no-pin.',
   action: { create: 'restore', revert: 'revert', delete: 'delete' },
   note: 'note',
   orphaned: 'without its owner',

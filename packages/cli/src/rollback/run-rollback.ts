@@ -140,7 +140,7 @@ async function openContext({
   return { context: { ...shared, backups, cluster, encryption }, target: access.endpoints.join(', ') };
 }
 
-/** Adds the command that undoes the rollback to its result. If the rollback fails half way, that command is printed. */
+/** Adds the command that undoes the rollback to its result. If the rollback fails halfway, the undo command is printed with the error. */
 async function applyWithUndoCommand(
   plan: RollbackPlan,
   context: RollbackContext,

@@ -26,7 +26,7 @@ export interface ConfigFile {
   readonly warning?: LocalizedText;
   /** The kind of machine for which `init` wrote the file. */
   readonly role?: SavedSettings['role'];
-  /** The state directory of the daemon, for the other commands. */
+  /** The state directory of the daemon, for use by commands other than the daemon. */
   readonly daemonStateDir?: string | undefined;
   /** Returns the values that the same file has for another command. */
   valuesOf(command: Reader): readonly FileValue[];
@@ -127,7 +127,9 @@ interface FileEntry {
   name: string;
   texts: string[];
   where: string;
-  /** Set if the key's name can mean two flags, and its value selects the less usual one (see `claims` of a flag). */
+  /**
+   * The flag that this key sets, if the key's name can mean two flags and its value selects the less usual one. See `claims` in `FlagSpec`.
+   */
   claimed: NamedFlag | undefined;
 }
 
@@ -162,7 +164,7 @@ class SectionReader {
         this.sections.set(child.name, this.#read(pair.value, child));
         continue;
       }
-      // All lines of this section are commented out.
+      // A section without a value is accepted. It occurs when the user has commented out all of its lines.
       if (child !== undefined && isScalar(pair.value) && pair.value.type === 'PLAIN' && pair.value.source === '') {
         continue;
       }

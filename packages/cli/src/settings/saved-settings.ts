@@ -16,7 +16,8 @@ import { settlePlaces } from '../options/settle-places.ts';
 import { readConfigFile, type ConfigFile } from './config-file.ts';
 
 /**
- * Reads a configuration file for a call of `command`. The mistakes in it are returned, so that they can be reported with others.
+ * Reads a configuration file for `command`. Mistakes in the file are returned instead of thrown, so that they can be reported together with
+ * those of the command line.
  * @throws UsageError when the file cannot be read or is not YAML.
  */
 export async function readSavedSettings(

@@ -6,7 +6,10 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** The directories that the systemd units in deploy/systemd use. */
 export const SERVICE_FOLDERS = { settings: '/etc/etcd-ops', state: '/var/lib/etcd-ops' };
 
-/** Prefixes a system path with ETCD_OPS_SYSTEM_ROOT. Setting that to an empty folder hides this host's services from commands. */
+/**
+ * Prefixes a system path with ETCD_OPS_SYSTEM_ROOT. Setting that environment variable to an empty folder hides this host's services from
+ * commands.
+ */
 export function systemPath(path: string, environment: Environment): string {
   return join(environment['ETCD_OPS_SYSTEM_ROOT'] ?? '', path);
 }

@@ -31,7 +31,7 @@ export interface ServicesPlace {
   stateDir: string;
   /** Requests the status of only this cluster. */
   cluster?: string;
-  /** The cluster that the user named. All clusters are still requested. */
+  /** The cluster that the user specified. The status of all clusters is still requested. */
   named?: string;
 }
 
@@ -49,7 +49,8 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
     const status = await (cluster === undefined
       ? askFleetStatus(bus)
       : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema }));
-    // The clusters of a fleet may be unreachable from here, and there may be a thousand of them.
+    // The settings are read only from a local daemon, in order to query its etcd members. The clusters of a fleet may be unreachable from
+    // here, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
     return { status, specs, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
   } catch (thrown) {
@@ -60,9 +61,9 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
 }
 
 /**
- * Merges the status of one cluster with the restorers' report on it. A deletion alarm pins the backup from before the mass deletion, and is
- * cleared when that pin is removed. The pins are stored only in the repository.
- * @param pins The ids of the pins, if the repository was read. Otherwise the open alarms are taken from the restorers' report.
+ * Merges the status of one cluster with the restorer service's report on its backups. A deletion alarm pins the backup from before the mass
+ * deletion, and is cleared when that pin is removed. The pins are stored only in the repository.
+ * @param pins The ids of the pins, if the repository was read. Otherwise the open alarms are taken from the restorer service's report.
  */
 export function reportOf(
   cluster: StatusAnswer['clusters'][number],

@@ -11,7 +11,7 @@ const ALARMS_MAX = 5;
 
 /**
  * Builds the rows of `status --verbose` for one cluster. The rows follow the path of a change: a watcher captures it from etcd, it waits in
- * a NATS stream, and it is durable once it is uploaded to the store. The rows only state facts, and problems are reported separately.
+ * a NATS stream, and it is durable once it is uploaded to the store. The rows show only observed values. Problems are reported separately.
  */
 export class DetailRows {
   readonly #cluster: ClusterStatus;
@@ -29,7 +29,7 @@ export class DetailRows {
   /** Returns what a running daemon and the repository report. */
   live(): Row[] {
     const { position, next = {}, last } = this.#cluster;
-    // A restorer of an older version reports only the position.
+    // An older version of the restorer service reports only the position, so that is the fallback.
     const stored = this.#cluster.durable ?? (position && { ...position, at: position.updatedAt });
     const texts = this.#texts;
     const durable = stored && texts.revisionOf(stored.revision, stored.timeline, this.#at(stored.at));
@@ -52,7 +52,7 @@ export class DetailRows {
     ];
   }
 
-  /** Returns what is known without a daemon. */
+  /** Returns the rows that can be shown without a daemon, from the repository alone. */
   stored(): Row[] {
     return [...this.#lastStored(), ...this.#repository()];
   }
@@ -95,7 +95,10 @@ export class DetailRows {
     return [state, [captured, texts.captured({ revision, timeline, behind, ago })]];
   }
 
-  /** Describes the backlog in the event stream. The stream's size alone would mislead, because the last message stays after its upload. */
+  /**
+   * Describes the backlog in the event stream. The stream's size alone would mislead, because the last message stays in the stream after it
+   * has been uploaded.
+   */
   #waiting(): string {
     const { backlog, events } = this.#cluster;
     if (backlog === undefined || backlog.messages === 0) return this.#texts.nothing;
@@ -103,8 +106,9 @@ export class DetailRows {
   }
 
   /**
-   * Counts the leases whose TTL is not in the backups yet, because it is still being requested from etcd (`ttlsAsked`) or is in the stream
-   * (`ttlsWaiting`). The second count is a few seconds old, so it is ignored when the stream is empty.
+   * Counts the leases whose TTL is not in the backups yet, either because the TTL is still being requested from etcd (`ttlsAsked`), or
+   * because it is waiting in the NATS stream (`ttlsWaiting`). The second count is a few seconds old, so it is ignored when the stream is
+   * empty.
    */
   #ttls(): Row[] {
     const { owner, backlog } = this.#cluster;
@@ -122,7 +126,8 @@ export class DetailRows {
       const done = this.#cluster.last[kind];
       const failed = done?.ok === false ? texts.failedBefore(this.#at(done.finishedAt)) : '';
       const stored = found[kind] ?? (done?.ok === true ? storedBy(done) : undefined);
-      // When the repository was not read, the failure of the last task reveals nothing about earlier backups.
+      // If the last task failed and the repository was not read, earlier backups may exist. The row then refers to `list` instead of saying
+      // that there are none.
       const unknown = failed !== '' && repository === undefined ? texts.seeList : texts.noneYet;
       const text = stored === undefined ? unknown : texts[kind](stored.revision, stored.bytes, this.#at(stored.time));
       return [texts.last(this.#kind(kind)), `${failed}${text}`];

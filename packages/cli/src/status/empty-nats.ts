@@ -26,7 +26,7 @@ export async function isNatsEmpty(options: NatsOptions): Promise<boolean> {
   }
 }
 
-/** Returns the clusters that a running restorer service still knows from before NATS lost its data. */
+/** Returns the clusters that a running restorer service still has in memory from before NATS lost its data. */
 export function rememberedClusters(status: StatusAnswer | undefined): Remembered[] {
   return (status?.clusters ?? []).flatMap(({ cluster: name, store }) => {
     const parsed = storeSpecSchema().safeParse(store);

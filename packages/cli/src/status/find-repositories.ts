@@ -19,7 +19,7 @@ export interface FoundRepositories {
 
 /**
  * Reads the repositories that `status` reports on: the specified repository, all repositories in the specified bucket, or else the
- * daemon's.
+ * repositories of the daemon.
  * @param known.reported The clusters that a daemon or fleet has reported, which may include clusters without a backup.
  */
 export async function findRepositories(

@@ -31,8 +31,8 @@ export async function findHostProblems(
 }
 
 /**
- * Returns a problem if this host's daemon was started with the cluster, but no longer reports it. The daemon's record in the repository
- * stays valid for a few minutes, so only another host's record shows that the backups continue.
+ * Returns a problem if this host's daemon was started to back up the cluster, but no longer lists it. This daemon's record in the
+ * repository stays valid for a few minutes, so it does not show that the backups continue. Only a record from another host does.
  */
 export async function findRemovedCluster(
   { cluster, status }: Pick<RepositoryReading, 'cluster' | 'status'>,

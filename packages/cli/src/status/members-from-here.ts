@@ -15,13 +15,13 @@ export type EtcdReach = Pick<Partial<EtcdOptions>, 'endpoints' | 'cacert' | 'cer
 /** The maximum time since a working daemon last reached etcd. In a large fleet, etcd is polled only every one to two minutes. */
 const UNSEEN_MS_MAX = 180_000;
 
-/** Returns whether a daemon or fleet has renewed its record in the repository, and reached etcd shortly before. */
+/** Returns whether a daemon or fleet has renewed its record in the repository, and had a response from etcd shortly before that renewal. */
 export function isBackedUp({ etcdSilentMs = Infinity }: RepositoryReading): boolean {
   return etcdSilentMs <= UNSEEN_MS_MAX;
 }
 
 /**
- * Queries the etcd members directly when no daemon reports on the cluster, and compares the backups with the members. Facts that cannot be
+ * Queries the etcd members directly when no daemon reports on the cluster, and compares the backups with the members. Values that cannot be
  * determined are omitted.
  * @param own The settings of this host's daemon, which is a standby or is down.
  */
@@ -57,12 +57,13 @@ export async function membersFromHere(
       (await askMembers([{ ...spec, endpoints: ours.map(({ endpoint }) => endpoint) }])).get(name),
     );
   }
-  // The environment variables may point to the etcd of a different cluster.
+  // Check that the responding members are the backed-up cluster, because the environment variables may point to the etcd of a different
+  // cluster.
   if (members !== undefined && answers.length > 0) {
     return members.facts.clusterId.toString(16) === recorded.clusterId ? await withBackupComparison(spec, members) : {};
   }
-  // No member responded. If a daemon on another host still reaches them, a firewall is assumed, unless the user specified one of their
-  // endpoints.
+  // No member responded. If a daemon on another host still reaches the members, this is assumed to be a firewall and not an outage. It does
+  // count as an outage if the user specified one of the members' endpoints.
   const isOutage = endpoints === undefined ? !isBackedUp(reading) : sharesAddress(endpoints, recorded.endpoints);
   return isOutage ? { members } : {};
 }

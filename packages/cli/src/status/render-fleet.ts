@@ -29,7 +29,7 @@ export function fitsScreen(text: string, { rows, columns }: Screen): boolean {
   return text.split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(displayWidth(line) / columns)), 0) < rows;
 }
 
-/** Returns the problems by their group. The most urgent group comes first, and begins with its most urgent and oldest problem. */
+/** Groups the problems by their cause. The most urgent group comes first, and begins with its most urgent and oldest problem. */
 export function groupByCause(problems: readonly FleetProblem[]): FleetProblem[][] {
   const ids: readonly string[] = PROBLEM_IDS;
   const sorted = problems.toSorted(

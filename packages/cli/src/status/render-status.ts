@@ -24,9 +24,9 @@ import { STATUS_TEXTS, type StatusTexts } from './status-texts.ts';
 
 export interface ShownCluster {
   status: ClusterStatus;
-  /** The observations from which its problems were derived. */
+  /** The observations from which the cluster's problems were derived. */
   facts: HealthFacts;
-  /** The group of each of its problems. */
+  /** The group (common cause) of each of the cluster's problems. */
   groups?: readonly ProblemGroup[];
   /** A heading to show instead of the cluster's name, if that name is only the default of --cluster-name. */
   title?: string | undefined;
@@ -131,7 +131,8 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   const { status, facts } = cluster;
   const details = new DetailRows(status, options);
   const { restorable, others } = summarize(cluster, options);
-  // A critical problem explains most unknown checks and must stay on the screen, so the unknown checks are then omitted.
+  // The checks with an unknown result are omitted if there is a critical problem. That problem explains most of them, and must stay on the
+  // screen.
   const namesUnchecked = !options.verbose && problems[0]?.severity !== 'critical';
   const unchecked = namesUnchecked ? invariantRows(status.invariants, options.language, { only: 'unknown' }) : [];
   const rows = [restorable, ...others, ...details.copies(), ...unchecked];
@@ -149,8 +150,9 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
 }
 
 /**
- * Returns the verdict on a cluster without problems. Invariants are health checks that may also be unknown: `chain` is about the stored
- * backups, and `history` about whether they match the live cluster. "All is well" needs confirmed checks.
+ * Returns the verdict on a cluster without problems. It depends on two health checks (invariants), whose result may be unknown. `chain`
+ * checks the stored backups, and `history` checks that they match the live cluster. The verdict is "all is well" only if the checks are
+ * known to have passed.
  */
 function verdictOf({ status, facts }: ShownCluster, { nowMs, language }: RenderOptions): string {
   const texts = STATUS_TEXTS[language];
@@ -167,7 +169,8 @@ function verdictOf({ status, facts }: ShownCluster, { nowMs, language }: RenderO
 }
 
 /**
- * Returns the warning on changes missing from the backups. It comes from the daemon's record, so a live report of the daemon overrides it.
+ * Returns the warning that changes are missing from the backups. The warning comes from the daemon's record in the repository, so a live
+ * report from the daemon overrides it.
  */
 function missingOf({ status: { repository, invariants }, facts }: ShownCluster): Warning | undefined {
   const isOutdated = facts.report !== undefined && (repository?.missing?.id === 'writerSilent' || isWell(invariants));
@@ -188,9 +191,11 @@ function summarize(cluster: ShownCluster, options: RenderOptions): { restorable:
     stored ?? (reported?.revision === undefined ? undefined : { at: reported.at, revision: reported.revision });
   const writer = report === undefined ? repository?.writer : undefined;
   const warning = missingOf(cluster);
-  // While the daemon's record is still valid, a late renewal needs no advice. The row of the daemon shows the age of its last report.
+  // If the daemon is late in renewing its record but the record is still valid, no warning is shown. The daemon's row already shows the age
+  // of its last report.
   const missing = warning?.id === 'writerSilent' && writer !== undefined && !verbose ? undefined : warning;
-  // The other warnings only say that the daemon has not confirmed the end of the backups.
+  // Only `changesNotStored` means that changes are certainly missing. The other warnings say that the daemon has not confirmed that the
+  // backups are up to date.
   const missingLabel = missing?.id === 'changesNotStored' ? texts.rows.missing : texts.rows.maybeMissing;
   const notProven = isUnknown
     ? texts.unknown
@@ -215,8 +220,8 @@ function summarize(cluster: ShownCluster, options: RenderOptions): { restorable:
 }
 
 /**
- * Returns whether the verification results are unreadable. This command's own read takes precedence, because the services' may be minutes
- * old.
+ * Returns whether the verification results are unreadable. What this command read from the store takes precedence, because the services'
+ * report may be minutes old.
  */
 function hasUnreadProofs({ backups, report }: HealthFacts): boolean {
   if (backups === undefined) return isProofUnknown(report);

@@ -31,7 +31,7 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { readReplicas, type ReplicaStatus } from './replica-status.ts';
 import type { StatusOptions } from './status-flags.ts';
 
-/** The newest stored object of its kind. */
+/** The newest full snapshot or the newest delta in the store. */
 export interface NewestObject {
   key: string;
   timeline: number;
@@ -119,7 +119,8 @@ export async function readRepository(
     return { cluster, status: { repositoryError: { code: read.code, message: describeError(read) } }, backups: read };
   }
   const { place, store, inventory, proofs, standbys } = read;
-  // Records have the store's timestamps. If this host's clock is ahead, a running daemon's record would otherwise seem expired.
+  // Measure how far this host's clock is ahead of the store's. The records carry the store's timestamps, so a running daemon's record could
+  // otherwise seem expired.
   const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
   const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + aheadMs }));
   const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
@@ -141,7 +142,8 @@ export async function readRepository(
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
   const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
   const record = backups instanceof EtcdOpsError ? undefined : backups.record;
-  // A copy has the same cluster record as its source, but no daemon record. The recorded destinations do not apply to a copy.
+  // Detect a copy of the backups. It has the same cluster record as its source, but no record of a daemon. The copy destinations in the
+  // cluster record do not apply to it.
   const recorded =
     typeof record === 'object' && writers.length > 0 ? parseRecordedSpec(record.spec)?.destinations : undefined;
   const destinations = options.offsite === undefined ? recorded : [options.offsite];
@@ -204,9 +206,11 @@ function provenOf({
     ...(proven === undefined ? {} : { proven: factsOf(proven) }),
     ...(restoreMs === undefined ? {} : { restoreMs }),
     ...(recovery === undefined ? {} : { recovery }),
-    failedProofs: failed.map(({ record: { full, provedAt, problem = 'the log of the restorer has the details' } }) => {
-      return { full, provedAt, problem };
-    }),
+    failedProofs: failed.map(
+      ({ record: { full, provedAt, problem = 'the log of the restorer service has the details' } }) => {
+        return { full, provedAt, problem };
+      },
+    ),
   };
 }
 

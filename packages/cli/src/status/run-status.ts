@@ -1,12 +1,13 @@
 /**
  * `etcd-ops status` combines three sources of information. A given machine may have access to only some of them:
  *
- * - The repository shows what can be restored and which host is active, and takes precedence on both (`find-repositories.ts`).
+ * - The repository shows what can be restored and which host is active, and takes precedence over the other sources on these two points
+ *   (`find-repositories.ts`).
  * - This host's daemon, or a fleet, reports on the capture, the tasks and the open alarms (`ask-services.ts`).
  * - The etcd members are queried with the daemon's settings, or else with those recorded in the repository (`members-from-here.ts`).
  *
- * `judgeCluster` derives the health checks (invariants) and problems from these sources. If a source is unreachable, its facts are shown as
- * unknown. A cluster that appears in no source is not shown.
+ * `judgeCluster` derives the health checks (invariants) and problems from these sources. If a source is unreachable, the values that depend
+ * on it are shown as unknown. A cluster that appears in no source is not shown.
  */
 import { askMembers, databaseBytes, describeEtcd, describeMembers } from '@etcd-ops/health/members';
 import {
@@ -73,7 +74,7 @@ interface StatusContext extends FoundRepositories {
   language: Language;
   stateDir: string;
   isFleet: boolean;
-  /** The fleet's NATS has lost its data, so the fleet's reports are not usable. */
+  /** Whether the fleet's NATS has lost its data. If so, the fleet's reports cannot be used. */
   isEmpty: boolean;
   hasAnswer: boolean;
   /** The clusters of this host's daemon. */
@@ -91,7 +92,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   const nats = natsAccess(requestOptions(options));
   const isFleet = nats !== undefined;
   const language = options.output === 'json' ? 'en' : terminalLanguage();
-  // The services are asked first, so that the repository has every backup that they report.
+  // The services are queried before the repository is read. That way, every backup that they report is already in the repository's listing.
   const asked = await askServices({ nats, stateDir, named: options.clusterName });
   const answer = asked instanceof EtcdOpsError ? undefined : asked;
   const services = answer?.status.services;
@@ -142,7 +143,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     ...(answer?.status.oldRestores && { oldRestores: answer.status.oldRestores }),
     clusters: clusters.map((cluster) => cluster.status),
   };
-  // Programs rely on finding all clusters in the document, also when one is named.
+  // The JSON output lists all clusters even if the user specified one, because programs rely on that.
   if (options.output === 'json') emitJson(status);
   else if (answer !== undefined || isEmpty || clusters.length > 0) {
     const named = options.clusterName === DEFAULT_CLUSTER ? undefined : options.clusterName;
@@ -169,7 +170,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     const daemon = isFleet ? undefined : await readConnectionFile(stateDir);
     if (daemon !== undefined) throw notAnswering(stateDir, asked);
     if (absence.isStandingBy) throw notTakenOver();
-    // Only the failure for a state directory without a daemon has a path.
+    // The error has a `path` only if it says that no daemon is running in the state directory.
     if (!isFleet && asked.facts['path'] !== undefined && stored.some(hasBackups)) {
       const ofHost = options.stateDir ?? options.daemonStateDir;
       if (ofHost !== undefined || stored.length === 1) throw stoppedDaemon(status.clusters, ofHost);
@@ -181,7 +182,10 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   }
 }
 
-/** Decides whether it is a problem that no daemon answered. It is normal on a standby host or a workstation while another host backs up. */
+/**
+ * Decides whether it is a problem that no daemon answered. It is normal on a standby host or a workstation while another host backs up the
+ * cluster.
+ */
 async function judgeAbsence({
   options,
   readings,
@@ -281,7 +285,8 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
   const facts = { ...reading.remote, recovery, backups, members, compared, found };
   const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
-  // A missing daemon is this cluster's problem only if others are backed up. Otherwise it is reported once, for all of them.
+  // A missing daemon is reported as this cluster's problem only if other clusters are being backed up. Otherwise it is reported once, for
+  // all clusters.
   const lacksDaemon = isPresent && !isBackedUp(reading) && readings.some(isBackedUp);
   const removed = isPresent && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
   const judged = [...(lacksDaemon && removed.length === 0 ? judgeServices(undefined) : removed), ...ofCluster];
@@ -310,8 +315,8 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
 }
 
 /**
- * Checks whether the cluster was removed from this host's daemon. Such a daemon is not found by cluster name, so the daemon in the
- * configuration file is queried too.
+ * Checks whether the cluster was removed from this host's daemon. That daemon can then no longer be found by the cluster's name, so the
+ * daemon in the configuration file is queried too.
  */
 async function askWhetherRemoved(reading: RepositoryReading, context: StatusContext): Promise<HealthProblem[]> {
   if (context.hasAnswer) return await findRemovedCluster(reading, context.stateDir);
@@ -323,7 +328,7 @@ async function askWhetherRemoved(reading: RepositoryReading, context: StatusCont
   return await findRemovedCluster(reading, stateDir);
 }
 
-/** Builds the status of a cluster that the daemon or fleet has reported, and adds what its repository shows. */
+/** Builds the status of a cluster that the daemon or fleet has reported, and adds the information from its repository. */
 async function reportedCluster(
   given: StatusAnswer['clusters'][number],
   answer: ServicesAnswer,
@@ -333,7 +338,7 @@ async function reportedCluster(
   const { cluster: name, deletions } = given;
   const { store: _, ...own } = given;
   const found = context.readings.find(({ cluster }) => cluster === name);
-  // A store that the user did not name may be accessible only to the services. If it cannot be read here, their report is used.
+  // A store that the user did not specify may be accessible only to the services. If it cannot be read here, the services' report is used.
   const isUsable = found && (!context.isImplied || (context.isFleet ? hasBackups(found) : found.place !== undefined));
   const reading = isUsable === true ? found : undefined;
   const isOfHost = name === context.options.clusterName || answer.status.clusters.length === 1;
@@ -375,8 +380,8 @@ async function reportedCluster(
 }
 
 /**
- * Returns the problems of the etcd members' disks. A disk that cannot be measured is only a note, because that cannot be fixed on some
- * hosts.
+ * Returns the problems of the etcd members' disks. A disk that cannot be measured causes only a note, because on some hosts the user cannot
+ * make it measurable.
  */
 async function findMemberDiskProblems(
   spec: ClusterSpec | undefined,
@@ -390,7 +395,8 @@ async function findMemberDiskProblems(
 }
 
 /**
- * Returns the retention policy. A running daemon's settings take precedence, because the record is only updated by the daemon's next task.
+ * Returns the retention policy. A running daemon's settings take precedence, because the policy recorded in the repository is only updated
+ * by the daemon's next task.
  */
 function retentionOf(reading: RepositoryReading | undefined, spec?: ClusterSpec): Pick<ClusterStatus, 'retention'> {
   const record = reading?.backups instanceof EtcdOpsError ? undefined : reading?.backups.record;

@@ -50,7 +50,7 @@ export const statusSchema = z.object({
               .optional(),
             behindMs: z
               .number()
-              .describe('the time from that tick to the newest object in the primary store')
+              .describe('the time from the last successful copy to the newest object in the primary store')
               .optional(),
           }),
         )

@@ -12,7 +12,8 @@ export type EncryptionOptions = KeyOptions & { stateDir?: string };
 
 /**
  * Returns the encryption for a backup that a command adds to a daemon's backups. The recipients come from the first available source: the
- * command's own settings, this host's daemon, the recorded recipients that the user's key confirms, or the record in the store.
+ * command's own settings, this host's daemon, the recipients in the store that the user's key can verify, or the unverified recipients in
+ * the store.
  * @throws EtcdOpsError from the store or the keys; CONFIG_INVALID if the record contradicts the backups, or the keys are outdated.
  */
 export async function chooseEncryption(
@@ -30,7 +31,7 @@ export async function chooseEncryption(
     for (const warning of ignoredRecipients(listed, ofLocal?.texts ?? listed)) say(warning);
     return local;
   }
-  // The daemon's file of public keys may be on another host.
+  // A read error is ignored, because the daemon's file of public keys may be on another host.
   const ofFile = await readRecipients({ recipientsFile }).catch(() => undefined);
   const recorded = [...listed, ...(ofFile?.texts ?? [])];
   const key = await identitiesOf(options);

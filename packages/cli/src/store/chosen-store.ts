@@ -22,7 +22,7 @@ const NAME_DIRECTLY_REMEDY = {
 /** The options that select a store. No flag sets `offsite`, which comes from this machine's settings or from its daemon. */
 export type ChosenStoreOptions = RepositoryOptions & DestinationOptions & AsOfOptions & { offsite?: DestinationSpec };
 
-/** Opens the store of `chosenStoreSpec`. */
+/** Opens the store that `chosenStoreSpec` selects. */
 export async function openChosenStore(options: ChosenStoreOptions): Promise<OpenedStore> {
   return await openGivenStore(await chosenStoreSpec(options), options);
 }
@@ -43,7 +43,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   if (offsite !== undefined) {
     throw notInSettings(name, { en: `Use --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` });
   }
-  // Loaded only for --destination, because the bus schemas are half of what a command loads.
+  // These modules are loaded only for --destination, because the NATS message schemas are half of the code that a command would load.
   const [{ isInStore, readStoredSpec }, { storeOf }] = await Promise.all([
     import('@etcd-ops/daemon/stored-specs'),
     import('@etcd-ops/bus'),
@@ -70,7 +70,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
       remedy: NAME_DIRECTLY_REMEDY,
     });
   }
-  // A fleet may have an ordinary destination of this name.
+  // The name of the off-site copy is accepted here only if a fleet has an ordinary destination with that same name.
   if (name === OFFSITE && !stored.spec.destinations?.some((one) => one.name === name && one.replica !== true)) {
     throw notInSettings(name, NAME_DIRECTLY_REMEDY);
   }
@@ -80,7 +80,8 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   };
   const chosen = storeOf(stored.spec, name, remedy);
   const { file, directory } = (chosen.provider === 'Local' ? undefined : chosen.credentials) ?? {};
-  // Credentials can refer to other files and servers, so an attacker who can write the record must not be able to supply them too.
+  // Refuse credential files that are inside the store. Credentials can refer to other files and servers, so an attacker who can write the
+  // record must not be able to supply the credentials too.
   const planted = [file, directory].find((path) => path !== undefined && isInStore(path, first));
   if (planted === undefined) return chosen;
   const message = {
@@ -98,7 +99,10 @@ function notInSettings(name: string, remedy: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', { message, remedy });
 }
 
-/** Replaces the remedy. A destination is used when the primary store is unavailable, so advice to repair that store would not help. */
+/**
+ * Replaces the remedy of an error from the primary store. Users pass --destination when the primary store is unavailable, so advice to
+ * repair that store would not help.
+ */
 function withDestinationRemedy(error: unknown, name: string): unknown {
   if (!isEtcdOpsError(error) || error.code === 'CANCELLED') return error;
   const { code, message, facts } = error;

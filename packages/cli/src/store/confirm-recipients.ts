@@ -1,7 +1,8 @@
 /**
  * Decides which of the recipients (public keys) in `cluster.json` a command uses if it has no encryption settings of its own. Anyone who
- * can write to the store can forge that record, so a recipient is used only if the user's key or fingerprint confirms it. The user's key or
- * fingerprint also determines which check applies, so an attacker gains nothing by removing a MAC from the record.
+ * can write to the store can forge that record, so a recipient is used only if it is "confirmed", that is, verified with the user's private
+ * key or with the fingerprint that `init` printed. The user's key or fingerprint also determines which check applies, so an attacker gains
+ * nothing by removing a MAC from the record.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -49,7 +50,8 @@ export async function confirmRecipients(
     ...key.confirmed,
     ...named,
     ...derived.flatMap(({ recipients }) => recipients),
-    // A fingerprint from before a rotation must not bring the earlier keys back.
+    // The fingerprint's recipients are trusted only if they include the user's key. Otherwise a fingerprint from before a key rotation
+    // would bring back the old keys.
     ...(hasOwn(ofFingerprint) ? ofFingerprint : []),
   ];
   const record = await readClusterRecord(store, cluster).catch((error: unknown) => {
@@ -60,7 +62,8 @@ export async function confirmRecipients(
   const authentic = secrets?.isAuthentic === true ? secrets.recipients : [];
   const known = hasOwn(authentic) ? authentic : key.confirmed;
   const kept = recorded.filter((one) => trusted.includes(one) || authentic.includes(one));
-  // The record may omit a recipient, as it does after the daemon's settings were edited. It may not omit the user's key, or all other keys.
+  // The record may omit a recipient, as it does after the daemon's settings were edited. But if it omits the user's key, or all keys other
+  // than the user's, the recipients that were confirmed earlier are added back.
   const isEnough = hasOwn(kept) && (kept.length > 1 || known.every((one) => own.includes(one)));
   return { recipients: [...new Set([...kept, ...(isEnough ? [] : known), ...named])], secrets };
 }
@@ -85,7 +88,7 @@ export function ignoredRecipients(recorded: readonly string[], used: readonly st
   if (ignored.length === 0) return [];
   return [
     {
-      en: `The store also lists ${ignored.join(' and ')} for encryption. This machine cannot confirm that, so the backup is not encrypted to any unconfirmed key. If such a key is yours, list all public keys with --encryption-recipients. Otherwise, someone has changed cluster.json.`,
+      en: `The store also lists ${ignored.join(' and ')} for encryption. This machine cannot confirm that you chose those keys, so the backup is not encrypted to any unconfirmed key. If such a key is yours, list all public keys with --encryption-recipients. Otherwise, someone has changed cluster.json.`,
       zh: `存储中还记录了 ${ignored.join(' 与 ')}，但本机无法确认，因此不为其加密。若密钥是你的，请用 --encryption-recipients 列出全部接收者；否则说明有人改动了 cluster.json。`,
     },
   ];

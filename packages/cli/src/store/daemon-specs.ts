@@ -3,7 +3,7 @@ import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/b
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { readDaemonRecord } from '@etcd-ops/daemon';
 
-/** Reads the specs with which a daemon was started from its state directory, so the daemon need not run. */
+/** Reads the cluster configurations with which a daemon was started. They are in its state directory, so the daemon need not be running. */
 export function specsOfStateDir(stateDir: string): ClusterSpec[] {
   return (readDaemonRecord(stateDir)?.clusters ?? []).flatMap((written) => {
     try {
@@ -15,7 +15,9 @@ export function specsOfStateDir(stateDir: string): ClusterSpec[] {
   });
 }
 
-/** Drops the paths of a spec that do not exist on this host, so that the user's environment variables apply instead. */
+/**
+ * Removes from a cluster's configuration the paths that do not exist on this host, so that the user's environment variables apply instead.
+ */
 export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec {
   const store = withoutMissingCredentials(spec.store);
   if (tls === undefined || allExist(tls.caFile, tls.certFile, tls.keyFile)) {

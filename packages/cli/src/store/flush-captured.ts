@@ -16,7 +16,7 @@ export async function flushCaptured(
   return capturedBy && (await (await import('./request-flush.ts')).requestFlush(capturedBy, clusterName, flush));
 }
 
-/** Returns the repository that the flags name, for `resolveMoment`. `store` must have the native layout of etcd-ops. */
+/** Returns the repository that the flags specify, for `resolveMoment`. `store` must have the native layout of etcd-ops. */
 export function growingBackups(
   store: ObjectStore,
   options: IdentityOptions & { clusterName: string },

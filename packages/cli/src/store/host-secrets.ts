@@ -1,6 +1,7 @@
 /**
  * Reads and authenticates `hostSecrets` in `cluster.json`, which passes the daemon's encryption key, the recipients and the notification
- * receivers to other hosts. Anyone can encrypt to a public key, so two MACs show that the secrets come from the user:
+ * receivers to other hosts. Encryption does not prove who wrote the secrets, because anyone can encrypt to a public key. Two message
+ * authentication codes (MACs) prove that they come from the user:
  *
  * 1. The recovery key authenticates ("endorses") the daemon's public key. This MAC is a comment in the daemon's key file.
  * 2. The daemon's key authenticates all fields, so that a host can change them without the recovery key.
@@ -24,12 +25,12 @@ export interface HostSecrets {
   isAuthentic: boolean;
 }
 
-/** Derives a key for the daemons from a recovery key, so that all hosts get the same one without trusting the store. */
+/** Derives a key for the daemons from a recovery key, so that all hosts get the same key without trusting the store. */
 export async function deriveDaemonKey(recoveryKey: Identities, cluster: string): Promise<Identities> {
   return await recoveryKey.derive(`etcd-ops daemons of ${cluster}`);
 }
 
-/** Returns the comments with which the recovery keys endorse a public key of the daemons. */
+/** Returns the comments for the daemon's key file. Each has a MAC with which one recovery key authenticates the daemon's public key. */
 export function endorse(recoveryKeys: Identities, cluster: string, recipient: string): string[] {
   return recoveryKeys
     .macs('etcd-ops endorsement', JSON.stringify([cluster, recipient]))
@@ -40,7 +41,7 @@ export function findEndorsements(keyFileText: string): string[] {
   return keyFileText.match(ENDORSEMENT) ?? [];
 }
 
-/** Adds a MAC of each of the keys. */
+/** Adds one MAC over the fields for each of the keys. */
 export function withMacs(fields: Fields, cluster: string, keys: Identities): Fields {
   return { ...fields, macs: macsOf(fields, cluster, keys).join() };
 }

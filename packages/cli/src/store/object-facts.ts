@@ -16,7 +16,10 @@ export function fullFacts({ key, manifest, hostFiles }: FullEntry): Facts {
   return { kind, key, ...facts, ...(filesOf === undefined ? {} : { filesOf }) };
 }
 
-/** Reads the facts of a delta. Without a key, an encrypted delta shows only its unencrypted header. A wrong key is an error. */
+/**
+ * Reads the fields that `etcd-ops info` shows for a delta. Without a key, only the unencrypted header of an encrypted delta is read. A
+ * wrong key is an error.
+ */
 export async function deltaFacts(
   store: ObjectStore,
   entry: DeltaEntry,
@@ -54,7 +57,7 @@ export async function deltaFacts(
   };
 }
 
-/** Returns undefined for an unknown time. */
+/** Formats a time as ISO 8601. Returns undefined for an unknown time. */
 export function iso(timeMs: number | undefined): string | undefined {
   return timeMs === undefined || timeMs === 0 ? undefined : new Date(timeMs).toISOString();
 }

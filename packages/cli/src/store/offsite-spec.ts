@@ -54,7 +54,7 @@ export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): Destin
   });
 }
 
-/** Returns undefined for `none`. */
+/** Parses the value of --offsite-bucket. Returns undefined for `none`. */
 export function offsitePlace(text: string): Place | undefined {
   try {
     return text.toLowerCase() === NO_OFFSITE ? undefined : parsePlace(text, undefined);
@@ -65,7 +65,10 @@ export function offsitePlace(text: string): Place | undefined {
   }
 }
 
-/** Returns whether the off-site bucket uses the primary store's connection: it has the same provider, and no endpoint or credentials. */
+/**
+ * Returns whether the off-site bucket uses the primary store's connection. It does if it has the same provider, and no endpoint or
+ * credentials of its own.
+ */
 export function sharesConnection(options: OffsiteOptions & RepositoryOptions, { provider, account }: Place): boolean {
   const { storageProvider, offsiteEndpoint, offsiteCredentialsFile } = options;
   return (

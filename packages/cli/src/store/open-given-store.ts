@@ -9,8 +9,8 @@ const FIRST_ANSWER_MS = 2_000;
 const CLOCK_SKEW_MS = 15 * 60_000;
 
 /**
- * Opens a store for an interactive command. Unlike in a service, an unreachable store fails within seconds. With --store-as-of, it returns
- * a view of a versioned bucket as it was at that time.
+ * Opens a store for an interactive command. If the store is unreachable, the command fails within seconds, whereas a service would keep
+ * waiting. With --store-as-of, it returns a view of a versioned bucket as it was at that time.
  * @throws EtcdOpsError USAGE or CONFIG_INVALID when it cannot be read as of the given time.
  */
 export async function openGivenStore(
@@ -18,7 +18,8 @@ export async function openGivenStore(
   { storeAsOf: asOfMs, progress, output }: AsOfOptions & { progress?: ProgressMode; output?: string } = {},
 ): Promise<OpenedStore> {
   if (asOfMs !== undefined && asOfMs - Date.now() > CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
-  // A script may parse both output streams as JSON, and cannot turn progress off if the command has no --progress flag.
+  // Show no progress for a command without a --progress flag, or by default with JSON output. A script may parse both output streams as
+  // JSON, and could not turn the progress off without that flag.
   const isUnwanted = progress === undefined || (progress === 'auto' && output === 'json');
   const mode = isUnwanted && !process.stderr.isTTY ? 'none' : (progress ?? 'auto');
   const meter = spec.provider === 'Local' || mode === 'none' ? undefined : new StoreProgress(process.stderr, mode);

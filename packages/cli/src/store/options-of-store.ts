@@ -1,7 +1,10 @@
 import { flagsOfStore, type StoreSpec } from '@etcd-ops/core';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 
-/** A store's server-side encryption is kept in `configuredSse` and not in a flag, because `copy` would apply --store-sse to its target. */
+/**
+ * The options of a configured store. Its server-side encryption is kept in `configuredSse` and not in the option of --store-sse, because
+ * `copy` would apply that option to its target too.
+ */
 type StoreOptions = Omit<RepositoryOptions, 'clusterName'> & { configuredSse?: object };
 
 /** Returns the options that select a configured store. This is the inverse of `storeSpec`, without the upload settings. */

@@ -44,7 +44,8 @@ interface MachineKeys {
 /** Returns whether the machine's keys are older than the `current` recipients of the cluster. It has no side effects. */
 export function areOutdated({ used, held, confirmed, ofDaemons }: MachineKeys, current: readonly string[]): boolean {
   const omitted = current.filter((one) => !used.includes(one));
-  // A machine keeps its retired keys. If the store still lists a retired key, the store's record is outdated, and not the machine.
+  // If the store lists a key that this machine has retired, the store's record is outdated, and not the machine. A machine keeps its
+  // retired private keys, which is how they are recognised.
   if (omitted.length === 0 || omitted.some((one) => held.includes(one))) return false;
   const retired = used.filter((one) => !current.includes(one));
   const isRecoveryKeyRetired = retired.some((one) => confirmed.includes(one) && !held.includes(one));
@@ -104,7 +105,10 @@ export async function requireCurrentKeys(
   });
 }
 
-/** Calls `requireCurrentKeys` for a command that uses the recipients in a host's file. Store errors are left for the command to report. */
+/**
+ * Calls `requireCurrentKeys` for a command that uses the recipients in a host's configuration file. Store errors are left for the command
+ * to report.
+ */
 export async function requireCurrentHostKeys(options: KeyOptions): Promise<void> {
   if (options.savedByInit?.includes('encryptionRecipients') !== true) return;
   await using store = await openGivenStore(storeSpec(options));

@@ -53,7 +53,7 @@ export async function withPinnedRevision<Options extends MomentWordOptions & { s
   return { ...options, snapshot: undefined, revision, timeline };
 }
 
-/** Returns no pins if there is no repository to read. */
+/** Reads the pins of the repository. Returns an empty list if there is no repository to read. */
 export async function readPins(options: MomentWordOptions): Promise<{ record: PinRecord }[]> {
   if ((options.nats ?? options.fromFile ?? options.dataDir) !== undefined) return [];
   await using store = await openChosenStore(options);

@@ -33,14 +33,17 @@ export async function readRecordedEtcd(store: ObjectStore, name: string): Promis
     .flatMap(({ clientUrls, peerUrls }) =>
       clientUrls.length > 0 ? clientUrls : peerUrls.flatMap((peerUrl) => guessClientUrl(peerUrl, own[0]!)),
     );
-  // Many members advertise etcd's default, localhost:2379, without listening there.
+  // Skip etcd's default client URL, localhost:2379, because many members advertise it without listening there.
   const usable = ofMembers.filter((one) => !/\/\/(?:localhost:2379|0\.0\.0\.0)/.test(one));
   const endpoints = [...new Map([...usable, ...own].map((one) => [addressOf(one), one])).values()];
   const isOnlyLocal = endpoints.map(addressOf).every(isLoopback) && (recorded?.localEndpoints.length ?? 0) === 0;
   return { spec, clusterId: recorded?.clusterId.toString(16), endpoints, isOnlyLocal };
 }
 
-/** Versions up to 0.4 recorded only peer URLs. Members usually serve clients on the same host, and all on the same port. */
+/**
+ * Guesses a member's client URL from its peer URL, because versions up to 0.4 recorded only peer URLs. Members usually serve clients on the
+ * same host, and all on the same port.
+ */
 function guessClientUrl(peerUrl: string, endpoint: string): string[] {
   const [peer, own] = [URL.parse(peerUrl), URL.parse(endpoint)];
   return peer === null || own === null || isLoopback(addressOf(peerUrl))
@@ -54,8 +57,8 @@ export function sharesAddress(left: readonly string[], right: readonly string[])
 
 /**
  * Returns the endpoints and TLS options for connecting to the cluster that a repository records, or undefined if that is unsafe. Anyone who
- * can write to the store can forge the record. So it never supplies a password or weakens TLS, and the user's password is sent only to a
- * server that the user's own CA verifies.
+ * can write to the store can forge the record. The record is therefore never used to supply a password or to weaken TLS, and the user's
+ * password is sent only to a server that the user's own CA verifies.
  */
 export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options): Options | undefined {
   const hasOwnCredentials = ['cacert', 'cert', 'etcdUsername', 'writeUsername'].some((key) => given[key] !== undefined);

@@ -14,8 +14,8 @@ import { describeStore } from './places.ts';
 const STOPPING_MS = 30_000;
 
 /**
- * Saves a local copy of the progress record that a recovery keeps on the hosts, so that `status` can show it without ssh. No recovery
- * depends on the copy.
+ * Saves a local copy of the progress record that a recovery keeps on the hosts, so that `status` can show it without ssh. The recovery
+ * itself does not need this copy.
  */
 export async function saveRecoveryNote(place: RepositoryOptions, record: HostRecord | undefined): Promise<void> {
   const path = notePath(place);

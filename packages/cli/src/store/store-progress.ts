@@ -2,7 +2,9 @@ import type { StoreMeter, StoreOperation, StoreOutcome } from '@etcd-ops/core';
 import { ProgressLine, type ProgressMode, type ProgressOutput } from '../output/progress-line.ts';
 
 const SILENCE_MS_MAX = 2_000;
-/** A request after a longer pause starts a new progress count, as in a web console that stays open. */
+/**
+ * After a pause this long between requests, the progress count starts again from zero. Such pauses occur in a web console that stays open.
+ */
 const PAUSE_MS = 1_000;
 
 /**

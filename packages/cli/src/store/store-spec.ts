@@ -7,7 +7,7 @@ import type { RepositoryOptions, UploadOptions } from '../options/repository-opt
 
 /**
  * The options of a store, including two that no flag sets. The parser sets `storeMistakenFor` if --bucket was read as a local directory
- * although it looks like a remote bucket. It contains that bucket's location, for later warnings. For `configuredSse`, see
+ * although it looks like a remote bucket. That option contains the remote bucket's location, for later warnings. For `configuredSse`, see
  * `optionsOfStore`.
  */
 type StoreOptions = RepositoryOptions & Partial<UploadOptions> & { storeMistakenFor?: string; configuredSse?: object };

@@ -19,13 +19,19 @@ export interface StoreHost {
   openStore?: (options: Options) => Promise<ObjectStore & AsyncDisposable>;
 }
 
-/** Checking a folder costs one request. If a bucket has more folders than this, each is assumed to be a cluster without a check. */
+/**
+ * The maximum number of folders that are checked for backups, at one request each. If a bucket has more folders, each is assumed to be a
+ * cluster.
+ */
 const FOLDERS_MAX = 32;
 const NAMES_SHOWN_MAX = 32;
 /** Subfolders that mark a repository: one of our timelines (`t00000001`), or another tool's `Backup-<date>` or `v2`. */
 const REPOSITORY_SUBFOLDER = /^(?:t\d{8}|Backup-\d+|v2)$/;
 
-/** Opens the store, calls `read` and closes it. Returns undefined on a failure, because the command itself will hit and report it. */
+/**
+ * Opens the store, calls `read` and closes it. Returns undefined on a failure, because the command itself will run into the same failure
+ * and report it.
+ */
 export async function fromStore<Result>(
   options: Options,
   { openStore = openNamedStore }: StoreHost,

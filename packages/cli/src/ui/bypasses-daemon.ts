@@ -2,8 +2,8 @@ import type { SavedOptions } from '../options/saved-options.ts';
 import type { Options } from '../store/places.ts';
 
 /**
- * Returns whether the options of `ui` require reading the store directly instead of through a daemon. A key that `init` saved does not,
- * because it is the daemon's own key.
+ * Returns whether the options of `ui` require reading the store directly instead of through a daemon. A private key that `init` saved does
+ * not require that, because the daemon has the same key.
  */
 export function bypassesDaemon(options: Options): boolean {
   const { savedByInit = [] } = options as SavedOptions;

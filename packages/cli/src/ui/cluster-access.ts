@@ -11,7 +11,10 @@ import { optionsOfStore } from '../store/options-of-store.ts';
 
 type WriteOptions = Pick<ConsoleOptions, 'allowWrites' | 'writeClusters' | 'writeUsername' | 'writePasswordFile'>;
 
-/** Converts the console's flags into its access to a daemon's clusters: write permission, keys, and flags for the commands it shows. */
+/**
+ * Determines from the console's flags how it may access a daemon's clusters. The result says whether it may write, which private keys it
+ * has, and which flags it adds to the commands that it shows.
+ */
 export function clusterAccess(
   { allowWrites = false, writeClusters, writeUsername, writePasswordFile }: WriteOptions,
   { identityFiles, cache }: { identityFiles?: readonly string[] | undefined; cache?: MomentCacheOptions | undefined },

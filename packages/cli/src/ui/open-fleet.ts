@@ -41,7 +41,7 @@ export interface FleetOptions extends RemoteReadOptions, RepositoryOptions, Iden
 }
 
 export interface OpenedFleet {
-  /** Reads backups through the fleet's restorers. */
+  /** Reads backups through the fleet's restorer service. */
   reads: RemoteReads;
   /** The NATS connection. Its `lines` give the status of each cluster, and `nearby` gives direct access to a local daemon's clusters. */
   fleet: FleetConnection;
@@ -54,7 +54,7 @@ export interface OpenedFleet {
 /**
  * Connects the console to the fleet of `--nats`, or to the local daemon of the repository. Returns undefined if there is neither, or if an
  * option such as --store-as-of requires reading the store directly.
- * @throws EtcdOpsError BUS_UNREACHABLE when a fleet or daemon was named and does not answer.
+ * @throws EtcdOpsError BUS_UNREACHABLE when a fleet or daemon was specified and does not answer.
  */
 export async function openFleet(options: FleetOptions, opened: AsyncDisposableStack): Promise<OpenedFleet | undefined> {
   const asked = requestOptions(options);
@@ -74,7 +74,7 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
     : connectBus({ ...named, name, ...prefix }));
   opened.defer(async () => await bus.close());
   const lines = new FleetLines(bus);
-  // The first read happens before serving, so that a fleet that does not respond is reported in the terminal.
+  // The clusters are read once before the console starts, so that a fleet that does not respond is reported in the terminal.
   const { clusters } = await lines.read();
   refuseUnknownClusters(
     options.writeClusters,
@@ -105,7 +105,7 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
   return new DaemonClusters({
     bus,
     ...clusterAccess(writing, { identityFiles, cache: momentCacheOf(options) }),
-    // A console that other users sign in to shows a running cluster only if its flags explicitly allow that.
+    // If other users can sign in to the console, it shows a running cluster only when its flags explicitly allow that.
     reaches: (cluster) => accessFile === undefined || writeClusters?.includes(cluster) !== false,
     specOf: async (cluster) => {
       try {
@@ -119,8 +119,8 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
 }
 
 /**
- * Returns the flags with which a printed command finds this daemon. --bucket is enough if it contains the state directory. Paths are
- * absolute, because the command may run elsewhere.
+ * Returns the flags with which a printed command finds this daemon. --bucket is enough if the bucket's directory contains the state
+ * directory. Paths are absolute, because the command may run elsewhere.
  */
 function daemonFlags({ storageProvider, bucket }: FleetOptions, stateDir: string): string[] {
   const isInside = storageProvider === 'Local' && resolve(stateDir).startsWith(`${resolve(bucket)}/`);

@@ -16,7 +16,7 @@ export interface LiveOptions extends Partial<EtcdOptions>, WriterOptions {
 export interface OpenedLive {
   cluster: LiveCluster;
   endpoints: readonly string[];
-  /** Why the cluster is unreachable. The console starts anyway, because backups are needed most then. */
+  /** Why the cluster is unreachable. The console starts anyway, because users need the backups most when the cluster is down. */
   failure: EtcdOpsError | undefined;
 }
 

@@ -7,7 +7,7 @@ import type { OpenedFleet } from './open-fleet.ts';
 import { mayWrite, openLive, type LiveOptions, type OpenedLive } from './open-live.ts';
 
 /**
- * Sets up how the console of a fleet or daemon reaches live etcd clusters: directly, through the restorers, or not at all.
+ * Sets up how the console of a fleet or daemon reaches live etcd clusters: directly, through the restorer service, or not at all.
  * @returns the cluster to which this process connects itself, if any.
  */
 export async function reachFleet(
@@ -37,7 +37,7 @@ export async function reachFleet(
     name,
     ...(isDaemon ? connectionFlags('repository', { ...options, clusterName: undefined }) : fleet.flags),
   ];
-  // With `undelete --nats`, the restorers write to etcd, so that command accepts no etcd address.
+  // With `undelete --nats`, the restorer service writes to etcd, so that command accepts no etcd address.
   const live = await openLive(reached, {
     ...context,
     flags: isDaemon ? connectionFlags('writer', reached) : [],
@@ -59,7 +59,10 @@ async function readEndpoints(bus: Bus, cluster: string): Promise<string[]> {
   return settings.find(({ name }) => name === 'endpoints')!.value.split(', ');
 }
 
-/** Tests whether this NATS user may request writes. It sends an empty request, which the restorers reject as invalid if NATS permits it. */
+/**
+ * Tests whether this NATS user may request writes. It sends an empty request, which changes nothing. If NATS permits the request, the
+ * restorer service rejects it as invalid.
+ */
 async function mayOrderWrites(bus: Bus): Promise<boolean> {
   try {
     await callApi(bus, 'live', {}, { answer: viewAnswerSchema });

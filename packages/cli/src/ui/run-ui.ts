@@ -126,7 +126,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
   );
   const repository = opened.use(await openRepository(quiet, signal, layout));
   const { store, inventory, identities, isTranslated } = repository;
-  // Reports a misspelt cluster name in the terminal, where it was typed.
+  // Fail before the console starts if there are no backups, so that a misspelt cluster name is reported in the terminal.
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
   return new RepositorySource({
     snapshotWriter: snapshotDownloads,

@@ -57,7 +57,7 @@ export const uiFlags = {
   nats: {
     ...remoteReadFlags.nats,
     defaultText: { en: 'a daemon, or else the repository', zh: '守护进程，否则为仓库' },
-    en: 'show all clusters of the fleet on this NATS, as nats://host:4222; the user gateway has the required permissions',
+    en: 'show all clusters of the fleet on this NATS, as nats://host:4222; the NATS user `gateway` has the required permissions',
     zh: '显示该 NATS 上的全部集群，如 nats://host:4222；用户 gateway 拥有所需权限',
   },
   ...liveFlags,

@@ -8,7 +8,7 @@ export const uiUserCommand = defineCommand({
   task: 'fleet',
   summary: { en: 'manage who may sign in to `ui` with a password', zh: '管理可用密码登录 `ui` 的用户' },
   description: {
-    en: "Manages the users of a console that runs with --access-file. Changes apply immediately: changing a password or removing a user ends that user's sessions. The password is entered at a prompt, or read from standard input. The role viewer cannot see values, reader can see values, operator can also start tasks and write keys, and admin can do everything.",
+    en: "Manages the users of a console that runs with --access-file. Changes apply immediately: changing a password or removing a user ends that user's sessions. The password is entered at a prompt, or read from standard input. The role `viewer` cannot see values, `reader` can see values, `operator` can also start tasks and write keys, and `admin` can do everything.",
     zh: '管理以 --access-file 运行的控制台的用户，修改立即生效：更换密码或移除用户会结束其会话。密码在终端输入，或从标准输入读取。viewer 看不到 value，reader 可以查看，operator 还可执行任务和写入 key，admin 拥有全部权限。',
   },
   argument: {

@@ -37,8 +37,8 @@ export async function serveConsoleOf(
 }
 
 /**
- * Prints the console's one-time link. It does not wait for Enter to print another, because a background process that reads its terminal is
- * stopped.
+ * Prints the console's one-time link. Unlike `etcd-ops ui`, it does not print a new link when the user presses Enter. A daemon may run in
+ * the background, where reading the terminal would suspend it.
  */
 function printLink(link: string, flags: readonly string[] | undefined): void {
   process.stdout.write(`\n  ${link}\n\n`);

@@ -53,7 +53,7 @@ const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
     zh: '不含原来的卷（它已不存在或回收策略为 Delete）：将获得新的空卷',
   },
   'unknown-field': {
-    en: 'kubectl will reject these manifests, because this version of etcd-ops knows one of their fields only by its protobuf number. Remove that field, or run undelete without -o yaml',
+    en: 'kubectl will reject these manifests, because this version of etcd-ops has no name for one of their fields, and prints only its protobuf number. Remove that field, or run undelete without -o yaml',
     zh: 'kubectl 会拒绝这些清单，因为当前 etcd-ops 只知道某个字段的编号；请删除该字段，或不带 -o yaml 运行 undelete',
   },
   'old-version': {

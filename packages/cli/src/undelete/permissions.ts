@@ -25,7 +25,7 @@ export async function askOtherCluster<Request extends { allowOtherCluster?: bool
 export type WriterNames = Pick<UndoCommandOptions, 'writeUsername' | 'etcdUsername'>;
 
 /**
- * Requires --write-username if etcd is reached as the backup user, who may only read.
+ * Requires --write-username if the connection to etcd uses the backup user, who has only read permission.
  * @throws EtcdOpsError ETCD_AUTH
  */
 export function requireWriter({ writeUsername, etcdUsername }: WriterNames): void {

@@ -93,7 +93,7 @@ export function sayProgress(progress: UndeleteProgress): void {
   if (progress.phase === 'await-deletions') say(texts.awaitDeletions(progress.keys));
 }
 
-/** Connects to the restorers of --nats, which then plan and write. */
+/** Connects to the restorer service at --nats. That service then plans the change and writes the keys. */
 export async function openRestorers(
   options: RemoteOptions & EncryptionAtRestOptions,
   opened: AsyncDisposableStack,
@@ -101,7 +101,7 @@ export async function openRestorers(
   if (options.encryptionConfig === undefined) return await connectRestorers(options, opened);
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: 'The keys of --encryption-config are never sent to restorers',
+      en: 'The keys of --encryption-config are never sent to the restorer service',
       zh: '--encryption-config 中的密钥不会发送给 restorer',
     },
     remedy: {
@@ -115,7 +115,7 @@ function notServed(cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: cause.message,
     remedy: {
-      en: 'Restorers write to clusters only if ETCD_OPS_UNDELETE_AUTH_DIR is set, and only for NATS users with the role operator-ops.',
+      en: 'The restorer service writes to clusters only if ETCD_OPS_UNDELETE_AUTH_DIR is set, and only for NATS users with the role operator-ops.',
       zh: 'restorer 只有设置了 ETCD_OPS_UNDELETE_AUTH_DIR 才会写入集群，且只接受运维人员（operator-ops）的请求。',
     },
     cause,

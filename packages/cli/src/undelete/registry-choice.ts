@@ -25,7 +25,8 @@ class OtherRegistryChosen extends Error {
 
 /**
  * Runs `undelete` or `rollback` for one Kubernetes registry prefix. If several API servers share the etcd and no prefix is given, the user
- * chooses, and the command starts again. A script gets /registry and a warning, or an error if the deletion was elsewhere.
+ * chooses, and the command starts again. Without a terminal, /registry is used with a warning, or the command fails if the deletion was
+ * under another prefix.
  */
 export async function withChosenRegistry<Typed extends { registryPrefix?: string[]; yes: boolean; plan: boolean }>(
   typed: Typed,

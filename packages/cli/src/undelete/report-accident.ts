@@ -7,7 +7,7 @@ const EN = {
   whole: (id: string, parts: number) =>
     `This plan undoes all ${formatCount(parts)} related deletions in the group ${id}.`,
   cutOff:
-    'The later revisions are not in any readable delta, so MORE KEYS may have been deleted. Use --revision to restore the whole earlier state.',
+    'The revisions after this deletion are not in any readable delta, so MORE KEYS may have been deleted. Use --revision to restore the whole earlier state.',
   left: (id: string, keys: number, first: string) =>
     `${keys === 1 ? `${first} was` : `${formatCount(keys)} other keys, such as ${first}, were`} deleted at about the same time, and will not be restored. To undo all of these deletions, use --deletion ${id}.`,
   missing: 'These objects are MISSING. Objects that need them will not work until you undelete or create them:',
@@ -46,7 +46,7 @@ export function accidentLines({ accidents = [] }: ChosenMoment, { language, full
   ]);
 }
 
-/** Lists the missing objects that the restored ones refer to. */
+/** Lists the missing objects that the restored objects refer to. */
 export function referenceLines(
   { missingReferences = [] }: Pick<UndeleteResult, 'missingReferences'>,
   { language, showAll, fullNameOf }: Style,

@@ -41,7 +41,7 @@ export interface Report extends ReportStyle {
   texts: UndeleteTexts;
   /** Returns a short name such as `deployments/web`. */
   nameOf: (key: string) => string;
-  /** `deployments/web -n shop` */
+  /** Returns a name with its namespace, such as `deployments/web -n shop`. */
   fullNameOf: (key: string) => string;
 }
 
@@ -55,7 +55,7 @@ export function reportOf(about: ChosenMoment, style: ReportStyle): Report {
   return { ...style, texts: UNDELETE_TEXTS[style.language], nameOf, fullNameOf };
 }
 
-/** Says from which time and revision the keys are restored, and which deletions led to that choice. */
+/** Renders the time and revision from which the keys are restored, and the deletions that led to that choice. */
 export function renderMoment(about: ChosenMoment, style: ReportStyle): string {
   const report = reportOf(about, style);
   const { texts, showAll } = report;
@@ -114,7 +114,8 @@ export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
     guessedTtlLines(returns, report),
     ...guardParagraphs(result, report),
     [texts.total(returns.length, returns.length === 0 || style.showAll ? present : 0, leftOut.length)],
-    // If there is nothing to write, no outcome is printed later, so the plan itself must mention the keys that stay changed.
+    // If there is nothing to write, no outcome is printed later, so the plan itself must mention the keys whose newer values are not
+    // reverted.
     returns.length === 0 ? stayChangedLines(result, report) : [],
   ]);
 }
@@ -288,7 +289,7 @@ function claimLines({ claims = [], replacedClaims = [] }: SharedResult, report: 
   return [texts.claims, renderTable([claim, volume, data], rows)];
 }
 
-/** Translates why a key was left out. Unknown reasons are shown as they are, because a newer restorer may send new ones. */
+/** Translates why a key was left out. Unknown reasons are shown as they are, because a newer restorer service may send new ones. */
 function because(reason: string, texts: UndeleteTexts): string {
   return Object.hasOwn(texts.because, reason) ? texts.because[reason as LeftOutReason] : reason;
 }

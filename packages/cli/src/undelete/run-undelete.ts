@@ -54,7 +54,8 @@ async function undelete(
 ): Promise<void> {
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
-  // An argument such as `deploy` may be a key or a Kubernetes kind. Such a key would already be deleted, so the history is searched for it.
+  // An argument such as `deploy` may be a key or a Kubernetes kind. A key that the user wants to undelete no longer exists, so the history
+  // is searched for it instead of the current keys.
   const history = historyOfFlags(typed, { opened, signal: cancel.signal });
   const { options, keys } = await settleWords(typed, words, history);
   const request = undeleteRequestOf(options, keys);
@@ -117,7 +118,7 @@ async function printManifests(
   if (options.nats !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Manifests cannot be printed through the restorers of a fleet',
+        en: 'Manifests cannot be printed through the restorer service of a fleet',
         zh: '无法通过多集群部署的 restorer 输出清单',
       },
       remedy: {

@@ -50,7 +50,7 @@ export const undeleteFlags = {
   kubeTarget: text({
     value: 'name',
     lineOnly: true,
-    en: 'like --kubeconfig, with --nats: the restorers use their file <name>.kubeconfig',
+    en: 'like --kubeconfig, with --nats: the restorer service uses its file <name>.kubeconfig',
     zh: '作用同 --kubeconfig，用于 --nats：restorer 使用它们自己的文件 <name>.kubeconfig',
   }),
   generated: boolean({

@@ -75,7 +75,7 @@ const EN = {
     'encryption-key':
       'Add --encryption-config FILE to check the encryption keys, and to encrypt the objects with the current key.',
     'owner-unknown':
-      'Add --encryption-config FILE so that the owners of encrypted objects can be read, or select these objects with --kind and --object-name. As long as they are missing, Kubernetes deletes any restored objects that they own.',
+      'Add --encryption-config FILE so that the owners of encrypted objects can be read, or select these objects with --kind and --object-name. As long as the encrypted objects are missing, Kubernetes deletes any restored objects that they own.',
     uninstalled: 'Add --overwrite to restore the old state of the Helm release record.',
     'release-unknown':
       'Add --encryption-config FILE so that the state of the Helm release can be read, or use a --time before `helm uninstall`.',
@@ -103,7 +103,7 @@ const EN = {
     `${keys(steps)} will be written to ${target}${reverted === 0 ? '' : `, and ${formatCount(reverted)} of them will overwrite newer values`}.`,
   awaitBackups: 'waiting for the backups to catch up with the cluster',
   awaitCollector:
-    "waiting a minute for Kubernetes' garbage collector to discover the restored kind, or it would delete the restored resources",
+    "waiting a minute for Kubernetes' garbage collector to discover the restored kind; otherwise it would delete the restored resources",
   awaitNamespaces: (names: string) =>
     `waiting until ${names} is deleted, because until then Kubernetes would delete the restored objects`,
   awaitDeletions: (count: number) => `waiting until Kubernetes has removed ${formatNumberOf(count, 'object')}`,

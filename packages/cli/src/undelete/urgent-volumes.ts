@@ -39,7 +39,8 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
       what: inEachLanguage((language) => VOLUME_TEXTS[language].question(endangered.length)),
       yes: options.yes,
     });
-    // Cancelling a deletion now would hide it from the next plan. Do so only if a terminating namespace would otherwise delete the volume.
+    // A pending deletion is normally cancelled later, so that the next plan still shows it. It is cancelled now only if a terminating
+    // namespace would otherwise delete the volume.
     const cancelDeletion = options.cancelDeletion === true && planned.terminating !== undefined;
     return { ...allowed, cancelDeletion };
   }
@@ -63,8 +64,8 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
   }
 
   /**
-   * Adds facts to the result that later plans can no longer see: volumes that had been released, retained volumes outside the selection,
-   * and cancelled deletions.
+   * Adds to the result what happened before the final plan was made, and is no longer visible in the cluster. That is the volumes that had
+   * been released, the retained volumes outside the selection, and the cancelled deletions.
    */
   complete<Result extends VolumeReport>(result: Result): Result {
     const { volumes: planned = [], pendingDeletions: open = [] } = result;

@@ -8,7 +8,7 @@ const EN = {
   headings: { volume: 'volume', claim: 'claim', policy: 'policy', object: 'object', deletion: 'its deletion' },
   endangered: (count: number) =>
     `URGENT: Kubernetes is about to delete ${formatNumberOf(count, 'volume')}, including the data. Setting the reclaim policy to Retain prevents this.`,
-  byHand: 'Without --plan, this command sets that policy first. To set it by hand, run this now:',
+  byHand: 'Without --plan, this command sets the reclaim policy first. To set it by hand, run this now:',
   kept: 'These volumes have the reclaim policy Retain, which protects their disks',
   question: (count: number) =>
     `The reclaim policy of ${formatNumberOf(count, 'volume')} will be set to Retain now, before the remaining steps are planned.`,
@@ -34,7 +34,7 @@ const EN = {
   } satisfies Record<Action, string>,
   lostOwner: (owner: string) => `its owner ${owner} is gone, so cancelling also needs --orphans`,
   cancelHint:
-    'Add --cancel-deletion to cancel these deletions, which requires access to etcd. --yes does not confirm this.',
+    'Add --cancel-deletion to cancel these deletions, which requires access to etcd. --yes alone does not cancel them.',
   cancelQuestion: (names: string) =>
     `The deletion of ${names} can be cancelled by writing directly to etcd. Kubernetes itself offers no way to do that.`,
   awaitClaims: (count: number) =>

@@ -34,11 +34,11 @@ export async function reportCheck(fleet: Fleet, output: 'table' | 'json' = 'tabl
   );
 }
 
-/** Returns all warnings. A file that several clusters name is reported once for each setting that names it. */
+/** Returns all warnings. If several clusters refer to the same file, it is reported only once for each setting. */
 export async function fleetWarnings({ settings, clusters }: Fleet): Promise<LocalizedText[]> {
   const found = await Promise.all(
     clusters.map(async (spec, index) => {
-      // Reports each pair once, and a shared file under the first cluster that uses it.
+      // Two clusters with a shared endpoint are reported once. A file that several clusters use is reported under the first of them.
       const shared = sharedEndpoints(spec, clusters.slice(0, index));
       const files = await clusterFileWarnings(spec);
       return { name: spec.name, shared, files };

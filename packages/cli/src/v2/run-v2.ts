@@ -10,7 +10,7 @@ interface Migrated {
   isPlan: boolean;
   /** Number of keys written; with --plan, to be written. */
   written: number;
-  /** Number of keys that already have the same value in v3, written by an earlier call. */
+  /** Number of keys that already have the same value in v3, written by an earlier run. */
   present: number;
   /** Keys that have another value in v3. They are not changed. */
   different: string[];

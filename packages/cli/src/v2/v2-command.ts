@@ -8,7 +8,7 @@ export const v2Command = defineCommand({
   task: 'recover',
   summary: { en: 'read keys of the old v2 API, or write them into v3', zh: '读取旧 v2 API 的 key，或写入 v3' },
   description: {
-    en: 'Reads the keys of the v2 API, which etcd 3.5 and earlier store outside the database. v3 backups do not include these keys, and etcd 3.6 drops them. export prints the v2 keys in a data directory. migrate writes them into a v3 cluster under the same names, and skips keys that already exist; keys with a TTL get a lease. Stop the old etcd or copy its data directory first, or the last writes may be missing.',
+    en: 'Reads the keys of the v2 API, which etcd 3.5 and earlier store outside the database. v3 backups do not include these keys, and etcd 3.6 drops them. `export` prints the v2 keys in a data directory. `migrate` writes them into a v3 cluster under the same names, and skips keys that already exist; keys with a TTL get a lease. Stop the old etcd or copy its data directory first, or the last writes may be missing.',
     zh: 'etcd 3.5 及更早版本把 v2 API 的 key 保存在数据库之外，因此 v3 备份不包含它们，3.6 会丢弃它们。export 从数据目录读取：最新的 raft 快照及其后的日志。migrate 以相同名称写入 v3 集群，已存在的 key 不会被覆盖；会过期的 key 使用租约。请先停止该 etcd 或复制其数据目录，否则可能缺少最后的写入。',
   },
   argument: {

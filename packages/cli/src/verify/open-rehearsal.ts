@@ -9,8 +9,8 @@ import type { VerifyOptions } from './verify-flags.ts';
 export type BootOptions = IdentityOptions & Pick<VerifyOptions, 'clusterName' | 'etcdBinary' | 'then'>;
 
 /**
- * Prepares `verify --boot`, which starts an etcd on the restored data, before any backup is read. The output of `--then` goes to standard
- * error, which leaves standard output to the report.
+ * Prepares `verify --boot`, which starts an etcd on the restored data. This runs before any backup is read. The output of `--then` goes to
+ * standard error, which leaves standard output to the report.
  * @throws EtcdOpsError BINARY_MISSING
  */
 export async function openRehearsal(options: BootOptions, store: ObjectStore, line: ProgressLine): Promise<Rehearsal> {
@@ -32,7 +32,8 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   return rehearseRecovery({
     etcds,
     isRequired: true,
-    // The record may be forged, so the data is treated as secret whenever the user provides a key.
+    // The data is treated as secret whenever the user provides a private key, even if the cluster's record says that it is unprotected.
+    // That record may be forged.
     isOpen:
       (options.identityFile ?? options.identityCommand) === undefined &&
       stored?.spec !== undefined &&

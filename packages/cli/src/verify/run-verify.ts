@@ -106,7 +106,10 @@ function withImplied(options: VerifyOptions): VerifyOptions {
   return { ...options, boot: true, prove: true, newest };
 }
 
-/** `quick` checks the listing and the manifests, `read` checks every byte, and `prove` also restores the backups and compares hashes. */
+/**
+ * Returns how thoroughly to verify. `quick` checks the listing and the manifests, `read` checks every byte, and `prove` also restores the
+ * backups and compares hashes.
+ */
 function depthOf({ quick, prove, againstCluster, record }: VerifyOptions): VerifyDepth {
   if (prove) return 'prove';
   if (againstCluster || record) {
@@ -149,7 +152,7 @@ async function adoptedFor(
   return await adoptWithProgress(store, foreign, { scope, tempDir, progress, signal });
 }
 
-/** Adds objects that could not be converted. */
+/** Adds to the report the damaged objects of another tool that could not be converted. */
 function withDamage(report: VerifyReport, damaged: readonly { key: string; problem: string }[]): VerifyReport {
   if (damaged.length === 0) return report;
   const findings = damaged.map(({ key, problem }): Finding => {

@@ -73,7 +73,7 @@ export const verifyFlags = {
     zh: '与 --prove 一起使用：同时向运行中的集群请求备份末端的 HashKV；计算期间该成员不提供服务',
   }),
   record: boolean({
-    en: 'with --prove or --boot: save the result for list and status',
+    en: 'with --prove or --boot: save the result for `list` and `status`',
     zh: '配合 --prove 或 --boot：保存结果，供 list 和 status 显示',
   }),
   witnesses: count({
