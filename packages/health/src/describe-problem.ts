@@ -25,7 +25,7 @@ export interface DescribeOptions {
   cluster?: string | undefined;
   /** Returns the connection flags to append to a suggested command, given its arguments. */
   flags?: ((command: readonly string[]) => readonly string[]) | undefined;
-  /** The backups are encrypted, and only the reader knows where the key is. */
+  /** True if the backups are encrypted and no key was given, so the user must add the key to a suggested command. */
   lacksKey?: boolean | undefined;
   /** The text is for the report of `check`, so advice to run `check` is left out. */
   omitsCheck?: boolean | undefined;

@@ -14,8 +14,9 @@ const SERVICE_CODES = new Set(['BUS_UNREACHABLE', 'BUS_FAILED', 'SPOOL_FULL', 'M
 const ALIKE_CODES = /^(?:ETCD|IDENTITY|SECRET)_/;
 
 /**
- * Returns the key by which a fleet's problems are grouped, so that 30 clusters with the same problem are shown once. With `isOneCause`,
- * they share a cause, such as a store that is down. Otherwise they only have the same error code or the same text.
+ * Returns the key by which a fleet's problems are grouped, so that 30 clusters with the same problem are shown once. If `isOneCause` is
+ * true, the problems in the group share a cause, such as a store that is down. Otherwise the problems only have the same error code or the
+ * same text.
  */
 export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGroup {
   const { id, facts } = problem;
@@ -33,7 +34,7 @@ export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGro
   const texts = kindOf(id).describe(facts);
   const advice = renderOn(adviceWithLead(texts));
   const words = createHash('sha256').update(JSON.stringify([texts.message.en, advice.en, texts.command]));
-  // Unstored changes without a failure have one cause in all clusters: the uploaders are behind.
+  // If changes are not uploaded and no failure is recorded, the cause is the same in all clusters: the uploader services are behind.
   return { key: `${id}/${words.digest('hex').slice(0, 12)}`, isOneCause: id === 'not-stored' && failure === undefined };
 }
 
@@ -47,7 +48,10 @@ function failedStore({ code, of = '' }: { code: string; of?: string }, stores: S
   return kind !== 'copy' || isOwn ? store : destinations?.find(({ name }) => name === destination)?.store;
 }
 
-/** Returns `30 clusters with the store s3://eu (a, b and 28 more)`. At least one is named, and more while they fit `lengthMax`. */
+/**
+ * Returns a text such as `30 clusters with the store s3://eu (a, b and 28 more)`. It names as many clusters as fit into `lengthMax`, and at
+ * least one.
+ */
 export function describeClusters(
   clusters: readonly string[],
   { store, language, lengthMax }: { store?: string | undefined; language: Language; lengthMax: number },

@@ -6,7 +6,7 @@ import type { ChainComparison } from './backups/compare-chain.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import type { RecoveryFacts } from './problems/recovery-problems.ts';
 
-/** The input from which one cluster's health is judged. Each caller fills in the sources that it can reach, and may omit the others. */
+/** The input for evaluating one cluster's health. Each caller fills in the sources that it can read, and may omit the others. */
 export interface HealthFacts {
   /** What the running backup services report about their work on this cluster. */
   report?: ClusterReport | undefined;
@@ -18,7 +18,10 @@ export interface HealthFacts {
   compared?: ChainComparison | undefined;
   /** The newest revision of etcd, as the backup daemon last recorded it in the repository. */
   writerHead?: { revision: number; at: string } | undefined;
-  /** A daemon's firing alert about an etcd outage, used if the members cannot be queried. `isOfRecovery`: a recovery stopped etcd. */
+  /**
+   * A daemon's firing alert about an etcd outage. It is used if the members cannot be queried. `isOfRecovery` is true if a recovery stopped
+   * etcd.
+   */
   alertedOutage?: { since: string; isOfRecovery: boolean } | undefined;
   /** An `etcd-ops recover` over SSH that is still running or was interrupted. */
   recovery?: RecoveryFacts | undefined;

@@ -5,7 +5,10 @@ const DAY_MS = 24 * 60 * MINUTE_MS;
 export const WATCHER_SILENT_MS = 2 * MINUTE_MS;
 /** Age at which the reported member health is stale. A large fleet polls every one to two minutes, and reports within half a minute. */
 export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
-/** How long changes may wait for a slow store, in addition to three delta periods. */
+/**
+ * How long captured changes may wait for their upload to a slow store before a problem is reported. Three delta intervals are added to
+ * this.
+ */
 export const UNSTORED_MS = 3 * MINUTE_MS;
 /** If the capture lags by less than this, NATS is assumed to accept writes. */
 export const CAPTURE_LAG_MS = MINUTE_MS;
@@ -18,7 +21,8 @@ export const KEYLESS_MS = 15 * MINUTE_MS;
 /** How long the alarm about a suspicious deletion is reported. The state before the deletion stays pinned for longer. */
 export const DELETION_ALARM_MS = DAY_MS;
 /**
- * How long a warning lasts after objects vanished from the store. It is brief for metadata files (`records`), which are simply rewritten.
+ * How long a warning is shown after objects have vanished from the store. The time is short for metadata files (`records`), because those
+ * are simply rewritten.
  */
 export const LOSS_MS = { backups: DAY_MS, records: 15 * MINUTE_MS };
 /** Age at which a mirror's report is stale. It reports every five seconds. */
@@ -31,12 +35,19 @@ export function copyLimitMs(periodMs: number): number {
   return UNCOPIED_MS + 3 * periodMs;
 }
 /**
- * How long garbage collection may lag behind a full snapshot, in addition to three of its periods. In large fleets, it waits in a queue.
+ * How long garbage collection may be overdue after a full snapshot. Three garbage collection intervals are added to this. The margin is
+ * needed because in a large fleet the job waits in a queue.
  */
 export const UNCOLLECTED_MS = 15 * MINUTE_MS;
-/** How long a reader of old backups may delay their deletion: `ms`, or only `withFullsMs` once `fulls` expired snapshots are waiting. */
+/**
+ * How long a reader of old backups may delay their deletion before a problem is reported. The limit is normally `ms`. It drops to
+ * `withFullsMs` once `fulls` expired snapshots are waiting to be deleted.
+ */
 export const BLOCKED = { fulls: 3, withFullsMs: MINUTE_MS, ms: 6 * 60 * MINUTE_MS };
-/** How long a NATS node may lag. Alerts wait equally long for a node that is down, so a rolling restart leaves gaps in the metric. */
+/**
+ * How long a NATS node may lag before it is reported. An alert about a node that is down has the same delay, so that the metric clears
+ * between the nodes of a rolling restart.
+ */
 export const NATS_NODE_MS = MINUTE_MS;
 /** How long before a certificate expires the warning begins. The alert rule `EtcdOpsCertificateExpires` has the same limit. */
 export const CERTIFICATE_MS = 30 * DAY_MS;

@@ -51,7 +51,8 @@ export async function readHostDisk(stateDir: string, givenReserve?: number): Pro
 }
 
 /**
- * Returns a problem if the disk is full, or has too little space to back up and test the database. Reserving 0 bytes disables the warning.
+ * Returns a problem if the disk is full, or has too little space to back up and test the database. If the user has set the reserved disk
+ * space to 0 bytes, there is no warning.
  */
 export function judgeDisk(disk: HostDisk | undefined, databaseBytes = 0): HealthProblem[] {
   if (disk === undefined) return [];

@@ -68,7 +68,10 @@ export function unexplained(invariants: Invariants, problems: readonly HealthPro
   }));
 }
 
-/** Returns whether a recent state of this etcd is known to be restorable, and no invariant is false. The heartbeat requires this. */
+/**
+ * Returns whether a recent state of this etcd is known to be restorable, and no invariant is false. The heartbeat to an external monitor is
+ * sent only if this is true.
+ */
 export function isProtected(invariants: Invariants): boolean {
   return invariants.chain === 'yes' && invariants.history === 'yes' && !Object.values(invariants).includes('no');
 }
@@ -140,7 +143,8 @@ function capturedHistory({ report }: HealthFacts, nowMs: number): Truth {
   const { timeline = Infinity, revision = Infinity, headRevision = 0, lagMs = 0 } = capture;
   const end = repository?.restorable;
   if (end !== undefined && (end.timeline - timeline || end.revision - Math.max(revision, headRevision)) > 0) {
-    // The store can be ahead of a watcher report that predates the upload, but not ahead of a later report.
+    // The store has a higher revision than the watcher reports. That is harmless if the report predates the upload, but not if the report
+    // is clearly later.
     if (Date.parse(capture.at) - Date.parse(end.at) > WATCHER_SILENT_MS) return 'no';
     if (end.timeline > timeline) return 'unknown';
   }
@@ -154,7 +158,8 @@ function comparedHistory(facts: HealthFacts, nowMs: number): Truth {
   if (compared.rows === 'other') return 'no';
   // An idle cluster may have compacted the changes of its newest revision. In that case, only the revision numbers can be compared.
   if (compared.ahead === 0) return 'yes';
-  // The store does not show when the first missing change was made. After an idle period, the active daemon's record shows that time.
+  // The store does not show when the first missing change was made. If the active daemon saw etcd still at the backups' last revision, the
+  // change was made after the time in that daemon's record.
   const quietMs = writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
   const limitMs = unstoredLimitMs(recordedSettings(record).snapshots?.deltaPeriodMs ?? 0);
   return compared.rows === 'same' && nowMs - Math.max(end.timeMs, quietMs) <= limitMs ? 'yes' : 'unknown';

@@ -33,9 +33,9 @@ export interface JudgeOptions {
 const SILENCE_CODES = ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT'];
 
 /**
- * Judges the health of a cluster and its backups, for all commands, pages and alerts. It merges up to three sources: the services'
- * `report`, a fresh reading of the etcd `members`, and the `backups` in the store. Without the last one, it uses the services' own periodic
- * scan of the store, `report.repository`, which this file calls the reading.
+ * Evaluates the health of a cluster and its backups, for all commands, pages and alerts. It merges up to three sources: the services'
+ * `report`, the current status of the etcd `members`, and the `backups` in the store. If `backups` is absent, it uses the services' own
+ * periodic scan of the store (`report.repository`). This file calls that scan the reading.
  */
 export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health {
   const { report } = facts;
@@ -95,7 +95,7 @@ function judgeEtcd(
   nowMs: number,
 ): HealthProblem[] {
   const watched = currentEtcd(report?.capture, nowMs);
-  // A refused certificate or login says nothing about the cluster.
+  // Ignore the member status if etcd rejected the certificate or login, because that shows nothing about the cluster's health.
   const asked = members !== undefined && accessFailureOf(members) === undefined ? members : undefined;
   const endpoints = asked?.facts.endpoints ?? [];
   if (endpoints.some(({ status }) => status !== undefined) || asked?.facts.elsewhere !== undefined) {
@@ -157,7 +157,8 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     const isFailing = others.some(({ id }) => id === 'backup-fails' || id === 'not-stored');
     return isFailing ? others : [...others, { id: 'first-backup', facts: {} }];
   }
-  // The services know which of their own alarms are open. Their repository scan adds the pins of alarms that another daemon has raised.
+  // Decide which deletion alarms from the pins to report. The services know which of their own alarms are open. Their repository scan adds
+  // the alarms that another daemon has raised.
   const inherited = report.repository?.problems.map(({ facts: { pin } }) => pin) ?? [];
   const additional = stored.filter(
     (one) =>

@@ -32,7 +32,7 @@ export async function readEvictionPercent(path: string, totalBytes: number): Pro
   if (!KUBELET_FOLDERS.some(exists) || totalBytes === 0) return 0;
   const defaults = RANCHER_HOMES.some(exists) ? RANCHER_DEFAULTS : DEFAULTS;
   const thresholds: Thresholds = (await readEvictionHard()) ?? currentDiskRecord().evictionHard ?? defaults;
-  // An unreadable threshold must not be mistaken for disabled eviction.
+  // If a threshold cannot be parsed, use the kubelet's default, so that it is not mistaken for disabled eviction.
   const percentFor = (folders: string[], signal: keyof typeof DEFAULTS): number =>
     folders.some((folder) => exists(folder) && isSameFileSystem(hostPath(folder), path))
       ? (percentOf(thresholds[signal] ?? '0', totalBytes) ?? percentOf(defaults[signal], totalBytes)!)

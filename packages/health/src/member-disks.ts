@@ -10,8 +10,8 @@ import type { HealthProblem } from './problems/problem.ts';
 const FILL_SHARE = 0.9;
 
 /**
- * The advice for a disk that cannot be measured. Any mount of a file system reports its free space (statfs(2)), so an empty directory is
- * enough, and exposes none of etcd's data.
+ * The advice for a disk that cannot be measured. Any mount of a file system reports its free space (statfs(2)), so bind-mounting an empty
+ * directory is enough, and exposes none of etcd's data.
  */
 export const HOW_TO_MEASURE: LocalizedText = {
   en: 'To make the disk measurable, bind-mount an empty directory from that disk at a path that the service can access, such as /mnt/etcd-disk, and add the mount to /etc/fstab.',
@@ -34,7 +34,7 @@ export function defragBytes(inUseBytes: number, { hasGrowingWal }: { hasGrowingW
 
 /**
  * Checks the free disk space of the members on this host. The daemon's own disk is skipped, because `judgeDisk` applies a stricter limit to
- * it. As in `judgeDisk`, reserving 0 bytes disables the warnings.
+ * it. As in `judgeDisk`, there are no warnings if the user has set the reserved disk space to 0 bytes.
  */
 export async function judgeMemberDisks(
   cluster: Pick<Assessment, 'members'> | undefined,

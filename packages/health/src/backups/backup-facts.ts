@@ -83,7 +83,10 @@ export interface BackupFacts {
   record?: FoundRecord | undefined;
   /** The fingerprints of the configured recipients. It is absent when they are unknown. */
   recipients?: readonly string[] | undefined;
-  /** The host that writes these backups, if its configured recipients differ from those in `cluster.json`. */
+  /**
+   * The name of the host that writes these backups. It is set only if that host's configured encryption recipients differ from those in
+   * `cluster.json`.
+   */
   differingHost?: string | undefined;
 }
 
@@ -171,8 +174,8 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
 }
 
 /**
- * Returns whether a gap in an earlier timeline lies within the recorded restorable range. Versions up to 0.6 did not report such gaps, so
- * only recorded ones count, and an upgrade causes no new alert.
+ * Returns whether a gap in an earlier timeline lies within the recorded restorable range. Only such gaps are reported. Versions up to 0.6
+ * did not report gaps in earlier timelines, so reporting all of them would cause new alerts after an upgrade.
  */
 function isRecorded({ timeline, after, before = Infinity }: Gap, { promise, retention }: Inventory): boolean {
   const isPinned = retention?.pins.some(
@@ -190,7 +193,7 @@ async function readRecordedRecipients(record: FoundRecord): Promise<readonly str
 /**
  * Sets `later` if the backups end before the revision that the services report as stored. A listing alone cannot show that its newest
  * object was deleted.
- * @param stored It MUST have been reported before the listing began.
+ * @param stored The last uploaded revision. The services MUST have reported it before the listing began.
  */
 export function withStoredEnd(
   facts: BackupFacts,
@@ -205,7 +208,7 @@ export function withStoredEnd(
 }
 
 function keyUses({ chains, provenChains }: Proofs): { decryptedMs: number; refusedMs: number } {
-  // A test restore of an unencrypted chain says nothing about the key.
+  // Only test restores of encrypted backups show whether the decryption key works.
   const records = [...chains, ...provenChains].map(({ record }) => record).filter(({ full }) => full.endsWith('.age'));
   const newestMs = (isUnreadable: true | undefined): number =>
     Math.max(

@@ -6,7 +6,10 @@ import type { Assessment } from '../members/assessment.ts';
 import type { BackupFacts } from './backup-facts.ts';
 
 const TIMEOUT_MS = 3_000;
-/** The most revisions that the backups may be behind etcd for a comparison. A watch from further back would slow down writes to etcd. */
+/**
+ * The comparison is skipped if the backups are more than this many revisions behind etcd. It needs a watch from the last backed-up
+ * revision, and a watch from further back would slow down writes to etcd.
+ */
 const BACKLOG_MAX = 10_000;
 
 /** How the newest backup compares with the running etcd. `ahead` is the number of revisions by which etcd is ahead of the backup. */
@@ -17,8 +20,8 @@ export interface ChainComparison {
 
 /**
  * Checks that the running etcd has the same history as the backups, by comparing the changes (`rows`) of the newest backed-up revision.
- * Cluster ids cannot show that, because a clone has the same ones. Returns undefined without backups, without an answer, or in a split
- * brain.
+ * Comparing cluster ids is not enough, because a clone has the same ids. Returns undefined if there are no backups, if etcd does not
+ * respond, or in a split brain.
  */
 export async function compareChain(
   spec: ClusterSpec,
@@ -37,7 +40,8 @@ export async function compareChain(
     if (ahead < 0 || ahead > BACKLOG_MAX) return { rows: ahead < 0 ? 'other' : 'unknown', ahead };
     const rows = await compareHistory(member, chain, call);
     if (rows !== 'other' || chain.revision <= 2) return { rows, ahead };
-    // A compaction at this revision may have removed some of its rows. In that case, the previous revision is unreadable.
+    // A compaction at this revision may have removed some of its rows, which would explain a difference. To detect such a compaction, check
+    // whether the previous revision is still readable.
     const before = await compareHistory(member, { ...chain, revision: chain.revision - 1 }, call);
     return { rows: before === 'unknown' ? before : rows, ahead };
   });

@@ -1,7 +1,10 @@
 import { parseObjectKey, restorableRanges, without, type Inventory, type RestorableRange } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/** What damaged objects mean for restores. It is part of a problem's facts and of a task's summary, so fields may only be added. */
+/**
+ * The effect of damaged objects on restores. Other versions read this data from health problems and task summaries, so fields may be added
+ * but not removed.
+ */
 export const foundDamageSchema = z.object({
   count: z.int(),
   /** The key of the newest damaged object, and its time if it is a full snapshot. */

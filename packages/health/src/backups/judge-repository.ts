@@ -50,7 +50,8 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   for (const facts of backups.differingStandbys ?? []) problems.push({ id: 'standby-differs', facts });
   const recipients = lockedOut(backups);
   if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
-  // After a change of the encryption settings, the next full snapshot also updates `cluster.json`, so that case is not reported twice.
+  // Report differing recipients in `cluster.json` only if the problem above does not apply. After the encryption settings change, one full
+  // snapshot fixes both.
   else if (backups.differingHost !== undefined) {
     problems.push({ id: 'recipients-differ', facts: { host: backups.differingHost } });
   }
@@ -85,8 +86,8 @@ export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chai
 }
 
 /**
- * Returns the recipients (public keys) to which some object of the newest backup chain is not encrypted. If the configured recipients are
- * unknown, those of the newest object are assumed.
+ * Returns the recipients (public keys) that cannot decrypt the whole newest backup chain, because some object in it is not encrypted to
+ * them. If the configured recipients are unknown, those of the newest object are assumed.
  */
 function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: BackupFacts): string[] {
   return recipients.filter((one) => chain?.recipients.some((ofObject) => !ofObject.includes(one)));
@@ -145,8 +146,8 @@ function olderThan(timeMs: number, limitMs: number, nowMs: number): { since?: st
 }
 
 /**
- * Checks the age of the backups against the user's limits. There is no default, because the store does not show when a missing change was
- * made.
+ * Checks the age of the backups against the limits that the user has set. There are no default limits, because the store alone does not
+ * show whether backups are late or the cluster is idle.
  */
 function judgeAges({ newestFull, end }: BackupFacts, { nowMs, live, limits = {} }: RepositoryContext): HealthProblem[] {
   const { maxAgeMs, maxDeltaAgeMs } = limits;

@@ -37,7 +37,8 @@ export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: 
   const startedAt = oldest?.record?.startedAt;
   last.beganMs = startedAt === undefined ? (oldest?.fulls[0]?.createdAtMs ?? 0) : Date.parse(startedAt);
 
-  // The record of damage that a reader has found is no test restore.
+  // Find the last failed test restore. Skip records with `damaged`, which are written when another reader finds damage, and not by a test
+  // restore.
   const failed = proofs.chains.find(({ record }) => record.verdict === 'failed' && record.damaged === undefined);
   for (const [field, proof] of [['provenMs', proofs.proven] as const, ['proofFailedMs', failed] as const]) {
     if (proof === undefined) {
@@ -47,7 +48,7 @@ export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: 
   return last;
 }
 
-/** Returns the delta that ends later. Of two with the same end, that is the one that begins later. */
+/** Returns the delta that ends at the later revision. If both end at the same revision, returns the one that begins later. */
 function laterDelta(left: DeltaEntry, right: DeltaEntry): DeltaEntry {
   return (left.last - right.last || left.first - right.first) > 0 ? left : right;
 }

@@ -8,9 +8,9 @@ export interface SeenFull {
 }
 
 /**
- * Returns the full snapshot with the most recent data, judged by when etcd was seen in that state and not by when the file was written. So
- * rebuilding an old state, or a snapshot of a member without a quorum, does not make the backups look fresh. A snapshot dated in the future
- * counts only if there is no other, because it would stay the newest until that date.
+ * Returns the full snapshot with the most recent data. Snapshots are ordered by when etcd had that state, not by when the file was written.
+ * So a compacted old state, or a snapshot of a member without a quorum, does not make the backups look fresh. A snapshot that is dated in
+ * the future is used only if there is no other, because it would otherwise rank as the newest until that date.
  */
 export function newestSeen(timelines: readonly TimelineInventory[], nowMs: number): SeenFull | undefined {
   const fulls = timelines

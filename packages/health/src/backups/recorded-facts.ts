@@ -53,8 +53,8 @@ export async function readFingerprints({
 }
 
 /**
- * Returns whether the recipients in `cluster.json` differ from these fingerprints. If it refers to a recipients file, that file may contain
- * any recipient that is not listed.
+ * Returns whether the recipients in `cluster.json` differ from these fingerprints. If `cluster.json` refers to a recipients file, a
+ * fingerprint that is not listed is no difference, because it may be in that file.
  */
 export function recordDiffers(record: FoundRecord | undefined, own: readonly string[] | undefined): boolean {
   if (own === undefined || typeof record !== 'object' || record.spec === undefined) return false;

@@ -4,7 +4,10 @@ import type { HealthFacts } from '../health-facts.ts';
 import { OUTAGE_IDS } from '../problems/problem-rules.ts';
 
 const NOTICES_BYTES_MAX = 1024 * 1024;
-/** A daemon queries etcd more often than this, so an older response in its record means that etcd was unreachable. */
+/**
+ * The maximum age of etcd's last response in a daemon's record. A daemon queries etcd more often than this, so an older response means that
+ * etcd was unreachable.
+ */
 const ANSWER_AGE_MS_MAX = 30_000;
 /** A tolerance for the start of an outage, which may be dated slightly before etcd's last response. */
 const OUTAGE_MS_MIN = 10_000;
@@ -34,8 +37,8 @@ export async function readRemoteFacts(
 }
 
 /**
- * Returns whether a daemon's record shows that etcd has responded since an outage alert. The alert itself stays open if the daemon stopped
- * soon after the outage.
+ * Returns whether a daemon's record shows that etcd has responded since an outage alert. The alert alone is not reliable, because it stays
+ * open if the daemon stopped soon after the outage.
  */
 function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
   const last = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1)!;

@@ -90,8 +90,8 @@ export async function readRepositoryProblems(
 
 /**
  * Removes duplicate deletion alarms from a report. A scan finds an alarm by its pin in the store, but the services' own alarm is preferred,
- * because it shows whether the keys were restored. So a scanned alarm is kept only if it is not `known` and predates the current watcher,
- * as after a failover or after NATS lost its data.
+ * because it shows whether the keys were restored. An alarm from the scan is therefore kept only if it is not in `known`, and was raised
+ * before the current watcher started. That happens after a failover, or after NATS has lost its data.
  */
 export function withoutKnownAlarms(report: ClusterReport, known: readonly DeletionAlarm[]): ClusterReport {
   const { repository, watchedSince = '' } = report;

@@ -151,7 +151,7 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
       problem: 'member-foreign',
       members: [word],
       message: {
-        en: `The etcd at ${urls} is not the member ${word}: it belongs to the cluster ${id}. This happens if it was left out of a recovery, or was started without data and with --initial-cluster-state new.`,
+        en: `The etcd at ${urls} is not the member ${word}: it belongs to the cluster ${id}. This happens if the member was left out of a recovery, or was started without data and with --initial-cluster-state new.`,
         zh: `${urls} 上的 etcd 不是成员 ${word}：它属于集群 ${id}，通常是因为恢复时没有包含它，或它在没有数据时以 --initial-cluster-state new 启动。`,
       },
       command: runCommand(['recover', 'member', word], {
@@ -183,7 +183,10 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
 
 type Diagnosis = Pick<Advice, 'message' | 'alternative'> & { command: NonNullable<WayOut['command']> };
 
-/** Returns whether a learner should be promoted: it replaces a member, or its vote lets the cluster tolerate one more failure. */
+/**
+ * Returns whether a learner should be promoted. It should be if it replaces a member, or if its vote lets the cluster tolerate one more
+ * failure.
+ */
 export function isVoteWanted(voters: number, isReplacement: boolean): boolean {
   return isReplacement || voters % 2 === 0;
 }
@@ -326,7 +329,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
     about('member-behind', inState('behind'), ({ en, zh }) => ({
       message: { en: `Lagging behind the leader: ${en}.`, zh: `${zh} 的数据尚未跟上。` },
       manual: manual('wait', {
-        en: 'Wait for it to catch up. If the lag persists, check the disk and the load on that host.',
+        en: 'Wait for the member to catch up. If the lag persists, check the disk and the load on that host.',
         zh: '请稍候；若持续如此，请检查其磁盘和负载。',
       }),
     })),
@@ -363,14 +366,15 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
       ahead.words.length === 0
         ? { en: '', zh: '' }
         : {
-            en: ` Keep the data directory of ${ahead.en}: it may hold writes that the majority has lost.`,
+            en: ` Keep the data directory of ${ahead.en}: that directory may hold writes that the majority has lost.`,
             zh: `请保留 ${ahead.zh} 的数据目录：其中可能有多数成员已丢失的写入。`,
           };
     const message = {
       en: `The members hold different data. ${en}.${keep.en}`,
       zh: `各成员的数据不一致。${zh}。${keep.zh}`,
     };
-    // The repair must reach a member of the majority for the backup, and a damaged leader to transfer its leadership.
+    // The repair needs a connection to a member of the majority, to take the backup. If the damaged member is the leader, it also needs a
+    // connection to that member, to transfer the leadership.
     const leads = ({ id }: AssessedMember): boolean => members.some(({ status }) => status?.leaderId === id);
     const isHidden = ({ status }: AssessedMember): boolean => status === undefined;
     if (majority.every(isHidden) || diverged.filter(leads).some(isHidden)) {
@@ -378,7 +382,7 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
       return [{ problem: 'member-differs', members: needed, message, manual: GIVE_ENDPOINTS }];
     }
     const command = runCommand(['recover', 'member', ...words], {
-      en: 'Do not restore from that data. Replace the damaged member',
+      en: 'Do not restore from the data that differs. Replace the damaged member',
       zh: '不要用这些数据恢复。请更换损坏的成员',
     });
     return [{ problem: 'member-differs', members: words, message, command }];

@@ -80,14 +80,15 @@ export interface PeerCluster {
 }
 
 /**
- * The member list at a peer URL. A member publishes its client URLs through raft once there is a quorum, so freshly restored data has none.
+ * The member list that a peer URL returns. A member publishes its client URLs through raft once there is a quorum, so a freshly restored
+ * cluster lists no client URLs.
  */
 const membersSchema = z.array(z.object({ name: z.string().default(''), clientURLs: z.array(z.string()).optional() }));
 
 /**
  * Reads the cluster id and members from a peer URL, where etcd responds even while it waits for a quorum (etcd
  * server/etcdserver/api/etcdhttp/peer.go).
- * @returns undefined if there is no response, because etcd is still loading its data or accepts only the certificates of members.
+ * @returns undefined if there is no response. That happens if etcd is still loading its data, or accepts only the certificates of members.
  */
 export async function readPeerCluster(
   peerUrl: string,

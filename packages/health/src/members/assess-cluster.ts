@@ -11,15 +11,21 @@ import { countVotes } from './votes.ts';
 interface Comparison {
   /** Whether at least two members are known to hold different data. */
   isDifferent: boolean;
-  /** The members whose HashKV is shared by a majority of all voters, including the voters that did not answer. */
+  /** The members that have the majority's HashKV. The majority is counted among all voters, including those that did not respond. */
   sound: MemberFacts[];
-  /** The members that agree with a majority of all voters, by hash or else by revision; empty without such a majority. */
+  /**
+   * The members that agree with a majority of all voters. They are compared by hash, or by revision if there are no hashes. It is empty if
+   * there is no such majority.
+   */
   majority: MemberFacts[];
   /** The members whose data differs from the majority's. */
   diverged: MemberFacts[];
 }
 
-/** The share of the quota at which a database counts as almost full. Below this share, a disarmed NOSPACE alarm does not soon return. */
+/**
+ * The share of the quota at which a database counts as almost full. Below this share, there is enough space that a disarmed NOSPACE alarm
+ * will not be raised again soon.
+ */
 export const QUOTA_SHARE_HIGH = 0.8;
 /** How many raft entries a healthy follower may lag behind under write load. etcd refuses proposals above this lag. */
 export const LAG_ENTRIES_MAX = 5_000;
@@ -102,7 +108,10 @@ function judgeList({ listFailure }: ClusterFacts): UndatedFact {
   return unknown({ en: listFailure.message, zh: `无法获得成员列表：${failureLine(listFailure).zh}` });
 }
 
-/** Decides whether the cluster has a quorum. One member without a leader does not rule it out, because unreachable members may form one. */
+/**
+ * Decides whether the cluster has a quorum. A member that reports no leader does not show that the quorum is lost, because the unreachable
+ * members may have a quorum among themselves.
+ */
 function judgeQuorum({ endpoints, members }: ClusterFacts): UndatedFact {
   const served = [...endpoints, ...members].find(({ readRevision }) => readRevision !== undefined);
   if (served !== undefined) {

@@ -52,12 +52,12 @@ export interface ClusterVerdict {
   writable: Fact;
 }
 
-/** The judged health of a running etcd cluster. `facts` are the raw observations from which `assessCluster` derives the rest. */
+/** The evaluated health of a running etcd cluster. `facts` are the raw observations from which `assessCluster` derives the other fields. */
 export interface Assessment extends ClusterVerdict {
   facts: ClusterFacts;
   members: AssessedMember[];
   votes: Votes;
-  /** The members that agree with a majority, by hash or else by revision. */
+  /** The members that agree with a majority. They are compared by hash, or by revision if there are no hashes. */
   majority: AssessedMember[];
   /** The active alarms. `member` is absent if an alarm does not name a member. */
   alarms: { kind: AlarmKind; member?: string }[];
@@ -70,11 +70,14 @@ export interface Votes {
   voters: number;
   /** The number of members that respond, whose data is not known to differ and that, if there is a quorum, are up to date. */
   healthy: number;
-  /** Counts the members that cannot be reached from here. */
+  /** The number of members that cannot be reached from this host. */
   unknown: number;
   /** Votes required for a write. */
   needed: number;
-  /** How many more members are known to be able to fail before writes stop. It is negative if a quorum is not confirmed. */
+  /**
+   * How many more members can fail before writes stop. Only members that are known to be working are counted. It is negative if a quorum is
+   * not confirmed.
+   */
   mayFail: number;
 }
 
@@ -135,7 +138,9 @@ export const MANUAL_STEPS = [
   'wait',
 ] as const;
 
-/** The remedy for a problem. If it has a manual step and a command, the command is for the case that the step is impossible. */
+/**
+ * The remedy for a problem. If it has both a manual step and a command, the command is the fallback for when the manual step is impossible.
+ */
 export interface WayOut {
   /** A step that the operator must take manually. */
   manual?: { id: (typeof MANUAL_STEPS)[number]; text: Remedy };

@@ -21,8 +21,8 @@ export interface BackupMembers {
 
 /**
  * Keeps a backup from being taken from a diverged member. If the members hold different data, it returns the majority's endpoints. In a
- * split brain, it returns those of the side (one of the separate clusters) that was being backed up. Otherwise it returns undefined, also
- * for an unreachable cluster, which the backup itself reports.
+ * split brain, it returns those of the side (one of the separate clusters) that was being backed up. Otherwise it returns undefined. It
+ * does so for an unreachable cluster too, because the backup reports that error itself.
  * @param options.captured The last revision that a watcher has captured.
  * @throws EtcdOpsError as `soundEndpoints`; ETCD_WRONG_CLUSTER in a split brain, unless a watcher follows one side.
  */
@@ -46,8 +46,8 @@ export async function chooseBackupMembers(
 }
 
 /**
- * Picks the side of a split brain with the lowest revision at or above the captured one. If that is the wrong side, the snapshot's
- * consistency check fails.
+ * Guesses which side of a split brain was being backed up: the side with the lowest revision at or above the last captured revision. A
+ * wrong guess is detected later, when the snapshot's consistency check fails.
  */
 function capturedSide(sides: readonly Side[], captured = Infinity): BackupMembers {
   const [side] = sides.filter(({ revision }) => revision >= captured).toSorted((a, b) => a.revision - b.revision);

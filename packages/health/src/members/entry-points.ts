@@ -11,8 +11,8 @@ import { AdvisedError } from './way-out.ts';
 /** A member whose peer URL does not answer within this time counts as frozen. */
 const HANG_MS = 2_000;
 /**
- * The longer timeout that applies if a different etcd responds at an endpoint. If a slow majority counted as frozen, that etcd would be
- * backed up instead.
+ * The longer timeout that applies if a different etcd responds at an endpoint. With the short timeout, a slow majority could count as
+ * frozen, and the different etcd would be backed up instead of the real cluster.
  */
 const HANG_BESIDE_OTHER_MS = 10_000;
 
@@ -58,7 +58,8 @@ export async function findEntryPoints(
     ...recorded.localEndpoints,
     ...recorded.members.flatMap((one) => ownClientUrls(one, recorded.members)),
   ];
-  // A standby has never recorded its endpoint, so a loopback address with the port of a recorded member is accepted.
+  // Accept a loopback endpoint if it has the port of a recorded member. A standby daemon has never recorded its endpoint, so there is
+  // nothing else to match it with.
   const portOf = (url: string): string | undefined => /:(\d+)\/*$/.exec(url)?.[1];
   const isOfStandby = (url: string): boolean => dialsOwnHost(url) && local.some((one) => portOf(one) === portOf(url));
   const isRecordApplicable =
@@ -75,7 +76,8 @@ export async function findEntryPoints(
   const isAlive = others.some(hasServed) || others.length * 2 > recordedVoters(recorded).length;
   if (foreign.length > 0 ? !isAlive : others.length === 0) return { links: given, recorded };
   const kept = given
-    // The loopback address of a daemon on another host means nothing here.
+    // Drop a loopback address that does not respond, unless it is one of this host's endpoints. Such an address was recorded by a daemon on
+    // another host.
     .filter(
       ({ facts }) => facts.status !== undefined || !dialsOwnHost(facts.endpoint) || isAmong(facts.endpoint, local),
     )
@@ -118,8 +120,8 @@ export async function findReturned(
 
 /**
  * Returns those former members that run again in an outdated cluster, so that they are reported as removed. Their cluster is outdated if
- * `current` has another id and a higher revision, as after a rebuild. If `current` only restarted empty, its revision is lower, and the
- * user must resolve that split brain.
+ * the `current` cluster has another id and a higher revision, as after a rebuild. If the `current` cluster has a lower revision, it may
+ * only have restarted empty. That case is a split brain, which the user must resolve.
  */
 export function superseded(
   returned: readonly Link[],
@@ -135,9 +137,9 @@ export function superseded(
 }
 
 /**
- * Returns the former members that still run the cluster from before a recovery. etcd accepts only one learner, so only one of
- * them has a placeholder in the member list. While that exists, the others are probed at their peer URLs, which answer without a
- * quorum.
+ * Returns the former members that still run the cluster from before a recovery. etcd accepts only one learner, so only one of these members
+ * has a placeholder learner in the member list. While that placeholder exists, the other former members are probed at their peer URLs,
+ * which respond even without a quorum.
  */
 export async function findLeftOut(
   { former }: RecordedCluster,
@@ -148,7 +150,8 @@ export async function findLeftOut(
   const ifRunning = async (member: MemberInfo): Promise<MemberFacts[]> => {
     const [url] = await findListeningAddresses(urlsFromHere(member.peerUrls, endpoints));
     if (url === undefined) return [];
-    // A peer URL may reject our certificate. If it responds, the cluster is checked, because the address may have been reused.
+    // If the peer URL does not respond, it may have rejected this client's certificate, and the etcd counts as the old member. If it
+    // responds, its cluster is checked, because another cluster may have reused the address.
     const found = await readPeerCluster(url, tls);
     const isOld = found === undefined || (found.clusterId !== clusterId && found.names.includes(member.name));
     return isOld ? [{ ...member, endpoint: member.clientUrls[0] ?? url }] : [];
@@ -162,14 +165,15 @@ export async function findLeftOut(
 /** Returns the recorded voters that are missing from a member list, if they are a majority. */
 export function unlistedMajority(recorded: RecordedCluster, list: readonly MemberInfo[]): MemberInfo[] {
   const voters = recordedVoters(recorded);
-  // Ids change with a restore, and peer URLs with a move.
+  // Match members by either id or peer URL, because a restore changes the ids, and a move changes the peer URLs.
   const unlisted = voters.filter((voter) => !list.some((one) => one.id === voter.id || sharesPeerUrl(one, voter)));
   return voters.length > 1 && unlisted.length * 2 > voters.length ? unlisted : [];
 }
 
 /**
- * Returns the recorded voters that are missing from a member list but still run, if they are a majority. A removed member would
- * have stopped, so the list is then not that of the real cluster. Only peer URLs are probed, which needs no login.
+ * Returns the recorded voters that are missing from a member list but still run, if they are a majority. A member that was properly removed
+ * would have stopped. So if such a majority exists, the member list does not come from the real cluster. Only peer URLs are probed, which
+ * needs no login.
  */
 export async function findMajorityElsewhere(
   recorded: RecordedCluster,
@@ -184,7 +188,7 @@ export async function findMajorityElsewhere(
   };
   const running = (await Promise.all(unlistedMajority(recorded, list).map(ifRunning))).flat();
   const voters = recordedVoters(recorded).length;
-  // If all voters run and none has given a member list, the cluster is merely unreachable and has not split.
+  // If all voters are running and none has returned a member list, the cluster is merely unreachable. That is not a split brain.
   return running.length * 2 > voters && (list.length > 0 || running.length < voters) ? running : [];
 }
 

@@ -17,7 +17,7 @@ export interface EtcdHealth extends Partial<VerdictResult> {
   notes?: string[];
 }
 
-/** The timeout is short, because `status` is interactive. */
+/** The request timeout. It is short, because `status` is interactive. */
 const TIMEOUT_MS = 3_000;
 const SHOWN_ELSEWHERE = ['no-space', 'almost-full', 'corrupt-alarm'];
 

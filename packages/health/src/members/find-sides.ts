@@ -17,8 +17,9 @@ export interface FoundSides {
 }
 
 /**
- * Orders connections by how current their members are, so that no verdict depends on the order of the endpoints. A member that has just
- * served a consistent read comes first, because one that is cut off may have an old member list.
+ * Sorts connections so that the most up-to-date member comes first. This keeps the result from depending on the order of the endpoints. A
+ * member that has just served a consistent read ranks highest, because a member that is cut off from the leader may have an old member
+ * list.
  */
 export function mostCurrentFirst<One extends Pick<Link, 'facts'>>(links: readonly One[]): One[] {
   const rank = ({ facts: { status, readRevision } }: One): number[] => [
@@ -51,7 +52,7 @@ export async function findSides(
       return isEtcdOpsError(own) ? [] : [{ ...link, list: own }];
     }),
   );
-  // A member that was just removed may have served the first read, but does not serve a second one.
+  // Confirm with a second read. A member that was just removed may have served the first read, but does not serve a second one.
   const confirmed = await Promise.all(
     listing.flat().map(async (link): Promise<ListingLink> => {
       if (!hasServedRead(link)) return link;

@@ -121,9 +121,9 @@ async function requestHash(
 }
 
 /**
- * Requests HashKV at `revision`, but as revision 0 (the newest) if that is the member's `head`. Asked by number for the revision of a
- * compaction, etcd returns a hash that it cached at that compaction. That hash shows no later damage, and a restarted member no longer has
- * it (server/storage/mvcc/hash.go).
+ * Requests HashKV at `revision`. If that is the member's newest revision (`head`), it is requested as revision 0 instead. When asked by
+ * number for the revision of a compaction, etcd returns a hash that it cached at that compaction (server/storage/mvcc/hash.go). The cached
+ * hash would not show later damage, and a restarted member no longer has it.
  */
 async function hashAt(
   revision: number | undefined,

@@ -1,7 +1,7 @@
 /**
  * The health of etcd's members. `read-members.ts` collects the status of each member, `assess-cluster.ts` derives the quorum, the leader
- * and the alarms from those, and `judge-members.ts` turns that assessment into problems. The actions that change members use the same
- * assessment to decide whether a change is safe.
+ * and the alarms from these statuses, and `judge-members.ts` turns that assessment into problems. The actions that change members use the
+ * same assessment to decide whether a change is safe.
  */
 export { manual, runCommand, diagnoseLearner, NO_ANSWER, GIVE_ENDPOINTS } from './advice.ts';
 export { findListeningAddresses, type PeerAnswer, askAddresses, readPeerCluster } from './ask-peers.ts';

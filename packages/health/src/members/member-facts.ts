@@ -20,7 +20,7 @@ export interface EndpointFacts {
 export interface MemberFacts extends MemberInfo, Partial<Omit<EndpointFacts, 'isMixed'>> {
   /** Whether `endpoint` is shared, so that a new connection to it may lead to a different member. */
   isShared?: boolean;
-  /** Revision of a second consistent read, begun after the first reads of all members had ended. */
+  /** The revision of a second linearizable read. It starts only after all members have finished their first read. */
   laterRevision?: number;
   /** For a member without a status: whether a member of the quorum is connected to it. */
   isConnected?: boolean;
@@ -30,7 +30,7 @@ export interface MemberFacts extends MemberInfo, Partial<Omit<EndpointFacts, 'is
   otherClusterId?: bigint;
   /** For a member without a status: its peer URL accepts a connection, and answers no request. */
   isHanging?: boolean;
-  /** For a member that has not started: the removed member that had its peer URL. */
+  /** For a member that has not started: the removed member that had the same peer URL. */
   replaces?: MemberInfo;
   /** The peer URLs at which the member really runs, if the URLs in the member list are wrong. */
   actualPeerUrls?: string[];
@@ -92,15 +92,15 @@ export function memberName({ name, id }: Pick<MemberInfo, 'name' | 'id'>): strin
   return name === '' ? id.toString(16) : name;
 }
 
-/** Returns whether TLS or the login failed, which says nothing about the health of the cluster. */
+/** Returns whether an error is a TLS or login failure. Such an error shows nothing about the health of the cluster. */
 export function isAccessFailure(failure: EtcdOpsError | undefined): failure is EtcdOpsError {
   return failure?.code === 'ETCD_TLS' || failure?.code === 'ETCD_AUTH';
 }
 
 /**
  * Returns whether two members have diverged in their revisions. All members serve one linearizable read (`readRevision`), and then a second
- * one (`laterRevision`). However busy a healthy cluster is, no second read can be lower than any first read. The revision and raft index of
- * a Status response cannot be used instead, because etcd does not read them atomically.
+ * one (`laterRevision`). In a healthy cluster, no member's second read can return a lower revision than any member's first read, even under
+ * heavy write load. The revision and raft index of a Status response cannot be used instead, because etcd does not read them atomically.
  */
 export function revisionsDiffer(one: MemberFacts, other: MemberFacts): boolean {
   return one !== other && (isAhead(one, other) || isAhead(other, one));

@@ -3,8 +3,8 @@ import { parseEndpoint, type EtcdAccess, type MemberInfo } from '@etcd-ops/etcd-
 
 /**
  * Returns the advertised URLs that are safe to use from this host. Loopback URLs are excluded, because they refer to the member's own host.
- * So are plain-text URLs of a cluster with TLS, which would reveal the password. Either kind is allowed if a configured endpoint is of the
- * same kind.
+ * Plain-text URLs are excluded if the cluster uses TLS, because they would reveal the password. As an exception, loopback or plain-text
+ * URLs are allowed if a configured endpoint is also loopback or plain text.
  */
 export function usableUrls(advertised: readonly string[], { endpoints, tls }: EtcdAccess): string[] {
   const mayBePlain = endpoints.some((endpoint) => !parseEndpoint(endpoint, tls).secure);
@@ -12,8 +12,8 @@ export function usableUrls(advertised: readonly string[], { endpoints, tls }: Et
 }
 
 /**
- * Filters URLs that come from the backups. An attacker who can write to the bucket could record an address to collect etcd's
- * password. So with a password, only loopback URLs and servers that the given CA verifies are used.
+ * Filters URLs that come from the backups. An attacker who can write to the bucket could record an address to collect etcd's password. So
+ * if a password is configured, the only URLs used are loopback URLs, and those of servers that the given CA verifies.
  */
 export function trustedUrls(recorded: readonly string[], access: EtcdAccess): string[] {
   const { auth, maintenanceAuth, tls } = access;

@@ -2,8 +2,8 @@ import type { MemberStatus } from '@etcd-ops/etcd-client';
 import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
 
 /**
- * How long a quota is cached if it is unknown or almost used up. It must be read again, because a follower can restart with a new quota
- * unnoticed.
+ * How long a member's quota is cached if it is unknown or almost used up. The entry must expire, because a follower can restart with a new
+ * quota without the restart being noticed.
  */
 const AGE_MS_MAX = { unknown: 300_000, almostFull: 30_000 };
 

@@ -20,7 +20,7 @@ import { MemberReader, type HashMode } from './read-members.ts';
 
 /** Timeout for reading the recorded members, so that an unreachable store does not delay a request to etcd for long. */
 const RECORD_MS = 5_000;
-/** The timeout after which a member is not considered as an endpoint. It allows for a TLS handshake on a busy host. */
+/** The timeout for a member to respond. A slower member is not used as an endpoint. The value allows for a TLS handshake on a busy host. */
 const MEMBER_MS = 5_000;
 
 /** Returns the cluster id and members that were recorded with the backups. Undefined means none, or that the store failed or was slow. */

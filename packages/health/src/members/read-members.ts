@@ -77,11 +77,14 @@ export interface ObserveOptions {
   hash: HashMode;
   /** Overrides the recorded members in the connection settings. */
   recorded?: RecordedCluster | undefined;
-  /** Set for a backup, to hash the leader only if the followers do not form a majority that agrees. A single member is not hashed. */
+  /**
+   * Set for a backup. The leader is then hashed only if the followers alone do not form a majority with equal hashes. A single-member
+   * cluster is not hashed at all.
+   */
   isMajorityEnough?: boolean;
   /**
-   * Set by callers that display a split brain instead of failing on it. `sides` omits what each side wrote, because finding that out
-   * requires a watch of their histories.
+   * Set by callers that display a split brain instead of failing on it. With `writes`, the result includes what each side has written. With
+   * `sides`, that is omitted, because it requires a watch of each side's history.
    */
   split?: 'sides' | 'writes';
 }
@@ -96,9 +99,15 @@ const ELECTION_MS = 3_000;
 const HASHED_BYTES_MAX = 100_000_000;
 /** If this many new connections to an address reach the same member, the address is assumed not to be a load balancer. */
 const DIALS_TO_DETECT_BALANCER = 4;
-/** How many connections per member are opened to a load balancer. A random balancer then misses a member once in 3,000 readings. */
+/**
+ * How many connections per member are opened to a load balancer. With this many, a balancer that chooses at random misses a member only
+ * once in 3,000 readings.
+ */
 const DIALS_PER_MEMBER = 8;
-/** How long a polling reader caches the diagnosis of an unresponsive member, which requires downloading another member's metrics. */
+/**
+ * How long a polling reader caches the diagnosis of an unresponsive member. A diagnosis is expensive, because it downloads another member's
+ * metrics.
+ */
 const EXPLAINED_MS = 30_000;
 
 /**
@@ -157,7 +166,7 @@ export class MemberReader implements Disposable {
     throw new EtcdOpsError('ETCD_UNREACHABLE', { message: `The member ${id.toString(16)} does not answer here` });
   }
 
-  /** @throws EtcdOpsError when no endpoint answers, they belong to different clusters, or the members have split. */
+  /** @throws EtcdOpsError if no endpoint responds, if the endpoints belong to different clusters, or in a split brain. */
   async read(options: ObserveOptions): Promise<ClusterFacts> {
     const facts = await this.observe(options);
     if (facts.sides !== undefined && options.split === undefined) throw splitRefusal(facts.sides);
@@ -202,7 +211,8 @@ export class MemberReader implements Disposable {
     const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await this.#list(ordered, call);
     const listed = isEtcdOpsError(list) ? [] : list;
     const links = await this.#locate(listed, ordered, { ask, call });
-    // A first member that starts without its data has the old cluster id, and lists only itself.
+    // Also query the recorded members that are missing from the list. A cluster's first member that restarts without its data keeps the old
+    // cluster id, but lists only itself.
     const known = listed.length > 0 || failure !== undefined ? entryPoints.recorded : undefined;
     const unlisted = await Promise.all(
       recordedUrls(known ? unlistedMajority(known, listed) : [], this.#access).map(ask),
@@ -354,7 +364,7 @@ export class MemberReader implements Disposable {
       list.some((info) => info.id === id && info.name !== '' && links.get(id)?.facts.status === undefined);
     if (list.filter(({ clientUrls }) => isAmong(endpoint, clientUrls)).length > 1) this.#shared.add(endpoint);
     const earlier = [...this.#clients].filter(([id, client]) => client.endpoint === endpoint && isMissing(id));
-    // A frozen member costs a timeout each time that the balancer chooses it.
+    // Limit the total time, because each connection that the balancer sends to a frozen member costs a whole timeout.
     const deadline = performance.now() + stretched(2 * this.#timeoutMs);
     for (let dials = 0; list.some(({ id }) => isMissing(id)) && performance.now() < deadline; dials++) {
       if (dials >= (this.#shared.has(endpoint) ? DIALS_PER_MEMBER * list.length : DIALS_TO_DETECT_BALANCER)) return;
@@ -388,8 +398,8 @@ export class MemberReader implements Disposable {
     const state = [servedCount, name, failure?.code].join();
     const last = this.#explained.get(id);
     if (isPolling && last?.state === state && performance.now() < last.untilMs) return last.explanation;
-    // etcd logs each probe of a TLS peer URL. So a member that was never reachable from this host is not probed while its peers are
-    // connected to it.
+    // When polling, skip the probe if the member was never reachable from this host and its peers are connected to it. etcd logs each probe
+    // of a TLS peer URL, so repeated probes would fill its log.
     const isHidden = isPolling && !this.#answered.has(id) && (await connected())?.includes(id) === true;
     const known = { connected: connected(), clusterId: this.#clusterId, timeoutMs: this.#timeoutMs };
     const explanation = isHidden ? { isConnected: true } : await explainSilence(member, this.#access, known);
@@ -402,7 +412,8 @@ export class MemberReader implements Disposable {
   }
 
   /**
-   * Returns a member's real peer URLs, with caching. Its flags change only on a restart, which shows as a new term or a missed response.
+   * Returns the peer URLs at which a member really runs. The result is cached, because the member's flags change only on a restart. A
+   * restart is detected by a new raft term or a missed response.
    */
   async #readActualPeerUrls(member: MemberFacts): Promise<string[] | undefined> {
     const { id, endpoint = '', clientUrls, peerUrls, status, isShared } = member;
@@ -434,7 +445,7 @@ export class MemberReader implements Disposable {
     return askEndpoint(client, call, this.#options.electionMs ?? ELECTION_MS);
   }
 
-  /** Pins the cluster id of this connection, so that any address that leads to a different cluster fails. */
+  /** Remembers the cluster id of this connection as the expected one, so that any address that leads to a different cluster fails. */
   #expect({ facts: { endpoint, status } }: Link): void {
     this.#clusterId ??= status!.clusterId;
     for (const client of this.#opened) client.expectCluster(this.#clusterId, endpoint);
@@ -459,7 +470,7 @@ export class MemberReader implements Disposable {
   }
 }
 
-/** Returns what the recorded member list shows about a member that returned no status. */
+/** Returns information from the recorded member list about a member that returned no status. */
 function byRecord(
   member: MemberInfo,
   { recorded, impostors = [] }: EntryPoints,

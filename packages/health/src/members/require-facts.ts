@@ -11,7 +11,7 @@ export function wayOutOf({ advice }: Assessment, ...problems: Problem[]): WayOut
   return advice.find(({ problem }) => problems.includes(problem)) ?? {};
 }
 
-/** Builds the error with which every member action refuses a split brain, because only the user may choose a side. */
+/** Builds the error with which every member action refuses to run during a split brain. Only the user may choose which side to keep. */
 export function splitRefusal(sides: readonly Side[]): AdvisedError {
   const wayOut = splitAdvice(sides);
   const { en, zh } = wayOut.message;

@@ -30,7 +30,10 @@ interface Before {
   isOpen?: boolean;
 }
 
-/** The command in an alarm starts with the program name, and ends with this flag and the cluster name. */
+/**
+ * The flag for the cluster name. The command that is stored in an alarm starts with the program name, and ends with this flag and the
+ * cluster name.
+ */
 const NAME_FLAG = '--cluster-name';
 
 const SEE_IT: Remedy = (say) => ({
@@ -118,7 +121,7 @@ function describeAlarmState({ volumes = [], unreadClaims, missing, series }: Del
   return [
     lost !== '' && { en: `These volumes are gone: ${lost}. `, zh: `这些卷已被删除：${lost}。` },
     unreadClaims !== undefined && {
-      en: `The state of the data of ${formatNumberOf(unreadClaims, 'volume claim')} is unknown because of encryption; check \`kubectl get pv\` now. `,
+      en: `It is unknown whether the data of ${formatNumberOf(unreadClaims, 'volume claim')} still exists, because the objects are encrypted; check \`kubectl get pv\` now. `,
       zh: `${formatCount(unreadClaims)} 个 PVC 已加密，无法得知其数据的情况；请立即查看 \`kubectl get pv\`。`,
     },
     replaced !== '' && {
@@ -155,7 +158,7 @@ function describePin({ pin, pinnedUntil, command }: DeletionFacts): Remedy {
   }
   const until = formatTime(pinnedUntil ?? '');
   return (say) => ({
-    en: `The state before the deletion is pinned until ${until}, so that the undelete command below can restore it. Only if the deletion was intended, run ${say.command('unpin', pin)} to release that state and clear this alarm. `,
+    en: `The state before the deletion is pinned until ${until}, so that the undelete command below can restore it. Only if the deletion was intended, run ${say.command('unpin', pin)} to remove the pin and clear this alarm. `,
     zh: `删除前的状态已固定至 ${until}，可用下面的 undelete 找回。仅当确属有意删除时，才用 ${say.command('unpin', pin)} 释放该状态并结束此告警。`,
   });
 }
@@ -177,11 +180,11 @@ function adviseAfterLoss({
   const restorable = { en: `The earlier state can be restored with ${flags}.`, zh: `此前的状态可以恢复：${flags}。` };
   const unpinned = isSameTimeline
     ? {
-        en: 'The alarm clears when retention deletes that state. Pin the state to keep it longer.',
+        en: 'The alarm clears when retention deletes the earlier state. Pin that state to keep it longer.',
         zh: '保留策略清理该状态后，告警结束。固定点会推迟清理。',
       }
     : {
-        en: 'The daemon will pin that state when it uploads the next delta.',
+        en: 'The daemon will pin the earlier state when it uploads the next delta.',
         zh: '守护进程上传下一个增量备份时会固定该状态。',
       };
   const end = (say: Surface): LocalizedText =>

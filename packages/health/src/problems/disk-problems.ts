@@ -36,7 +36,7 @@ function describeSetAsideBacklog({ host, path }: SetAsideFacts): ProblemTexts {
       zh: `主机 ${host} 捕获的变更在备份中找不到，或无法与备份比较，已移至 ${path}。`,
     },
     advice: {
-      en: 'If etcd has been restored since then, that directory may hold the only copy of those changes. Otherwise, they are captured from etcd again, so delete the directory if the backups have no new gap.',
+      en: 'If etcd has been restored since then, that directory may hold the only copy of those changes. Otherwise, the daemon captures the changes from etcd again. In that case, delete the directory if the backups have no new gap.',
       zh: '若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则会从 etcd 重新捕获它们，若备份没有新的缺口，请删除该目录。',
     },
     lead: { en: 'To test the backups:', zh: '检查备份：' },
@@ -55,7 +55,7 @@ export const DISK_PROBLEMS = {
         zh: `主机 ${host} 上 ${path} 所在的磁盘即将不够 etcd 使用，因此丢弃了 ${formatBytes(bytes)} 待上传的变更。`,
       },
       advice: {
-        en: 'The changes are captured again, unless etcd has compacted them. Free up space on that disk.',
+        en: 'The discarded changes are captured again, unless etcd has compacted them. Free up space on that disk.',
         zh: '若 etcd 尚未压缩这些变更，它们会被重新捕获。请腾出空间。',
       },
       lead: { en: 'Then test the store:', zh: '然后检查存储：' },

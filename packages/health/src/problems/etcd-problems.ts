@@ -55,7 +55,10 @@ const ALERTED_RECOVERY: ProblemTexts = {
   command: ['recover', 'cluster', '--resume', '--plan'],
 };
 
-/** Defines a kind of outage. If an unfinished recovery caused it, the advice is to continue that recovery, and not to start another. */
+/**
+ * Defines a kind of problem that is an outage. If an unfinished recovery caused the outage, the advice is to continue that recovery instead
+ * of starting another.
+ */
 function outageKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts & { recovery?: RecoveryFacts }> {
   return { ...kind, describe: (facts) => (facts.recovery ? describeRecovery(facts.recovery) : kind.describe(facts)) };
 }
@@ -76,7 +79,7 @@ export const ETCD_PROBLEMS = {
           zh: `etcd 发生脑裂，成员已分裂为 ${sides.length} 个集群：${names.join(' 和 ')}。${wrote.map(({ zh }) => zh).join('')}`,
         },
         advice: {
-          en: 'You must decide which side to keep. Show what each side has written, and the command for each choice:',
+          en: 'You must decide which side to keep. To see what each side has written, and the command for each choice:',
           zh: '保留哪一方只能由你决定。查看各方写入了什么，以及每种选择对应的命令：',
         },
         command: ['members'],
@@ -158,7 +161,7 @@ export const ETCD_PROBLEMS = {
                   zh: `无法确定 etcd 是否达到法定人数：${answers(facts).zh}。`,
                 },
             advice: {
-              en: `Check the hosts that do not respond. If a majority is permanently lost, rebuild the cluster with this command, which refuses to run while there is a quorum ${WITH_SSH.en}:`,
+              en: `Check the hosts that do not respond. The following command refuses to run while there is a quorum. If a majority is permanently lost, use it to rebuild the cluster ${WITH_SSH.en}:`,
               zh: `请检查没有响应的主机。若多数成员已无法恢复，以下命令可重建集群；仍有法定人数时它会拒绝执行${WITH_SSH.zh}：`,
             },
             command: ['recover', 'quorum'],
@@ -184,7 +187,7 @@ export const ETCD_PROBLEMS = {
               zh: `${listed(members).zh} 的数据与其他成员不一致。`,
             },
             advice: {
-              en: 'Do not restore from that data. Replace the damaged member:',
+              en: 'Do not restore from the data that differs. Replace the damaged member:',
               zh: '不要用这些数据恢复。请更换损坏的成员：',
             },
             command: ['recover', 'member', ...members],

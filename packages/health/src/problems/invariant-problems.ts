@@ -106,7 +106,7 @@ function describeHeldRetention({ host, destination, retentions, isEdit }: Weaken
       zh: `${cause.zh}${values.zh}原策略继续生效至 ${until}，之后较早的备份将被删除。`,
     },
     advice: {
-      en: 'If the settings are wrong or outdated, correct them before that time. If the shorter retention is intended, confirm it:',
+      en: 'If the settings are wrong or outdated, correct them before the older backups are deleted. If the shorter retention is intended, confirm it:',
       zh: '若设置有误或已过时，请在此之前修正。若确实要缩短保留时间，请确认：',
     },
     command: ['gc', 'confirm'],
@@ -153,7 +153,7 @@ export const INVARIANT_PROBLEMS = {
     describe: ({ what }) => ({
       message: LOSSES[what] ?? LOSSES['chain']!,
       advice: {
-        en: 'The daemon backs up the current state again, and this warning clears automatically. Find the cause, such as a lifecycle rule of the bucket.',
+        en: 'The daemon backs up the current state again, and this warning clears automatically. Find out what caused the loss, such as a lifecycle rule of the bucket.',
         zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明原因，例如生命周期规则。',
       },
       lead: { en: 'To test the store:', zh: '检查存储：' },
@@ -191,7 +191,7 @@ export const INVARIANT_PROBLEMS = {
         zh: `通知无法送达${reason === undefined ? '' : `（${reason}）`}。`,
       },
       advice: {
-        en: 'Fix the receiver or its address, and test it with `etcd-ops notify test`. The daemon keeps retrying, so check the status again after a minute:',
+        en: 'Fix the notification receiver or its address, and test it with `etcd-ops notify test`. The daemon keeps retrying, so check the status again after a minute:',
         zh: '请修正接收端或其地址，可用 `etcd-ops notify test` 测试。守护进程会持续重试，请在一分钟后重新查询：',
       },
       command: ['status'],
@@ -269,7 +269,7 @@ export const INVARIANT_PROBLEMS = {
         zh: `主机 ${host} 加密所用的密钥与存储中 cluster.json 的记录不同。`,
       },
       advice: {
-        en: 'If no other host uses the listed keys, someone has tampered with cluster.json, so replace the credentials of the store. Otherwise, set up this host again with the recovery key:',
+        en: 'If no other host uses the listed keys, someone has tampered with cluster.json, so replace the credentials of the store. If another host does use them, set up this host again with the recovery key:',
         zh: '若其他主机都不使用所记录的密钥，说明有人篡改了 cluster.json，请更换存储的凭证；否则请用恢复密钥重新设置该主机：',
       },
       command: ['init', '--overwrite'],

@@ -8,8 +8,9 @@ export const SEVERITIES = ['critical', 'warning'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /**
- * The cluster states that the HTTP API and the operator report. A cluster gets the first state in this list that one of its problems has.
- * Programs depend on these names and their order, so a new kind of problem must use an existing state or none.
+ * The cluster states that the HTTP API and the operator report. Each problem may map to one of these states, and a cluster gets the
+ * earliest such state in this list. Programs depend on these names and their order, so a new kind of problem must use an existing state or
+ * none.
  */
 export const CLUSTER_STATES = [
   'no-quorum',
@@ -32,11 +33,17 @@ export const CLUSTER_STATES = [
 export type ClusterState = (typeof CLUSTER_STATES)[number];
 
 export interface ProblemTexts {
-  /** One sentence that says what is wrong. It has no age in it, so it stays the same for as long as the facts do. */
+  /**
+   * One sentence that says what is wrong. It must not mention how long ago something happened, so that the text changes only when the facts
+   * change.
+   */
   message: LocalizedText;
   /** What to do. Unless there is a `lead`, it ends with a colon, because the command follows. */
   advice: Remedy;
-  /** The last sentence of the advice if the command is `check`. It ends with a colon, and the report of `check` leaves it out. */
+  /**
+   * The last sentence of the advice, for a problem whose suggested command is `check`. It ends with a colon, and introduces that command.
+   * It is omitted when `check` itself shows the problem.
+   */
   lead?: LocalizedText;
   /** The arguments after `etcd-ops`, without the flags that connect to the cluster. */
   command: readonly string[];
@@ -45,7 +52,7 @@ export interface ProblemTexts {
 export interface ProblemKind<Facts> {
   severity: Severity;
   state?: ClusterState;
-  /** The page or section of the manual, as a path below `docs/operations`. The Chinese twin of the page has the same anchor. */
+  /** The page or section of the manual, as a path below `docs/operations`. The Chinese translation of the page has the same anchor. */
   page: `${string}.md${string}`;
   describe: (facts: Facts) => ProblemTexts;
 }
@@ -67,7 +74,7 @@ export function describeCause(failure: Failure): { cause: LocalizedText; remedy:
   }
   const given = failure.remedy === undefined ? {} : { remedy: failure.remedy };
   const error = EtcdOpsError.relayed(code as ErrorCode, { message, facts: facts ?? {}, ...given });
-  // Older services send no facts, and most Chinese sentences need them.
+  // Older services send no `facts`, and most Chinese messages need them. Without facts, the English text is used.
   const cause = facts === undefined ? inEnglish : { en: inEnglish.en, zh: `${failureLine(error).zh}(${code})` };
   return { cause, remedy: (say) => failureTexts(error, say).remedy };
 }

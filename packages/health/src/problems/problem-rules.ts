@@ -9,7 +9,10 @@ import type { HealthProblem, ProblemId } from './problem.ts';
 export interface ProblemRule {
   /** The invariant that is false while this problem lasts. */
   breaks?: InvariantId;
-  /** An invariant whose violation this problem explains, without implying it. Damage, for example, may affect only old backups. */
+  /**
+   * An invariant that this problem may or may not make false. If the invariant is false, this problem is its explanation. For example,
+   * damage may affect only old backups.
+   */
   explains?: InvariantId;
   /** These invariants cannot be reported as true while the problem lasts. */
   obscures?: readonly InvariantId[];
@@ -17,7 +20,10 @@ export interface ProblemRule {
   delayMs: number;
   /** Problems in the same group share one alert. By default, each kind of problem is its own group. */
   group?: string;
-  /** Works like a label of the alert: with `service`, each missing service gets its own alert. */
+  /**
+   * The fact by which alerts are separated, like a label in Prometheus. For example, with `service`, each missing service gets its own
+   * alert.
+   */
   per?:
     | 'id'
     | 'service'
@@ -33,7 +39,8 @@ export interface ProblemRule {
   /** A firing alert is sent again when this fact gets a new value, as when a second member goes down. */
   extent?: 'members' | 'after' | 'since';
   /**
-   * The groups that can cause this problem, and whose alerts inhibit its alert. A leading slash marks a group of the whole daemon or fleet.
+   * The groups of problems that can cause this problem. While their alerts fire, this problem's alert is inhibited. A leading slash marks a
+   * group that applies to the whole daemon or fleet.
    */
   causes?: readonly string[];
   /** Set if the problem is the same for every cluster, so that the daemon or fleet sends only one alert. */
@@ -48,11 +55,14 @@ type FailureClass = 'outage' | 'store' | 'access' | 'rival' | 'other';
 /** A rule with overrides: `on` holds the values that apply when the problem has a failure of a given class. */
 type Row = ProblemRule & { on?: Partial<Record<FailureClass, Partial<ProblemRule>>> };
 
-/** This delay outlasts an election or the restart of a single member, and leaves 30 seconds for detection and delivery. */
+/**
+ * An alert delay that is longer than an election or the restart of a single member. It leaves 30 seconds for detecting the problem and
+ * delivering the alert.
+ */
 const ELECTION = 25_000;
-/** This delay lets the event that reports the same problem arrive first, because the event has more details. */
+/** An alert delay for problems that are also reported by an event. It lets the event arrive first, because the event has more details. */
 const AFTER_EVENT = 20_000;
-/** The reboot of a host may take this long. */
+/** An alert delay that allows for the reboot of a host. */
 const REBOOT = 150_000;
 const MINUTE = 60_000;
 

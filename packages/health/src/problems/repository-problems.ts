@@ -9,7 +9,7 @@ const BROKEN_PAGE = 'restore.md#the-newest-state-cannot-be-restored';
 const CHECK_PAGE = 'monitoring.md#check-everything-check';
 const PROVE = ['verify', '--prove', '--newest', '--record'];
 
-/** A probe of `check` that did not pass. These facts never leave the process that ran the probe, so they can hold finished texts. */
+/** A check of `etcd-ops check` that did not pass. This data is never sent to another process, so it can contain ready-made texts. */
 interface Probe {
   /** The id of the finding. */
   check: string;
@@ -145,8 +145,8 @@ export const REPOSITORY_PROBLEMS = {
   'check-fails': probeKind('critical'),
 
   /**
-   * `damage` is set if the cause is damaged backup files. That case uses this id too, because alerts and the exit code of `check` depend on
-   * it.
+   * `damage` is set if the cause is damaged backup files. That case does not have its own problem id, because alerts and the exit code of
+   * `check` depend on it.
    */
   'proof-failed': problemKind<{ reason?: LocalizedText | undefined; damage?: FoundDamage | undefined }>({
     severity: 'warning',
@@ -196,7 +196,7 @@ export const REPOSITORY_PROBLEMS = {
           zh: `备份中有 ${formatCount(count)} 个缺口：${timeline === undefined ? '' : `时间线 ${timeline} 中 `}${to === undefined ? `${from} 之后` : `${from} 与 ${to} 之间`}的 revision 无法恢复。`,
         },
         advice: (say) => ({
-          en: `Those revisions were deleted or never captured. This warning clears when the files are copied back or expire, or when you run ${say.command('gc', 'apply', '--accept-losses')}. If a pinned state was lost, remove its pin with \`etcd-ops unpin\`. To list the restorable ranges:`,
+          en: `Those revisions were deleted or never captured. This warning clears when the missing files are copied back or expire, or when you run ${say.command('gc', 'apply', '--accept-losses')}. If a pinned state was lost, remove its pin with \`etcd-ops unpin\`. To list the restorable ranges:`,
           zh: `它们已被删除或从未被捕获。从副本复制回来、超出保留期或执行 ${say.command('gc', 'apply', '--accept-losses')} 后，此警告结束；丢失的固定点需用 \`etcd-ops unpin\` 解除。查看可恢复的范围：`,
         }),
         command: ['list'],
@@ -215,7 +215,7 @@ export const REPOSITORY_PROBLEMS = {
           zh: `${host} 的时钟比存储${aheadSeconds > 0 ? '快' : '慢'} ${seconds} 秒。`,
         },
         advice: {
-          en: 'Either clock may be wrong, so synchronise both (NTP). To restore a state from this period, select it by revision instead of by time.',
+          en: 'Either clock may be wrong, so synchronise both (NTP). To restore a state from the period in which the clocks differed, select it by revision instead of by time.',
           zh: '两者都可能不准，请同步两边的时钟（NTP）。这段时间内的状态请按 revision 选择，不要按时间。',
         },
         lead: { en: 'Compare the clocks on that host:', zh: '在该主机上比较时钟：' },

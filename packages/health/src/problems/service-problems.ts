@@ -89,7 +89,7 @@ const FLEET_SILENT: ProblemTexts = {
   lead: CHECK,
   command: ['check'],
 };
-/** The texts for the states in which starting a daemon would not help. */
+/** The texts for cases in which the services do not respond, but starting a daemon would not help. */
 const SILENCES = { removed: REMOVED, 'standing-by': STANDING_BY, 'fleet-silent': FLEET_SILENT };
 const STARTS_ITSELF: Omit<ProblemTexts, 'message'> = {
   advice: {
@@ -158,8 +158,8 @@ export const SERVICE_PROBLEMS = {
   }),
 
   /**
-   * The error is called `reason` instead of `failure`, because the work succeeds on another machine and must not count as a fault of etcd
-   * or the store.
+   * The error is in the field `reason`, not `failure`. A `failure` would be counted as a fault of etcd or the store, but this work succeeds
+   * on another machine.
    */
   'machine-unable': problemKind<{ host: string; services: string[]; reason?: Failure }>({
     severity: 'warning',
@@ -172,7 +172,7 @@ export const SERVICE_PROBLEMS = {
           zh: `机器 ${host} 无法执行其任务（${services.join('、')}），这些任务由另一台机器完成。${cause ? `${cause.zh}。` : ''}`,
         },
         advice: {
-          en: `Copy the current certificates, passwords and keys to ${host}, which then resumes its tasks automatically. Check the status again after a minute:`,
+          en: `Copy the current certificates, passwords and keys to ${host}. That machine then resumes its tasks automatically. Check the status again after a minute:`,
           zh: `请把当前的证书、密码和密钥复制到 ${host}，之后它会自行恢复工作。一分钟后再次查询：`,
         },
         command: ['status'],
@@ -191,14 +191,14 @@ export const SERVICE_PROBLEMS = {
               zh: `已选定由主机 ${host} 继续备份，但最新的备份仍来自 ${rival}。`,
             },
             advice: {
-              en: `The daemon on ${host} should become active within about three minutes. If it does not, start it, and stop the daemon on ${rival}. Then check the status:`,
+              en: `The daemon on ${host} should become active within about three minutes. If it does not, start the daemon on ${host}, and stop the daemon on ${rival}. Then check the status:`,
               zh: `${host} 上的守护进程应在约三分钟内成为活动守护进程。若没有，请启动它，并停止 ${rival} 上的守护进程，然后再次查询：`,
             },
             command: ['status'],
           }
         : {
             message: {
-              en: `The host ${rival} has replaced ${host} as the backup host, but its etcd has a diverged history, so a restore requires you to choose one of the two.`,
+              en: `The host ${rival} has replaced ${host} as the backup host, but its etcd has a diverged history, so a restore requires you to choose one of the two hosts.`,
               zh: `主机 ${rival} 取代 ${host} 成为备份主机，但其 etcd 的历史已分叉，因此恢复时需要在两者中选择。`,
             },
             advice: (say) => ({
@@ -395,7 +395,7 @@ export const SERVICE_PROBLEMS = {
     describe: () => ({
       message: { en: 'The first full snapshot has not been uploaded yet.', zh: '首个全量备份尚未上传。' },
       advice: {
-        en: 'The upload takes seconds to minutes. Then check the status again:',
+        en: 'The upload takes seconds to minutes. Wait, and then check the status again:',
         zh: '上传需要几秒到几分钟，之后请重新查询：',
       },
       command: ['status'],

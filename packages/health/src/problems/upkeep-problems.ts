@@ -35,7 +35,7 @@ export const UPKEEP_PROBLEMS = {
           zh: `${zh}的有效期止于 ${formatTime(endsAt)}。`,
         },
         advice: {
-          en: 'Renew the certificate, because new connections fail after that time.',
+          en: 'Renew the certificate, because new connections fail once it has expired.',
           zh: '此后将无法建立新的连接，请续期该证书。',
         },
         lead: { en: 'Then test the connections:', zh: '然后检查连接：' },
@@ -53,7 +53,7 @@ export const UPKEEP_PROBLEMS = {
         zh: `向 ${destination} 的复制已延误，最新的备份尚未到达。`,
       },
       advice: {
-        en: 'Check that the store is reachable and fast enough, and that the garbage-collector service, which makes the copies, is running. To see the last copy:',
+        en: 'Check that the secondary store is reachable and fast enough. Also check that the garbage-collector service is running, because that service makes the copies. To see the last copy:',
         zh: '请确认该存储有响应且速度足够，并且有 garbage-collector 在运行。查看最近一次复制：',
       },
       command: ['status', '--verbose'],
@@ -69,7 +69,7 @@ export const UPKEEP_PROBLEMS = {
         zh: `镜像 ${mirror} 没有报告，其目标集群可能已落后。`,
       },
       advice: {
-        en: 'Check that the mirror process is running and can reach the target cluster. If the mirror is no longer used, run `etcd-ops mirror promote --from-repository` with its flags to clear this warning, which also clears after a week without reports. To see its target:',
+        en: 'Check that the mirror process is running and can reach the target cluster. If the mirror is no longer used, run `etcd-ops mirror promote --from-repository` with its flags to clear this warning. The warning also clears after a week without reports. To see its target:',
         zh: '请确认其进程在运行且能访问目标集群。若已不再使用，可带上其参数执行 `etcd-ops mirror promote --from-repository` 结束此警告；持续一周没有报告后警告也会消失。查看其目标：',
       },
       command: ['status', '--verbose'],
@@ -92,7 +92,7 @@ export const UPKEEP_PROBLEMS = {
               zh: '最近的全量备份之后没有执行垃圾回收。查看是否有 garbage-collector 在运行：',
             }
           : {
-              en: `They are still in use by this job: ${reader}. Stop the job, or run it less often. To list the backups that await deletion:`,
+              en: `The expired backups are still in use by this job: ${reader}. Stop the job, or run it less often. To list the backups that await deletion:`,
               zh: `它们正被读取：${reader}。请结束该任务，或降低其频率。查看等待清理的内容：`,
             },
       command: reader === undefined ? ['status', '--verbose'] : ['gc', 'plan'],

@@ -47,13 +47,16 @@ const recordSchema = z.object({
   /** The name of the cluster in its backups. */
   cluster: z.string().optional(),
   ssh: z.array(z.string()).optional(),
-  /** The files of this host that exist while a recovery keeps a service stopped. */
+  /** The paths of the files on this host that exist only while a recovery keeps a service stopped. */
   stopFiles: z.object({ etcd: z.string(), kubernetes: z.array(z.string()) }).optional(),
   /**
    * Set for an undo that bumps the revision. Such an undo has the action `cluster`, and restores the data that the earlier recovery kept.
    */
   undoes: z.object({ keptAs: token, previousId: clusterId.optional() }).optional(),
-  /** The value of --store-as-of. It is kept out of `wish`, because version 0.6 compares `wish` with its own flags. */
+  /**
+   * The value of --store-as-of. It is not included in `wish`, because version 0.6 compares `wish` with its own flags to decide whether to
+   * resume.
+   */
   storeAsOf: z.iso.datetime().optional(),
 });
 
@@ -74,7 +77,7 @@ export function parseRecord(text: string, host: string): HostRecord {
         zh: `${host}：${RECORD_FILE} 已损坏，或由更新版本的 etcd-ops 写入`,
       },
       remedy: {
-        en: 'Use the newer version, or remove the damaged file.',
+        en: 'Use the newer version of etcd-ops, or remove the file if it is damaged.',
         zh: '请使用更新的版本，或删除已损坏的文件。',
       },
     });
@@ -116,12 +119,15 @@ export function hasServed({ step }: HostRecord): boolean {
   return ['start-kubernetes', 'compare', 'await-backups', 'done'].includes(step);
 }
 
-/** Returns whether the record was updated within an hour. An interrupted rollback is resumed within the same limit. */
+/** Returns whether the record was updated within the last hour. An interrupted rollback has the same time limit for being resumed. */
 export function isRecent({ updatedAt = '' }: HostRecord, nowMs: number): boolean {
   return Math.abs(nowMs - Date.parse(updatedAt)) < 3_600_000;
 }
 
-/** Returns the flags with which a later call finds the same state to restore. An undo reads no backups. */
+/**
+ * Returns the flags with which a later run of `recover` selects the same state to restore. An undo reads no backups, so it does not get
+ * --store-as-of.
+ */
 export function stateFlags(record: HostRecord): string[] {
   const { wish, storeAsOf } = record;
   return storeAsOf === undefined || typedAction(record) === 'undo' ? wish : [...wish, '--store-as-of', storeAsOf];

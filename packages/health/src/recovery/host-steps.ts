@@ -36,9 +36,12 @@ const START = ['start-etcd', 'await-members', 'start-kubernetes'] as const;
 const OBSERVE = ['compare', 'await-backups'] as const;
 
 const ORDERS = {
-  /** Restores a state from the backups. That does not depend on the running etcd, so the slow steps come before the outage. */
+  /**
+   * The steps of `recover cluster`, which restores from the backups. The slow steps do not depend on the running etcd, so they come before
+   * etcd is stopped.
+   */
   cluster: ['build', 'prepare', 'restore-files', ...STOP, 'swap', ...START, ...OBSERVE],
-  /** The disks are read after the stop, because a running etcd may still write. */
+  /** The steps of `recover quorum`. The data directories are read only after etcd is stopped, because a running etcd may still write. */
   quorum: [...STOP, 'read-disks', 'build', 'prepare', 'swap', ...START, ...OBSERVE],
   undo: [...STOP, 'put-back', ...START],
 } as const satisfies Record<string, readonly StepName[]>;

@@ -45,8 +45,8 @@ export async function readHostRecovery(
 }
 
 /**
- * Returns what is really stopped, judged by the files with which a recovery disables services. Returns undefined if this user may not see
- * them, or if the record is from version 0.5, which does not list them.
+ * Returns which services are really stopped, by checking for the files with which a recovery disables services. Returns undefined if this
+ * user may not see those files, or if the record is from version 0.5, which does not list them.
  */
 function observeStopped({ stopFiles }: HostRecord): RecoveryFacts['stopped'] | undefined {
   if (stopFiles === undefined) return undefined;
@@ -60,7 +60,8 @@ function observeStopped({ stopFiles }: HostRecord): RecoveryFacts['stopped'] | u
 }
 
 /**
- * Attaches an unfinished recovery to the outage that it causes, whose advice then is to resume it. Otherwise adds it as its own problem.
+ * Adds an unfinished recovery to a list of problems. If the recovery causes an outage, it is attached to the outage problem, whose advice
+ * is then to resume the recovery. Otherwise it is added as a separate problem.
  */
 export function withRecovery(problems: readonly HealthProblem[], recovery: RecoveryFacts | undefined): HealthProblem[] {
   if (recovery === undefined) return [...problems];

@@ -9,7 +9,9 @@ import {
 import { parseObjectKey, type Origin } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/** The maximum length of a message in a report. Reports must stay small, because one response holds those of hundreds of clusters. */
+/**
+ * The maximum length of a message in a report. Reports must stay small, because one response may hold the reports of hundreds of clusters.
+ */
 export const MESSAGE_LENGTH_MAX = 400;
 /** The maximum number of open alarms that a report lists. Further alarms are only counted. */
 const ALARMS_MAX = 5;
@@ -35,8 +37,8 @@ export function reportFromStatus(
 type Optional<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
 
 /**
- * What the services have recorded of a cluster. `owner` is the watcher that captures its changes, and `durable` the position up to which
- * they are stored.
+ * The state that the services have recorded about a cluster. `owner` is the watcher service that captures the cluster's changes, and
+ * `durable` is the position up to which these changes are uploaded.
  */
 export interface ReportParts
   extends
@@ -47,7 +49,7 @@ export interface ReportParts
   last: Readonly<Record<string, LastDone>>;
 }
 
-/** Returns the report of a cluster, from which its health is judged. */
+/** Builds a cluster's report, from which its health is evaluated. */
 export function buildReport(parts: ReportParts): ClusterReport {
   const { cluster, labels, owner, durable, last, mirrors, deletions, schedules, failures } = parts;
   const proven = lastProof(last['verify'], last['full'], durable?.timeline);

@@ -7,15 +7,18 @@ import { kindOf, type HealthProblem } from '../problems/problem.ts';
 export interface StateOfCluster {
   state: ClusterState;
   since?: string | undefined;
-  /** A part and its total, depending on the problem: working members of all voters, keys left of the keys before, or bytes of the quota. */
+  /**
+   * Two numbers whose meaning depends on the problem: working members and all voters, remaining keys and previous keys, or used bytes and
+   * the quota.
+   */
   counts?: [number, number] | undefined;
   failure?: StandingFailure | undefined;
 }
 
 /**
- * Reduces a cluster's health problems to one state: the first of `CLUSTER_STATES` that a problem maps to, or else `fine`. Only problems
- * that the running services report count, and not those found by reading the repository. Programs wait for this state, and the repository
- * would still show an intended mass deletion as a problem for days.
+ * Reduces a cluster's health problems to one state: the first of `CLUSTER_STATES` that a problem maps to, or else `fine`. Only the problems
+ * that the running services report are used. Problems from reading the repository are ignored, because the repository shows even an
+ * intended mass deletion as a problem for days. Programs that wait for the state `fine` would be blocked that long.
  */
 export function clusterState(all: readonly HealthProblem[], report: ClusterReport, nowMs: number): StateOfCluster {
   const { repository, ...ofServices } = report;
@@ -25,7 +28,7 @@ export function clusterState(all: readonly HealthProblem[], report: ClusterRepor
     const cause = problems.find(({ id }) => kindOf(id).state === state);
     if (cause === undefined) continue;
     const { id } = cause;
-    // Older watchers do not report since when a quorum is lost.
+    // Older watchers do not report when the quorum was lost, so the time of their last poll is used.
     const seenAt = id === 'no-quorum' || id === 'quorum-unknown' ? report.capture?.etcd?.at : undefined;
     const failure = report.failures.find(({ of, code }) =>
       id === 'repository-gone' ? code === 'REPOSITORY_GONE' : of === failedTask(cause),

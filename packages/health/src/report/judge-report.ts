@@ -36,7 +36,8 @@ export function currentEtcd(capture: ClusterReport['capture'], nowMs: number): E
 
 /**
  * Returns the newest restorable state. The last scan of the store may be minutes old, so the upload position that the services recorded is
- * preferred. The scan is used if NATS has lost that position, or if a full snapshot or delta that it needs is missing from the store.
+ * preferred. The scan is used if NATS has lost that position, or if a full snapshot or delta that is needed to restore that position is
+ * missing from the store.
  */
 export function restorableState(report: ClusterReport): ClusterReport['durable'] {
   const { durable } = report;
@@ -115,9 +116,10 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
     const [copy] = report.destinations ?? [];
     return [{ id: 'repository-gone', since: goneSince, facts: copy === undefined ? {} : { destination: copy.name } }];
   }
-  // A failed delta is reported first, because changes are still uploaded while only full snapshots fail.
+  // If both deltas and full snapshots fail, report the delta failure. It is more serious, because changes are still uploaded as long as
+  // deltas work.
   const failure = failures.find(({ of }) => of === 'delta') ?? failures.find(({ of }) => of === 'full');
-  // Whether changes reach the store is judged by the services' own record.
+  // Use the services' own record of the upload position to decide whether changes reach the store.
   const storedMs = storedUntilMs(report, report.durable);
   if (storedMs === undefined && failure === undefined) {
     return repository?.restorable === undefined ? [{ id: 'first-backup', facts: {} }] : [];
@@ -177,7 +179,10 @@ function missesFull({ last, schedules: { full: schedule, timezone } }: ClusterRe
   return due !== undefined && nowMs - due > FULL_LATE_MS;
 }
 
-/** Reports failed tasks other than captures and backups. A failed restore is left out, because it changed neither cluster nor backups. */
+/**
+ * Reports failed tasks other than captures and backups. A failed restore is not reported, because it has changed neither the cluster nor
+ * the backups.
+ */
 function judgeOtherTasks({ failures }: ClusterReport): HealthProblem[] {
   const isOther = ({ of }: StandingFailure): boolean => !['capture', 'restore', ...BACKUP_KINDS].includes(of);
   return failures

@@ -38,7 +38,7 @@ function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { at, blocked } = report.last['gc'] ?? {};
   if (blocked !== undefined) {
     const limitMs = blocked.fulls >= BLOCKED.fulls ? BLOCKED.withFullsMs : BLOCKED.ms;
-    // The blocking job may have finished since the last garbage collection, so the time after that collection does not count.
+    // Measure the blocked time only up to the last garbage collection, because the blocking job may have finished since.
     if (msOf(at) - msOf(blocked.since) > limitMs) {
       return [{ id: 'retention-stands', since: blocked.since, facts: { reader: blocked.by } }];
     }
@@ -78,7 +78,10 @@ function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: 
   return Math.min(msOf(full.at), (tick && schedule.next(tick)) ?? Infinity);
 }
 
-/** Estimates when the first delta after `time` was stored, assuming steady writes since the last idle time. Infinity means none. */
+/**
+ * Estimates when the first delta after `time` was uploaded, assuming that etcd has had steady writes since it was last idle. Returns
+ * Infinity if there is no such delta.
+ */
 function firstDeltaAfter({ last, capture, schedules }: ClusterReport, time: string | undefined): number {
   const delta = last['delta'];
   if (!delta?.bytes || capture === undefined || msOf(delta.at) <= msOf(time)) return Infinity;
