@@ -328,7 +328,7 @@ describe.for(etcdReleases('3.4', '3.5'))('ensure before etcd %s', (release) => {
     truncateSync(database(dataDir), 0);
     const broken = await ensure(dataDir, ...nothing, '--yes');
     expect(broken.exitCode, broken.stderr).toBe(4);
-    expect(broken.stderr).toContain('nothing was touched');
+    expect(broken.stderr).toContain('Nothing was changed');
   });
 });
 

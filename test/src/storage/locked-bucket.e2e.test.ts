@@ -160,7 +160,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
 
   test('ensure --allow-new begins no new cluster', async () => {
     const args = ['ensure', '--allow-new', '--data-dir', scratch.file('lost'), ...place()];
-    const expected = { code: 'NO_BACKUP', exitCode: 6, says: /No new cluster is started/ };
+    const expected = { code: 'NO_BACKUP', exitCode: 6, says: /Refusing to start a new, empty cluster/ };
     expectChineseFailure(await runCli(args, { env: CHINESE }), expected);
     expect(await asDaemon.versions!.isHidden('prod/cluster.json')).toBe(true);
     expect(await asDaemon.versions!.isHidden('prod/never.json')).toBe(false);

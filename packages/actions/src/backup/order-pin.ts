@@ -3,7 +3,7 @@ import { callApi, pinAnswerSchema, type Bus, type LastDone, type PinAnswer } fro
 import { EtcdOpsError, isEtcdOpsError, type RetryOptions } from '@etcd-ops/core';
 import { isBusy, repeatWhileBusy } from './repeat-while-busy.ts';
 
-/** The time that a restorer has to create a tagged pin, for which it lists the repository and plans a restore. */
+/** The timeout for a restorer service to create a tagged pin. To create one, the restorer lists the repository and plans a restore. */
 export const TAGGED_PIN_MS = 60_000;
 /** Extra time to wait for the reply, so that the restorer's own timeout error arrives first. */
 const REPLY_MS = 2_000;
@@ -17,7 +17,8 @@ interface NewPin {
 type Waiting = Pick<RetryOptions, 'signal' | 'delayMs'>;
 
 /**
- * Requests a pin from the services. The request is retried after a timeout, and its tag identifies a pin that an earlier attempt created.
+ * Requests a pin from the services, and retries after a timeout. The request has a tag, so that a retry can recognise a pin that an earlier
+ * attempt has already created.
  */
 export async function orderPin(
   bus: Bus,
@@ -27,7 +28,7 @@ export async function orderPin(
   const request = { ...pin, tag: randomBytes(4).toString('hex') };
   let wasBusy = false;
   const shouldRetry = (error: unknown): boolean => {
-    // The name may be in use only because the attempt that timed out has just created the pin.
+    // After a timeout, a "name in use" error may be caused by the pin that the timed-out attempt has created.
     const mayBeOwnName = wasBusy && isEtcdOpsError(error, 'USAGE');
     wasBusy = isBusy(error);
     return wasBusy || mayBeOwnName;

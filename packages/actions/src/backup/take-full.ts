@@ -23,12 +23,14 @@ interface Waiting {
 }
 
 const PAUSE_MS = 500;
-/** How long to wait for the upload of the changes that precede the full snapshot. Changes that are not uploaded by then stay in etcd. */
+/**
+ * How long to wait for the upload of the changes that precede the full snapshot. Changes that are not uploaded by then are still in etcd.
+ */
 const STORED_MS_MAX = 30_000;
 
 /**
- * Requests a full snapshot from the services of a fleet. A snapshot that was already running does not count, because it may have begun
- * before the last writes.
+ * Requests a full snapshot from the services of a fleet. A snapshot that was already running is not accepted as the result, because it may
+ * be missing the latest writes.
  * @throws EtcdOpsError BUS_*, the error of the snapshot, CANCELLED.
  */
 export async function takeFull(
@@ -37,7 +39,8 @@ export async function takeFull(
   { progress, signal }: Waiting,
 ): Promise<LastDone['summary']> {
   const startedMs = performance.now();
-  // A request that timed out may still be carried out, and its snapshot would get no pin. A recovery does not wait for busy services.
+  // The request is not retried if it times out. The services may still carry it out, and the resulting snapshot would get no pin. A
+  // recovery does not wait for busy services.
   const order = (): Promise<SnapshotAnswer> => askForFull(bus, cluster);
   for (;;) {
     const { id, outcome } = await (isRecovery() ? order() : repeatWhileBusy(order, { signal }));
@@ -99,7 +102,10 @@ async function requireStore(bus: Bus, cluster: string): Promise<void> {
   if (outage !== undefined) throw asFailure(cluster, outage);
 }
 
-/** Requests a full snapshot from the services. A recovery marks its request as urgent, a field that services up to 0.7 reject. */
+/**
+ * Requests a full snapshot from the services. During a recovery, the request has a field that marks it as urgent. Services up to version
+ * 0.7 reject that field.
+ */
 export async function askForFull(bus: Bus, cluster: string): Promise<SnapshotAnswer> {
   try {
     if (isRecovery()) return await request(bus, { cluster, kind: 'full', urgent: true });

@@ -161,7 +161,7 @@ export class LocalReads implements Reads {
     if (now === undefined) {
       throw new EtcdOpsError('USAGE', {
         message: {
-          en: 'The plan needs `now`, a later point in time to compare with',
+          en: 'The request for a plan needs the field `now`, a later point in time to compare with',
           zh: '生成计划需要 `now`：一个用于比较的更晚的时间点',
         },
       });
@@ -190,7 +190,8 @@ export class LocalReads implements Reads {
     return await this.#moments.use(source, place.moment, async (moment) => {
       await using held = new AsyncDisposableStack();
       const backups: UndeleteBackups = {
-        // Keys that were edited during a deletion are read from later revisions than the one that the console shows.
+        // A key may have been edited while the deletion was in progress. Its last value is then read from a later revision than the one
+        // that the console shows.
         open: async ({ revision = moment.facts.revision, timeline = 0 }) =>
           revision === moment.facts.revision
             ? moment
@@ -201,7 +202,10 @@ export class LocalReads implements Reads {
     });
   }
 
-  /** Returns the selected keys with their values, for a console that reaches the running cluster but not the backups. */
+  /**
+   * Returns the selected keys with their values. It serves a console that can connect to the running cluster, but cannot read the backups
+   * itself.
+   */
   async keysToUndelete(place: MomentPlace, body: PlanRequest): Promise<SentKeys> {
     using memory = SERVICE_PLANS.begin();
     return await this.withBackups(place, body, async ({ backups }) =>
@@ -259,8 +263,8 @@ export class LocalReads implements Reads {
   }
 
   /**
-   * Runs `read` with the requested state open, and with the later state `since` if there is one. The later state is opened first, because
-   * the history in its database usually contains the earlier state.
+   * Runs `read` with the requested state open, and with the later state `since` if there is one. The later state is opened first. Its
+   * database usually still has the history of the earlier state, which saves a second restore.
    */
   async #withBoth<Result>(
     { cluster, moment }: MomentPlace,
@@ -279,7 +283,7 @@ export class LocalReads implements Reads {
   }
 }
 
-/** @throws EtcdOpsError USAGE for a file or the backups of another tool, in which the console does not search for deletions. */
+/** @throws EtcdOpsError USAGE if the source is a snapshot file or another tool's backups. The console cannot search those for deletions. */
 async function ownRepository(source: ClusterSource): Promise<BackupRepository> {
   const repository = await source.repository?.();
   if (repository !== undefined) return repository;

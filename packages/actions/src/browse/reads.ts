@@ -50,7 +50,7 @@ export interface Reads extends AsyncDisposable {
   /** Starts opening the state at a point in time, and returns the progress. Other reads wait until it is open. */
   open(place: MomentPlace): Promise<Opening>;
   tree(place: MomentPlace, query: TreeQuery): Promise<TreePage>;
-  /** Returns the result of `tree` as gzipped JSON. Only sources that already have that form implement it. */
+  /** Returns the result of `tree` as gzipped JSON. It is implemented only by sources that already have the result in gzipped form. */
   packedTree?(place: MomentPlace, query: TreeQuery): Promise<Buffer>;
   /** Returns the space used by kind, namespace or prefix. */
   usage(place: MomentPlace, query: UsageQuery): Promise<Usage>;
@@ -63,8 +63,8 @@ export interface Reads extends AsyncDisposable {
   continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined>;
   deleted(cluster: string, query: DeletedQuery): Promise<Deleted>;
   /**
-   * Plans an undelete without the running cluster, by comparing with the later point in time in `now`. For a fleet, the default is the
-   * newest backup.
+   * Plans an undelete without contacting the running cluster. The keys are compared with a later point in time instead, which is given in
+   * `now`. For a fleet, `now` defaults to the newest backup.
    */
   planAgainstBackup(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
   /** Keeps the backups that an undelete needs open while `use` runs. */

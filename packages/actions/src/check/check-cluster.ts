@@ -54,24 +54,27 @@ export interface CheckRequest {
   cluster: string;
   /** How to connect to the running cluster. If it is undefined, etcd is not checked. */
   etcd: ClusterSpec | undefined;
-  /** Whether etcd is skipped because no endpoints are known, and not because the user requested it. */
+  /** True if etcd is skipped because its endpoints are unknown. It is false if the user asked to skip etcd. */
   lacksEndpoints?: boolean;
   store: ObjectStore;
   storeSpec: StoreSpec;
   offsite?: OffsiteStore | undefined;
   identities: Identities | undefined;
-  /** Whether a small object may be written and removed. */
+  /** Whether the check may write and delete a small test object in the store. */
   probe: boolean;
   /** Whether to also test every store feature that backups rely on. */
   fullProbe?: boolean | undefined;
   /** Set to search the bucket's object versions for backups that another program has deleted or replaced. */
   changes: { sinceMs: number | undefined } | undefined;
-  /** Whether an open deletion alarm, as shown by its pin, fails the check. */
+  /** Whether the check fails if a deletion alarm is still active. An active alarm is recognised by its pin. */
   deletions: boolean;
   limits: AgeLimits;
-  /** Asks the services for their report, given the pins that the repository has. A report adds problems, and changes no finding. */
+  /**
+   * Requests the status report from the services. `pins` are the pins in the repository. The report can add health problems to the result,
+   * but does not change any finding.
+   */
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport | undefined>;
-  /** Returns the problems of this host. It is used if no services report. */
+  /** Returns the health problems of this host. It is called only if there is no report from the services. */
   findHostProblems?: (backups: BackupFacts | EtcdOpsError) => Promise<HealthProblem[]>;
   /** Returns why the daemon on this host is not backing up, if it is running but idle. */
   findIdleDaemon?: () => HealthProblem[] | undefined;
@@ -120,7 +123,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const isStoreCurrent = store.asOfMs === undefined;
   const compared =
     request.etcd && isStoreCurrent ? await compareChain(request.etcd, etcd?.cluster, backups) : undefined;
-  // Without a report from the services, their state is taken from the records that they have left in the store.
+  // If the services sent no report, their state is read from the records that they have written to the store.
   const needsStoredReport = services?.report === undefined && isStoreCurrent;
   const { writerHead, found = [] } = needsStoredReport
     ? await readRemoteFacts(store, cluster, stored.writers ?? [])
@@ -149,8 +152,8 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
 }
 
 /**
- * Returns whether a daemon once wrote to this repository, but none is active. Copies have no daemon records, and one-off backups have no
- * deltas.
+ * Returns whether a daemon once wrote to this repository, but no daemon is active now. It is false for an off-site copy, which has no
+ * daemon records, and for a repository of one-off backups, which has no deltas.
  */
 function isUnattendedRepository({ timelines }: Inventory, entries: readonly WriterEntry[]): boolean {
   const writing = entries.filter(({ record }) => record.state === 'writes');
@@ -171,7 +174,8 @@ async function checkCopies(request: CheckRequest, { backups, inventory }: Checke
   // A past state of the primary store cannot be compared with the current off-site copy.
   if (store.asOfMs !== undefined) return [];
   const context = { cluster, first: inventory && { store, inventory }, identities, nowMs: Date.now(), signal };
-  // A copy also lists the copy destinations of its source. It is recognised by having no daemon records.
+  // An off-site copy inherits the list of copy destinations from the primary store. Only the primary store has daemon records, which is how
+  // the two are distinguished.
   const isSource = inventory?.writers !== undefined && !(backups instanceof EtcdOpsError);
   return [
     ...(offsite === undefined ? [] : [await checkOffsite(offsite, context)]),

@@ -9,7 +9,7 @@ export type CheckLevel = (typeof CHECK_LEVELS)[number];
 /** The result of one check. */
 export interface CheckFinding {
   level: CheckLevel;
-  /** `<area>.<thing>`, which stays the same in later versions. */
+  /** The id in the form `<area>.<thing>`. Ids do not change between releases. */
   id: string;
   /** The name of the checked item. */
   what: LocalizedText;
@@ -23,7 +23,7 @@ export interface CheckFinding {
   answer?: 'yes' | 'no' | 'unknown';
 }
 
-/** A name that is a plain string is the same in every language. */
+/** The basic fields of a finding. `what` may be a plain string if it is the same in every language. */
 type Found = Pick<CheckFinding, 'id' | 'why'> & { what: LocalizedText | string };
 type Trouble = Found & Required<Pick<CheckFinding, 'remedy' | 'code'>>;
 

@@ -21,7 +21,7 @@ import { judgeBackups } from './judge-backups.ts';
 /** The off-site store that is configured on this machine. */
 export interface OffsiteStore extends Pick<DestinationSpec, 'name' | 'periodMs'> {
   open: () => Promise<OpenedStore>;
-  /** Set on a workstation, which gets the address of the store, but need not have credentials for it. */
+  /** True on a workstation, which knows the address of the off-site store but may have no credentials for it. */
   mayLackAccess?: boolean | undefined;
 }
 
@@ -38,7 +38,8 @@ const ABOUT = { id: 'offsite.copy', what: { en: 'off-site copy', zh: '异地副�
 
 /**
  * Checks that the off-site store is readable and undamaged, and has all backups that should have been copied by now. It writes nothing to
- * that store. A fault is only a warning, because the primary store still has the backups, so it changes the exit code only with --strict.
+ * that store. A fault is only a warning, because the primary store still has the backups. The warning changes the exit code only with
+ * --strict.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function checkOffsite(offsite: OffsiteStore, context: OffsiteContext): Promise<CheckFinding> {
@@ -62,14 +63,17 @@ export async function checkOffsite(offsite: OffsiteStore, context: OffsiteContex
   return warn({ ...ABOUT, ...(code === 'STORE_EXISTS' ? findingOfFailure(found) : { why, remedy, code }) });
 }
 
-/** Lists the copy destinations that are recorded in the primary store but were not tested. Addresses read from a store are not trusted. */
+/**
+ * Lists the copy destinations that are recorded in the primary store but were not tested. The check does not connect to them, because an
+ * address that was read from a store is not trusted.
+ */
 export function untestedDestinations({ record }: BackupFacts, tested: OffsiteStore | undefined): CheckFinding[] {
   const recorded = typeof record === 'object' ? parseRecordedSpec(record.spec)?.destinations : undefined;
   return (recorded ?? [])
     .filter(({ name }) => name !== tested?.name)
     .map(({ name }) => {
       const why = {
-        en: `${name} was not tested, because this machine is not set up to read it; run check with its --bucket`,
+        en: `${name} was not tested, because this machine is not set up to read it; to test it, run check with the --bucket of that store`,
         zh: `本机未设置对 ${name} 的访问，因此未检查；请用它的 --bucket 运行 check`,
       };
       return skip({ ...ABOUT, why });
@@ -92,7 +96,7 @@ async function judgeCopy(
     en: `${store.description}: ${en}`,
     zh: `${store.description}：${zh}`,
   });
-  // A copy has gaps until it is complete. If it never completes, it becomes overdue.
+  // Gaps are ignored while the copy is still in progress. A copy that never completes is reported as overdue instead.
   const settled = isCopyComplete(inventory) ? facts : { ...facts, later: undefined, gaps: [] };
   const damage = findDamage(settled, nowMs);
   if (damage !== undefined) return warn({ ...ABOUT, why: at(damage.why), remedy: repair(name), code: damage.code! });
@@ -122,7 +126,7 @@ async function judgeCopy(
 
 /** Runs the same checks of the stored objects as for the primary store. */
 function findDamage(facts: BackupFacts, nowMs: number): CheckFinding | undefined {
-  // Without a usable full snapshot, the checks would report only that there is no backup.
+  // Look for damaged objects directly if there is no usable full snapshot. The usual checks would then report only that there is no backup.
   const [object] = facts.newestFull === undefined ? facts.damaged : [];
   if (object !== undefined) {
     const why = { en: `${object.key} is damaged: ${object.reason}`, zh: `${object.key} 已损坏：${object.reason}` };
@@ -135,7 +139,10 @@ function findDamage(facts: BackupFacts, nowMs: number): CheckFinding | undefined
   );
 }
 
-/** A copy writes its receipt last, so a newer backup belongs to a copy that is still running or was interrupted. */
+/**
+ * Returns whether the last copy run finished. A run writes its receipt last, so a backup that is newer than the receipt means that a run is
+ * still in progress or was interrupted.
+ */
 function isCopyComplete({ timelines, receivedAtMs }: Inventory): boolean {
   return timelines.every(({ fulls, deltas }) =>
     [...fulls, ...deltas].every(({ modifiedAtMs }) => modifiedAtMs <= (receivedAtMs ?? 0)),

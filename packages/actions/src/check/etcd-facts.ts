@@ -44,14 +44,17 @@ export async function readEtcdFacts(
   return { cluster: assessCluster(seen), rights, clocks, namespaced: namespaced.flat() };
 }
 
-/** Reports an endpoint that serves only a namespace of the keys. Other errors are ignored, because other checks report them. */
+/**
+ * Detects an endpoint that serves only the keys under one prefix, such as a gRPC proxy with a namespace. Other errors are ignored here,
+ * because other checks report them.
+ */
 async function findNamespace(endpoint: string, access: EtcdAccess, signal: AbortSignal): Promise<EndpointFacts[]> {
   using member = new EtcdMember(endpoint, access);
   const failure = await orError(async () => await member.requireWholeKeySpace({ signal }));
   return isEtcdOpsError(failure, 'ETCD_NAMESPACED') ? [{ endpoint, failure }] : [];
 }
 
-/** Builds the facts for a cluster that was never contacted, because the TLS files cannot be read. */
+/** Builds the check result for a cluster that could not be contacted because the TLS files cannot be read. */
 function unusable({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFacts {
   return {
     atMs: Date.now(),
@@ -67,7 +70,7 @@ function unusable({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFact
 
 /**
  * Returns how far a member's clock is ahead of this host's. etcd's API does not report the time, but each HTTP response has a `Date` header
- * in whole seconds. Returns undefined on any error, because this request serves no other purpose.
+ * in whole seconds. Returns undefined on any error, because only the clock check depends on this request.
  */
 async function measureClockSkew(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<number | undefined> {
   try {

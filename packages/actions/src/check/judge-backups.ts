@@ -13,7 +13,7 @@ import {
 } from '@etcd-ops/health';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
-/** The findings about backups by their id, in the order of the report. */
+/** The subjects that `check` reports about the backups, by finding id, in the order of the report. */
 const SUBJECTS = {
   'backup.full': { en: 'newest full snapshot', zh: '最新的全量备份' },
   'backup.end': { en: 'newest change', zh: '最新的变更' },
@@ -77,7 +77,7 @@ export function judgeBackups(facts: BackupFacts, context: RepositoryContext): Ch
   });
 }
 
-/** The result of one check, with the level that it has unless a problem overrides it. */
+/** The result of one check, with its default level. A health problem can override that level. */
 interface Observation {
   level: typeof ok;
   why: LocalizedText;

@@ -16,7 +16,7 @@ interface BehaviourTexts {
   what: LocalizedText;
   /** Describes what breaks if a store does not support this behaviour. */
   breaks: LocalizedText;
-  /** The advice for an optional behaviour. A store without such a behaviour gets only a warning. */
+  /** The advice to show if an optional behaviour is missing. A missing optional behaviour causes a warning instead of a failure. */
   advice?: LocalizedText;
 }
 
@@ -26,7 +26,7 @@ const OTHER_STORE = {
 };
 
 export const WITHOUT_CONDITIONS = {
-  en: 'Standbys are safe, because their election does not need conditional writes. Run init on one host at a time, and do not start a second daemon without --standby.',
+  en: 'Standby daemons are safe to use with this store, because their election does not need conditional writes. Run init on one host at a time, and do not start a second daemon without --standby.',
   zh: '备用守护进程是安全的，因为选举不依赖条件写入。请逐台主机运行 init，并且不要启动不带 --standby 的第二个守护进程。',
 };
 
@@ -111,7 +111,7 @@ const ANSWERS: Record<BehaviourResult['answer'], LocalizedText> = {
   unknown: { en: 'unknown', zh: '未知' },
 };
 
-/** Returns a finding for each behaviour, and one more if objects of the probe are left. */
+/** Returns a finding for each tested behaviour, and one more if some test objects could not be deleted. */
 export function judgeBehaviours({ prefix, results, isClean }: BehaviourFacts): CheckFinding[] {
   const leftovers = skip({
     id: 'store.probe.cleanup',

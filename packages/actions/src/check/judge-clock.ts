@@ -5,7 +5,7 @@ import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 /** The clock difference that is tolerated, because servers report whole seconds and a response takes time. */
 const UNREMARKABLE_MS = 3_000;
 
-/** Compares the clock of another machine with ours. */
+/** Compares the clock of another machine with the clock of this host. */
 export function judgeClock(given: {
   id: string;
   what: LocalizedText | string;

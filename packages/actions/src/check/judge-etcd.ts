@@ -18,13 +18,13 @@ import { judgeClock } from './judge-clock.ts';
 export interface EtcdFacts {
   cluster: Assessment;
   rights: MissingRight[] | EtcdOpsError;
-  /** How far the clock of each endpoint that answers is ahead of ours; undefined when unknown. */
+  /** How far each responding endpoint's clock is ahead of this host's clock. `aheadMs` is undefined if the difference is unknown. */
   clocks: { endpoint: string; aheadMs: number | undefined }[];
-  /** Endpoints that show only a part of the keys. */
+  /** Endpoints that serve only a part of the keyspace. */
   namespaced?: EndpointFacts[];
 }
 
-/** Backups are impossible without these calls. */
+/** The etcd API calls that backups require. */
 const NEEDED_CALLS = ['Range', 'Watch', 'Snapshot'];
 const OLDEST_VERSION = [3, 4];
 
@@ -69,7 +69,8 @@ function judgeEndpoint({ endpoint, status, failure }: EndpointFacts, isReached: 
     };
     return ok({ ...about, why });
   }
-  // Backups continue over the other endpoints. But an endpoint with a permanent error is a misconfiguration that causes an outage later.
+  // A temporary error is only a warning if another endpoint responds, because backups continue through that endpoint. A permanent error
+  // fails the check, because it is a misconfiguration that would cause an outage later.
   return (isReached && failure!.retriable ? warn : fail)({ ...about, ...findingOfFailure(failure!) });
 }
 
@@ -119,7 +120,7 @@ function judgeVersions({ facts, members }: Assessment): CheckFinding {
       en: `the members run different versions: ${versions.join(', ')}`,
       zh: `各成员版本不同：${versions.join('、')}`,
     },
-    remedy: { en: 'Complete the running upgrade.', zh: '请完成正在进行的升级。' },
+    remedy: { en: 'Finish upgrading etcd, so that all members run the same version.', zh: '请完成正在进行的升级。' },
     code: 'ETCD_FAILED',
   });
 }
@@ -129,7 +130,7 @@ function isOlder(version: string): boolean {
   return major < OLDEST_VERSION[0]! || (major === OLDEST_VERSION[0] && minor < OLDEST_VERSION[1]!);
 }
 
-/** Fails for a member without a leader, and warns of one that lags. `listed` says whether the member list could be read. */
+/** Fails the check if a member has no leader, and warns if a member lags behind. */
 function judgeLag(cluster: Assessment): CheckFinding {
   const about = { id: 'etcd.lag', what: { en: 'followers', zh: 'follower' } };
   const { members, listed } = cluster;
@@ -148,7 +149,7 @@ function judgeLag(cluster: Assessment): CheckFinding {
       zh: `${late.endpoint} 的数据未跟上，还有 ${late.lag} 条日志待应用`,
     },
     remedy: {
-      en: "Check that member's disk and load. Until it catches up, snapshots are taken from other members.",
+      en: 'Check the disk and the load of the lagging member. Until it catches up, snapshots are taken from other members.',
       zh: '请检查其磁盘和负载；在此期间快照取自其他成员。',
     },
     code: 'ETCD_FAILED',

@@ -12,12 +12,12 @@ export interface ProbeFacts {
   list?: boolean | EtcdOpsError;
   /** Whether a second conditional put was refused and changed nothing. */
   conditional?: boolean | EtcdOpsError;
-  /** The result of a multipart upload, as for `read`. */
+  /** The result of reading back a multipart upload, with the same values as `read`. */
   multipart?: 'same' | 'other' | EtcdOpsError;
   remove?: true | EtcdOpsError;
   /** Whether the test object could not be deleted because it is locked. */
   isLocked?: boolean;
-  /** The clock skew is derived from the modification time of the probe object. */
+  /** How far the store's clock is ahead of this host's, estimated from the modification time of the test object. */
   clockAheadMs?: number;
 }
 
@@ -27,7 +27,8 @@ export interface StoreFacts {
   prefix: string;
   list: true | EtcdOpsError;
   /**
-   * The probe's results. It is undefined if no probe was requested, and `locked-today` if a test object of the last day is still locked.
+   * The probe's results. It is undefined if no probe was requested. It is `locked-today` if the probe was skipped because a test object
+   * from the past 24 hours is still locked.
    */
   probe?: ProbeFacts | 'locked-today' | undefined;
   behaviours?: BehaviourFacts | undefined;
@@ -127,7 +128,7 @@ function judgeRead(read: NonNullable<ProbeFacts['read']>): CheckFinding {
     ...about,
     why: { en: 'the data read back differs from the data written', zh: '读出的内容与写入的不同' },
     remedy: {
-      en: 'Do not use this store for backups: something between it and this host changes the data.',
+      en: 'Do not use this store for backups: something between the store and this host changes the data.',
       zh: '请勿用该存储保存备份：它与本机之间有环节改动了数据。',
     },
     code: 'STORE_UNSAFE',
@@ -338,7 +339,10 @@ function judgeLock({
   });
 }
 
-/** Lists lifecycle rules that delete or move objects of the repository: rules for a part of it, or for a prefix that contains it. */
+/**
+ * Lists the lifecycle rules that delete or move objects of the repository. A rule applies if its prefix is inside the repository, or
+ * contains the repository.
+ */
 function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckFinding[] {
   const about = { id: 'store.lifecycle', what: { en: 'lifecycle rules', zh: '生命周期规则' } };
   const meeting = rules.filter((rule) => prefix.startsWith(rule.prefix) || rule.prefix.startsWith(prefix));
@@ -371,7 +375,7 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
           zh: `规则 ${JSON.stringify(rule.id)} 会在 ${moves.zh}把对象转为 ${rule.storageClass ?? '其他存储类型'}：归档的对象无法立即读取`,
         },
         remedy: {
-          en: 'Use only storage classes with immediate access, or test a restore from this storage class.',
+          en: 'Use only storage classes with immediate access, or test that a restore from this storage class works.',
           zh: '请只使用可立即读取的存储类型，或测试从该类型恢复。',
         },
         code: 'STORE_UNSAFE',

@@ -27,7 +27,8 @@ export async function listOldProbes(store: ObjectStore, cluster: string, signal:
 
 /**
  * Deletes the test objects that earlier checks have left, and stops at the first deletion that the store refuses.
- * @returns true if a probe of the last day is still locked, as on Azure. The caller then writes no new one, because they would pile up.
+ * @returns true if a test object from the past 24 hours is still locked, as happens on Azure. The caller then writes no new test object,
+ * because locked objects would pile up.
  */
 export async function removeOldProbes(store: ObjectStore, probes: readonly ObjectInfo[]): Promise<boolean> {
   const keys = probes.map(({ key }) => key);

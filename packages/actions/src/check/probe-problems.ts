@@ -25,8 +25,8 @@ const CAUSES: Readonly<Record<string, readonly ProblemId[]>> = {
 };
 
 /**
- * Turns the warnings and failures of `etcd-ops check` (findings) into generic health problems. A finding is skipped if one of `problems`
- * already explains it, as `no-quorum` explains a failed `etcd.quorum`. So a new check needs no kind of problem of its own.
+ * Converts the warnings and failures of `etcd-ops check` (findings) into generic health problems, so that a new check does not need its own
+ * problem id. A finding is skipped if one of `problems` already explains it. For example, `no-quorum` explains a failed `etcd.quorum`.
  */
 export function probeProblems(findings: readonly CheckFinding[], problems: readonly HealthProblem[]): HealthProblem[] {
   return findings.flatMap((finding): HealthProblem[] => {
@@ -42,8 +42,8 @@ export function probeProblems(findings: readonly CheckFinding[], problems: reado
 }
 
 /**
- * Returns whether a finding only warns that no test restore has passed. That is not a health problem, because the first one may be due only
- * in a day.
+ * Returns whether a finding only warns that no test restore has passed yet. Such a finding is not a health problem, because the first test
+ * restore may not be due for another day.
  */
 export function isOnlyHint({ id, level }: CheckFinding): boolean {
   return id === 'backup.proof' && level === 'warn';

@@ -41,8 +41,8 @@ export async function readStoreFacts(
   const old = await orError(async () => await listOldProbes(store, cluster, signal));
   if (!Array.isArray(old)) return { ...facts, list: old };
   const hasLockedProbe = probe && (await removeOldProbes(store, old)) && options.fullProbe !== true;
-  // In a bucket, the test objects get their own prefix, which is cheap to list. On a local disk, that would leave an empty directory
-  // behind.
+  // In a bucket, the test objects get their own key prefix, which is cheap to list. A local store gets no such prefix, because an empty
+  // directory would be left behind.
   const key = probePrefix(cluster) + randomBytes(8).toString('hex') + (spec.provider === 'Local' ? '' : '/object');
   const probed = probe && !hasLockedProbe ? await tryObject(store, key) : undefined;
   if (options.multipart === true && probed?.write === true && spec.provider !== 'Local') {
@@ -94,13 +94,14 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
     probe.read = await orError(async () => ((await readsBack(store, key, body)) ? 'same' : 'other'));
     probe.conditional = await orError(async () => {
       const outcome = await store.put(key, randomBytes(64), { ifAbsent: true });
-      // An adapter may first check whether the object exists, so only a new key shows whether the store itself supports the condition.
+      // Test the conditional put with a new key. For an existing key, the store adapter may refuse the put after its own existence check,
+      // without showing whether the store supports the condition.
       await store.put(neighbour, body, { ifAbsent: true });
       written.push(neighbour);
       return outcome === 'exists' && (await store.get(key)).equals(body) && store.capabilities.conditionalPut;
     });
     probe.list = await orError(async () => {
-      // Long listings are read page by page, and in ranges that start between two keys, so both ways are tested.
+      // Test both ways in which long listings are read: page by page, and in ranges that start between two keys.
       const found = [
         ...(await findListed(store, written, { pageKeysMax: 1 })),
         ...(await findListed(store, written, { after: key.slice(0, -1) })),
@@ -174,7 +175,10 @@ function clockSkewMs(modifiedAtMs: number, startedMs: number, endedMs: number): 
   return modifiedAtMs + 1000 < startedMs ? modifiedAtMs + 1000 - startedMs : 0;
 }
 
-/** Returns the free bytes, minus the reserve, of the file system that holds the folder or will hold it. */
+/**
+ * Returns the free bytes of the file system that holds the directory, minus the reserved disk space. The directory does not have to exist
+ * yet.
+ */
 async function readFreeBytes(directory: string): Promise<number | undefined> {
   for (let path = directory; ; path = dirname(path)) {
     try {

@@ -4,7 +4,7 @@ import { judgeStore } from './judge-store.ts';
 import { readStoreFacts, type InspectOptions } from './store-facts.ts';
 
 /**
- * Writes, reads and removes a small object, as `check` does, and then a multipart upload. Returns the warnings, each with its remedy.
+ * Writes, reads and deletes a small object, as `check` does, and then tests a multipart upload. Returns the warnings, each with its remedy.
  * @throws EtcdOpsError with the code of the first probe that fails.
  */
 export async function requireWritableStore(

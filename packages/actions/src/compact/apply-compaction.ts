@@ -9,7 +9,7 @@ interface ApplyContext extends Pick<
 > {
   /** The directory below which the database is built. */
   scratchRoot: string | undefined;
-  /** When the work began, by `performance.now()`. */
+  /** The start time of the compaction, from `performance.now()`. */
   startedMs: number;
 }
 
@@ -42,7 +42,10 @@ export async function applyCompaction(
   };
 }
 
-/** Throws NOTHING_TO_DO if the newest full snapshot is already compacted that far, because the result would have the same rows. */
+/**
+ * Throws NOTHING_TO_DO if the newest full snapshot is already compacted at the requested revision. The new snapshot would have the same
+ * rows.
+ */
 function requireWork({ full, deltas, revision, cluster }: RestorePlan, compactAt: number): void {
   if (deltas.length > 0 || full.revision !== revision || full.manifest.compactRevision < compactAt) return;
   throw new EtcdOpsError('NOTHING_TO_DO', {

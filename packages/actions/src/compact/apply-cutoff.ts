@@ -22,7 +22,10 @@ import {
 } from '@etcd-ops/core';
 import { storeCompacted, type StoreCompactedOptions } from './store-compacted.ts';
 
-/** The maximum number of rounds. During each round, a running daemon may upload another full snapshot that contains old history. */
+/**
+ * The maximum number of attempts to erase the old history. More than one may be needed, because a running daemon can upload another full
+ * snapshot with old history during an attempt.
+ */
 const ROUNDS_MAX = 3;
 
 type CutoffContext = Omit<CollectionOptions, 'graceMs'> &
@@ -33,7 +36,8 @@ type CutoffContext = Omit<CollectionOptions, 'graceMs'> &
 
 /**
  * Erases all backup data from before a cutoff (see plan-cutoff.ts in core). Nothing is deleted until every replacement is uploaded and read
- * back. There is no grace period, because a daemon would cancel deletion marks that its own retention policy does not call for.
+ * back. Objects are deleted at once, instead of being marked for later deletion. A daemon would remove those marks, because its own
+ * retention policy keeps the objects.
  * @throws EtcdOpsError of `storeCompacted`, `mergeDeltas` and `applyCollection`; REMOVAL_INCOMPLETE.
  */
 export async function applyCutoff(
@@ -44,14 +48,15 @@ export async function applyCutoff(
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const collection = await planCutoff(cutoff, context);
     const { inventory, rebuild, trim } = collection;
-    // The newest state must stay restorable, and the deletion must not hide a diverged history in the deltas around the cutoff.
+    // Check two things before deleting. The newest state must be restorable. The deltas around the cutoff must not have diverged histories,
+    // which the deletion would hide.
     await planRestoreFrom(store, inventory, { kind: 'latest' }, { identities, signal });
     await requireAgreement(cutoff, inventory, context);
     if (rebuild.length + trim.length === 0) {
       await keepHostFiles(collection, context);
       const report = await applyCollection(collection, { ...context, graceMs: 0 });
-      // Test restore results and recorded hashes contain no keys or values. If they cannot be deleted, the next garbage collection may do
-      // it.
+      // Try to delete the test restore results and recorded hashes too. A failure is ignored, because they contain no keys or values, and
+      // the next garbage collection can delete them.
       await orError(
         async () => await removeObsoleteEvidence(store, await readInventory(store, cluster, { signal }), { signal }),
       );
@@ -85,7 +90,10 @@ export async function applyCutoff(
   });
 }
 
-/** Copies each host's newest files from a full snapshot that will be deleted to the next one that is kept, because the host may be down. */
+/**
+ * Preserves each host's newest backed-up files. If they belong to a full snapshot that will be deleted, they are copied to the next full
+ * snapshot that is kept. The host may be down, and unable to upload them again.
+ */
 async function keepHostFiles({ inventory, plan }: CutoffCollection, { store }: CutoffContext): Promise<void> {
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const removed = new Set(plan.remove.flatMap(({ keys }) => keys));
@@ -117,7 +125,10 @@ async function requireAgreement(
       en: `${diverged.keys.join(' and ')} have diverged histories, so nothing was removed`,
       zh: `${diverged.keys.join(' 与 ')} 不一致，因此没有删除任何内容`,
     },
-    remedy: { en: 'Choose a point in time after both of these deltas.', zh: '请指定这两个增量备份之后的时间点。' },
+    remedy: {
+      en: 'Choose a point in time that is later than both of these deltas.',
+      zh: '请指定这两个增量备份之后的时间点。',
+    },
   });
 }
 

@@ -27,7 +27,7 @@ export interface BuildOptions {
   /** The revision to compact at. This revision and all later ones stay restorable. */
   compactAt: number;
   identities: Identities | undefined;
-  /** An empty temporary directory for this call only. */
+  /** An empty temporary directory that no other build uses. */
   scratch: string;
   signal: AbortSignal;
   onProgress: (phase: string, bytesDone: number, bytesTotal: number) => void;
@@ -57,8 +57,8 @@ export async function buildCompacted(options: BuildOptions): Promise<BuiltStore>
 }
 
 /**
- * Builds the database of an interim full snapshot, which only shortens a long chain. The restore itself compacts, so no second copy is
- * written to disk.
+ * Builds the database of an interim full snapshot, whose only purpose is to shorten a long backup chain. The database is compacted during
+ * the restore, so no second copy is written to disk.
  * @throws EtcdOpsError of restore; BOLT_DAMAGED.
  */
 export async function buildInterim(options: BuildOptions): Promise<Omit<BuiltStore, 'report'>> {
@@ -93,7 +93,10 @@ async function restoreInScratch(
   return { ...report, path: join(dataDir, 'member', 'snap', 'db') };
 }
 
-/** With `isLayered`, the restore does not copy a local full snapshot. Pages that are missing from its database are read from `lower`. */
+/**
+ * Restores and compacts the database. With `isLayered`, a local full snapshot is not copied. The restored database then has only some of
+ * its pages, and the others are read from the snapshot file (`lower`).
+ */
 async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltStore> {
   const { compactAt, scratch, signal, onProgress } = options;
   const path = join(scratch, 'compacted.db');
@@ -103,8 +106,8 @@ async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltSt
   const report = await compactStore(restored, path, { revision: compactAt, lower, signal, onProgress });
   const { revision } = report;
   const range = { revision, compactRevision: compactAt, signal };
-  // A database that is compacted at its newest revision holds exactly the rows that HashKV covers. In that case, the copy and the integrity
-  // check compute the two hashes as they go, which saves two more reads.
+  // A database that is compacted at its newest revision holds exactly the rows that HashKV covers. In that case, the source's hash is
+  // computed while copying, and the new file's hash during the integrity check. This saves reading both files again.
   const isAtHead = compactAt === revision;
   const expected = isAtHead ? report.hash : await computeHash(restored, range, lower);
   using file = BoltFile.open(path);

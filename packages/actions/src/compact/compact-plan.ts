@@ -46,8 +46,8 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
     .map((found) => ({ ...found, fulls: found.fulls.filter(({ manifest }) => manifest.compactRevision <= compactAt) }));
   const holding: Inventory = { ...inventory, timelines };
   if (timelines.every(({ fulls }) => fulls.length === 0)) throw noHistory(compactAt, newest);
-  // Without the omitted full snapshots, the chain may end at a gap before the newest revision. The check below then reports that there is
-  // too little history.
+  // Full snapshots with too little history were omitted, so the remaining chain may end at a gap before the newest revision. `allowOlder`
+  // accepts that here, and the check below reports it as too little history.
   const plan = await planRestoreFrom(store, holding, { kind: 'latest' }, { signal, allowOlder: true });
   if (plan.revision !== newest.revision || plan.full.manifest.compactRevision > compactAt) {
     throw noHistory(compactAt, newest);
@@ -86,8 +86,8 @@ async function resolveCompactRevision(
 }
 
 /**
- * Returns the first revision of the longest chain that leads to the newest revision. It is used to keep all history if the backups do not
- * reach back far enough, or have a gap.
+ * Returns the first revision of the longest chain that leads to the newest revision. If the backups have less history than requested, or
+ * have a gap, the history is kept from this revision on.
  */
 function wholeHistory(inventory: Inventory, { timeline, revision }: { timeline: number; revision: number }): number {
   const leading = inventory.timelines
@@ -116,7 +116,7 @@ function noHistory(compactAt: number, { revision, timeline }: RestorePlan): Etcd
       zh: `时间线 ${timeline} 中没有既包含自 revision ${compactAt} 起的历史、又能到达 ${revision} 的全量备份`,
     },
     remedy: {
-      en: 'Keep less history. `list` shows the full snapshots and the revision at which each was compacted.',
+      en: 'Choose a shorter history to keep. `list` shows the full snapshots and the revision at which each was compacted.',
       zh: '请少保留一些历史；`list` 会列出各全量备份及其压缩位置。',
     },
   });

@@ -12,18 +12,21 @@ import {
 import type { ListedBackups } from '../moment/listed-backups.ts';
 import { resolveMoment } from '../moment/resolve-moment.ts';
 
-/** Revisions that a new watcher receives within this time after its first revision count as changes that it caught up on. */
+/**
+ * How long a new watcher is assumed to be catching up. Revisions that it receives within this time of its first revision may have been
+ * written before it started.
+ */
 const CATCH_UP_MS = 30_000;
 
 export interface ResolvedCutoff extends Cutoff {
-  /** The last revision that may also predate the requested time, although its timestamp is later. */
+  /** Revisions up to this one may have been written before the requested time, although their timestamps are later. */
   uncertainTo?: number;
   warnings: readonly Warning[];
 }
 
 /**
- * Finds the oldest state to keep when older backups are erased. It is the state that a restore to the same point in time would give. Unlike
- * for a restore, that point may lie in a gap or before all backups.
+ * Finds the oldest state to keep when older backups are erased. That state is the one that a restore to the cutoff time would produce.
+ * Unlike a restore target, the cutoff may lie in a gap or before all backups.
  * @throws EtcdOpsError as `resolveMoment` for a point after the backups; USAGE for a revision that several timelines have.
  */
 export async function resolveCutoff(
@@ -66,14 +69,17 @@ function findFallback(inventory: Inventory, target: RestoreTarget): Cutoff | und
       en: `Several timelines have reached revision ${revision}`,
       zh: `有多条时间线到达过 revision ${revision}`,
     },
-    remedy: { en: `Write ${choices.join(' or ')}.`, zh: `请写 ${choices.join(' 或 ')}。` },
+    remedy: {
+      en: `Specify the timeline too, by writing ${choices.join(' or ')}.`,
+      zh: `请写 ${choices.join(' 或 ')}。`,
+    },
   });
 }
 
 /**
- * Returns the last revision that a watcher caught up on after a pause in the capture, if such a pause (a new epoch) follows `revision`.
- * Changes made during a pause are stamped with the time of the catch-up, so they may be older than they seem. A merged delta does not show
- * the pauses inside it.
+ * Checks whether the capture paused right after `revision`, which shows as a new epoch. If so, returns the last revision that the watcher
+ * received while catching up. Changes made during a pause get the time of the catch-up, so they may be older than their timestamps. Pauses
+ * inside a merged delta cannot be detected.
  */
 async function endOfCatchUp(
   { store, inventory, identities }: ListedBackups,

@@ -7,7 +7,10 @@ export interface StoreCompactedOptions extends BuildOptions {
   packing: Packing;
   /** Whether the full snapshot only serves to shorten a chain. See `interim` in the manifest. */
   isInterim?: boolean;
-  /** A time at which the cluster already had this state, if that may be earlier than the source backups show. */
+  /**
+   * A time at which the cluster is known to have had this state. It is given if it may be earlier than the timestamps in the source
+   * backups.
+   */
   reachedByMs?: number | undefined;
 }
 
@@ -55,7 +58,7 @@ function refusePlainCopy({ full, deltas, cluster }: RestorePlan, { recipients }:
       zh: `${cluster} 的最新备份已加密给 ${to}，而新的全量备份将不加密`,
     },
     remedy: {
-      en: 'Give the same recipients as for backups, with --encryption-recipients or --encryption-recipients-file.',
+      en: 'Give the same encryption recipients that the backups use, with --encryption-recipients or --encryption-recipients-file.',
       zh: '请像备份时一样指定接收者：--encryption-recipients 或 --encryption-recipients-file。',
     },
   });

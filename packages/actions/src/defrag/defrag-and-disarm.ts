@@ -5,8 +5,8 @@ import { NOSPACE_RECLAIM_BYTES_MIN } from './defrag-plan.ts';
 import { defragCluster, type DefragOptions, type DefragReport } from './defrag.ts';
 
 /**
- * Defragments a cluster, and disarms its NOSPACE alarm if all members are below their quota again. The space may come from this run, from
- * an earlier one that was interrupted, or from an increased quota.
+ * Defragments a cluster, and disarms its NOSPACE alarm if all members are below their quota again. It does not matter whether this run
+ * freed the space, an interrupted earlier run did, or the quota was increased.
  * @throws EtcdOpsError as `defragCluster`.
  */
 export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptions): Promise<DefragReport> {
@@ -16,8 +16,8 @@ export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptio
     report = await defragCluster(cluster, options);
   } catch (error) {
     if (!isEtcdOpsError(error, 'DEFRAG_REFUSED')) throw error;
-    // The run was refused, so the alarm is disarmed only if every member is known to be below its quota. Otherwise the next run would
-    // mistake a full cluster for a healthy one.
+    // The defragmentation was refused. Disarm the alarm only if every member is known to be below its quota. Without the alarm, the next
+    // run would mistake a full cluster for a healthy one.
     if (!(await disarmIfBelowQuota(cluster, { ...options, isProofNeeded: true }))) throw error;
     logger.info('Space was freed, and the NOSPACE alarm disarmed');
     if (!error.retriable) throw error;
@@ -48,8 +48,8 @@ async function disarmIfBelowQuota(cluster: EtcdCluster, options: QuotaCheckOptio
 }
 
 /**
- * Checks that every member is far enough below its quota to disarm NOSPACE. An unknown size or quota passes unless `isProofNeeded` is set,
- * because a member that is full raises the alarm again at its next write.
+ * Checks that every member is far enough below its quota to disarm NOSPACE. A member with an unknown size or quota passes, unless
+ * `isProofNeeded` is set. That is safe, because a full member raises the alarm again at its next write.
  */
 async function isBelowQuota(cluster: EtcdCluster, { signal, isProofNeeded }: QuotaCheckOptions): Promise<boolean> {
   const { members } = await readMembers(cluster, { signal, hash: 'never' });

@@ -8,7 +8,10 @@ export interface DefragLimits {
   reclaimRatioMin: number;
   /** Maximum lag in raft entries of a healthy member. */
   lagEntriesMax: number;
-  /** Set for a scheduled run, which skips a local member whose free disk space is unknown, because etcd may crash if its disk fills up. */
+  /**
+   * True for a scheduled run. Such a run skips a local member whose free disk space is unknown, because etcd may crash if its disk fills
+   * up.
+   */
   skipsUnmeasurableDisks?: boolean;
 }
 

@@ -19,7 +19,10 @@ export interface DefragOptions {
   snapshotTimeoutMs?: number;
   /** Returns whether a full snapshot is running or about to start. The members' metrics show a snapshot only while it is being sent. */
   isFullRunning?: () => Promise<boolean>;
-  /** The daemon's state directory. Its disk is assumed as a last resort for a local member whose data directory is not found. */
+  /**
+   * The daemon's state directory. If the data directory of a local member is not found, the member is assumed to use the same disk as this
+   * directory.
+   */
   stateDir?: string;
   /** Whether the user has confirmed that each disk has enough free space. */
   skipDiskCheck?: boolean;
@@ -58,9 +61,9 @@ const SNAPSHOT_TIMEOUT_MS = 900_000;
 
 /**
  * Defragments the members that would gain enough space, one at a time, and stops at the first problem.
- * @throws EtcdOpsError DEFRAG_REFUSED before or between members, with what was done so far. It has the fact `isFull` if NOSPACE is active
- * and nothing can be freed. Also ETCD_* of the call that failed, and CANCELLED. The error is not retriable if a member was skipped, or if
- * it occurred between the start of a member's defragmentation and that member's recovery.
+ * @throws EtcdOpsError DEFRAG_REFUSED before or between members, with the list of members that are done. The error's `facts` have `isFull`
+ * if NOSPACE is active and nothing can be freed. Also ETCD_* of the call that failed, and CANCELLED. The error is not retriable if a member
+ * was skipped, or if it occurred between the start of a member's defragmentation and that member's recovery.
  */
 export async function defragCluster(cluster: EtcdCluster | EtcdAccess, options: DefragOptions): Promise<DefragReport> {
   using reader = new MemberReader(cluster, { timeoutMs: options.requestTimeoutMs, electionMs: 0, quotas: false });
@@ -142,7 +145,8 @@ class DefragRun {
     const counts = await Promise.all(
       members.map(({ id, endpoint }) => countOpenCalls('Snapshot', endpoint!, { tls: this.#tls, memberId: id })),
     );
-    // This is checked last, so that a full snapshot that is requested later finds the defragmentation running, and waits for it.
+    // Check for a pending full snapshot last. A full snapshot that is requested after this check finds the defragmentation running, and
+    // waits for it.
     return counts.some((count = 0) => count > 0) || (await this.#options.isFullRunning?.()) === true;
   }
 
@@ -200,7 +204,7 @@ class DefragRun {
   }
 
   async #moveLeader(from: MemberView, to: MemberView): Promise<void> {
-    // Leadership is moved from each member at most once. If it returns, the cluster has some other problem.
+    // Leadership is moved away from each member at most once. If the member becomes the leader again, the cluster has some other problem.
     if (this.#leaderMoves.some((move) => move.from === shown(from))) {
       throw this.#refused([`the leadership came back to ${shown(from)}`]);
     }

@@ -6,7 +6,7 @@ import { formatBytes } from '@etcd-ops/texts';
 const DISK_FULL = /no space left on device|dis[ck] quota exceeded/;
 
 /**
- * Defragments one member, which writes a second copy of the pages in use beside its database.
+ * Defragments one member. While it does so, etcd writes a second copy of the pages in use beside the member's database.
  * @throws EtcdOpsError ETCD_FAILED with the required disk space, if the member's disk is full; other ETCD_* of the call.
  */
 export async function defragmentMember(
@@ -26,7 +26,7 @@ export async function defragmentMember(
       },
       // The changelogs of etcd 3.4.35 and 3.5.17 list the fix for the crash that this remedy mentions.
       remedy: {
-        en: `Free up ${room} on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because versions before 3.4.35 and 3.5.17 crash after this failure, and run this command again. Alternatively, increase --quota-backend-bytes, which needs no second copy.`,
+        en: `Free up ${room} on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because versions before 3.4.35 and 3.5.17 crash after this failure. After the restart, run this command again. Alternatively, increase --quota-backend-bytes, which needs no second copy.`,
         zh: `请在其数据目录所在的磁盘上腾出 ${room}，或扩容该卷。然后重启 ${name} 上的 etcd（3.4.35 与 3.5.17 之前的版本在此失败后会崩溃），再重新执行。调大 --quota-backend-bytes 则不需要第二份副本。`,
       },
       cause,
@@ -36,8 +36,8 @@ export async function defragmentMember(
 }
 
 /**
- * Marks an error during a member's defragmentation as not retriable. The defragmentation may have crashed the member, and would do so
- * again.
+ * Marks an error that occurred during a member's defragmentation as not retriable. The defragmentation may have crashed the member, and a
+ * retry would crash it again.
  */
 export function memberHarmed(name: string, { code, message, facts }: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError(code, {
@@ -46,7 +46,7 @@ export function memberHarmed(name: string, { code, message, facts }: EtcdOpsErro
       zh: `碎片整理在 ${name} 处停止，该成员可能因此退出，不会重试：${message}`,
     },
     remedy: (say) => ({
-      en: `Check with ${say.command('members')} whether ${name} is running, and read its log. The usual cause is too little disk space for a second copy of the database. Fix that before the next defragmentation is due.`,
+      en: `Check with ${say.command('members')} whether ${name} is running, and read its log. The usual cause is too little disk space for a second copy of the database. Free up disk space before the next defragmentation is due.`,
       zh: `请用 ${say.command('members')} 查看 ${name} 是否在运行，并阅读其日志。常见原因是磁盘放不下第二份数据库。请在下次碎片整理之前解决。`,
     }),
     facts: { endpoint: facts['endpoint'] },

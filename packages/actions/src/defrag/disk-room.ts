@@ -24,7 +24,8 @@ export function lackOfRoom(member: MemberView, view: ClusterView): LackOfRoom | 
     view.members.flatMap((other) => roomOf(other) ?? []).toSorted((left, right) => left.freeBytes - right.freeBytes)[0];
   if (known === undefined) return undefined;
   const { hasWal, ...room } = known;
-  // A cluster at its quota refuses puts, and etcd has allocated its next WAL file already (file_pipeline.go).
+  // No space is needed for WAL growth if the cluster is at its quota. The cluster then refuses puts, and etcd has already allocated its
+  // next WAL file (file_pipeline.go).
   const neededBytes = defragBytes(member.status?.dbInUseBytes ?? 0, { hasGrowingWal: hasWal && !hasNoSpace(view) });
   return room.freeBytes < neededBytes ? { name: member.name, neededBytes, ...room } : undefined;
 }
@@ -35,8 +36,8 @@ function roomOf({ name: measured, disk }: MemberView) {
 }
 
 /**
- * Returns the error for a run that skipped members because of too little disk space. It is not retried, because the disks would be the
- * same.
+ * Returns the error for a run that skipped members because of too little disk space. The error is not retriable, because a retry would find
+ * the same disk space.
  */
 export function skippedForRoom(skipped: readonly LackOfRoom[], soFar: string): EtcdOpsError {
   const names = skipped.map(({ name }) => name);

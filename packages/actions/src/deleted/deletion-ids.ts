@@ -16,7 +16,8 @@ export async function deletionIds(request: UndeleteRequest, context: SearchConte
   const { deletion, since } = request;
   if (namesMoment(request) || (deletion !== undefined && since !== undefined)) throw twoMoments();
   const named = deletion?.split(',').map((id) => id.trim().toLowerCase());
-  // An id begins with its revision. The history of a later state usually contains the earlier states, so the latest is opened first.
+  // Sort the ids by their leading revision, newest first. The database of a later state usually contains the earlier states too, so opening
+  // it first saves restores.
   const ids =
     named?.toSorted((left, right) => Number.parseInt(right, 10) - Number.parseInt(left, 10)) ??
     (await idsSince(request, context));
@@ -52,8 +53,8 @@ async function idsSince(request: UndeleteRequest, context: SearchContext): Promi
   const [gap] = found.gaps;
   if (gap !== undefined) throw unknownRevisions('REVISION_NOT_RESTORABLE', gap);
   if (found.deletions.length === 0) throw noneSince(found.since);
-  // Deletions whose keys exist again are skipped, because those keys may have been changed on purpose since. If that applies to all
-  // deletions, the newest one is used, so that its plan reports this.
+  // Deletions whose keys exist again are skipped, because those keys may have been changed on purpose since. If every deletion would be
+  // skipped, the newest one is used, so that the plan reports that its keys exist again.
   const open = found.deletions.filter(({ state }) => state !== 'back');
   return (open.length === 0 ? found.deletions.slice(0, 1) : open).map(({ id }) => id);
 }

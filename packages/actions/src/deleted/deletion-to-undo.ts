@@ -52,8 +52,8 @@ export async function deletionToUndo(
 type FoundById = FoundDeletions & { deletion: ListedDeletion; located: LocatedDeletion };
 
 /**
- * Returns whether the deletion may have continued after the newest backup. That does not matter for a namespace or a CRD, because those are
- * undone as a whole.
+ * Returns whether the deletion may have continued after the newest backup. It is false for a namespace or a CRD, because all their objects
+ * are restored anyway.
  */
 async function mayHaveContinued(request: UndeleteRequest, { deletion, located, history }: FoundById): Promise<boolean> {
   if (partOfAccidentId(request.deletion!) !== undefined) return await mayHaveMoreParts(located, history);
@@ -63,8 +63,8 @@ async function mayHaveContinued(request: UndeleteRequest, { deletion, located, h
 }
 
 /**
- * Returns whether the newest backup is so close after a group of related deletions that further deletions of the group may not be backed up
- * yet.
+ * Returns whether a group of related deletions may be incomplete in the backups. That is the case if the newest backup ends shortly after
+ * the group's last known deletion.
  */
 export async function mayHaveMoreParts({ accident }: LocatedDeletion, history: BackupHistory): Promise<boolean> {
   const [{ endMs }, newest] = [joinParts(accident), await history.timeOf(history.newest)];
@@ -144,8 +144,9 @@ function rootNames({ removals }: ListedDeletion, kind: string): Set<string> {
 }
 
 /**
- * Returns the deleted keys, each with the revision to restore it from. A `series` deletes keys one by one, so a key may be edited after the
- * series began, and must get that last value back. The deltas are read for this, because deletion summaries omit such writes.
+ * Returns the deleted keys, each with the revision to restore it from. A `series` deletes keys one by one, so a key may have been edited
+ * after the series began. Such a key must be restored with its last value. The deltas are read to find these edits, because deletion
+ * summaries omit them.
  */
 async function withLastValues(
   deletion: ListedDeletion,

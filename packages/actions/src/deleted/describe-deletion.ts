@@ -18,7 +18,7 @@ interface Surroundings {
   accidents: readonly AccidentParts[];
   /** The revision ranges that could not be read, so that their changes are unknown. */
   unread: DeletedList['gaps'];
-  /** This is the cluster's current timeline. */
+  /** The cluster's current timeline. */
   timeline: number;
   restorable: readonly { from: number; to: number }[];
   pins: readonly PinRecord[];

@@ -114,8 +114,8 @@ export function describeAccidents(
 }
 
 /**
- * Leaves out the PersistentVolumes that a provisioner removed after their claims were deleted. Their disks are already gone, so restoring
- * these objects would only hide the loss of data.
+ * Leaves out the PersistentVolumes that a provisioner removed after their claims were deleted. The disks of these volumes are already gone,
+ * so restoring the PersistentVolume objects would only hide the data loss.
  */
 export function withoutProvisionedVolumes(keys: readonly DecodedKey[]): DecodedKey[] {
   const field = ({ stored }: DecodedKey, ...path: string[]): string =>

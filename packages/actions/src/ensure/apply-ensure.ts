@@ -25,7 +25,7 @@ import type { EnsureResult } from './ensure-result.ts';
 import { olderStateWarnings, wantedMoment } from './one-of-several.ts';
 import { inventoryOf, type EnsureContext, type EnsureRestore, type EnsureStep } from './plan-ensure.ts';
 
-/** The plan, and what a restore has done. */
+/** The plan of `ensure`, together with the results of the restore, if there was one. */
 export type Ensured = EnsureStep & { movedTo: string[]; report?: RestoreAroundReport } & Pick<
     PlannedRestore,
     'freshness'
@@ -41,7 +41,7 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   const { dataDir, walDir } = plan.members.members[0]!;
   const owner = plan.owner ?? ownerOf(dataDir);
   const parents = missingParents([dataDir, walDir ?? dataDir]);
-  // An etcd that was stopped during its first start leaves only this directory.
+  // Remove an empty `member` directory, which etcd leaves behind if it is stopped during its first start.
   if (plan.state.kind === 'missing') await rmdir(join(dataDir, 'member')).catch(() => undefined);
   const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
   const old = await skimLog(join(dataDir, 'member'), walDir, context.signal);
@@ -66,7 +66,7 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   }
 }
 
-/** Restores from the backups, or from the state that was `salvaged` from the damaged directory if the plan chose that. */
+/** Restores the member from the source that the plan chose: the backups, or the state that was `salvaged` from the damaged directory. */
 async function restore(
   { request, members, backups, salvaged }: EnsureRestore,
   oldTerm: number | undefined,
@@ -120,7 +120,7 @@ export function ensureResult(ensured: Ensured): EnsureResult {
   };
 }
 
-/** Converts ids to hex, as in all output. */
+/** Converts the state of a data directory to JSON, with ids in hex as in all other output. */
 function describeState(state: DataDirState): Record<string, unknown> {
   if (state.kind === 'broken') {
     return { kind: state.kind, reason: state.reason, clusterId: state.clusterId?.toString(16) };

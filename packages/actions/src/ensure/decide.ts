@@ -18,7 +18,10 @@ export type Decision =
   | { action: 'begin' }
   | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE'; reason: string; remedy?: LocalizedText };
 
-/** The decision for the data of a removed member. etcd stops on such data, and a restore would start a second cluster. */
+/**
+ * The decision for the data directory of a member that was removed from its cluster. It is a refusal, because etcd exits when started on
+ * such data, and a restore would start a second cluster.
+ */
 const REMOVED: Decision = {
   action: 'refuse',
   code: 'DATA_DIR_FOREIGN',
@@ -80,14 +83,18 @@ function decideHealthy(
 
 /**
  * Returns whether the data directory is an outdated copy. A single-member cluster that is behind its own backup has lost writes, for
- * example because an old disk was attached again. A member of a larger cluster catches up from the other members instead. A member that was
- * restored on purpose starts a new raft log, so it has fewer entries than revisions.
+ * example because an old disk was attached again. A member of a larger cluster is never an outdated copy, because it catches up from the
+ * other members. Nor is a member that was restored on purpose. Such a member has started a new raft log, and is recognised by having fewer
+ * raft entries than revisions.
  */
 function isOldCopy(facts: DataDirFacts, known: KnownClusters): boolean {
   return facts.members <= 1 && facts.clusterId === known.newest && !wasRestored(facts);
 }
 
-/** Returns whether the data was restored on purpose, and recently enough that its log has not caught up with its revisions. */
+/**
+ * Returns whether the data was recently restored on purpose. A restore starts a new raft log, so the member has fewer raft entries than
+ * revisions for a while.
+ */
 export function wasRestored(facts: DataDirFacts): boolean {
   return facts.consistentIndex + 1n < BigInt(facts.revision);
 }

@@ -22,9 +22,10 @@ export interface OwnCluster {
 
 /**
  * Detects that two clusters were backed up under one name, so that `ensure` does not restore the wrong one. Returns why a timeline's
- * backups belong to another cluster, or undefined without evidence. `writers` are the records that backup daemons leave in the store.
- * A new host, name or token is no evidence, because all may be new after a disaster. Evidence is an earlier daemon's record that matches
- * this host better, or a daemon that still backs up a local etcd on another host.
+ * backups belong to another cluster, or undefined without evidence. `writers` are the records that backup daemons leave in the store. A
+ * different host, member name or cluster token is not evidence, because all three may change after a disaster. There are two kinds of
+ * evidence. Either the record of an earlier daemon matches this host better than the newest daemon's record, or a daemon on another host is
+ * still backing up its local etcd.
  */
 export function whyForeign(
   writers: readonly WriterEntry[],
@@ -39,7 +40,8 @@ export function whyForeign(
     (['host', 'clusterId', 'machine'] as const).some(
       (by) => one[by] !== undefined && one[by] === ours[by] && record[by] !== undefined && record[by] !== ours[by],
     );
-  // Only timelines before the newest daemon's first one count. If it continued a timeline, it is the same cluster's daemon on a new host.
+  // Only consider timelines from before the newest daemon's first timeline. If that daemon continued an existing timeline, it backs up the
+  // same cluster from a new host.
   const begun = record.firstTimeline ?? timeline;
   const own = writers.find((one) => one.writer !== newest.writer && one.record.timeline < begun && fitsBetter(one));
   if (own !== undefined) {
@@ -53,8 +55,8 @@ export function whyForeign(
 }
 
 /**
- * Returns whether the daemon of a cluster with different addresses has started writing to the repository. If so, `whyForeign` decides which
- * cluster owns the timeline.
+ * Returns whether a daemon for another cluster, one with different addresses, has started writing to the repository. If so, `whyForeign`
+ * decides which cluster owns the timeline.
  */
 export function isTakeover({ before, now }: LostState, writers: readonly WriterEntry[]): boolean {
   const [earlier, later] = [before, now].map(({ timeline }) =>

@@ -3,7 +3,7 @@ import { computeMembership, type Inventory, type MemberSpec } from '@etcd-ops/co
 /** Ids of clusters whose data may be in the directory; empty when nothing is recorded. */
 export interface KnownClusters {
   recorded: ReadonlySet<bigint>;
-  /** The id that results from the given members and token, for a restore or a new etcd. */
+  /** The cluster id that a restore or a new etcd would derive from the given members and cluster token. */
   configured: bigint;
   /** The cluster id of the newest timeline in the repository. */
   newest: bigint | undefined;

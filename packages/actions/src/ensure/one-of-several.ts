@@ -12,7 +12,7 @@ export interface SeveralOptions {
   timeline?: number | undefined;
 }
 
-/** Returns what to restore: the newest state, or the revision that is the same for all members. */
+/** Returns the restore target: the newest state, or the specific point in time that the user has chosen for all members. */
 export function wantedMoment({ revision, snapshot, timeline }: SeveralOptions): RestoreTarget {
   if (snapshot !== undefined) return { kind: 'snapshot', key: snapshot };
   const chosen = timeline === undefined ? {} : { timeline };
@@ -24,7 +24,7 @@ export function wantedMoment({ revision, snapshot, timeline }: SeveralOptions): 
  * empty directory then looks like lost data.
  */
 const FIRST_START = {
-  en: 'If this member starts for the first time, give --initial-cluster-state=existing to ensure: its directory stays empty, and the other members send it their data; remove the flag once it has started. ',
+  en: 'If this member starts for the first time, give --initial-cluster-state=existing to ensure. Its data directory then stays empty, and the other members send it their data. Remove the flag once the member has started. ',
   zh: '若该成员是首次启动，请为 ensure 加上 --initial-cluster-state=existing：其目录保持为空，数据由其他成员发送；启动之后请去掉该参数。',
 };
 export const RECOVER_FROM_DIRECTORIES = {
@@ -38,10 +38,10 @@ const REPLACE_OR_ALL = {
 
 /**
  * Refuses to restore one member of a cluster alone: all members must be restored together, to the same revision. A single restored member
- * would begin a new log: entries that the other members have committed are applied again to a database that already holds some of them, and
- * it silently diverges.
+ * would begin a new raft log. It would then apply the other members' committed entries again, although its database already holds some of
+ * them. The member would silently diverge.
  *
- * It is not enough that the other members are unreachable: after a power failure, all of them may be about to start.
+ * The restore is refused even if the other members are unreachable. After a power failure, all of them may be about to start.
  * @throws EtcdOpsError MEMBER_ALONE
  */
 export async function refuseAlone(
@@ -86,20 +86,23 @@ export async function refuseAlone(
 }
 
 /**
- * Warns if this member is intact while the others are being restored, because it would diverge from them. There is no warning if this
- * member was itself restored, because it then has the same state.
+ * Warns if this member is intact while the other members are being restored, because its data would diverge from theirs. There is no
+ * warning if this member was itself restored, because it then has the same data.
  */
 export function besideRestoredWarnings(state: DataDirState, { allMembersLost }: SeveralOptions): LocalizedText[] {
   if (!allMembersLost || state.kind !== 'healthy' || state.facts.members === 1 || wasRestored(state.facts)) return [];
   return [
     {
-      en: 'This member still has its data, so not all members are lost. Do not start it together with members that are restored from a backup. Either replace those members, or move this data directory aside and restore this member, too.',
+      en: 'This member still has its data, so not all members are lost. Do not start it together with members that are restored from a backup. Either replace the lost members instead of restoring them, or move this data directory aside and restore this member, too.',
       zh: '该成员的数据仍在，因此并非全部成员都已丢失。请勿让它与从备份恢复的成员一起启动：要么更换那些成员，要么移走此目录并同样恢复。',
     },
   ];
 }
 
-/** Warns about a newer backup: a revision that was set once and left in a unit file must not restore an old state unnoticed. */
+/**
+ * Warns if a newer backup exists than the requested revision. Otherwise a `--revision` that was forgotten in a unit file could restore an
+ * old state unnoticed.
+ */
 export function olderStateWarnings(
   { revision }: { revision: number },
   newest: RestorePlan | undefined,

@@ -68,7 +68,7 @@ export interface EnsureRestore extends Found {
   backups: Repository;
   newest: RestorePlan | undefined;
   origin: BackupOrigin | undefined;
-  /** What a damaged directory still holds. */
+  /** The data that could be recovered from a damaged directory. */
   salvaged?: SalvagedMember;
 }
 
@@ -152,10 +152,13 @@ async function nextStep(
   }
 }
 
-/** Warns of each unresolved data loss, because an intact directory may belong to the etcd that restarted empty. */
+/**
+ * Warns of each unresolved data loss, in which etcd restarted without its data. The data directory may look intact, and yet be the one that
+ * etcd created at that restart.
+ */
 function lossWarnings(inventory: Inventory): LocalizedText[] {
   return openLosses(inventory).map(({ before: { timeline } }) => ({
-    en: `etcd once restarted without its data. To return to the state before that loss, move this directory aside and give --timeline ${timeline}.`,
+    en: `The backups show that etcd once restarted without its data. To return to the state before that loss, move this directory aside and give --timeline ${timeline}.`,
     zh: `etcd 曾在丢失数据后重新启动。要回到丢失的状态，请移走此目录并给出 --timeline ${timeline}。`,
   }));
 }
@@ -199,7 +202,7 @@ function withoutBackups(error: unknown, state: DataDirState, dataDir: string): E
   if (!isOfBackups || state.kind !== 'healthy') throw error;
   const why = describeError(error);
   const warning = {
-    en: `The backups could not be read, so neither cluster nor revision were compared: ${why}`,
+    en: `The backups could not be read, so the cluster id and revision of the data directory were not compared with them: ${why}`,
     zh: `无法读取备份，因此未比较集群和 revision（${why}）`,
   };
   return { action: 'left', dataDir, state, warnings: [...state.warnings, warning] };
@@ -213,7 +216,10 @@ function refusal({ code, reason, remedy }: Extract<Decision, { action: 'refuse' 
   });
 }
 
-/** Builds the error for a broken data directory that has no backup. A member of a larger cluster is pointed to the other members' data. */
+/**
+ * Builds the error for a damaged data directory that has no backup. For a multi-member cluster, the remedy suggests recovering from the
+ * other members' data directories.
+ */
 function nothingToRestore({ dataDir, reason, members }: EnsureRestore, notes: readonly LocalizedText[]): EtcdOpsError {
   const others = members.initialCluster.length > 1 ? RECOVER_FROM_DIRECTORIES : { en: '', zh: '' };
   return new EtcdOpsError('DATA_DIR_BROKEN', {
@@ -222,7 +228,7 @@ function nothingToRestore({ dataDir, reason, members }: EnsureRestore, notes: re
       zh: [`无法使用 ${dataDir}：${reason.zh}`, ...notes.map(({ zh }) => zh)].join('；'),
     },
     remedy: {
-      en: `${others.en}There is no backup to restore from: check --bucket and --cluster-name; nothing was touched.`,
+      en: `${others.en}There is no backup to restore from: check --bucket and --cluster-name. Nothing was changed.`,
       zh: `${others.zh}没有可用于恢复的备份：请检查 --bucket 与 --cluster-name；未改动任何内容。`,
     },
     facts: { path: dataDir },
@@ -232,7 +238,8 @@ function nothingToRestore({ dataDir, reason, members }: EnsureRestore, notes: re
 /** Checks that a restore is safe, and chooses its source: the backups, or a newer state salvaged from the damaged directory. */
 async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, signal: AbortSignal): Promise<EnsureStep> {
   const { dataDir, state, reason, request, members, backups, newest } = wanted;
-  // An intact database is replaced only when it is an old copy of what was backed up. Backups of other tools are not read for this.
+  // An intact database is replaced only if it is an old copy of the backed-up data, so check that it has not diverged. The check is skipped
+  // for the backups of other tools.
   if (state.kind === 'healthy' && newest !== undefined && backups.kind === 'repository') {
     const { store, inventory, identities } = backups;
     if (await hasDiverged({ dataDir, facts: state.facts }, { store, inventory, newest, identities }, signal)) {
@@ -250,7 +257,8 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const [loss] = openLosses(inventory);
   const advised = loss?.before ?? newest;
   await refuseAlone({ reason: reason.en, found: state.kind }, { options: request, members, newest: advised });
-  // An explicitly requested revision is restored exactly, not least because all members must get the same revision.
+  // A revision that the user specified is restored exactly, even if newer data can be salvaged. One reason is that all members must get the
+  // same revision.
   const wantsNewest = (request.revision ?? request.snapshot ?? request.timeline) === undefined;
   const isOwnLoss =
     wantsNewest && loss !== undefined && !isTakeover(loss, await readBackupWriters(backups.store, inventory, signal));
@@ -260,13 +268,13 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const notes = salvaged?.notes ?? [];
   if (salvaged?.state !== undefined) {
     const { revision } = salvaged.state;
-    // The backups may show that revisions were captured which can be restored neither from them nor from the directory.
+    // Keep the warnings about revisions that were captured, but that can be restored neither from the backups nor from the directory.
     const beyond = newest?.warnings.filter((warning) => capturedTo(warning) > revision) ?? [];
     if (beyond.length > 0) planRestore(inventory, { kind: 'latest' }, { allowOlder: request.allowOlder });
     return { ...wanted, salvaged, warnings: [...notes, ...beyond] };
   }
   if (newest === undefined) throw nothingToRestore(wanted, notes);
-  // Refuses to restore less than was captured, unless the request allows it.
+  // Refuse to restore an older revision than the last captured one, unless the request allows it.
   const to = wantedMoment(request);
   const records = await readDaemonRecords({ store: backups.store, inventory }, signal);
   const options = { allowOlder: request.allowOlder, records, signal };
@@ -289,8 +297,8 @@ function capturedTo({ facts }: Warning): number {
 
 /**
  * Returns whether the last revision of a database that is behind the backups differs from the same revision in the backups. If so, the
- * database is not an outdated copy: while no capture was running, it was restored to an earlier point and written to, or forced into a new
- * cluster. A revision that cannot be compared, because it is compacted or predates the first full snapshot, counts as equal.
+ * database is not an outdated copy. While no capture was running, it was either restored to an earlier point and written to, or forced into
+ * a new cluster. A revision that cannot be compared, because it is compacted or predates the first full snapshot, counts as equal.
  */
 async function hasDiverged(
   { dataDir, facts }: { dataDir: string; facts: DataDirFacts },

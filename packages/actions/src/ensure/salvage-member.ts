@@ -48,8 +48,8 @@ export async function salvageMember(
 }
 
 /**
- * Returns the parent of a data directory, if it is writable. The parent is on etcd's volume, whereas the temporary directory of an init
- * container is often too small for a database.
+ * Chooses a location for temporary files: the parent of the data directory, if it is writable. The parent is on etcd's volume, whereas the
+ * temporary directory of an init container is often too small for a database.
  */
 export function scratchBeside(dataDir: string): string | undefined {
   return isWritable(dirname(dataDir)) ? dirname(dataDir) : undefined;

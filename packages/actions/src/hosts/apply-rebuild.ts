@@ -92,8 +92,8 @@ interface Run {
 }
 
 /**
- * Cleans up after the unfinished recovery that this recovery replaces. If that recovery had begun to replace the members' data, the
- * replacement is completed, because its data may be the newest.
+ * Cleans up after an earlier, unfinished recovery that the new recovery supersedes. If the earlier recovery had begun to swap the members'
+ * data directories, the swap is completed first, because the swapped-in data may be the newest.
  */
 async function cleanUpPrevious({ site: { record: earlier }, record, hosts }: RebuildPlan): Promise<void> {
   if (earlier === undefined || earlier.token === record.token) return;
@@ -171,8 +171,8 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
 }
 
 /**
- * Copies to this machine the old data that the recovery being undone had moved aside. A host is skipped if its old data belongs to another
- * cluster.
+ * For `recover undo`, copies each host's old data to this machine. The old data is what the earlier recovery moved aside. A host is skipped
+ * if its old data belongs to another cluster.
  */
 async function fetchKeptData(run: Run, copying: Copying): Promise<void> {
   const { plan, record, scratch } = run;
@@ -305,7 +305,7 @@ async function awaitBackups({ plan: { known }, record, wait: { timeoutMs, signal
       zh: '集群已恢复，但尚未上传新的备份',
     },
     remedy: (say) => ({
-      en: `Check ${say.command('status')}, and start a daemon if none is running. Then run the same command with --resume, which only repeats this check.`,
+      en: `Check ${say.command('status')}, and start a daemon if none is running. Then run the same command with --resume, which only checks for the backup again.`,
       zh: `请查看 ${say.command('status')}；若没有守护进程在运行，请启动一个。然后加上 --resume 重新执行同一命令，它只会重复这项检查。`,
     }),
   });

@@ -25,8 +25,8 @@ import type { MemberHost } from './member-host.ts';
 import type { RebuildPlan } from './plan-rebuild.ts';
 
 /**
- * The revision bump for a restore from a snapshot file, which does not show what revision the cluster reached later. OpenShift's restore
- * uses the same value.
+ * The revision bump for a restore from a snapshot file. It is large, because the file does not show what revision the cluster reached
+ * later. OpenShift's restore uses the same value.
  */
 const BUMP_OF_FILES = 1_000_000_000;
 
@@ -114,11 +114,13 @@ async function planNewestDisk(
   const copies = hosts.map((host) => copyOf(host, plan, scratch)).filter((path) => existsSync(path));
   if (restore !== undefined && copies.length + fromDataDirs.length === 0) return undefined;
   const search = {
-    // If the data directories differ and neither a majority nor the backups settle it, the directory that the user specified is used.
+    // The data directory that the user specified is a tie-breaker. It is used if the directories differ, and neither a majority nor the
+    // backups show which one is right.
     ...(fromDataDirs.length === 0 || restore === undefined
       ? { named: [...copies, ...fromDataDirs], usual: [] }
       : { named: fromDataDirs, usual: copies }),
-    // The newest backups contain the data of the recovery that is being undone, so they would contradict the older data directories.
+    // An undo ignores the backups. The newest backups were taken after the recovery that is being undone, so they would contradict the
+    // older data directories.
     backups: record.undoes === undefined ? (known.backups as RestoreBackups) : undefined,
     timeline: restore?.plan.timeline,
     ofBackups: restore,

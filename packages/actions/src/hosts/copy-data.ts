@@ -36,8 +36,8 @@ const CHUNK_BYTES = 1024 * 1024;
 const SEND_BYTES = 256 * 1024;
 
 /**
- * This script receives a member's new database on its standard input, writes the raft files beside it, and prints its checksum. It takes no
- * lock, because no other run uses the directory, and a transfer that hangs must not block the next run. The file is synced during the
+ * This script receives a member's new database on its standard input, writes the raft files beside it, and prints its checksum. The script
+ * takes no lock. No other run uses the same directory, and a hanging transfer must not block the next run. The file is synced during the
  * transfer, because one large sync at the end would stall an etcd that is still running on that disk. `sync` needs `-d`, because the Rust
  * version of coreutils otherwise flushes all disks.
  */
@@ -68,8 +68,8 @@ export async function sendData(
   const [wal, snap] = [files.wal.toString('base64'), files.snap.toString('base64')];
   async function* chunks(): AsyncGenerator<Buffer> {
     await using file = await open(database);
-    // The data is sent to all hosts in parallel, so each host gets only one buffer. ssh buffers enough data to keep sending during a
-    // refill.
+    // Use only one buffer for each host, because the data is sent to all hosts in parallel. ssh has its own buffer, so it keeps sending
+    // while this one is refilled.
     const buffer = Buffer.allocUnsafeSlow(SEND_BYTES);
     for (let bytes; (bytes = (await file.read(buffer)).bytesRead) > 0; onBytes(bytes)) yield buffer.subarray(0, bytes);
   }
@@ -83,7 +83,7 @@ export async function sendData(
       zh: `${label}：复制的数据库与恢复出的不一致`,
     },
     remedy: {
-      en: 'Check the disk of that host. Its old data is still in place.',
+      en: 'Check the disk of that host. The old etcd data on the host is still in place.',
       zh: '请检查该主机的磁盘。其旧数据仍在原处。',
     },
   });

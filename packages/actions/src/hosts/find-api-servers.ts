@@ -9,8 +9,8 @@ import { hostOfUrl } from './reach/destinations.ts';
 
 export interface KubernetesFacts {
   /**
-   * True if the data belongs to Kubernetes. Also true if the search did not finish, because the precautions for Kubernetes cause no data
-   * loss for other applications.
+   * True if the data belongs to Kubernetes. It is also true if the search did not finish. That is the safe assumption, because the extra
+   * recovery steps for Kubernetes cause no data loss for other applications.
    */
   isKubernetes: boolean;
   /**

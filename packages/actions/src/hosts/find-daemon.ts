@@ -4,8 +4,8 @@ import { fetchParts } from './inspect/survey-host.ts';
 import type { MemberHost } from './member-host.ts';
 
 /**
- * This script prints the state of the backup daemon's unit, and the host's uptime. The uptime is counted from the start of process 1, which
- * is in hundredths of a second (proc_pid_stat(5)). That is also correct for a host that shares its kernel, such as a container.
+ * This script prints the state of the backup daemon's unit, and the host's uptime. The uptime is counted from the start time of process 1,
+ * which /proc gives in hundredths of a second (proc_pid_stat(5)). Unlike the kernel's uptime, this value is also correct in a container.
  */
 const INSPECT = `part daemon service; systemctl is-active etcd-ops-snapshot.service 2>/dev/null || :
 part daemon uptime; awk 'NR == 1 { up = $1 } NR == 2 { print up - $22 / 100 }' "$root/proc/uptime" "$root/proc/1/stat" 2>/dev/null || :`;
@@ -38,7 +38,8 @@ export async function findDaemon(
     if (state !== undefined) {
       return state.bootedAtMs > modifiedAtMs;
     }
-    // A daemon with a loopback endpoint runs on the host of a member, but on none of the hosts that this recovery has reached.
+    // A daemon with a loopback endpoint must run on the host of a member. It was not found on any of the hosts that this recovery has
+    // connected to.
     const isBesideMember = endpoints.some((url) => /\/\/(?:127\.0\.0\.1|localhost|\[::1\]):/.test(url));
     return lost.some(({ name }) => name === host || isBesideMember);
   };

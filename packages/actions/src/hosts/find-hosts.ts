@@ -66,7 +66,8 @@ export async function findHosts(
       },
     });
   }
-  // With kubeadm, the settings of the first host list only that host, even if other members have joined since.
+  // Refuse to trust the settings of a single kubeadm host. The first host of a kubeadm cluster lists only itself, even if other members
+  // have joined since.
   if (listed().length === 0 && missing.length === 0 && site.hosts.length === 1 && site.hosts[0]!.facts.way === 'pod') {
     const own = `${site.hosts[0]!.name}=${site.hosts[0]!.peerUrls[0]}`;
     throw new EtcdOpsError('USAGE', {
@@ -177,7 +178,7 @@ function withoutConsent(
     message: describeRisk(open),
     wayOut: {
       manual: manual('check-hosts', {
-        en: `Make each host reachable again, or specify its address with --ssh ${names[0]}=user@host.`,
+        en: `Make each of these hosts reachable again, or specify its address with --ssh ${names[0]}=user@host.`,
         zh: `请恢复这些主机，或用 --ssh ${names[0]}=user@host 指定。`,
       }),
       command: runCommand(words, {

@@ -10,14 +10,14 @@ export interface V2Finding {
   host: MemberHost;
   /** The first few top-level v2 keys. Empty if the v2 API is enabled, but its keys could not be read. */
   names: string[];
-  /** Set if the keys are in `member.lost-<keptAs>`, the old data that an undo restores. */
+  /** Set if the v2 keys are in the old data that an undo restores, which is in the directory `member.lost-<keptAs>`. */
   keptAs: string | undefined;
 }
 
 /**
  * Looks for keys of etcd's v2 API, which a recovery would lose because snapshots do not contain them. It queries the members that serve the
- * v2 API, and reads the raft log of members that do not respond. With `keptAs`, it reads the old data that the recovery with this token has
- * moved aside instead.
+ * v2 API, and reads the raft log of members that do not respond. If `keptAs` is given, it is the token of an earlier recovery, and the old
+ * data that this recovery moved aside is searched instead.
  */
 export async function findV2Keys(
   site: HostSite,
@@ -52,8 +52,8 @@ async function readFromDisk(
 }
 
 /**
- * Returns a warning that explains how to save the v2 keys from the data directory or, with `keptAs`, from the directory to which a recovery
- * has moved them.
+ * Returns a warning that explains how to save the v2 keys. The warning refers to the data directory or, if `keptAs` is given, to the
+ * directory to which a recovery has moved the old data.
  */
 export function warningOfFinding({ host, names }: V2Finding, keptAs: string | undefined): Warning {
   const { member, wal } = keptAs === undefined ? { member: host.dataDir, wal: host.logDir } : keptFolders(host, keptAs);

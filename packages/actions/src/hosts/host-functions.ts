@@ -6,11 +6,10 @@ import { FIND_FUNCTIONS, PARKED } from './inspect/survey-host.ts';
 export const JOIN_MARK = '# etcd-ops: only until this member has joined';
 
 /**
- * The shell functions with which a recovery stops etcd on a host and replaces (swaps) its data, both over `--ssh` and in generated scripts.
- * Each function can be repeated after an interruption at any point. A static pod is stopped by moving its manifest to a sibling directory,
- * which the code calls parking.
- * The functions read the shell variables `data` (the data directory), `log` (a separate WAL directory, or empty), `peer` (the peer URL) and
- * `owner`.
+ * The shell functions with which a recovery stops etcd on a host and replaces (swaps) its data. They are used both over `--ssh` and in
+ * generated scripts. Each function can be repeated after an interruption at any point. A static pod is stopped by moving its manifest to a
+ * sibling directory, which the code calls parking. The functions read the shell variables `data` (the data directory), `log` (a separate
+ * WAL directory, or empty), `peer` (the peer URL) and `owner`.
  */
 export const SWAP_FUNCTIONS = String.raw`${FIND_FUNCTIONS}
 fail() { printf '%s\n' "$*" >&2; exit 1; }
@@ -89,8 +88,8 @@ swap() {
 `;
 
 /**
- * The shell functions for `--ssh`, which can also stop and start systemd units. A drop-in disables a unit: its start condition fails while
- * the drop-in exists, so the unit stays stopped after a reboot.
+ * The shell functions for `--ssh`, which can also stop and start systemd units. A unit is disabled with a drop-in file. The unit's start
+ * condition fails while that file exists, so the unit stays stopped after a reboot.
  */
 export const HOST_FUNCTIONS = String.raw`${SWAP_FUNCTIONS}
 drop_ins() { disable=$root/etc/systemd/system/$1.d/${DISABLE_FILE} join=$root/run/systemd/system/$1.d/${JOIN_FILE}; }

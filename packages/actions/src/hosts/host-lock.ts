@@ -13,7 +13,8 @@ const AWAIT_STEP = 'exec 8>>"$root/run/etcd-ops-step.lock"; flock -w 300 8';
 
 /**
  * This script takes the host's recovery lock, and holds it while heartbeats arrive. The lock is released when the connection closes, or 90
- * s after the last heartbeat. The script also waits for any step of a killed command that is still running.
+ * s after the last heartbeat. If an earlier command was killed and one of its steps is still running on the host, the script waits for that
+ * step.
  */
 const ACQUIRE_LOCK = `for program in flock timeout bash cksum; do command -v $program >/dev/null || { echo "$program is missing" >&2; exit 1; }; done
 umask 077; mkdir -p "$root/run"; exec 9>>${RUN_LOCK}
@@ -24,8 +25,8 @@ echo locked
 exec bash --norc -c 'while read -r -t 90; do :; done'`;
 
 /**
- * This script runs before each step that changes a host. It stops a command that has lost its lock, because the host rebooted or another
- * command took the lock.
+ * This script runs before each step that changes a host. It fails if the command no longer holds the host's lock. The lock is lost if the
+ * host reboots, or if another command takes it.
  */
 export const WHILE_LOCKED = `${AWAIT_STEP}
 [ "$(cat ${RUN_LOCK} 2>/dev/null)" = "$holder" ] || { echo 'the host has restarted, or another recovery has taken its lock' >&2; exit 1; }

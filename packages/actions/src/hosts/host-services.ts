@@ -12,7 +12,7 @@ export interface Wait {
 }
 
 const API_SERVER = 'kube-apiserver';
-/** The components are listed in the order in which they start. */
+/** The control plane components, in the order in which they are started. */
 const KUBERNETES = [API_SERVER, 'kube-controller-manager', 'kube-scheduler'];
 /** Linux truncates the name of a process to this many characters. */
 const COMM_LENGTH = 15;
@@ -54,15 +54,16 @@ export async function startService(host: MemberHost, { kind, id }: HostService):
 }
 
 /**
- * Starts the Kubernetes control plane of a host. The controllers start only after their API server is ready, because they act on what they
- * read. `wait` is undefined if etcd has no quorum, and nothing is then waited for.
+ * Starts the Kubernetes control plane of a host. The controllers are started only after the API server is ready, so that they do not act on
+ * incomplete data. If etcd has no quorum, `wait` is undefined, and all components are started without waiting.
  */
 export async function startKubernetes(host: MemberHost, wait: Wait | undefined): Promise<void> {
   for (const service of kubernetesOf(host)) {
     await startService(host, service);
     if (wait === undefined || programOf(service) !== API_SERVER) continue;
     const flags = flagsOfWords(service.words);
-    // If the API server rejects anonymous requests, it still accepts the client certificate that it uses for the kubelets.
+    // Probe the API server with the client certificate that it uses for the kubelets. It accepts that certificate even if it rejects
+    // anonymous requests.
     const paths = ['certificate', 'key'].map((part) => service.onHost(flags.get(`kubelet-client-${part}`) ?? '/'));
     const files = await readHostFiles(host.shell, flags.get('anonymous-auth') === 'false' ? paths : [], wait.signal);
     const [cert, key] = paths.map((path = '') => files.get(path));

@@ -33,9 +33,9 @@ export interface ScriptOptions {
 }
 
 /**
- * The command that reads a script as one line of its standard input, and runs it. In this way, the script appears in no command line, no
- * login shell interprets it, and a broken connection cannot run half of it. Earlier lines are skipped, because sudo leaves the password
- * line unread if it needs no password.
+ * The command that reads a script as one line of its standard input, and runs it. This keeps the script out of command lines and away from
+ * the login shell. It also prevents half of a script from running if the connection breaks. Lines before the script are skipped, because
+ * sudo leaves the password line unread if it needs no password.
  */
 const RUN_SCRIPT_LINE = [
   'sh',
@@ -143,7 +143,9 @@ export async function firstOutput({ stdout, ended }: StartedScript): Promise<str
   return first ?? '';
 }
 
-/** Ends a script and closes its pipes, because a shared ssh connection keeps the pipes open after the ssh client has exited. */
+/**
+ * Ends a script, and closes its pipes explicitly. With a shared ssh connection, the pipes would stay open after the ssh client has exited.
+ */
 export function endScript({ child }: StartedScript): void {
   for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
   child.kill();

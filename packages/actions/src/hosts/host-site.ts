@@ -103,7 +103,7 @@ export class HostSite implements AsyncDisposable {
       visit = await this.#visit(destination, member.peerUrls);
       if ('host' in visit && this.hosts.includes(visit.host)) {
         if (isByName || isIt(visit.host)) return visit;
-        // The name of this member may be the hostname of another member's machine, so the search continues.
+        // The member's name matched a hostname, but that machine runs a different member. Continue with the next candidate.
         continue;
       }
       if (!('failure' in visit) || visit.failure.code !== 'HOST_UNREACHABLE') break;
@@ -121,7 +121,10 @@ export class HostSite implements AsyncDisposable {
     return { failure: failedOn(visit.host.shell, text) };
   }
 
-  /** Finds the hosts of members until the hosts that were found list no further member. Returns the members that have no usable host. */
+  /**
+   * Finds the host of each member. A host may list further members, so the search is repeated until no new member appears. Returns the
+   * members that have no usable host.
+   */
   async locateAll(members: () => readonly MemberSpec[]): Promise<{ member: MemberSpec; visit: HostProbe }[]> {
     const sought: { member: MemberSpec; visit: HostProbe }[] = [];
     for (;;) {
@@ -201,7 +204,10 @@ export class HostSite implements AsyncDisposable {
   }
 }
 
-/** Returns a member's client URL with the hostname of its peer URL, because all members may advertise the same client URL. */
+/**
+ * Returns a member's client URL, with its hostname replaced by that of the peer URL. The advertised client URL cannot be used as it is,
+ * because all members may advertise the same one.
+ */
 function endpointOf({ peerUrls, ports }: MemberHost): string {
   const url = new URL(ports.client.url);
   url.hostname = new URL(peerUrls[0]!).hostname;

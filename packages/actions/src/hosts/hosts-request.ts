@@ -28,7 +28,7 @@ export interface HostsRequest {
 export interface RebuildRequest extends HostsRequest, ResumeChoice {
   action: HostAction;
   wanted: WantedRestore;
-  /** The flags that selected the state to restore, as the user typed them. A run with the same flags resumes an interrupted run. */
+  /** The flags that selected the state to restore, as the user typed them. An interrupted recovery is resumed if it had the same flags. */
   targetFlags: readonly string[];
   /** Additional members that are listed neither in the backups nor on the hosts. */
   initialCluster?: string | undefined;
@@ -48,7 +48,7 @@ export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onPro
   credentials: Pick<EtcdAccess, 'auth' | 'maintenanceAuth' | 'tls'>;
   /** Asks for the recovery key. It is called once, if the available encryption keys cannot decrypt the files of a blank host. */
   obtainRecoveryKey?: (opens: (key: Identities) => Promise<boolean>) => Promise<Identities | undefined>;
-  /** Called when all hosts have saved the record of a step, or of the end of the recovery. */
+  /** Called each time that all hosts have saved the recovery's progress record, both for a step and at the end. */
   onRecord?: ((record: HostRecord) => Promise<void>) | undefined;
   onRestoreProgress?: OnRestoreProgress | undefined;
 }

@@ -32,12 +32,13 @@ export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: 
   const own = cluster.members.find((member) => isSameMember(member, host))!;
   await stopKubernetes(host);
   await stopEtcd(host);
-  // The leader tracks how far this member has replicated its log, so data from an interrupted join must stay.
+  // Keep the data if it is from an interrupted join of this same member. The leader tracks how much of the log the member has, so the
+  // member must not lose that log.
   if ((await readDisk(host.shell, etcd, wait.signal)).identity?.memberId !== own.id) {
     const label = `lost-${new Date().toISOString().replaceAll(/[-:]/g, '')}`;
     await host.change('mkdir -p -m 700 "$data"; chown "$owner" "$data/"; set_aside "$label"', { label });
   }
-  // etcd compares only the peer URLs, but needs distinct names.
+  // Use the ids as the names of the other members. A joining etcd compares only the peer URLs, but requires distinct names.
   const members = cluster.members.map((one) => ({ ...one, name: one === own ? host.name : one.id.toString(16) }));
   const { text, config } = joinSettings(etcd, members);
   const file = `"$data/${JOIN_CONFIG}"`;
@@ -45,7 +46,8 @@ export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: 
   await host.change(START[kind as keyof typeof START], { id, text });
   const hasJoined = (seen: RunningCluster): boolean => seen.members.some((one) => one.id === own.id && one.name !== '');
   await awaitEtcd(host, wait, hasJoined);
-  // The kubelet restarts a pod when its manifest changes. That restart must be complete before the member is promoted to a voter.
+  // Stop the pod explicitly. The kubelet would restart it anyway when its manifest changes, and that restart must be complete before the
+  // member is promoted to a voter.
   if (kind === 'pod') await stopEtcd(host);
   if (config !== undefined) await host.change(`rm ${file}`);
   await startService(host, etcd.service);

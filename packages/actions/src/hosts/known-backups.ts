@@ -47,11 +47,10 @@ export function clusterIdsOf({ timelines }: Pick<Inventory, 'timelines'>): bigin
 }
 
 /**
- * Returns whether a data directory may belong to a later timeline than the one being restored, in which case their revisions cannot be
- * compared. A new timeline begins when the cluster's history diverges, for example when etcd restarts with an empty data directory.
- * `identity` has the ids from the directory's WAL.
- * The cluster id alone is not enough, because kubeadm's first member keeps that id when it restarts empty. The other members then still
- * have the data of the earlier timeline.
+ * Returns whether a data directory may belong to a later timeline than the one being restored. If so, its revisions cannot be compared with
+ * those in the backups. A new timeline begins when the cluster's history diverges, for example when etcd restarts with an empty data
+ * directory. `identity` has the ids from the directory's WAL. The cluster id alone cannot identify the timeline. If kubeadm's first member
+ * restarts empty, it keeps the cluster id and begins a new timeline, while the other members still have the earlier timeline's data.
  */
 export function mayBeLater(
   identity: HostDisk['identity'],
@@ -93,7 +92,7 @@ export function refuseOtherCluster(
         zh: `${shell.label}：${dataDir} 属于集群 ${found}，而不是 ${wanted}`,
       },
       remedy: {
-        en: 'Nothing was changed. Check --ssh, --bucket and --cluster-name. If the hosts are correct and etcd was only reinitialized on them, add --allow-other-cluster.',
+        en: 'Nothing was changed. Check --ssh, --bucket and --cluster-name. If the hosts are correct, and have another cluster id only because etcd was reinitialized on them, add --allow-other-cluster.',
         zh: '未改动任何内容。请检查 --ssh、--bucket 与 --cluster-name。若主机无误，只是其上的 etcd 被重新初始化了，请加上 --allow-other-cluster。',
       },
     });

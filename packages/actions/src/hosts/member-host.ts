@@ -42,7 +42,10 @@ export interface MemberHost extends MemberSpec {
 
 export interface RunningCluster {
   clusterId: bigint;
-  /** The member list. A member publishes its name and client URLs through raft, so a member that has them has been part of a quorum. */
+  /**
+   * The member list. A member publishes its name and client URLs through raft, so a member that is listed with a name and client URLs has
+   * been part of a quorum.
+   */
   members: (MemberSpec & { id: bigint; clientUrls: string[]; isLearner: boolean })[];
 }
 
@@ -112,8 +115,8 @@ export async function examineHost(
 }
 
 /**
- * Describes a port of the host's own etcd. The server certificate is not verified: it need not name the listen address, and the connection
- * stays on a host whose key ssh has checked.
+ * Describes how to connect to a port of the host's own etcd. The server certificate is not verified, because it may not include the listen
+ * address. That is safe, because the connection stays on the host, and ssh has verified the host's key.
  */
 export function ownPort(
   shell: HostShell,
@@ -161,8 +164,8 @@ export async function probeLeader({ ports }: Pick<MemberHost, 'ports'>): Promise
 }
 
 /**
- * If the last recovery on this host was for a different etcd, this script moves its record to a separate file, so that it can still be
- * finished or undone.
+ * This script preserves the record of the host's last recovery, if that recovery was for a different etcd on the same host. It moves the
+ * record to a separate file, so that the other recovery can still be finished or undone.
  */
 const KEEP_OTHER_RECORD = `if [ -n "$other" ] && grep -qsF "$other" "$root${RECORD_FILE}"; then
   put "$root${RECORD_FOLDER}/$other.json" <"$root${RECORD_FILE}"
@@ -202,7 +205,7 @@ export function combineFailures(failures: readonly EtcdOpsError[]): EtcdOpsError
 
 /**
  * Checks for duplicate manifests on hosts whose etcd is going to be stopped. A duplicate manifest of a Kubernetes component causes only a
- * warning, because it is moved together with its original.
+ * warning, because the recovery moves both manifests away.
  * @throws EtcdOpsError HOST_FAILED for a duplicate of etcd's manifest, which would keep etcd running.
  */
 export function checkManifests(hosts: readonly MemberHost[]): LocalizedText[] {
@@ -210,7 +213,7 @@ export function checkManifests(hosts: readonly MemberHost[]): LocalizedText[] {
     hosts.flatMap(({ shell, facts }) => {
       const paths = findDuplicateManifests(facts.services, programs);
       const text = {
-        en: `${paths.join(' and ')} define the same pod, and the kubelet reads every file in that directory; move the copy elsewhere`,
+        en: `${paths.join(' and ')} define the same pod, and the kubelet reads every file in that directory; move the copy out of that directory`,
         zh: `${paths.join(' 与 ')} 定义了同一个 Pod，而 kubelet 会读取该目录中的所有文件；请把副本移出该目录`,
       };
       return paths.length === 0 ? [] : failedOn(shell, text);

@@ -9,8 +9,8 @@ import { isSameMember, type MemberHost, type RunningCluster } from './member-hos
 const CHANGE_MS_MAX = 60_000;
 
 /**
- * Returns whether a member is a placeholder: a learner that never starts, and represents a member that a recovery left out. A placeholder
- * has no vote, and makes `status` report the member as missing.
+ * Returns whether a member is a placeholder. A placeholder is a learner that never starts, and represents a member that was left out of a
+ * recovery. It has no vote, and makes `status` report that member as missing.
  */
 export function isPlaceholderLearner(
   member: Pick<RunningCluster['members'][number], 'name' | 'isLearner' | 'peerUrls'>,
@@ -20,8 +20,8 @@ export function isPlaceholderLearner(
 }
 
 /**
- * Adds a placeholder for the first missing member only, because etcd accepts one learner at a time. For each missing member, reports the
- * command that recovers it.
+ * Adds a placeholder learner for the first missing member. The other missing members get none, because etcd accepts only one learner at a
+ * time. Also reports the command that recovers each missing member.
  */
 export async function addPlaceholderLearner(
   site: HostSite,

@@ -197,7 +197,8 @@ async function planRecovery(
   const absent = new Map(
     [...(earlier?.absent ?? []), ...observed.absent.map(({ member }) => member)].map((one) => [one.name, one]),
   );
-  // If clients never used the earlier recovery's cluster, an undo must still return to the data from before that recovery.
+  // Check for an earlier recovery whose cluster was never used by clients. In that case, a later undo must return to the data from before
+  // the earlier recovery.
   const open = earlier !== undefined && earlier.action !== 'undo' && !wasInUse(observed, earlier) ? earlier : undefined;
   const lost = [...absent.values(), ...standIns.replaced];
   const hasDaemon = await findDaemon(

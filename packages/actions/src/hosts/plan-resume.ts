@@ -16,10 +16,10 @@ import { isSameMember, type MemberHost } from './member-host.ts';
 import type { ObservedState, StepPlan } from './observed-state.ts';
 
 /**
- * Decides what to do about an unfinished recovery that is recorded on the hosts. `none` means that a new recovery starts, and `interrupted`
- * that it is safe to resume. `diverged` means that the cluster may have changed since, so the user must choose.
- * The decision depends on whether the recovery has reached the swap, which is the step that replaces the members' data. `record.wish` has
- * the flags that selected the state to restore.
+ * Decides what to do about an unfinished recovery that is recorded on the hosts. With `none`, a new recovery starts. With `interrupted`,
+ * the unfinished recovery is safe to resume. With `diverged`, the cluster may have changed since the interruption, so the user must choose
+ * whether to resume. The decision depends on whether the recovery has reached the swap, which is the step that replaces the members' data.
+ * `record.wish` has the flags that selected the state to restore.
  * @throws EtcdOpsError RECOVERY_RUNNING if the unfinished recovery must be finished first, because the hosts may have data of two clusters.
  */
 export function judgeUnfinished(observed: ObservedState, nowMs: number): UnfinishedState {
@@ -48,7 +48,8 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
     });
   }
   if (isUnchanged) return { kind: 'interrupted' };
-  // Before the swap, all steps are repeated. Only the point in time that --time selected is carried over.
+  // A recovery that was interrupted before the swap simply repeats all its steps. It carries over nothing except a point in time that
+  // --time selected.
   if (!isSwapped && request.wanted.to.kind !== 'time') return { kind: 'interrupted' };
   if (isSwapped && planResume(observed) === undefined) return { kind: 'none' };
   const message = { en: `${en}, and the cluster may have changed since`, zh: `${zh}，此后集群可能已有变化` };
@@ -79,7 +80,7 @@ export function wasInUse(observed: ObservedState, record: HostRecord): boolean {
   return hasServed(record) || (hasSwapped(record.step) && hasWritten && !isHalted(observed));
 }
 
-/** Returns whether a recovery still keeps a majority of the etcd members stopped, or all API servers. */
+/** Returns whether a recovery is still keeping the cluster down: it has stopped a majority of the etcd members, or all API servers. */
 function isHalted({ site: { hosts } }: ObservedState): boolean {
   const apiServers = hosts.flatMap(apiServersOf);
   return (

@@ -38,7 +38,8 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
   if (undoes === undefined && !hasSwapped(record.step) && record.keptAs === record.token) {
     return { record: undo, steps: stepsLeft('undo', 'start-etcd'), isContinued: false };
   }
-  // A host that an unfinished undo has left out has not joined later: it was one of the original members of the recovered cluster.
+  // List the original members of the recovered cluster, to detect members that joined afterwards. A host that an unfinished undo has left
+  // out still counts as an original member.
   const own = [...record.members, ...(undoes ? record.absent : [])];
   const isOwn = (host: MemberHost): boolean => own.some((member) => isSameMember(host, member));
   const joined = hosts.find(
@@ -51,7 +52,8 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
     if (undoes !== undefined) return planRaisingUndo(record, undoes, hosts);
     const putBack = { record: undo, steps: stepsLeft('undo'), isContinued: false };
     if (!isKubernetes || !wasInUse(observed, record)) return putBack;
-    // Members that were left out can only rejoin the old cluster if it keeps its id, which a restore would change.
+    // Do not bump the revision if members were left out of the recovery. They can rejoin the old cluster only if it keeps its id, and
+    // bumping needs a restore, which changes the id.
     return record.absent.length === 0
       ? planRaisingUndo(record, { keptAs: record.keptAs, previousId: record.previousId }, hosts)
       : { ...putBack, notes: [describeFallingRevision(record)] };
@@ -107,7 +109,7 @@ function planRaisingUndo(
 function describeFallingRevision({ absent }: HostRecord): LocalizedText {
   const names = absent.map(({ name }) => name);
   return {
-    en: `The revision will decrease, because the old data must stay unchanged so that ${names.join(', ')} can rejoin. Afterwards, restart all kubelets and controllers, and the API servers on other hosts.`,
+    en: `The revision will decrease, because the old data must stay unchanged so that ${names.join(', ')} can rejoin. After the undo, restart all kubelets and controllers, and the API servers on other hosts.`,
     zh: `revision 将会回落，因为旧数据必须保持原样，${names.join('、')} 才能重新加入。之后请重启所有 kubelet、控制器，以及其他主机上的 API server。`,
   };
 }

@@ -52,7 +52,10 @@ interface Replacement {
 
 /** The plan of a member replacement over SSH. Disposing of the plan releases the locks on the hosts. */
 export interface ReplacePlan extends Replacement, AsyncDisposable {
-  /** The changes to the member list. Absent if an interrupted join, or the placeholder of another member, has to be dealt with first. */
+  /**
+   * The changes to the member list. Absent if they cannot be planned yet, because an interrupted join or the placeholder learner of another
+   * member must be handled first.
+   */
   changes: MemberRecoveryPlan | undefined;
   result: MemberRecoveryResult;
 }
@@ -133,7 +136,8 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   const result = isEtcdOpsError(changes)
     ? plan.result
     : await applyMemberRecovery(changes, memberContext(plan, context));
-  // The alert for the other absent members depends on the placeholder learner, so adding it must not wait for an API server to start.
+  // Add the placeholder learner without waiting for the API server to start. The alert about the other missing members depends on that
+  // placeholder.
   await onEach(
     [addPlaceholderLearner(site, sound, absent, request, context), ...hosts.map((host) => startKubernetes(host, wait))],
     (work) => work,
@@ -185,8 +189,8 @@ async function findTarget(
 }
 
 /**
- * Returns the hosts that run the current cluster, except those of the members to replace. Hosts that were left out of a recovery may have
- * restarted the old cluster, which no member must join.
+ * Returns the hosts that run the current cluster, except those of the members to replace. A host that was left out of a recovery may still
+ * run the old cluster. It is excluded, because the new member must not join that cluster.
  */
 function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], { ssh }: ReplaceRequest): MemberHost[] {
   const running = hosts.filter((host) => host.running !== undefined);
@@ -206,7 +210,10 @@ function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], {
   });
 }
 
-/** Returns whether an interrupted run has given this host the data of a listed member, and has left some of its services stopped. */
+/**
+ * Returns whether an interrupted run has left this host in the middle of a join. Such a host already has the data of a listed member, but
+ * some of its services are still stopped.
+ */
 function isJoining({ facts, disk: { identity } }: MemberHost, { members }: RunningCluster): boolean {
   return facts.services.some(({ isDisabled }) => isDisabled) && members.some(({ id }) => id === identity?.memberId);
 }
@@ -279,7 +286,8 @@ const KEEP = `umask 077; mkdir -p "$root${RECORD_FOLDER}"; file=$root${SNAPSHOT_
 cat >"$file"; sync "$file"`;
 
 /**
- * Saves a snapshot on a healthy host until the member has rejoined, because a workstation may not have permission to write to the bucket.
+ * Saves a snapshot on a healthy host, where it stays until the member has rejoined. The snapshot is not uploaded, because a workstation may
+ * not have permission to write to the bucket.
  */
 async function keepSnapshot(
   { site, sound }: Replacement,

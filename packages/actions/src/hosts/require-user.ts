@@ -12,7 +12,8 @@ const MAY_NEED_USER = {
 
 /**
  * Checks in advance that a recovery can log in to a cluster with authentication. The last step compares the members' HashKV, which requires
- * the root role. If no credentials are given, the hosts' certificates may or may not be sufficient, so a warning for the plan is returned.
+ * the root role. If no credentials are given, it may be unknown whether the hosts' certificates have that role. A warning for the plan is
+ * then returned.
  * @throws EtcdOpsError ETCD_AUTH if the login would certainly fail, unless the plan is only shown.
  */
 export async function requireUser(

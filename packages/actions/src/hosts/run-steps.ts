@@ -6,7 +6,7 @@ export type StepWork<Host> = { once: () => Promise<unknown> } | { each: (host: H
 export interface StepRun<Host> {
   hosts: readonly Host[];
   work: Readonly<Partial<Record<StepName, StepWork<Host>>>>;
-  /** Records on a host that all earlier steps are complete on all hosts. */
+  /** Saves the progress on one host. The record means that all steps before `step` are complete on all hosts. */
   record: (host: Host, step: StepName | 'done') => Promise<void>;
   onStep: (step: StepName) => void | Promise<void>;
 }

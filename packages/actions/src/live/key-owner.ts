@@ -61,7 +61,8 @@ export class KeyOwners {
     const registry = usual ?? (await this.#others.above(firstName)) ?? (await this.#others.below(prefix));
     if (registry === undefined) return false;
     if ((await this.ownerOf(first)) !== undefined) return true;
-    // The first key is not protected. The same is true of the other keys only if the prefix stays within one kind of custom resource.
+    // The first key is an unprotected custom resource. The other keys are known to be unprotected too only if the prefix covers just that
+    // kind of custom resource.
     const location = locateIn(firstName, [registry]);
     return location === undefined || !name.startsWith(location.kindPrefix);
   }
@@ -73,7 +74,8 @@ export class KeyOwners {
         try {
           return (await this.#etcd.read(key)).pair !== undefined;
         } catch (error) {
-          // A user without permission to read this key may still have permission to write below the prefix.
+          // The user may not read this key, but may still be allowed to write below the prefix. To be safe, assume that the prefix is in
+          // use.
           if (isEtcdOpsError(error) && error.code === 'ETCD_AUTH') return this.#etcd.user !== undefined;
           throw error;
         }

@@ -25,7 +25,7 @@ export class LiveCluster implements Live, AsyncDisposable {
   readonly writes: LiveWrites;
   readonly leases: LeaseAdmin;
   readonly users: UserAdmin;
-  /** The flags with which a command that the console prints connects to this cluster. */
+  /** The connection flags for this cluster, which the console adds to the commands that it suggests. */
   readonly flags: readonly string[];
   readonly #etcd: LiveEtcd;
   readonly #backups: OwnBackups | undefined;

@@ -134,8 +134,8 @@ export class LiveKeys {
 }
 
 /**
- * Chooses the registry prefixes for the key tree: the default prefix, or else both prefixes of OpenShift. The tree of a backup does the
- * same.
+ * Chooses which Kubernetes key prefixes the key tree shows: `/registry` if it is in use, and otherwise both prefixes of OpenShift. The key
+ * tree of a backup makes the same choice.
  */
 function shownRegistries(found: readonly string[]): readonly string[] {
   return found.length === 0 || found.includes(REGISTRY_PREFIX) ? [REGISTRY_PREFIX] : OPENSHIFT_PREFIXES;

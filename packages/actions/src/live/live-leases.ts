@@ -9,7 +9,8 @@ import type { LiveEtcd } from './live-etcd.ts';
 const LEASES_MAX = 500;
 const EXAMPLES_MAX = 5;
 /**
- * How long a listing is cached, per lease. A listing needs one call to etcd for each lease, so this limits etcd to 25 such calls a second.
+ * How long a listing is cached for each lease in it. A listing needs one call to etcd for each lease, so this limits the load on etcd to 25
+ * calls a second.
  */
 const FRESH_MS_PER_LEASE = 40;
 
@@ -120,7 +121,8 @@ export class LeaseAdmin {
           const answered = once(stream as unknown as NodeJS.EventEmitter, 'data') as Promise<[ILeaseKeepAliveResponse]>;
           stream.write({ ID });
           const [{ TTL }] = await answered;
-          // KeepAlive reports an expired lease by its TTL. This turns that into the error that other lease calls return.
+          // KeepAlive reports an expired lease with a TTL of 0 or less. Throw the same error that other lease calls return for an expired
+          // lease.
           if (Number(TTL) <= 0) throw new Error('5 NOT_FOUND: etcdserver: requested lease not found');
         } finally {
           stream.end();

@@ -15,7 +15,7 @@ import { LiveChangeError } from './live-refusal.ts';
 import type { ChangesEvent, Live } from './live.ts';
 import { LiveCluster } from './live-cluster.ts';
 
-/** How long a long poll waits for a change. It is below the time within which the restorer service must answer a request. */
+/** How long a long poll waits for a change. It must be shorter than the timeout of a request to the restorer service. */
 const WATCH_MS = 2_500;
 
 /** `reveals` says whether the response may contain the values of Secrets. */
@@ -27,7 +27,8 @@ const watchSchema = liveWatchQuerySchema.extend({ after: z.string().max(32).exac
 export interface WatchedChanges {
   events: ChangesEvent[];
   /**
-   * Set if nothing changed. The next poll continues from this revision, because the revision of the last change may be compacted by then.
+   * The revision from which the next poll continues if nothing changed. The revision of the last change cannot be used for that, because it
+   * may be compacted by then.
    */
   quietUntil?: string;
   /** etcd ended the watch. */

@@ -74,7 +74,9 @@ interface Rest {
   sample: EvenSample<Buffer>;
 }
 
-/** Returns the parts of a level. Parts with few keys come first, so that larger parts can use the reads that they do not need. */
+/**
+ * Returns the parts of a level. Parts with few keys come first, so that their unused share of the read limit can go to the larger parts.
+ */
 export async function countKeys(
   moment: MeasurableKeys,
   { range, partOf, isInOrder }: UsageLevel,
@@ -90,7 +92,7 @@ export async function countKeys(
     const name = part.isKey ? 'keys' : part;
     let group = groups.get(name);
     if (group === undefined) {
-      // All folders before this one are complete.
+      // Keys arrive in order, so all folders before this one are complete, and the smallest of them can be merged into the totals.
       if (isInOrder && groups.size > 2 * FOLDERS_MAX) sumUpSmallest(groups, rest);
       group = { part, sample: new EvenSample(part.isKey ? VALUES_READ_MAX : sampleMax) };
       groups.set(name, group);

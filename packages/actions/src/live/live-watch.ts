@@ -80,7 +80,8 @@ async function openWatcher(
   { range, from }: { range: WatchedRange; from: number },
   queue: ChangeQueue,
 ): Promise<Watcher> {
-  // In the etcd3 client, a namespace gets its own watch stream. On the shared stream, a rejected watch would block all later watches.
+  // Use an empty namespace, because the etcd3 client gives each namespace its own watch stream. On the shared stream, a rejected watch
+  // would block all later watches.
   const keys = (await etcd.client()).namespace('');
   const watcher = keys.watch().inRange(range).startRevision(String(from)).watcher();
   watcher.on('data', (response) => queue.add(response));

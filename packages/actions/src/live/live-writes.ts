@@ -14,15 +14,15 @@ import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
 const EXAMPLES_MAX = 5;
-/** Maximum number of keys for which the deletion of a prefix can be undone. They must fit into a few requests. */
+/** Maximum number of keys for which the deletion of a prefix can be undone. The undo must fit into a few requests. */
 const UNDO_KEYS_MAX = 10 * CHANGES_MAX;
 const UNDO_BYTES_MAX = 4_000_000;
 /** The timeout for deleting a prefix. etcd takes several seconds to delete a million keys. */
 const DELETION_MS_MAX = 120_000;
 
 /**
- * Writes return the old values so that they can be undone. The values of Secrets are withheld unless `reveals` is set, so that a write
- * cannot leak them.
+ * Options for the undo data of a write. A write returns the old values, so that it can be undone. The old values of Secrets are returned
+ * only if `reveals` is set, so that a write cannot leak them.
  */
 interface UndoOptions {
   reveals: boolean;
@@ -106,7 +106,8 @@ export class LiveWrites {
     const key = keyBytes(prefix);
     const range = { key, range_end: Buffer.from(prefixRange(key).to ?? [0]) };
     const compare: ICompare[] = [{ ...range, target: 'Mod', result: 'Less', mod_revision: revision + 1 }];
-    // Only the response shows what was deleted, because other clients may have deleted some of the keys since the user saw them.
+    // Ask etcd to return the deleted keys. They may differ from the keys that the user saw, because other clients may have deleted some
+    // since.
     const success: IRequestOp[] = [{ request_delete_range: { ...range, prev_kv: canUndo } }];
     const answer = await this.#etcd.call('Txn', async ({ kv }, call) => await kv.txn({ compare, success }, call), {
       writes: true,

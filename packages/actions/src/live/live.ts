@@ -45,7 +45,7 @@ export interface Live {
 
 /** This process's direct access to a cluster's backups. A rollback needs it to pin the current state before it writes. */
 export interface OwnBackups {
-  /** @param opened Closes what a request has opened. */
+  /** @param opened The stack that closes the resources opened for this request. */
   open(cluster: string, opened: AsyncDisposableStack): UndeleteBackups;
   /** Returns the flags with which a command connects to the same backups. */
   flags(cluster: string): string[];

@@ -9,7 +9,7 @@ const KNOWN_MS = 60_000;
 const KNOWN_MAX = 1_000;
 /** Maximum depth of a registry prefix. Prefixes are seldom deeper than `/registry` or `/tenants/a`. */
 const DEPTH_MAX = 4;
-/** Limits of a search below a prefix. */
+/** Maximum number of folders to search below a prefix. */
 const FOLDERS_MAX = 100;
 const SEARCH_MS_MAX = 1_000;
 
@@ -32,7 +32,7 @@ export class OtherRegistries {
     return await this.#first(names.map((_name, index) => names.slice(0, index + 1).join('/')));
   }
 
-  /** Returns the prefix of an API server in one of the first folders below this prefix. */
+  /** Searches the first folders below this prefix for the data of an API server, and returns that server's prefix. */
   async below(prefix: Uint8Array): Promise<string | undefined> {
     if (prefix.length > 0 && prefix[0] !== SLASH) return undefined;
     const wanted = { prefix: Buffer.from(prefix), after: undefined, limit: FOLDERS_MAX };

@@ -84,7 +84,7 @@ async function checkJoin(cluster: Assessment, { access, onProgress }: MemberCont
   if (answers.length > 0 && only.peerUrls.every(dialsOwnHost)) throw notListening(only);
   const [at, update] = [only.peerUrls.join(', '), `\`members update ${only.word} --peer-urls <url>\``];
   const text = {
-    en: `${only.word} cannot be reached from here at its peer URL ${at}. If that address is outdated, correct it first with ${update}.`,
+    en: `${only.word} cannot be reached from here at its peer URL ${at}. If that address is outdated, correct it before adding a member, with ${update}.`,
     zh: `无法从本机通过 peer URL ${at} 访问 ${only.word}。若该地址已过时，请先用 ${update} 更正。`,
   };
   await onProgress({ kind: 'note', text });
@@ -97,8 +97,9 @@ function mayGetName({ members }: Assessment, word: string): boolean {
 }
 
 /**
- * Decides whether to compare hashes before a change. Adding a learner needs them however long they take, because it copies the leader's
- * data. A leader transfer or a backup uses the requested mode.
+ * Decides whether to compare the members' hashes before a change. Before a learner is added, they are compared however long that takes,
+ * because the learner copies the leader's data. Before a leader transfer or a backup, the user's `--hash` mode applies. With `--hash
+ * never`, they are never compared.
  */
 function hashFor(
   { hash, backup }: SettledChangeRequest,

@@ -3,8 +3,8 @@ import type { MemberInfo } from '@etcd-ops/etcd-client';
 import { memberName, plainEndpoint } from '@etcd-ops/health/members';
 
 /**
- * Finds a member by name, id, peer URL or client URL; undefined when there is none. etcdctl prints ids in hexadecimal, and with `-w json` in
- * decimal.
+ * Finds a member by name, id, peer URL or client URL; undefined when there is none. An id may be hexadecimal or decimal, because etcdctl
+ * prints decimal ids with `-w json`.
  * @throws EtcdOpsError USAGE if several members have that name or client URL, as with etcd's default `http://localhost:2379`.
  */
 export function findMember<Member extends MemberInfo>(members: readonly Member[], word: string): Member | undefined {

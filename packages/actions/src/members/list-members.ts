@@ -38,10 +38,15 @@ export interface ListedCluster {
   failure?: EtcdOpsError;
 }
 
-/** How many clusters are queried in parallel. An unreachable cluster takes seconds, but blocks only one of these slots. */
+/**
+ * How many clusters are queried in parallel. A query of an unreachable cluster takes seconds, but does not delay the other parallel
+ * queries.
+ */
 const CLUSTERS_MAX = 16;
 
-/** Reads and assesses the members of each cluster. The failure of one cluster is part of the result. */
+/**
+ * Reads and assesses the members of each cluster. If a cluster cannot be read, its error is returned in the result instead of being thrown.
+ */
 export async function listMembers(
   clusters: readonly ClusterToList[],
   options: ReaderOptions & ObserveOptions,
@@ -87,7 +92,10 @@ export function describeMember(member: AssessedMember): {
   return { name: member.name || member.word, role: roleOf(member), fragmentation: fragmentationOf(member) };
 }
 
-/** Returns the sentences below the table of members: the votes, the advice, and what was not compared. */
+/**
+ * Returns the notes that are printed below the table of members. They describe the quorum, give advice, and say which members' data was not
+ * compared.
+ */
 export function membersNotes(cluster: Assessment, flags: readonly string[] | undefined): LocalizedText[] {
   const { equal, facts, advice, members } = cluster;
   // In a split brain, only the sides are described here. The repair commands are in the error that is printed after the table.

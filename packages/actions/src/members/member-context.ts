@@ -63,7 +63,7 @@ export class ClusterSession implements Disposable {
   constructor(context: MemberContext, known?: Assessment) {
     const { access } = context;
     const found = known?.members.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!])) ?? [];
-    // Endpoints that answered as another cluster are dropped, because they would be mistaken for a split brain.
+    // Drop the endpoints that belong to another cluster. Otherwise their responses would be mistaken for a split brain.
     const foreign = known?.facts.endpoints.filter(({ failure }) => failure?.code === 'ETCD_WRONG_CLUSTER') ?? [];
     const given = access.endpoints.filter((url) => !foreign.some(({ endpoint }) => endpoint === url));
     this.context = context;
@@ -83,7 +83,10 @@ export class ClusterSession implements Disposable {
     await this.context.onProgress({ kind, text });
   }
 
-  /** Takes a full snapshot. It uses a member of the majority if the members' data differs, or if no endpoint leads to the majority. */
+  /**
+   * Takes a full snapshot. It is taken from a member of the majority if the members' data differs, or if none of the configured endpoints
+   * belongs to the majority.
+   */
   async backUp(cluster: Assessment): Promise<TakenFull> {
     const full = await this.context.takeFull({
       endpoints: soundEndpoints(cluster) ?? chooseFallback(cluster, this.context.access),
@@ -106,8 +109,8 @@ export async function readAfterElection(read: () => Promise<Assessment>, signal:
 }
 
 /**
- * Polls until there is a result or the time is up. An election may be in progress, or members may still be starting, so temporary failures
- * count as no result.
+ * Polls until there is a result or the time is up. Temporary failures are retried, because an election may be in progress, or members may
+ * still be starting.
  * @throws EtcdOpsError CANCELLED, and any lasting failure.
  */
 export async function pollCluster<Found>(

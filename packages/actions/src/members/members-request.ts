@@ -31,7 +31,7 @@ export const memberChangeRequestSchema = z.object({
     z.object({ kind: z.literal('move-leader'), member: member.optional() }),
   ]),
   backup: z.boolean().default(true).describe('take a full snapshot before the voting members change'),
-  timeoutMs: z.number().min(0).default(300_000).describe('time for a learner to copy the data'),
+  timeoutMs: z.number().min(0).default(300_000).describe('how long to wait for a learner to copy the data'),
   hash: hashField,
   ...joinShape,
 });

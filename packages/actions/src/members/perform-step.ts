@@ -7,16 +7,17 @@ import { disconnectedVoters, leaderOf, learnerLimitError, notAddable, type Chang
 
 const PAUSE_MS = 500;
 /**
- * Temporary refusals: a learner is still copying the data, or a member connected less than five seconds ago (HealthInterval in
- * server/etcdserver/server.go).
+ * Patterns of the refusals from etcd that are temporary. Either a learner is still copying the data, or a member connected less than five
+ * seconds ago (HealthInterval in server/etcdserver/server.go).
  */
 const NOT_IN_SYNC = /in sync with leader/;
 const UNHEALTHY = /unhealthy cluster|not enough started members/;
 /** How long to retry while etcd reports an unhealthy cluster. After that, a member is probably lost, and waiting does not help. */
 const UNHEALTHY_MS_MAX = 20_000;
 /**
- * The id of a new member is a hash of its peer URLs and the current second (computeMemberId in server/etcdserver/api/membership/member.go).
- * So a member that is added, removed and added again within one second gets a removed id, which etcd reports as not found.
+ * Matches etcd's error when a new member would get the id of a removed member. The id of a new member is a hash of its peer URLs and the
+ * current second (computeMemberId in server/etcdserver/api/membership/member.go). So the error occurs if a member is added, removed and
+ * added again within one second.
  */
 const ID_REMOVED = /member not found/;
 const ID_REMOVED_MS_MAX = 3_000;
@@ -46,7 +47,7 @@ export async function performStep(
       const hasOldId = step.kind === 'add-learner' && isEtcdOpsError(error) && ID_REMOVED.test(error.message);
       if (hasOldId && performance.now() - startedMs < ID_REMOVED_MS_MAX) continue;
       if (!isEtcdOpsError(error, 'MEMBER_CHANGE_REFUSED')) throw error;
-      // `kubeadm join` promotes its learner itself, and etcd refuses to promote a voter.
+      // Stop if the learner has already been promoted, which `kubeadm join` does itself. etcd would refuse to promote a voter.
       if (step.kind === 'promote' && isDone(step, await session.assess())) break;
       const learner = TOO_MANY_LEARNERS.test(error.message)
         ? cluster.members.find(({ isLearner }) => isLearner)

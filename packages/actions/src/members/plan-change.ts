@@ -124,7 +124,8 @@ export function requireReachablePeers(cluster: Assessment, peerUrls: readonly st
     throw refused({ en: wrong.message.en.slice(0, -1), zh: wrong.message.zh.slice(0, -1) }, wrong);
   }
   const [only, ...others] = cluster.members;
-  // etcd's default is the one loopback address that nobody chooses for several members on one host.
+  // Refuse if the only member is listed at etcd's default peer URL, on localhost, and the new member is on another host. Other loopback
+  // URLs pass, because users choose them on purpose to run several members on one host.
   if (others.length === 0 && isAmong(DEFAULT_PEER_URL, only!.peerUrls) && !peerUrls.some(dialsOwnHost)) {
     throw notListening(only!);
   }
@@ -168,8 +169,8 @@ function unstartedHint(members: readonly AssessedMember[]): LocalizedText | unde
 }
 
 /**
- * Plans a leader transfer if the leader may not have the majority's data, because a new member copies the leader. If no hashes were
- * requested, only a known difference counts.
+ * Plans a leader transfer if the leader may not have the majority's data, because a new member copies the leader. If the hash comparison is
+ * turned off, the leadership is moved only if the leader's data is already known to differ.
  * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when no possible leader is known to have the majority's data.
  */
 export function planMajorityLeader(cluster: Assessment): ChangeStep[] {
@@ -207,7 +208,10 @@ function planPromote(cluster: Assessment, member: AssessedMember): ChangeSteps {
   const name = memberName(member);
   if (!member.isLearner) return done({ en: `${name} is a voting member`, zh: `${name} 已是投票成员` });
   if (member.name === '') {
-    const start = manual('start-members', { en: 'Start its etcd first.', zh: '请先启动其 etcd。' });
+    const start = manual('start-members', {
+      en: 'Start etcd on the host of that member first.',
+      zh: '请先启动其 etcd。',
+    });
     throw refused({ en: `${name} has not been started yet`, zh: `${name} 尚未启动` }, { manual: start });
   }
   const why = weigh(cluster, { voters: 1, healthy: 1 }, { en: `promoting ${name}`, zh: `提升 ${name} ` });

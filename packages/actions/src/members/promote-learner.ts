@@ -52,7 +52,7 @@ export async function promoteLearner(
   let isSound = find(cluster).sound.value === 'yes';
   await pollCluster(EFFECT_MS_MAX, signal, async () => {
     cluster = await session.assess();
-    // A member whose client URL cannot be reached from here never answers.
+    // Do not wait for a member whose client URL cannot be reached from here, because it would never respond.
     return find(cluster).state === 'healthy' || find(cluster).endpoint === undefined ? true : undefined;
   });
   if (isCompared && !isSound) cluster = await session.assess('always');
@@ -107,8 +107,8 @@ async function compareLearner(
       throw uncompared(learner, cluster);
     }
     if (!isCopying && hash === undefined && (hashFailure === undefined || hashFailure.code === 'ETCD_UNREACHABLE')) {
-      // The learner's peer URL is unreachable from here. It has copied a leader, so its data is right if all voters agree. It is compared
-      // after its promotion.
+      // The learner cannot be compared, because its peer URL is unreachable from here. It has copied a leader's data, so its data is
+      // correct if all voters have the same data. It is compared after its promotion instead.
       if (isSourceSound || cluster.equal.value === 'yes') return cluster;
       if (cluster.equal.value === 'no' || ++count >= COMPARISONS_MAX) throw uncompared(learner, cluster);
     }
@@ -157,7 +157,7 @@ function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment)
 /**
  * Defragments a newly joined member whose database file has grown close to the quota. A joining member may replay the leader's whole raft
  * log, including history that the other members have since compacted and defragmented. A single file above the quota stops all writes to
- * the cluster. etcd does not defragment a learner.
+ * the cluster. This runs after the promotion, because etcd cannot defragment a learner.
  */
 async function shrinkJoined(member: AssessedMember, { members }: Assessment, session: ClusterSession): Promise<void> {
   const { id, word, status, quotaShare = 0 } = member;

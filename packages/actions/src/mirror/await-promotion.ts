@@ -11,9 +11,9 @@ const UNATTENDED_MS = 5_000;
 
 /**
  * Waits until a mirror is promoted: it has copied the source up to the requested revision and stopped, so clients can use the target. The
- * request (`orders`) and the mirror's progress (`checkpoint`) are keys in the target cluster.
- * The mirror process may have been lost together with the source. Then `source.catchUp` does its work in this process, or a target that
- * already has the requested revision is promoted as it is.
+ * request (`orders`) and the mirror's progress (`checkpoint`) are keys in the target cluster. The mirror process may have been lost
+ * together with the source. In that case, this process copies the remaining changes itself (`source.catchUp`). If the target already has
+ * the requested revision, it is promoted as it is.
  */
 export async function awaitPromotion(context: LoadedMirror): Promise<void> {
   const { target, source, waitMs, signal, name } = context;
@@ -37,7 +37,7 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
       throw new EtcdOpsError('ETCD_TIMEOUT', {
         message: `The mirror ${name} did not reach the requested revision within --wait; it is at revision ${target.checkpoint?.revision}`,
         facts: { ofMirror: 'end-not-reached', position: target.checkpoint?.revision },
-        remedy: `A running \`etcd-ops mirror\` is promoted as soon as it reaches that revision. If no mirror process is running, add --from-repository. If the source is lost, promote the mirror at its current revision: \`etcd-ops mirror promote ${target.checkpoint?.revision}\`. \`etcd-ops mirror resume\` cancels the promotion.`,
+        remedy: `If \`etcd-ops mirror\` is running, the mirror is promoted as soon as it reaches that revision. If no mirror process is running, add --from-repository. If the source is lost, promote the mirror at its current revision: \`etcd-ops mirror promote ${target.checkpoint?.revision}\`. \`etcd-ops mirror resume\` cancels the promotion.`,
       });
     }
     await systemClock.sleep(POLL_MS, signal);
@@ -46,8 +46,8 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
 }
 
 /**
- * Marks the target as promoted without a mirror process, if it has reached the requested revision. If it still needs a comparison with the
- * source (`mustCompare`), or has only a `part` of the next revision, that is done only once --wait has run out.
+ * Marks the target as promoted without a mirror process, if it has reached the requested revision. In two cases, the promotion waits until
+ * --wait has expired: the target still needs a comparison with the source (`mustCompare`), or it has a `part` of the next revision.
  */
 async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
   const { target, source, onProgress } = context;

@@ -3,7 +3,7 @@ import { compareSides, KeyMapping, readLeaseRecords } from '@etcd-ops/etcd-clien
 import { loadBegunMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorComparison } from './mirror-result.ts';
 
-/** The retry interval while the checkpoint's revision is not yet in the backups. It arrives with the next delta. */
+/** The retry interval while the backups do not have the checkpoint's revision yet. That revision is uploaded with the next delta. */
 const STORED_POLL_MS = 1_000;
 
 /**
@@ -18,7 +18,7 @@ export async function compareMirror(context: MirrorContext): Promise<MirrorCompa
     throw new EtcdOpsError('USAGE', {
       message: 'The mirror is in the middle of a copy, so the target matches no revision of the source',
       facts: { ofMirror: 'mixed' },
-      remedy: 'Compare again when `mirror status` shows the state "following".',
+      remedy: 'Run the comparison again when `mirror status` shows the state "following".',
     });
   }
   const { revision, prefix, toPrefix, leases: mode } = checkpoint;

@@ -11,7 +11,8 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 
 /**
- * How often a conflicting write of a request is tried. The mirror only reads requests, so a conflict can come only from another operator.
+ * The maximum number of attempts to write a request if there are conflicts. Conflicts are rare, because the mirror only reads requests, and
+ * only another operator could write at the same time.
  */
 const ORDER_TRIES_MAX = 5;
 const TARGET_DEADLINE_MS = 10_000;
@@ -40,7 +41,7 @@ export interface MirrorSource {
    * @throws EtcdOpsError REVISION_NOT_RESTORABLE if that revision is missing from the backups.
    */
   open(checkpoint: Checkpoint): Promise<(Pick<ReadableState, 'range'> & AsyncDisposable) | undefined>;
-  /** Carries out the pending requests in this process, instead of a running mirror. */
+  /** Carries out the pending requests in this process. It is used when no mirror process is running. */
   catchUp?: ((checkpoint: Checkpoint) => Promise<void>) | undefined;
 }
 
@@ -125,7 +126,10 @@ export async function sourceHead(mirror: LoadedMirror): Promise<SourceHead | und
 
 export type StoredTimeline = Inventory['timelines'][number];
 
-/** Returns the timelines in the source's backups, or undefined if the backups cannot be read, since they may be lost with the source. */
+/**
+ * Returns the timelines in the source's backups. Returns undefined instead of failing if the backups cannot be read, because they may have
+ * been lost together with the source.
+ */
 export async function storedTimelines({
   source,
   signal,
@@ -145,7 +149,7 @@ export function storedEnd({ fulls, deltas }: Pick<StoredTimeline, 'fulls' | 'del
 
 /**
  * Returns whether a timeline has a backup at or below this revision. A restore of the source begins a new timeline, which may reuse
- * numbers.
+ * revision numbers.
  */
 export function hasBegun({ fulls, deltas }: StoredTimeline, revision: number): boolean {
   return fulls.some((full) => full.revision <= revision) || deltas.some(({ first }) => first <= revision);

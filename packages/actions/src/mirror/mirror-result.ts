@@ -32,8 +32,11 @@ export const mirroredSchema = z.object({
 
 const clientChangesSchema = z.object({
   endpoints: z.array(z.string()).readonly().describe('endpoints of the target'),
-  prefix: z.string().optional().describe('only if keys have another prefix at the target'),
-  toPrefix: z.string().optional().describe('that prefix'),
+  prefix: z
+    .string()
+    .optional()
+    .describe('the key prefix in the source; set only if the keys have another prefix in the target'),
+  toPrefix: z.string().optional().describe('the key prefix in the target'),
   sourceRevision: count.describe('the source revision at which the mirror stopped'),
   watchFrom: count.describe('the target revision from which a watch misses nothing'),
   leases: count.describe('number of leases that are no longer renewed'),

@@ -50,8 +50,8 @@ export function mirrorPosition({ source, prefix, toPrefix, revision, observedMs,
 }
 
 /**
- * Determines the state of a mirror. A checkpoint shows only its last position, so "following" also needs a running process that makes
- * progress.
+ * Determines the state of a mirror. A checkpoint shows only the mirror's last position. The state "following" is therefore reported only if
+ * a mirror process is also running and making progress.
  */
 async function observeState(
   mirror: LoadedMirror,
@@ -60,14 +60,14 @@ async function observeState(
   const { checkpoint, orders } = mirror.target;
   if (orders.promotedMs !== undefined) return { state: 'promoted' };
   if (checkpoint === undefined) return { state: 'new' };
-  // Signs of life are heartbeats. Older versions send none (`givesSigns` is unset), so it is unknown whether they run.
+  // Signs of life are heartbeats. A mirror of an older version sends none (`givesSigns` is unset), so it is unknown whether it is running.
   const signs = await readSignsOfLife(keys, name);
   const isRunning = signs.length > 0 || (checkpoint.givesSigns === true ? false : undefined);
   if (checkpoint.changedKey !== undefined) return { state: 'stopped', reason: 'foreign-write', isRunning };
   if (orders.paused === true) return { state: 'paused', isRunning };
   if (isRunning === undefined) return { state: 'unknown', reason: 'older-version' };
   if (!isRunning) {
-    // The alarms only refine the reason, so it is not an error if the user has no permission to list them.
+    // etcd's alarms are used only to explain why the mirror has stopped, so it is not an error if the user may not list them.
     const alarms = await keys.alarms().catch(() => []);
     const reason = alarms.some(({ kind }) => kind === 'NOSPACE') ? 'target-full' : 'not-running';
     return { state: 'stopped', reason, isRunning };

@@ -55,7 +55,7 @@ export async function applyMirrorOrder(plan: MirrorOrderPlan, context: MirrorCon
 
 const CHANGES = {
   pause: (orders) => ({ ...orders, paused: true }),
-  // Also cancels a pending promotion, during which a delayed mirror ignores its configured delay.
+  // `resume` also cancels a pending promotion. While a promotion is pending, a delayed mirror ignores its configured delay.
   resume: (orders) => {
     const { paused: _, promoteAt: __, promoteTimeline: ___, ...others } = orders;
     return others;

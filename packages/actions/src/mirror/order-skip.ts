@@ -16,7 +16,8 @@ export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): 
     ...orders,
     skips: withSkips(skips, added, checkpoint),
   }));
-  // The mirror may have advanced meanwhile, so the skips are checked again against its checkpoint at the time that they were stored.
+  // The mirror may have advanced since the first check. Check the skips again, against the checkpoint that the mirror had when the skips
+  // were stored.
   const atOrder = (await target.checkpointAtOrder())!;
   for (const skip of added) requireAhead(skip, atOrder);
   return added.flatMap((skip) => noteOfLateness(skip, atOrder) ?? noteOfPart(skip, atOrder) ?? []);
@@ -43,8 +44,8 @@ function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): Localiz
 }
 
 /**
- * Adds skips to the stored ones. Those that the mirror has passed are kept, so that a comparison does not report the skipped changes as
- * differences. The oldest of them are dropped only above `SKIPS_MAX`.
+ * Adds skips to the stored ones. Skips that the mirror has already passed are kept, so that a comparison does not report the skipped
+ * changes as differences. The oldest passed skips are dropped only if the total exceeds `SKIPS_MAX`.
  */
 function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: Checkpoint): Skip[] {
   const all = [...new Map([...skips, ...added].map((skip) => [JSON.stringify(skip), skip])).values()];

@@ -25,7 +25,7 @@ export interface SkipPlan {
   notes: LocalizedText[];
 }
 
-/** The mirror's checkpoint, with the live head and the stored timelines of its source. */
+/** The mirror's checkpoint, together with the source's newest revision and the timelines in the source's backups. */
 export interface ReplayRange {
   checkpoint: Checkpoint;
   live: SourceHead | undefined;
@@ -34,9 +34,9 @@ export interface ReplayRange {
 }
 
 /**
- * Plans `etcd-ops mirror skip`, which keeps source changes, such as an accidental deletion, from reaching the mirror's target. That works
- * only if the mirror replays those changes one by one. After a gap, or a restore of the source (a new timeline), it copies a whole later
- * state instead, which already includes them.
+ * Plans `etcd-ops mirror skip`, which keeps source changes, such as an accidental deletion, from reaching the mirror's target. Skipping
+ * works only if the mirror replays changes one by one. After a gap, or a restore of the source (a new timeline), the mirror copies a whole
+ * later state instead, and that state already includes the unwanted changes.
  * @throws EtcdOpsError USAGE if the request would have no effect.
  */
 export async function planSkips(
@@ -108,8 +108,8 @@ function newestTimeline({ checkpoint, live, timelines }: ReplayRange): number {
 }
 
 /**
- * Returns the revision up to which changes must come from stored backups. On the current timeline only deltas count, because the event
- * stream has the changes between the last delta and a newer full snapshot.
+ * Returns the revision up to which the mirror must replay changes from stored backups. On the current timeline, that is the end of the last
+ * delta, even if a newer full snapshot exists. Later changes are still in the NATS event stream.
  */
 function replayedEnd(stored: StoredTimeline, { live }: ReplayRange): number {
   return storedEnd(live?.timeline === stored.timeline ? { fulls: [], deltas: stored.deltas } : stored);
@@ -148,7 +148,7 @@ async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Pr
   refusePattern(prefix, '--deletions-below');
   return [
     {
-      en: `the target has no mirrored key below ${prefix}; give the prefix as it is in the source`,
+      en: `the target has no mirrored key below ${prefix}; give the prefix as it is written in the source cluster`,
       zh: `镜像在目标中没有 ${prefix} 下的 key；该前缀应为源中的前缀`,
     },
   ];
@@ -156,7 +156,7 @@ async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Pr
 
 function unchecked(timeline: number): LocalizedText {
   return {
-    en: `neither the source nor its backups could be read, so the request was not checked: it applies to timeline ${timeline}, and not after a restore of the source`,
+    en: `neither the source nor its backups could be read, so the request was not checked: it applies to timeline ${timeline}, and will have no effect if the source is restored`,
     zh: `无法读取源及其备份，因此未能核对该请求：它只对时间线 ${timeline} 有效，源被恢复后不再适用`,
   };
 }
@@ -168,7 +168,7 @@ function forked(timeline: number, newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: `This change cannot be skipped: the source has started timeline ${newest}, and the mirror switches from timeline ${timeline} by copying a whole state`,
     facts: { ofMirror: 'skip-forked', timeline, newest },
-    remedy: `With backups, single revisions of the new timeline can be skipped; \`etcd-ops history\` shows them. ${END_BEFORE}`,
+    remedy: `If the mirror has access to the backups, single revisions of the new timeline can be skipped; \`etcd-ops history\` shows them. ${END_BEFORE}`,
   });
 }
 
@@ -176,7 +176,7 @@ function noTimeline(timeline: number, newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: `The source has no timeline ${timeline}: the newest known one is ${newest}`,
     facts: { ofMirror: 'skip-no-timeline', timeline, newest },
-    remedy: 'Give only the revision, as `etcd-ops history` shows it.',
+    remedy: 'Give only the revision number, without a timeline, as `etcd-ops history` shows it.',
   });
 }
 
@@ -192,7 +192,7 @@ function notStored(newest: number): EtcdOpsError {
 function notReplayed(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message:
-      'This change cannot be skipped: the individual changes are not available to the mirror, so it copies a later state, which includes them',
+      'This change cannot be skipped: the individual changes are not available to the mirror, so it copies a later state, which already includes this change',
     facts: { ofMirror: 'skip-not-replayed' },
     remedy: `Undo the change in the source (for deletions, with \`etcd-ops undelete\`). ${END_BEFORE}`,
   });

@@ -24,7 +24,7 @@ export interface PromotionPlan {
   warnings?: Warning[];
 }
 
-/** Resolves the point of the source at which a mirror stops, so that its target can be promoted to serve clients. */
+/** Determines the source revision at which a mirror is to stop, so that its target can be promoted to serve clients. */
 export async function planPromotion(
   { at, timeMs, pin }: Extract<MirrorOrder, { kind: 'promote' }>,
   mirror: LoadedMirror,
@@ -34,7 +34,8 @@ export async function planPromotion(
   if (timeMs !== undefined) return promotionTo(await awaitTime(mirror, timeMs));
   if (pin !== undefined) return promotionTo(await requireBackups(mirror).resolve({ kind: 'snapshot', key: pin }));
   if (at === undefined) {
-    // A running mirror follows the event stream, and must be promoted even if the store was lost with the source.
+    // Read the backups only if this process does the catching up. A running mirror follows the event stream instead, and its promotion must
+    // work even if the store was lost with the source.
     const newest = mirror.source.catchUp && (await mirror.source.backups?.resolve({ kind: 'latest' }));
     return { ...(newest && promotionTo(newest)), kind, goal: { promoteAt: 'latest' } };
   }
@@ -92,7 +93,8 @@ function requireBackups({ source: { backups } }: LoadedMirror): MirrorBackups {
 
 /**
  * Resolves a time to a revision, waiting until the backups reach that time.
- * @throws EtcdOpsError TIME_NOT_RESTORABLE if the wait times out, because a promotion cannot be repeated.
+ * @throws EtcdOpsError TIME_NOT_RESTORABLE if the wait times out. An earlier revision is not used instead, because a promotion cannot be
+ * repeated.
  */
 async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<ResolvedMoment> {
   const { waitMs, signal, onProgress } = mirror;

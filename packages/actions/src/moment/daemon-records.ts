@@ -24,7 +24,10 @@ export interface DaemonRecords {
 
 /** What the daemons' records reveal about changes that were made after the newest backup. */
 export interface AfterEnd {
-  /** A revision that etcd reached, but that is missing from the backups and is not simply waiting for the next regular upload. */
+  /**
+   * A revision that etcd reached, but that is missing from the backups. It is not set if the revision is only waiting for the next regular
+   * upload.
+   */
   reached?: SeenRevision | undefined;
   /** The hosts whose state directories may contain changes that have not been uploaded. */
   hosts: string[];
@@ -57,8 +60,9 @@ export async function readDaemonRecords(
 }
 
 /**
- * Compares the daemons' records with the end of the backups, using the daemon that most recently received a response from etcd. Using the
- * highest recorded revision would be wrong, because a cluster that was restored to the end of its backups continues the same timeline.
+ * Compares the daemons' records with the end of the backups. It uses the record of the daemon that most recently received a response from
+ * etcd, not the record with the highest revision. A cluster that was restored to the end of its backups continues the same timeline, so a
+ * higher revision in an older record may no longer exist.
  */
 export function compareWithEnd({ writers, standbys }: DaemonRecords, end: RestorableRange, nowMs: number): AfterEnd {
   const ofTimeline = writersOfTimeline(writers, end.timeline);
@@ -81,7 +85,7 @@ export function compareWithEnd({ writers, standbys }: DaemonRecords, end: Restor
         one.seen.revision > end.to ||
         (stateOf(one, nowMs) === 'silent' && one.heardMs + one.record.ttlMs > (end.toTimeMs ?? 0)),
     )
-    // Only a daemon with its own embedded NATS server counts the renewals of its record.
+    // Select the daemons that have their own embedded NATS server. Only their records have a `renewal` counter.
     .flatMap((one) => (one.record.renewal === undefined ? [] : one.record.host));
   return { reached, hosts: [...new Set(hosts)], last: { state, heard, seen } };
 }
@@ -124,7 +128,10 @@ function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
 
 type Writer = NonNullable<ReturnType<typeof describeWriter>>;
 
-/** Returns undefined if the daemon records no revision, for example because it takes no deltas. */
+/**
+ * Summarises what a daemon's record says about etcd. Returns undefined if the record has no revision, for example because the daemon takes
+ * no deltas.
+ */
 function describeWriter(entry: WriterEntry) {
   const { record } = entry;
   const seen = record.headRevision === undefined ? record.due : { revision: record.headRevision, at: record.seenAt };

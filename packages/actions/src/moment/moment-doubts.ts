@@ -63,8 +63,9 @@ function unchangedUntilMs({ timeline, revision, latestObservedMs = 0 }: State, {
 }
 
 /**
- * Warns about the first deletion that precedes the restored state and still has an open alarm. The age of an alarm is measured up to the
- * time of that state, because a cluster that stopped right after the deletion may be restored days later.
+ * Warns if the restored state comes after a deletion whose alarm is still open. Only the first such deletion is reported. An alarm's age is
+ * measured at the time of the restored state, not now. A cluster that stopped right after the deletion may be restored days later, and must
+ * still get the warning.
  */
 function deletionWarnings({ retention }: Inventory, found: State, nowMs: number): Warning[] {
   const pins = retention?.pins ?? [];

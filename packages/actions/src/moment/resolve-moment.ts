@@ -24,7 +24,7 @@ export interface GrowingBackups<Listed extends ListedBackups = ListedBackups> {
 }
 
 export interface ResolvedMoment extends SettledMoment {
-  /** The plan's warnings begin with those about the choice of the point in time. */
+  /** The restore plan. Its first warnings are about the choice of the point in time. */
   plan: RestorePlan;
   backups: ListedBackups;
 }

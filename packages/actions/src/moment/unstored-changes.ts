@@ -32,7 +32,7 @@ export function unstoredWarnings(
   const flush = isOutdated ? undefined : unstored;
   const { reached: reported, unreachable: place, captured, isPaused = false, reason = '' } = flush ?? {};
   const isCapturedAhead = captured !== undefined && (captured.timeline - timeline || captured.revision - revision) > 0;
-  // The captured revision is more recent evidence than an earlier response from etcd.
+  // If a later revision was captured, use it instead of the revision that etcd last reported, because the capture is more recent.
   const knownTo = !isCapturedAhead ? revision : captured.timeline === timeline ? captured.revision - 1 : Infinity;
   const reached = [reported, recorded].find((one) => one !== undefined && one.revision > knownTo);
   const hasFailed = flush !== undefined && place === undefined && captured === undefined;

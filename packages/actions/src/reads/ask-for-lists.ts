@@ -140,7 +140,7 @@ function encodeWord(word: MomentWord): string {
   if (word.kind === 'revision') return `${word.revision}${word.timeline === undefined ? '' : `@${word.timeline}`}`;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: 'Restorers compare backups only, not the live cluster',
+      en: 'The restorer service compares backups only, not the live cluster',
       zh: 'restorer 只比较备份，不读取运行中的集群',
     },
     remedy: {

@@ -5,8 +5,8 @@ import type { MomentReadRequest } from './read-requests.ts';
 import type { KeysResult } from './read-results.ts';
 
 /**
- * The number of keys in a batch, which is also the page size of kubectl. Each batch is read completely, because a restorer keeps an
- * unfinished read open for a minute.
+ * The number of keys in a batch, which is also the page size of kubectl. Each batch is read to its end, because the restorer service would
+ * keep an unfinished read open for a minute.
  */
 const BATCH_KEYS = 500;
 const FIRST_KEY = Buffer.of(0);

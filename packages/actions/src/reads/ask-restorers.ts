@@ -10,7 +10,7 @@ type Page = Parameters<typeof readPages>[3]['answer'] extends z.ZodType<infer An
 
 /**
  * Sends a read over NATS to the restorers, the services that read the backups. It waits for the first page of the answer, which has the
- * metadata, such as the revision. `pages` yields all pages, including that one.
+ * metadata, such as the revision. `pages` yields all pages, including the first.
  */
 export async function askRestorers<Answer extends Page>(
   { read, answer }: { read: 'get' | 'history' | 'diff' | 'usage'; answer: z.ZodType<Answer> },
@@ -73,7 +73,8 @@ export function receiveMoment(sent: MomentDescription | undefined, context: Remo
 }
 
 /**
- * Returns a function that checks an empty result for a typo. It gives a hint if the named key, object or namespace is not in the history.
+ * Returns a function that checks whether an empty result is due to a typo. The function reports a hint if the key, object or namespace that
+ * the user specified appears nowhere in the history.
  */
 export function missingExplainer(
   request: KeysRequest & { destination?: string },

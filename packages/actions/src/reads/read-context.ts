@@ -39,8 +39,8 @@ export interface ReadPoint extends MomentPoint {
 export interface BackupRepository extends ListedBackups {
   identities: Identities | undefined;
   /**
-   * True for a file or another tool's backups that are presented as a repository. Such a repository has no cluster ids, and gets no new
-   * backups.
+   * True if the source is a file or another tool's backups, wrapped to look like a repository. Such a source has no cluster ids, and gets
+   * no new backups.
    */
   isImitated?: boolean;
 }
@@ -72,7 +72,8 @@ interface SharedContext {
 export interface LocalReadContext extends SharedContext {
   backups: ReadBackups;
   /**
-   * Receives the warnings about the start and the end of a diff or a history. The warnings of an opened state are in its `facts` instead.
+   * Receives the warnings about the first and last point in time of a diff or a history. Warnings about a state that is opened for reading
+   * are in that state's `facts` instead.
    */
   onWarnings?: (warnings: readonly Warning[]) => void;
   cluster?: RunningCluster | undefined;

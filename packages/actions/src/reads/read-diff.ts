@@ -20,8 +20,8 @@ import type { DiffResult, ReadResult, ValuesOfChange } from './read-results.ts';
 import { historyOfBackups, selectForRead, type ReadSelection } from './select-for-read.ts';
 
 /**
- * Opens the running cluster as one side of a diff. If the cluster is read through an API server, the other side is needed to recognise
- * unchanged objects.
+ * Opens the running cluster as one side of a diff. If the cluster is read through an API server, the other side of the diff is opened too,
+ * to recognise unchanged objects.
  */
 type OpenLive = (openOther: () => Promise<Moment>) => Promise<Moment>;
 type Compared = ReadResult & { compared: Comparison };
@@ -58,9 +58,9 @@ export async function readDiff(request: DiffReadRequest, context: ReadContext): 
 }
 
 /**
- * Returns whether a diff compares the values of two complete states. Deltas show only which keys were written, not which of them have their
- * old value again. Complete states are fetched for a named backup and for `values`. A comparison with the running cluster always compares
- * values.
+ * Returns whether a diff compares the values in two complete states, instead of only reading the deltas between them. Deltas show which
+ * keys were written, but not whether a key ended up with its old value. Complete states are compared if one side is a named backup or the
+ * running cluster, or if the request has `values`.
  */
 function comparesValues({ from, to, values }: DiffReadRequest): boolean {
   const kinds = [from.kind, to.kind];

@@ -97,7 +97,8 @@ async function warningsOfEnds(
 
 /**
  * Opens the change history in the backups, for the command, the restorers and the console. Each restore begins a new timeline, so the
- * history is followed from the chosen timeline (by default the newest) back through those that it was restored from.
+ * history spans several timelines. It starts at the chosen timeline (by default the newest), and continues back through the timelines that
+ * it was restored from.
  * @throws EtcdOpsError NO_BACKUP
  */
 export async function openHistory(

@@ -24,7 +24,8 @@ export async function readKeys(request: KeysReadRequest, context: ReadContext): 
 async function countKeys(moment: Moment | StoredMoment): Promise<number> {
   let count = 0;
   if ('visitRows' in moment) {
-    // A callback is four times as fast as awaiting each key. It also visits deleted keys, which have no stored bytes.
+    // Count the keys with a callback, which is four times as fast as awaiting each key. The callback also gets deleted keys, which are
+    // skipped because they have no stored bytes.
     await moment.visitRows({}, ({ storedBytes }) => void (count += storedBytes > 0 ? 1 : 0));
   } else for await (const _ of moment.keys()) count++;
   return count;

@@ -28,8 +28,8 @@ export async function readMoment(point: MomentReadRequest, context: ReadContext)
 }
 
 /**
- * Returns the time to show for an opened state: the requested time, or else the time at which etcd reached the revision. If there was a
- * warning, it is always the time of the revision, because the backups may not have the state at the requested time.
+ * Returns the time to show for an opened state: the requested time, or else the time at which etcd reached the revision. If resolving the
+ * point in time gave a warning, the time of the revision is always shown, because the backups may not have the state at the requested time.
  */
 export function timeOfMoment(
   { time }: Pick<MomentPoint, 'time'>,

@@ -43,7 +43,7 @@ export interface DiffResult extends ReadResult {
    * @throws EtcdOpsError KUBERNETES_FAILED if an API server has refused to return some of the selected objects.
    */
   assertComplete?: (() => void) | undefined;
-  /** This function exists only if the request asked for values. */
+  /** Reads the old and new values of a change. It is present only if the request asked for values. */
   readValues?: ((change: KeyChange) => Promise<ValuesOfChange>) | undefined;
 }
 

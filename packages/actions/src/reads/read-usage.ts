@@ -24,8 +24,8 @@ export async function readUsage(request: UsageReadRequest, context: ReadContext)
 }
 
 /**
- * Opens the earlier state that `since` names by time or revision. Revision numbers can repeat after a restore, which begins a new timeline,
- * so the timeline of the measured state is tried first.
+ * Opens the earlier state that `since` specifies by time or revision. A revision is looked up first in the timeline of the measured state,
+ * because revision numbers can repeat after a restore, which begins a new timeline.
  */
 async function openEarlier(
   word: BackupWord & { timeline?: number },

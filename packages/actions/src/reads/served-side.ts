@@ -69,7 +69,7 @@ export class ServedSide {
           zh: `无法得知 ${names}${more > 0 ? ` 及另外 ${more} 种类型` : ''} 是否有变化：${message}`,
         },
         remedy: {
-          en: 'Use a kubeconfig that has permission to list them, or select only the other kinds with --kind.',
+          en: 'Use a kubeconfig that has permission to list these kinds, or select only the other kinds with --kind.',
           zh: '请改用可以列出它们的 kubeconfig，或用 --kind 选择其他类型。',
         },
       });
@@ -88,7 +88,10 @@ export class ServedSide {
     });
   }
 
-  /** Returns the value to compare for a served object: the bytes from the backup if it is unchanged, or else its current JSON. */
+  /**
+   * Returns the value to compare for an object that was read from the API server. That is the bytes from the backup if the object is
+   * unchanged, and otherwise its current JSON.
+   */
   async #valueOf({ key, value, modRevision }: ServedPair, other: Moment): Promise<Uint8Array> {
     const then = await other.get(key);
     if (then === undefined) return value;

@@ -34,7 +34,8 @@ export async function checkRebuild(
  */
 export function checkPlaces({ owner, dataDir = '.' }: SettledQuorumRequest, stateDir: string): void {
   if (owner !== undefined) parseOwner(owner);
-  // With `{name}`, each member has its own directory, which may already exist below a parent that is not writable.
+  // A path with `{name}` is not checked here. Each member then has its own directory, which may already exist even if its parent is not
+  // writable.
   if (!dataDir.includes('{name}')) requireCreatable(dataDir, '--data-dir');
   requireCreatable(stateDir, '--state-dir');
 }

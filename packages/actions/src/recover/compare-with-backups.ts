@@ -17,8 +17,9 @@ export interface BackupsContext {
 }
 
 /**
- * Checks a member's data against the backups, for when there is no majority to compare it with. It restores the newest backup in a
- * temporary folder, and compares the HashKV of both at that backup's revision. `yes` means that they are equal.
+ * Checks a member's data against the backups. This is used when there is no majority of members to compare with. It restores the newest
+ * backup in a temporary folder, and compares the HashKV of the restored data and of the member at that backup's revision. `yes` means that
+ * they are equal.
  * @param hashAt Returns the HashKV of the member at a revision.
  */
 export async function compareWithBackups(

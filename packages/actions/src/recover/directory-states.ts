@@ -51,14 +51,14 @@ export interface BackupsEnd {
 type Comparison = Awaited<ReturnType<typeof compareWithBackups>>;
 
 /**
- * Number of full snapshots to try. An older snapshot needs more of the WAL, so it helps only if a newer snapshot is damaged or belongs to a
- * different raft log.
+ * How many full snapshots to try as the base for replaying a WAL, newest first. An older snapshot needs more of the WAL, so it helps only
+ * if the newer snapshots are damaged or belong to a different raft log.
  */
 const FULLS_MAX = 3;
 
 /**
  * Reads the newest state from the data directories of stopped members, and checks it against the backups. A damaged directory is salvaged:
- * its raft log (WAL) is replayed onto what is left of its database, or onto a backup. Disposing of this removes the salvaged files.
+ * its raft log (WAL) is replayed onto what is left of its database, or onto a backup. Disposing of this object deletes the salvaged files.
  */
 export class DirectoryStates implements AsyncDisposable {
   readonly #backups: RestoreBackups | undefined;
@@ -77,8 +77,8 @@ export class DirectoryStates implements AsyncDisposable {
   }
 
   /**
-   * Returns the state of an intact directory. It is read in place, unless its WAL contains changes to users, because a restore applies only
-   * keys and leases from a WAL.
+   * Returns the state of an intact directory, which is normally read in place. If its WAL contains changes to users, the state is rebuilt
+   * instead, because a restore applies only keys and leases from a WAL.
    */
   async ofIntact(dataDir: string, facts: DataDirFacts): Promise<DirectoryState> {
     const salvaged = facts.authChangesAhead > 0 ? (await this.salvage({ dataDir })).state : undefined;
@@ -119,7 +119,8 @@ export class DirectoryStates implements AsyncDisposable {
   }
 
   /**
-   * Returns a reason not to trust a state: it differs from the backups, or it has a CORRUPT alarm and the backups cannot confirm its data.
+   * Checks whether a state can be trusted, and returns the reason if not. A state is not trusted if it differs from the backups, or if it
+   * has a CORRUPT alarm and the backups cannot confirm its data.
    */
   async doubtAbout(state: DirectoryState): Promise<LocalizedText | undefined> {
     const { value, reason } = await this.#compare(state);
@@ -156,7 +157,10 @@ export class DirectoryStates implements AsyncDisposable {
     return comparison;
   }
 
-  /** Yields the newest full snapshots that still have the raft index of their cluster. `compact` replaces that index. */
+  /**
+   * Yields the newest full snapshots that a WAL can be replayed onto. They must still have their cluster's raft index, which `etcd-ops
+   * compact` overwrites.
+   */
   async *#fulls(clusterId: bigint | undefined, scratchDir: string): AsyncGenerator<{ key: string; path: string }> {
     const backups = this.#backups;
     const { signal, tempDir } = this.#context;

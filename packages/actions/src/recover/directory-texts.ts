@@ -32,7 +32,7 @@ const SOURCES: Readonly<Record<SalvagedState['source']['kind'], (name: string, e
 
 const DOUBTS: Readonly<Record<keyof Doubts, (count: number) => LocalizedText>> = {
   patchRelease: (count) => ({
-    en: `the WAL has ${formatNumberOf(count, 'transaction')} that only earlier patch releases of this etcd version accept. The writes may have been acknowledged, so they were applied`,
+    en: `the WAL has ${formatNumberOf(count, 'transaction')} that only earlier patch releases of this etcd version accept. These writes may have been acknowledged to clients, so they were applied`,
     zh: `有 ${count} 个事务只被该 etcd 较早的补丁版本接受；它们可能已被确认，因此已应用`,
   }),
   failedRead: (count) => ({

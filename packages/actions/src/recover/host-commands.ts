@@ -10,7 +10,7 @@ export interface RestoredMember {
   member: MemberSpec;
   /** The path of the restored data, either on this machine or on the member's host. */
   made: string;
-  /** etcd expects the data at this path. If it is undefined, the host's settings decide. */
+  /** The path at which etcd expects its data. If it is undefined, the path is read from etcd's settings on the host. */
   place: string | undefined;
 }
 
@@ -71,8 +71,8 @@ if [ -n "$pod" ]; then start_pod "$pod"; else systemctl start --no-block etcd; f
 /**
  * Returns the script that installs the restored data of a member on its host. For `recover quorum` without `--ssh`, the user runs one such
  * script for each member. The script can be repeated, both after an interruption and after etcd has started: the old data is moved aside
- * only once, and the new data is never replaced by a copy of an earlier state. `isOnHosts` means that the data was restored on the member's
- * host, and need not be copied. `token` identifies the recovery.
+ * only once, and data that etcd has already started on is never overwritten with the restored copy again. `isOnHosts` means that the data
+ * was restored on the member's host, and need not be copied. `token` identifies the recovery.
  */
 export function hostScript(
   { member, made, place }: RestoredMember,
@@ -111,7 +111,7 @@ ${isOnHosts ? '' : copy}on_host exchange
 export function nextSteps(scripts: readonly string[]): LocalizedText {
   const commands = shellSequence(scripts.map((path) => `  sh ${shellWord(path)}`));
   return {
-    en: `\nThese scripts install the restored data over ssh, and start etcd. The old data is moved aside, never deleted.\nThe scripts read --wal-dir from the static pod or the systemd unit; if it is set elsewhere, enter it as log= in each script. Run the script for each host:\n${commands}`,
+    en: `\nThese scripts install the restored data over ssh, and start etcd. The old data is moved aside, never deleted.\nThe scripts read --wal-dir from the static pod or the systemd unit; if --wal-dir is set elsewhere, enter its value as log= in each script. Run the script for each host:\n${commands}`,
     zh: `\n以下脚本通过 ssh 将数据放到位并启动 etcd。旧数据只移开，不删除。\n脚本从静态 Pod 或 unit 中读取 --wal-dir；若它设置在别处，请填入各脚本的 log=。请为每台主机执行：\n${commands}`,
   };
 }
@@ -120,7 +120,7 @@ export function nextSteps(scripts: readonly string[]): LocalizedText {
 export function stepsWithoutData(members: readonly string[]): LocalizedText {
   const names = members.join(', ');
   return {
-    en: `the data that was restored on this machine for ${names} has been deleted, so the script fails unless the host already has a copy.\n  If most members are running, replace each member that has no data: etcd-ops recover member <name>\n  Otherwise, stop all new members and run the same command again to restore the data again.`,
+    en: `the data that was restored on this machine for ${names} has been deleted, so the script fails unless the host already has a copy.\n  If most members are running, replace each member that has no data: etcd-ops recover member <name>\n  Otherwise, stop all new members and repeat the same command, which restores the data again.`,
     zh: `本机上为 ${names} 生成的数据已被删除：主机上没有副本时，其脚本会失败。\n  如果多数成员已运行，请逐个更换没有数据的成员：etcd-ops recover member <成员名>\n  否则请停止所有新成员，再重复执行同一命令，重新生成数据。`,
   };
 }

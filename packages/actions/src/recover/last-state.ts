@@ -34,7 +34,7 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
   const { cluster, isWithoutUser } = await askOldMembers(access, signal);
   if (isEtcdOpsError(cluster)) {
     const isRefused = cluster.code === 'ETCD_WRONG_CLUSTER' || isAccessFailure(cluster);
-    // Unreadable TLS files cause the same error even if no etcd is listening, so the ports are checked first.
+    // Throw only if something is listening at the endpoints. Unreadable TLS files cause the same error even when no etcd is running.
     if (isRefused && (await findListeningAddresses(access.endpoints)).length > 0) throw cluster;
     // Unreachable members are expected in a recovery, so only other errors are reported in detail.
     if (cluster.code === 'ETCD_UNREACHABLE') {
@@ -65,8 +65,8 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
 }
 
 /**
- * Limits the endpoints for a last snapshot to the surviving members whose HashKV does not contradict the backups. Without a majority to
- * compare with, a damaged member's data would otherwise become the newest backup.
+ * Limits the endpoints for a last snapshot to the surviving members whose HashKV does not contradict the backups. There is no majority to
+ * compare the members with, so without this check a damaged member's data could become the newest backup.
  * @returns undefined if no endpoint is left.
  */
 export async function withoutDamaged(

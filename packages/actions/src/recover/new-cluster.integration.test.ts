@@ -43,7 +43,9 @@ test('data of the beginning is not added to a new cluster that may have taken wr
 test('an etcd that does not name its cluster is refused, with what to do in either case', async () => {
   await expect(find(undefined, [])).rejects.toMatchObject({
     code: 'DATA_DIR_IN_USE',
-    remedy: expect.stringMatching(/^If it is an old member, stop it\. A new member .* run the same command again\.$/),
+    remedy: expect.stringMatching(
+      /^If that etcd is an old member, stop it\. A new member .* run the same command again\.$/,
+    ),
   });
 });
 

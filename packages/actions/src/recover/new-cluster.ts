@@ -177,7 +177,7 @@ function notStarted(missing: readonly string[], timeoutMs: number): EtcdOpsError
       zh: `${names} 未在 ${Math.round(timeoutMs / 1_000)} 秒内启动`,
     },
     remedy: {
-      en: 'Run the script for each host. Then run the same command again to compare the members.',
+      en: 'Run the generated script for each host. Then run the same command again to compare the members.',
       zh: '请为每台主机执行其脚本，然后重新执行同一命令：它会比较各成员。',
     },
   });
@@ -203,15 +203,15 @@ function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
       zh: `${peerUrls.join('、')} 上有 etcd 在运行，但它不响应客户端，也无法确定它属于旧集群还是新集群`,
     },
     remedy: {
-      en: 'If it is an old member, stop it. A new member responds only once a majority is running, so start the other members with their scripts. Then run the same command again.',
+      en: 'If that etcd is an old member, stop it. A new member responds only once a majority is running, so start the other members with their scripts. Then run the same command again.',
       zh: '若是旧成员，请停止它。新成员要在多数启动之后才会响应：请用各自的脚本启动其余成员，然后重新执行同一命令。',
     },
   });
 }
 
 /**
- * Builds the error for old members that are running again. It lists the members that respond, if there are any, because the old member list
- * also includes stopped and replaced members.
+ * Builds the error for old members that are running again. If any members respond, only those are listed, because the old member list also
+ * includes stopped and replaced members.
  */
 function oldMembersRunningError(members: readonly MemberFacts[]): EtcdOpsError {
   const answering = members.filter(({ status }) => status !== undefined);

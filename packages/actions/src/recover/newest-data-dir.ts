@@ -33,9 +33,9 @@ export interface DataDirChoice {
 
 /**
  * Chooses the stopped member's data directory from which to rebuild a cluster. Directories are ranked as raft ranks candidates for leader:
- * by the term and then the index of the last log entry. The best log therefore has every acknowledged write that any of the directories
- * has. A damaged directory is ranked by the state that can be salvaged from it. A directory is skipped if the backups or most other
- * directories contradict it. Nothing is written to the directories.
+ * by the term and then the index of the last log entry. The top-ranked directory therefore has every acknowledged write that any of the
+ * directories has. A damaged directory is ranked by the state that can be salvaged from it. A directory is skipped if the backups or most
+ * other directories contradict it. Nothing is written to the directories.
  * @throws EtcdOpsError DATA_DIR_BROKEN if directories were specified and none is usable; PROOF_FAILED if they differ and it cannot be
  * determined which is correct; DATA_DIR_IN_USE, DATA_DIR_FOREIGN, DISK_FAILED.
  */
@@ -77,8 +77,8 @@ export async function newestDataDir(search: DataDirSearch, signal: AbortSignal):
 }
 
 /**
- * Orders data directories by raft term, index and revision. A database without a WAL may have no term, but all its entries are committed,
- * so comparing its index is enough.
+ * Orders data directories by raft term, index and revision. A database without a WAL may have no term. Comparing its index is then enough,
+ * because all entries in a database are committed.
  */
 function newestFirst(left: DirectoryState, right: DirectoryState): number {
   const terms = left.end.term === undefined || right.end.term === undefined ? 0 : right.end.term - left.end.term;
@@ -184,8 +184,8 @@ async function isBackedByMost(
   }: Pick<DataDirSearch, 'states' | 'newest'> & { named: ReadonlySet<string>; signal: AbortSignal },
 ): Promise<boolean> {
   const [agreeing, differing]: [DirectoryState[], DirectoryState[]] = [[candidate], []];
-  // A database that is older than the backups cannot be compared with them. But if it differs from a candidate that matches the backups,
-  // the candidate is correct.
+  // A database that is older than the backups cannot be compared with the backups directly. But if it differs from a candidate that matches
+  // the backups, then the candidate is the correct one.
   const settledTo = newest !== undefined && (await states.isConfirmed(candidate)) ? newest.revision : 0;
   for (const other of all.filter((one) => one !== candidate)) {
     const isEqual = await areEqual(candidate, other, signal);

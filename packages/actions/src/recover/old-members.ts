@@ -18,7 +18,8 @@ export interface OldCluster {
   /** The old members, as a running member lists them, or as they are recorded in the backups. */
   oldMembers: readonly MemberSpec[];
   /**
-   * Client URLs that were learned from a running member. They must be passed to the next run, because that member will be stopped by then.
+   * Client URLs that were learned from a running member. They must be passed to the next run of the command, because that member will be
+   * stopped by then and cannot be asked again.
    */
   clientUrls?: readonly string[] | undefined;
   endpoints: readonly string[];
@@ -31,7 +32,8 @@ export interface OldCluster {
   /** True if the members that could not be queried may have a quorum. */
   mayHaveQuorum: boolean;
   /**
-   * The members that the user has confirmed to be stopped, and the URLs at which, according to the user, something other than etcd listens.
+   * The values of `--stopped`. Each is a member that the user has confirmed to be stopped, or a URL that the user has confirmed not to be
+   * an etcd.
    */
   stopped: readonly string[];
 }
@@ -66,7 +68,7 @@ export async function askOldAddresses(
 /**
  * Returns an error if an old member may still be running, because old members could form a second cluster beside the new one. An address
  * that neither accepts nor refuses connections (`silent`) may be an etcd behind a firewall, so the user must confirm with `--stopped` that
- * it is off. This function has no side effects.
+ * the member at that address is off. This function has no side effects.
  * @throws EtcdOpsError USAGE if an entry of `stopped` matches no known member or URL.
  */
 export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, AddressAnswer>): EtcdOpsError | undefined {

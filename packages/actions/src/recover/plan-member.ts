@@ -100,7 +100,7 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
   const isCorrupt = cluster.alarms.some(({ kind }) => kind === 'CORRUPT');
   if (rejoins.length === 0) return planAlarm(cluster, all, isCorrupt);
   const isAdded = rejoins.some(({ steps }) => steps.includes('add'));
-  // These checks run first. Otherwise the lost member would be removed, and only then would its replacement fail.
+  // Run these checks before any change. Otherwise the lost member would be removed, and adding its replacement would then fail.
   const learner = cluster.members.find((one) => one.isLearner && !rejoins.some(({ member }) => member === one));
   if (isAdded && learner !== undefined) throw learnerLimitError(learner, cluster);
   if (isAdded && rejoins.every(({ member }) => member?.actualPeerUrls === undefined)) {
@@ -156,7 +156,8 @@ function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin
 }
 
 /**
- * Returns the client URLs that are on a member's own host. Other URLs may belong to a load balancer, so the member cannot listen on them.
+ * Returns those client URLs of a member that are on the member's own host. Other URLs may belong to a load balancer, and the member could
+ * not listen on them.
  */
 export function keptClientUrls(member: RecordedMember, all: readonly RecordedMember[]): string[] | undefined {
   const hostOf = (url: string): string | undefined => (dialsOwnHost(url) ? 'localhost' : URL.parse(url)?.hostname);

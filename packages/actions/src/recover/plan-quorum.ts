@@ -126,7 +126,8 @@ async function nextStep(
   const last = await readLastState(access, signal);
   if (context.isStoreAsOf === true && !('en' in last.backup)) last.backup = NOT_INTO_THE_PAST;
   if ('en' in last.backup) notes.push(last.backup);
-  // An error is not thrown yet, because the restorers of a fleet may reach a store that this host cannot.
+  // If the backups cannot be opened, keep the error instead of throwing it. The restorers of a fleet may be able to reach the store even if
+  // this host cannot.
   const backups = await orError(context.openBackups);
   if (!isEtcdOpsError(backups) && backups.kind === 'repository' && request.timeline === undefined) {
     refuseOpenLoss(backups.inventory);
@@ -143,8 +144,8 @@ async function nextStep(
       const wanted = 'en' in last.backup ? undefined : last.backup;
       const isSameCluster = !isEtcdOpsError(last.cluster) && last.cluster.facts.clusterId === clusterId;
       const isCompared = wanted !== undefined && isSameCluster && !isEtcdOpsError(backups);
-      // The rebuild is checked before the user is asked to stop a surviving member. That member's last state is backed up even if the check
-      // fails.
+      // Check that the rebuild is possible before the user is asked to stop a surviving member. A failure is not thrown yet, so that the
+      // member's last state is still backed up.
       const lack = await orError(async () => {
         const hosts = await orError(async () => await planOnHosts(request, old.members, [], context));
         if (isEtcdOpsError(hosts, 'USAGE')) throw hosts;
@@ -184,7 +185,8 @@ async function inspectOldCluster(
   const members = initialCluster === undefined ? voters : parseInitialCluster(initialCluster);
   const ofRecord = clientUrlsOf(members, [...recorded, ...(record?.former ?? [])]);
   const known = clientUrlsOf(members, listed) ?? ofRecord;
-  // If one member continued alone while the others were off, the others are recorded only as former members. They may start again.
+  // Include the former members, which may start again. If one member continued alone while the others were off, the others are recorded
+  // only as former members.
   const former = record?.former ?? [];
   const open = await findListeningAddresses(
     urlsFromHere(
@@ -269,7 +271,8 @@ async function planNewCluster(
   const restore = isEtcdOpsError(backups) ? undefined : await planNewest(rebuilding, backups, hosts?.newest, context);
   if (restore === undefined) {
     const { timeline, revision } = hosts!.newest;
-    // The restorers are later asked for this exact revision, so only their plan contains the warnings about missing changes.
+    // Take the warnings about missing changes from the restorers' plan. Their later results will not have these warnings, because the
+    // restore requests specify an exact revision.
     const [en, zh] = [sentWarningsIn('en', hosts!.newest), sentWarningsIn('zh', hosts!.newest)];
     notes.push(...en.map((text, index) => ({ en: text, zh: zh[index]! })));
     const dataDirFor = (token: string): string => request.dataDir ?? `${request.startDataDir ?? DATA_DIR}/${token}`;
@@ -298,7 +301,7 @@ async function planNewCluster(
 
 /**
  * Plans the restore from the newest data directory or from the backups. Returns undefined if the restorers of a fleet can restore the
- * newest state. They have access only to the backups.
+ * newest state. Restorers can restore only from the backups, not from a data directory.
  */
 async function planNewest(
   { request, old, clusterId, notes }: Rebuilding,
@@ -318,7 +321,8 @@ async function planNewest(
   }
   const ofBackups = isEtcdOpsError(planned) ? undefined : planned;
   const inventory = inventoryOf(backups)!;
-  // If the newest backup cannot be restored, a data directory must still be newer than the newest restorable state.
+  // If the newest backup cannot be restored, fall back to the newest restorable state. A data directory is used only if it is newer than
+  // that state.
   const older = async () => planRestore(inventory, wanted.to, { allowOlder: true });
   const restorable = isEtcdOpsError(planned) ? await orError(older) : planned?.plan;
   const usable = isEtcdOpsError(restorable) ? undefined : restorable;
@@ -424,7 +428,8 @@ function recordFor(
       earlier.revision === wanted.revision &&
       earlier.isFromDataDir === wanted.isFromDataDir;
     const isMoved = request.dataDir !== undefined && dataDirFor(earlier.token) !== earlier.dataDir;
-    // If the data were restored again, it would start at a different revision than the data that some hosts may already have.
+    // Resume the earlier recovery instead of restoring again. A second restore would start at a different revision than the data that some
+    // hosts may already have.
     if ((isSame || isNewer) && !isMoved && membersWithoutData(earlier).length === 0) {
       if (isNewer) notes.length = 0;
       notes.push({

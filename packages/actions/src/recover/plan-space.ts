@@ -13,12 +13,15 @@ import {
 import { reclaimableBytes, type DefragLimits } from '../defrag/defrag-plan.ts';
 import type { SpaceResult } from './recover-result.ts';
 
-/** The least space that is worth a defragmentation. A database always has some free pages, and defragmentation pauses the member. */
+/**
+ * The minimum amount of free pages that is worth a defragmentation. A database always has some free pages, and defragmentation pauses the
+ * member.
+ */
 export const RECLAIM_BYTES_MIN = 1024 * 1024;
 
 type Gain = Pick<DefragLimits, 'reclaimBytesMin' | 'reclaimRatioMin'>;
 const ANY_GAIN: Gain = { reclaimBytesMin: RECLAIM_BYTES_MIN, reclaimRatioMin: 0 };
-/** The least gain for which a cluster far below its quota is defragmented. */
+/** The minimum gain for which a cluster is defragmented if it is far below its quota. */
 const WORTH_A_PAUSE: Gain = { reclaimBytesMin: DEFRAG_GAIN_MIN.bytes, reclaimRatioMin: DEFRAG_GAIN_MIN.percent / 100 };
 
 export interface SpaceSteps {
@@ -32,8 +35,8 @@ export interface SpaceSteps {
 /**
  * Plans `etcd-ops recover space` for a cluster at or near its quota: back up, compact, defragment, disarm NOSPACE, and test a write
  * (`prove`). If all databases are already well below the quota, for example after an interrupted run, only the last two steps remain. If
- * such a cluster has no alarm, it keeps its history. It is only defragmented, if that frees enough space or if `defragment` is set. This
- * function has no side effects.
+ * the databases are well below the quota and there is no alarm, the history is not compacted. The cluster is then defragmented only if that
+ * frees enough space, or if `defragment` is set. This function has no side effects.
  * @throws EtcdOpsError NOTHING_TO_DO; DEFRAG_REFUSED unless every member is known to be healthy, because defragmentation pauses a member.
  */
 export function planSpace(cluster: Assessment, { defragment = false } = {}): SpaceSteps {
@@ -47,8 +50,8 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
   const gainMin = isBelowThreshold && !defragment ? WORTH_A_PAUSE : ANY_GAIN;
   const isDefragmented = !isBelowThreshold || (!isAlarmed && members.some((member) => gains(member, gainMin)));
   const obstacle = advice.find(({ problem }) => !['learner', 'no-space', 'almost-full'].includes(problem));
-  // Defragmentation requires all members to be healthy. Without it, only an unreachable member is a problem, because it may be running with
-  // a full database.
+  // Defragmentation requires all members to be healthy. If no defragmentation is planned, only an unreachable member is a problem, because
+  // it may be running with a full database.
   const away = members.filter(({ state }) => (isDefragmented ? state !== 'healthy' : state === 'unreachable'));
   if (away.length > 0) {
     const words = away.map(({ word }) => word);
@@ -134,8 +137,8 @@ function describeFullest({ word, quotaShare }: AssessedMember, isAlarmed: boolea
 }
 
 /**
- * Returns the revision up to which history may be compacted. Only history that is already backed up is compacted, so this is below the
- * newest full snapshot if the daemon has not captured the changes up to that snapshot yet.
+ * Returns the revision up to which history may be compacted. Only history that is already backed up is compacted. The result is therefore
+ * lower than the newest full snapshot's revision if the daemon has not yet captured all changes up to that snapshot.
  */
 export function safeRevision(full: number, captured: number | undefined): number {
   return captured === undefined ? full : Math.min(full, captured);

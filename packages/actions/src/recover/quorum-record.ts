@@ -8,7 +8,7 @@ import { pathForMember } from './host-commands.ts';
 
 const recordSchema = z.object({
   version: z.literal(1),
-  /** All members of the new cluster need this same initial cluster token. */
+  /** The initial cluster token, which all members of the new cluster must share. */
   token: z.string(),
   initialCluster: z.string(),
   /** The timeline and the revision that are restored. */

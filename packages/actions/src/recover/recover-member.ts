@@ -183,7 +183,10 @@ class MemberRun {
       };
       if (removed.length === 1) throw new AdvisedError('NOTHING_TO_DO', { message, wayOut: {} });
       throw refused(message, {
-        command: runCommand(['members'], { en: 'See what is left to do', zh: '查看还需做什么' }),
+        command: runCommand(['members'], {
+          en: 'To see which members still need to be repaired',
+          zh: '查看还需做什么',
+        }),
       });
     }
     const text = { en: 'if this command is interrupted after this point, continue with', zh: '若此后中断，请执行' };
@@ -242,7 +245,9 @@ class MemberRun {
         en: `${from.word} is the leader, and there is no member with intact data to transfer the leadership to`,
         zh: `${from.word} 是 leader，且没有完好的成员可以接任`,
       };
-      throw refused(message, { command: runCommand(['members'], { en: 'See what is wrong', zh: '查看原因' }) });
+      throw refused(message, {
+        command: runCommand(['members'], { en: 'To see the state of the members', zh: '查看原因' }),
+      });
     }
     await this.#perform({ kind: 'move-leader', from, to });
     return true;
@@ -255,7 +260,8 @@ class MemberRun {
     const client = this.#session.reader.clientOf(member);
     const backups = openBackups === undefined ? undefined : await orError(openBackups);
     if (isEtcdOpsError(backups) && backups.code !== 'NO_BACKUP') throw backups;
-    // The newest revision is requested as 0, because etcd may answer an explicit number from its cache of hashes.
+    // To hash the newest revision, pass 0 instead of its number. For an explicit number, etcd may return a cached hash instead of reading
+    // its data.
     const hashAt = (revision: number) => client.hashKV(revision === member.status?.revision ? 0 : revision, { signal });
     const { value, reason } =
       backups === undefined || isEtcdOpsError(backups)

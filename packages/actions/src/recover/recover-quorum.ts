@@ -68,8 +68,11 @@ export async function applyQuorumRecovery(
 }
 
 /**
- * Restores the data according to the plan's `kind`: `here` on this machine, and `on-hosts` through the restorers. With `compare`, an
- * earlier run has already restored it. With `stop-first`, an old member may still be running, so this only takes a last backup and throws.
+ * Restores the data according to the plan's `kind`:
+ * - `here`: this machine restores the data.
+ * - `on-hosts`: the restorer services on the members' hosts restore it.
+ * - `compare`: an earlier run has already restored it.
+ * - `stop-first`: an old member may still be running, so this function only takes a last backup and throws.
  */
 async function makeData(plan: QuorumPlan, context: QuorumContext): Promise<MadeCluster> {
   switch (plan.kind) {

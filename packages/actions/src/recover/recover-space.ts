@@ -26,7 +26,9 @@ export interface SpacePlan extends SpaceSteps {
 
 /** etcd's default `--max-request-bytes`. With less space than this below the quota, one write can trigger the alarm again. */
 const REQUEST_BYTES_MAX = 1.5 * 1024 * 1024;
-/** If a member's database is this many times larger than another member's, it still contains history that was being compacted. */
+/**
+ * If a member's database is this many times larger than another member's, the member was defragmented before its compaction had finished.
+ */
 const UNEVEN_RATIO = 1.25;
 const ROUNDS_MAX = 3;
 
@@ -57,7 +59,7 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
     await session.tell('done', { en: `compacted to revision ${compactedTo}`, zh: `已压缩到 revision ${compactedTo}` });
     if (compactedTo < revision) {
       await session.tell('note', {
-        en: 'later revisions are not in a delta yet, so their history was not compacted; if you need more space, run this command again after a daemon has uploaded them',
+        en: 'later revisions are not backed up in a delta yet, so their history was not compacted; if you need more space, run this command again after a daemon has uploaded them',
         zh: '此后的 revision 还不在任何增量备份中，因此未压缩其历史；若空间仍然不足，请在守护进程上传它们之后再次执行',
       });
     }
@@ -74,9 +76,9 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
 }
 
 /**
- * Compacts up to `revision`, unless etcd has already compacted further. A compaction request waits only for the member that received it, so
- * every member gets its own request, each for the next revision. A member frees the pages only with its next commit, so each member gets
- * two requests.
+ * Compacts up to `revision`, unless etcd has already compacted further. A compaction request waits only for the member that received it. So
+ * every member gets its own requests, each for a revision one higher than the last. Each member gets two requests, because a member frees
+ * the compacted pages only with its next commit.
  */
 async function compact(session: ClusterSession, revision: number): Promise<void> {
   const { members } = await session.assess();
@@ -147,7 +149,7 @@ async function defragment(
 async function finish(session: ClusterSession): Promise<void> {
   const { signal } = session.context;
   const cluster = await session.assess();
-  requireQuorum(cluster, 'ETCD_NO_LEADER', { en: 'No write can be tested', zh: '无法测试写入' });
+  requireQuorum(cluster, 'ETCD_NO_LEADER', { en: 'No test write can be made', zh: '无法测试写入' });
   const { members, facts } = cluster;
   const isAlarmed = facts.alarms.some(({ kind }) => kind === 'NOSPACE');
   if (members.some((member) => isFull(member, isAlarmed ? REQUEST_BYTES_MAX : 0))) throw stillFull(undefined);

@@ -11,8 +11,8 @@ import { findLastSeen, type DaemonRecords } from '../moment/daemon-records.ts';
 import type { ListedBackups } from '../moment/listed-backups.ts';
 
 /**
- * Returns how up to date the backups of the restored timeline are. The result contains only facts and no verdict, because the records look
- * the same whether etcd has stopped or the daemon merely cannot reach it.
+ * Returns how up to date the backups of the restored timeline are. The result has only revisions and times, and does not say whether
+ * changes are missing. That cannot be known, because the daemon's records look the same whether etcd has stopped or is merely unreachable.
  */
 export function measureFreshness(inventory: Inventory, plan: RestorePlan, records?: DaemonRecords): BackupFreshness {
   const { timeline } = plan;
@@ -29,7 +29,8 @@ export function measureFreshness(inventory: Inventory, plan: RestorePlan, record
 }
 
 /**
- * Returns the later of two observations of etcd. The daemons' records are renewed only once a minute, so the newest backup may be later.
+ * Returns the most recent observation of etcd, from either the daemons' records or the newest backup. The backup may be more recent,
+ * because the records are renewed only once a minute.
  */
 function laterOf(seen: SeenRevision | undefined, { revision, at }: BackupFreshness['backupsEnd']): SeenRevision | null {
   if (at === null) return seen ?? null;

@@ -9,7 +9,7 @@ export interface RestoreChecks {
   identity: boolean;
   /**
    * Whether to refuse `--safe-bump` unless all members are restored together, because separate runs would choose different revisions.
-   * `--plan` skips this check, so that the user can read the size of the bump there, and pass it to the restore of every member.
+   * `--plan` skips this check, so that the user can read the size of the bump from the plan, and pass it to the restore of every member.
    */
   bump: boolean;
 }

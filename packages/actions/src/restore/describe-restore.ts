@@ -60,7 +60,8 @@ export function describeRestore(
 }
 
 /**
- * The warnings that are reported as notes. They also occur in healthy restores, and scripts may treat any entry of `warnings` as a failure.
+ * The warnings that the JSON output lists under `notes` instead of `warnings`. They also occur in healthy restores, and scripts may treat
+ * any entry of `warnings` as a failure.
  */
 const NOTES: readonly WarningId[] = [
   'raftTermFalls',

@@ -13,7 +13,10 @@ export interface ForecastRestore extends Pick<
 
 interface ForecastRestoreOptions {
   isExact?: boolean;
-  /** Whether to search an earlier Kubernetes state for retired encryption keys regardless of its size. The default is `isExact`. */
+  /**
+   * If true, an earlier Kubernetes state is searched for retired encryption keys, however large it is. The default is the value of
+   * `isExact`.
+   */
   isThorough?: boolean | undefined;
   tempDir?: string | undefined;
   /** The members whose data this host would write. Their disks are checked for free space. */

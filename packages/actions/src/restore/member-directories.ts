@@ -9,12 +9,15 @@ import {
 } from '@etcd-ops/core';
 import { fileName } from '../start-files/member-file-name.ts';
 
-/** etcd's documentation advises against more than seven members: they make a cluster slower, not safer. */
+/**
+ * The maximum number of members for `--all-members`. etcd's documentation advises against more than seven members, because they make a
+ * cluster slower, not safer.
+ */
 const ALL_MEMBERS_MAX = 7;
 const NAME_PLACE = '{name}';
 
 export interface MemberOptions {
-  /** Default as in etcdctl: `<name>.etcd`. */
+  /** The data directory. The default is `<name>.etcd`, as in etcdctl. */
   dataDir?: string | undefined;
   walDir?: string | undefined;
   name: string;
@@ -80,7 +83,7 @@ export function recordedMemberOptions(recorded: readonly RecordedMember[]): {
   clientUrls?: string;
 } {
   const initialCluster = memberList(recorded);
-  // Records written by version 0.4 have no client URLs. It is also possible that all members advertise localhost.
+  // The recorded client URLs may be unusable. Records from version 0.4 have none, and all members may advertise localhost.
   const urls = recorded.flatMap(({ clientUrls }) => clientUrls);
   const areUsable = recorded.every(({ clientUrls }) => clientUrls.length > 0) && new Set(urls).size === urls.length;
   if (!areUsable) return { initialCluster };
@@ -100,7 +103,7 @@ function refuseShared(members: MemberPlan['members']): void {
         zh: `成员 ${other.member} 与 ${member} 会使用同一个目录 ${dataDir}`,
       },
       remedy: {
-        en: 'Restore them one by one, each with --name and its own --data-dir.',
+        en: 'Restore the members one by one, each with --name and its own --data-dir.',
         zh: '请逐个恢复，并分别指定 --name 和各自的 --data-dir。',
       },
     });

@@ -10,8 +10,8 @@ export type FormatOptions = (options: Record<string, string | number | boolean |
 export const asFlags: FormatOptions = (options) => shellLine(restoreFlagWords(options));
 
 /**
- * Warns if the restored members differ from the members of the backed-up cluster. The defaults remain those of etcdctl, because a restored
- * member with the real peer URLs would contact the real hosts as soon as it starts.
+ * Warns if the restored members differ from the members of the backed-up cluster. A restore defaults to etcdctl's member settings, not to
+ * the recorded members. A restored member with the real peer URLs would contact the real hosts as soon as it starts.
  */
 export function otherMembersWarnings(
   { recordedMembers: recorded = [] }: Pick<PlannedRestore, 'recordedMembers'>,
@@ -34,8 +34,8 @@ export function otherMembersWarnings(
 }
 
 /**
- * Warns, when only some members are restored here, that the others need the same options. The warning lists the revision, the timeline and
- * every option that changes the data, because all members must begin with equal data.
+ * If only some members are restored here, warns that the other members must be restored with the same options. The warning lists the
+ * revision, the timeline and every option that changes the data, because all members must begin with equal data.
  * @param file The options that name a snapshot file as the source.
  */
 export function sameRevisionWarnings(
@@ -50,6 +50,7 @@ export function sameRevisionWarnings(
   const changes = { ...others, leases: leases === 'renew' ? undefined : leases };
   const ask = format({ ...(file ? { ...file, revision } : { revision, timeline }), ...changes, target });
   if (file !== undefined) return [new Warning('sameFileForOthers', { hasLog: deltas.length > 0, ask })];
-  // New backups may arrive between the restores, so a request can be repeated unchanged only if it specifies a revision or a backup name.
+  // No warning is needed if the request specifies a revision or a backup name. Any other target may resolve differently for each member,
+  // because new backups may arrive between the restores.
   return to.kind === 'revision' || to.kind === 'snapshot' ? [] : [new Warning('sameRevisionForOthers', { ask })];
 }

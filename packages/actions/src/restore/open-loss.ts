@@ -49,7 +49,7 @@ function refuseOpenDispute(inventory: Inventory): void {
   const { timeline, revision } = dispute.before;
   const [forHost, forRival] = [disputePin('rival', dispute.timeline), disputePin('host', dispute.timeline)];
   const settling = (say: Surface): LocalizedText => ({
-    en: ` To resolve the conflict, run ${say.command('unpin', forHost)} if ${host} has the real cluster, or ${say.command('unpin', forRival)} if ${rival} has.`,
+    en: ` To resolve the conflict, run ${say.command('unpin', forHost)} if ${host} has the real cluster, or ${say.command('unpin', forRival)} if ${rival} has it.`,
     zh: `要解决此冲突：若 ${host} 上才是真正的集群，请运行 ${say.command('unpin', forHost)}，否则运行 ${say.command('unpin', forRival)}。`,
   });
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? timeline;
@@ -59,7 +59,7 @@ function refuseOpenDispute(inventory: Inventory): void {
       zh: `主机 ${host} 与 ${rival} 以同一名称 ${inventory.cluster} 备份了已分叉的历史，因此必须选择要恢复哪一个`,
     },
     remedy: (say) => ({
-      en: `${say.option('destination', `displaced-${dispute.timeline}`)} restores the newest state of ${host}, which is fenced. ${say.option('timeline', timeline)} ${say.option('revision', revision)} restores its last state before it was fenced. ${say.option('timeline', newest)} restores the state of ${rival}, which is now active.${isSettled ? '' : settling(say).en}`,
+      en: `${say.option('destination', `displaced-${dispute.timeline}`)} restores the newest state of ${host}, which is fenced. ${say.option('timeline', timeline)} ${say.option('revision', revision)} restores the last state of ${host} before it was fenced. ${say.option('timeline', newest)} restores the state of ${rival}, which is now active.${isSettled ? '' : settling(say).en}`,
       zh: `--destination displaced-${dispute.timeline} 恢复已被隔离的 ${host} 的最新状态，--timeline ${timeline} --revision ${revision} 恢复它被隔离前的最后状态。--timeline ${newest} 恢复当前活动的 ${rival} 的状态。${isSettled ? '' : settling(say).zh}`,
     }),
     cause: new Error('One of the two hosts is a clone, and the newest backup may come from the clone.'),

@@ -9,7 +9,7 @@ export interface Owner {
   gid: number;
 }
 
-/** Files with the host's user and group names; tests use their own. */
+/** The files that list the host's users and groups. Tests pass their own files. */
 export interface AccountFiles {
   passwd: string;
   group: string;
@@ -59,8 +59,8 @@ export function missingParents(paths: readonly string[]): string[] {
 }
 
 /**
- * Changes the owner of a directory and all its content, and of the parents that were created for it: with a strict umask the new owner
- * could not enter them. Symbolic links are changed, not followed.
+ * Changes the owner of a directory and all its content. The parent directories that were created for it are changed too, because with a
+ * strict umask the new owner could not enter them. Symbolic links are changed, not followed.
  */
 export async function giveTo(owner: Owner, path: string, madeParents: readonly string[] = []): Promise<void> {
   try {

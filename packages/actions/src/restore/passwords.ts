@@ -20,7 +20,7 @@ export async function hashPasswords(users: readonly EtcdAuth[]): Promise<Record<
     if (password === '') {
       throw new EtcdOpsError('USAGE', {
         message: { en: `The password of ${user.username} is empty`, zh: `${user.username} 的密码为空` },
-        remedy: { en: 'Write the password into its file.', zh: '请把密码写入对应的文件。' },
+        remedy: { en: 'Write the password into the password file of that user.', zh: '请把密码写入对应的文件。' },
       });
     }
     hashes.set(user.username, await hashPassword(password));
@@ -29,8 +29,8 @@ export async function hashPasswords(users: readonly EtcdAuth[]): Promise<Record<
 }
 
 /**
- * Compares passwords with the passwords that a restore of this full snapshot would have. Returns undefined if authentication is disabled in
- * the snapshot.
+ * Compares the given passwords with the etcd users' passwords in a full snapshot, which are the ones that a restore would have. Returns
+ * undefined if authentication is disabled in the snapshot.
  */
 export async function comparePasswords(
   { store, full, identities }: { store: ObjectStore; full: FullEntry; identities?: Identities | undefined },

@@ -37,7 +37,9 @@ import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-re
 import type { EngineJob, RunOptions } from './run-engine.ts';
 import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
 
-/** The snapshot and deltas that a restore will read, from our repository, from another tool's (`foreign`), or from a file. */
+/**
+ * The snapshot and deltas that a restore will read, from an etcd-ops repository, from another tool's backups (`foreign`), or from a file.
+ */
 interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisposable {
   plan: RestorePlan;
   beforeDelete: BeforeDelete | undefined;
@@ -53,7 +55,7 @@ interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisp
   forecast?(options: Omit<ForecastOptions, 'store' | 'plan'>): Promise<DatabaseForecast>;
   /** The store and the keys for reading the objects of the plan. It is absent whenever `forecast` is absent. */
   objects?: Pick<RestoreOptions, 'store' | 'identities'>;
-  /** Refuses the options that the engine would refuse; absent for a file and for backups of other tools. */
+  /** Throws for options that the restore engine would reject. It is absent for a file and for backups of other tools. */
   checkOptions?: (options: Omit<RunOptions, 'receipt'>) => void;
   /** Throws if none of the available keys can decrypt the backups. It is absent if nothing is encrypted. */
   checkIdentity?: () => Promise<void>;
@@ -65,8 +67,8 @@ export interface PlannedRestore extends RestoreSource, EngineJob {
   changes: StateChanges;
   bumped: { by: number; revision: number } | undefined;
   /**
-   * A more reliable source than the newest backup for the encryption keys that Kubernetes currently uses: either the configuration of the
-   * API servers, or the database that is being replaced. With `none`, the keys are not checked.
+   * The source from which to learn which encryption keys Kubernetes currently uses. It is either the configuration of the API servers, or
+   * the database that is being replaced. Both are more reliable than the newest backup. With `none`, the keys are not checked.
    */
   keyEvidence?:
     | { kind: 'configuration'; reads: (form: string) => boolean }
@@ -76,8 +78,8 @@ export interface PlannedRestore extends RestoreSource, EngineJob {
 }
 
 /**
- * Plans a restore: resolves the requested point in time to a revision, chooses the objects to read, and computes the revision bump.
- * `applyClusterRestore` takes all three from the result. Nothing is written, except for converted backups of other tools.
+ * Plans a restore: resolves the requested point in time to a revision, chooses the objects to read, and computes the revision bump. The
+ * result is passed to `applyClusterRestore`. Nothing is written, except for converted backups of other tools.
  * @throws EtcdOpsError USAGE, NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, LOSS_OPEN, and read errors.
  */
 export async function planClusterRestore(wanted: WantedRestore, context: RestoreContext): Promise<PlannedRestore> {

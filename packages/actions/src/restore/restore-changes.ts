@@ -4,8 +4,8 @@ import { localize, ValueError } from '@etcd-ops/texts';
 import { parseHistory } from '@etcd-ops/texts/parse';
 
 /**
- * The requested changes to the restored data. Requests over NATS may use `leaseUnknownTtl`, which is `leaseUnknownTtlSeconds` in the syntax
- * of the flag.
+ * The requested changes to the restored data. Requests over NATS may also use `leaseUnknownTtl`. It is the same setting as
+ * `leaseUnknownTtlSeconds`, but is written as a duration, as on the command line.
  */
 export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Name] | undefined } & {
   leaseUnknownTtl?: string | undefined;
@@ -17,7 +17,7 @@ export type StateChanges = Pick<RestoreOptions, keyof RestoreChanges & keyof Res
 /** Formats an option as the caller writes it: `--bump-revision 5`, or `"bumpRevision":5`. */
 export type SayChange = (name: keyof WantedChanges, value?: string | number) => string;
 
-const REMOVE_ONE = { en: 'Remove one of them.', zh: '请去掉其中一个。' };
+const REMOVE_ONE = { en: 'Remove one of the two options.', zh: '请去掉其中一个。' };
 
 const asField: SayChange = (name, value) =>
   value === undefined ? name : `${JSON.stringify(name)}:${JSON.stringify(value)}`;

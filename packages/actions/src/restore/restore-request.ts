@@ -23,7 +23,7 @@ export type RestoreBackups =
   | ({ kind: 'repository' } & ListedBackups)
   /** The repository of another tool. The needed part is converted in `tempDir`. */
   | { kind: 'foreign'; store: ObjectStore; repository: ForeignRepository; tempDir?: string | undefined }
-  /** A file of `etcdctl snapshot save`, or with `skipHashCheck` a copied database. */
+  /** A file from `etcdctl snapshot save`. With `skipHashCheck`, it may also be a database file copied from a data directory. */
   | {
       kind: 'file';
       path: string;

@@ -10,7 +10,9 @@ const origin = z.object({
   lastSeen: z.string().optional(),
   otherMembers: z
     .string()
-    .describe('a note that the restored members differ from the recorded ones, with the flags that restore those')
+    .describe(
+      'a note that the restored members differ from the recorded ones, with the flags that restore the recorded members',
+    )
     .optional(),
 });
 
@@ -103,7 +105,7 @@ export const restoreResultSchema = z.object({
   leases: z.object({
     kept: z.int(),
     fromDeltas: z.int(),
-    unknown: z.array(z.string()).describe('without a recorded TTL'),
+    unknown: z.array(z.string()).describe('leases without a recorded TTL'),
     dropped: z.int().optional().describe('with --leases drop'),
   }),
   hashKv: z.object({ hash: z.int(), revision: z.int(), compactRevision: z.int() }).optional(),
@@ -112,7 +114,7 @@ export const restoreResultSchema = z.object({
   file: z
     .object({ path: z.string(), bytes: z.int(), sha256: z.string() })
     .optional()
-    .describe('with --to-file, in place of members and clusterId'),
+    .describe('set with --to-file, instead of members and clusterId'),
   movedTo: z.array(z.string()).optional().describe('with --replace: the folders to which the old data was moved'),
   startFiles: z.array(z.object({ name: z.string(), directory: z.string(), files: z.array(z.string()) })).optional(),
 });

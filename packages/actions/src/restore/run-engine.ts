@@ -25,7 +25,7 @@ interface RepositoryInput extends Pick<RestorePlannedOptions, 'store' | 'invento
   kind: 'repository';
   /** How the user selected the state, for example by time or by revision. */
   chosenBy: RestoreTarget['kind'];
-  /** It is set if the repository was converted from the backups of another tool. */
+  /** Set if the repository was converted from the backups of another tool. */
   adopted?: Pick<AdoptedRepository, 'damaged' | 'foreignKeyOf'>;
 }
 
@@ -39,7 +39,7 @@ interface FileInput {
 
 /** The part of a planned restore that the engine needs. */
 export interface EngineJob {
-  /** It is absent for a preview of another tool's backups, which reads only their names. */
+  /** The engine's input. It is absent for a preview of another tool's backups, which reads only their file names. */
   input?: EngineInput;
   /** All captured backups, which show the highest revision that the cluster reached. It is absent for a snapshot file. */
   captured?: Inventory;
@@ -48,7 +48,10 @@ export interface EngineJob {
   plannedAtMs: number;
 }
 
-/** How long a computed safe bump stays valid. The bump allows for twice the writes of at least one minute, which also covers this delay. */
+/**
+ * How long a computed safe bump stays valid. The bump has a margin of twice the writes of one minute or more, which also covers the writes
+ * during this time.
+ */
 const BUMP_VALID_MS = 5_000;
 
 /** Writes the data directories from the objects that were planned. It does not resolve the target again. */
@@ -77,7 +80,7 @@ export async function runEngine(job: EngineJob, options: RunOptions): Promise<Re
 
 /**
  * Returns the planned bump, or computes a new bump if the plan is too old, because the old cluster may have accepted writes in the
- * meantime. That happens when the restore waits for a confirmation or for an unreachable store.
+ * meantime. A plan gets too old when the restore waits for a confirmation or for an unreachable store.
  */
 function validSafeBump(
   { safeBump, captured, plannedAtMs }: EngineJob,

@@ -64,7 +64,7 @@ export async function planSnapshotFile(
         zh: `${file} 末尾没有 \`snapshot save\` 附加的 SHA-256`,
       },
       remedy: {
-        en: 'If the file is a db file copied from a data directory, add --skip-hash-check. Its content then cannot be verified against a checksum.',
+        en: 'If the file is a db file copied from a data directory, add --skip-hash-check. With that flag, the content of the file is not verified against a checksum.',
         zh: '若它是从数据目录复制出的 db 文件，请加上 --skip-hash-check；此时无法校验其内容。',
       },
     });
@@ -159,7 +159,10 @@ function sizeOf(path: string): number {
   });
 }
 
-/** Builds the manifest of the file. Its SHA-256 is unknown, so `verify` must be off; etcd's own hash at the end is checked. */
+/**
+ * Builds a manifest for the file. The file's SHA-256 is unknown, so the restore must run with `verify` off. The hash that etcd appends to a
+ * snapshot is still checked.
+ */
 function entryOf(path: string, { bytes, info }: { bytes: number; info: StoreInfo }): Omit<FullEntry, 'key'> {
   const createdAtMs = Math.round(statSync(path).mtimeMs);
   const at = new Date(createdAtMs).toISOString();

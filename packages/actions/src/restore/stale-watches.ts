@@ -9,8 +9,8 @@ import type { PlannedRestore } from './plan-restore.ts';
 export const FILE_BUMP = 1_000_000_000;
 
 /**
- * Warns when an earlier state is restored without a revision bump. A client resumes its watch at the last revision that it saw, and etcd
- * waits for that future revision without returning an error.
+ * Warns when an earlier state is restored without a revision bump. A client resumes its watch at the last revision that it saw, and for the
+ * restored etcd that revision is in the future. etcd waits for it without returning an error, so the client misses changes.
  */
 export function staleWatchesWarning(
   { plan, captured, bumped }: PlannedRestore,

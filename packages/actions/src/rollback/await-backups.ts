@@ -9,7 +9,7 @@ const POLL_MS = 500;
  */
 const FIRST_DELTA_MS = 25_000;
 
-/** How far the backups of the newest timeline reach. */
+/** Where the backups of the newest timeline end. */
 export interface BackupsEnd {
   timeline: number;
   /** The newest restorable revision. */
@@ -32,7 +32,7 @@ export function endOfBackups({ inventory }: BackupRepository): BackupsEnd {
 }
 
 /**
- * Polls the repository until the backups include `revision`, and returns how far they reach. After a timeout, the result is below
+ * Polls the repository until the backups include `revision`, and returns where they end. After a timeout, the returned end is below
  * `revision`.
  */
 export async function awaitBackups(

@@ -15,7 +15,8 @@ export interface RemovalsOutcome {
 }
 
 /**
- * Returns the removals that have started. A removal is dropped if its own deletion, or the deletion that cascades to it, was not written.
+ * Returns the planned removals that have actually started. A removal has not started if the rollback failed to delete the object, or the
+ * owner whose deletion would cascade to it.
  */
 export function begunRemovals(removals: readonly RollbackRemoval[], unwritten: readonly Buffer[]): RollbackRemoval[] {
   const spared = new Set(unwritten.map((key) => key.toString('latin1')));
@@ -25,8 +26,8 @@ export function begunRemovals(removals: readonly RollbackRemoval[], unwritten: r
 }
 
 /**
- * Polls the deleted keys until Kubernetes has run their finalizers and removed them, or until the timeout. A key that contains a different
- * object (with another uid) is reported as `createdAgain`, unless controllers generate that object.
+ * Polls the deleted keys until Kubernetes has run their finalizers and removed them, or until the timeout. If a key contains a new object
+ * with another uid, it is reported as `createdAgain`. Objects that controllers generate are not reported.
  */
 export async function awaitRemovals(
   removals: readonly RollbackRemoval[],

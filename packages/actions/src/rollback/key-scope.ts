@@ -105,6 +105,9 @@ function tooMuch(): EtcdOpsError {
       en: `The selected keys in the cluster are larger than ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
       zh: `集群中所选的 key 超过 ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
     },
-    remedy: { en: 'Roll them back in parts: by namespace, kind or prefix.', zh: '请按命名空间、类型或前缀分批回滚。' },
+    remedy: {
+      en: 'Split the rollback into several smaller ones, by namespace, kind or prefix.',
+      zh: '请按命名空间、类型或前缀分批回滚。',
+    },
   });
 }

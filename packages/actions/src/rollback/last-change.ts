@@ -106,7 +106,7 @@ function notOneKey(names: readonly string[] | undefined): SelectionError {
       zh: `--last-change 只适用于单个 key 或对象${found === undefined ? '' : `，而当前选中了 ${found.join(' 和 ')}`}`,
     },
     (say) => ({
-      en: `Select only one, such as deploy/web -n shop. To roll back several, specify a point in time with ${say.option('time')} or ${say.option('revision')}.`,
+      en: `Select only one key or object, such as deploy/web -n shop. To roll back several, specify a point in time with ${say.option('time')} or ${say.option('revision')}.`,
       zh: '请只指定一个，如 deploy/web -n shop。多个对象请用 --time 或 --revision 指定时间点。',
     }),
   );

@@ -76,8 +76,8 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
       : await planSteps(input);
 
   const scopeKeysMax = live.size + plan.steps.filter(({ today }) => today === undefined).length;
-  // Plain keys that keep changing, such as heartbeats, are left out. Kubernetes objects are not, because the write step handles their
-  // status updates.
+  // Leave out non-Kubernetes keys that keep changing, such as heartbeats. Kubernetes objects stay in the plan even if they keep changing,
+  // because the write step tolerates status updates.
   const busy = await keysThatChange(
     plan.steps.filter(({ object, today }) => object === undefined && today !== undefined),
     { store: plannedKeys({ scope, scopeKeysMax }, cluster.store, { keysOnly: true }), signal, since: head },
@@ -167,8 +167,9 @@ async function describeChanges(
 }
 
 /**
- * Hashes the target revision, the keys to create, and the current content of each object that is reverted or deleted. A status update
- * therefore does not invalidate the plan. Changes to other keys are detected by their revisions, as for undelete.
+ * Computes the hash that identifies a plan. It covers the target revision, the keys to create, and the current content of each object that
+ * is reverted or deleted. The content excludes the status, so a status update does not invalidate the plan. Changes to non-Kubernetes keys
+ * are detected by their revisions, as for undelete.
  */
 async function hashPlan(
   { steps, removals }: Writes,
@@ -219,7 +220,7 @@ function neverWritten(key: string): SelectionError {
   return new SelectionError(
     { en: `${key} is never rolled back`, zh: `${key} 绝不会被回滚` },
     {
-      en: 'API servers and mirrors record their current position in this key. Remove it from the selection.',
+      en: 'API servers and mirrors record their current position in this key. Remove the key from the selection.',
       zh: 'API server 与镜像用它记录当前位置。请不要选择它。',
     },
   );

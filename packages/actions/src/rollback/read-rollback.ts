@@ -30,8 +30,8 @@ export interface RollbackSides {
 }
 
 /**
- * Reads the selected keys from the backups at the target revision, and from the running cluster. In this file, `followed` says how far the
- * backups reach. It is undefined if the backups are a file or belong to another cluster.
+ * Reads the selected keys from the backups at the target revision, and from the running cluster. In this file, `followed` is the end of the
+ * cluster's backups. It is undefined if the backups are a file or belong to another cluster.
  */
 export async function readRollback(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
@@ -87,7 +87,7 @@ async function readLastChange(
     saved === undefined
       ? await readAt(await backups.open({ revision: revision!, timeline }), request, followed, context)
       : { scope, saved, live: await readLive(scope, context), unknown: [] };
-  // The key is checked again, because a change made during the wait for the backups would otherwise be undone too.
+  // Check that the key has not changed during the wait for the backups. Otherwise the rollback would undo that new change too.
   if (begun === undefined && (await beforeLastChange(scope, request, context)) !== revision) {
     throw planOutdated('ROLLBACK_INCOMPLETE');
   }

@@ -29,7 +29,7 @@ export function rollbackCommand(request: RollbackRequest, flags: readonly string
 
 /**
  * Returns the request that undoes a rollback, or undefined if nothing was pinned. The request does not confirm any deletion in advance,
- * because its plan may include other claims and namespaces by the time it is sent.
+ * because by the time it is sent, its plan may delete other PersistentVolumeClaims and namespaces than it would now.
  */
 export function undoRequestOf(
   request: RollbackRequest,

@@ -24,12 +24,12 @@ const PIN_SECONDS = 7 * 86_400;
 const UNFINISHED_MS = 3_600_000;
 
 /**
- * The two pins of a running rollback. A pin is a record in the repository that keeps retention from deleting a revision. Both ids contain
- * the same time and end in a hash of the request, so that a repeated request finds them. They contain no etcd key, because pins are not
- * encrypted.
+ * The two pins of a running rollback. A pin is a record in the repository that keeps retention from deleting a revision. The ids of both
+ * pins contain the same time and end in a hash of the request, so that a repeated request can find them. The pins contain no etcd key,
+ * because pins are not encrypted.
  */
 export interface RollbackPins {
-  /** Pins the revision to roll back to. It is removed at the end, so the rollback is unfinished while it exists. */
+  /** Pins the revision to roll back to. This pin is removed when the rollback finishes, so its existence marks an unfinished rollback. */
   target: PinRecord;
   /** Pins the state before the first write, so that the rollback can be undone. */
   present: PinRecord;
@@ -126,14 +126,15 @@ export async function releaseTarget(
   try {
     await removePin(store, { cluster: target.cluster, id: target.id, signal });
   } catch (error) {
-    // A store may reject deletions. The pin then expires later, and until then a plan reports that it resumes this rollback.
+    // Ignore a store that rejects the deletion of the pin. The pin expires later. Until then, a plan for the same request reports that it
+    // resumes this rollback.
     if (!isEtcdOpsError(error)) throw error;
   }
 }
 
 /**
- * Returns a restorable revision at which the selected keys have their current values. Other keys may have changed since that revision,
- * which avoids waiting for the next delta.
+ * Returns a restorable revision at which the selected keys have their current values. Changes to other keys since that revision are
+ * allowed, so that the rollback need not wait for the next delta.
  */
 async function backedUpPresent(
   request: RollbackRequest,
@@ -160,7 +161,8 @@ async function backedUpPresent(
 }
 
 /**
- * Removes Kubernetes events and heartbeats from the scope, because they change all the time. They stay if the request may roll them back.
+ * Removes Kubernetes events and heartbeats from the scope, because they change all the time. They stay in the scope if the request's
+ * options may select them for the rollback.
  */
 async function withoutVolatileKeys(scope: KeyScope, { generated, kind, keys }: RollbackRequest): Promise<KeyScope> {
   if (generated === true || (kind ?? keys) !== undefined) return scope;

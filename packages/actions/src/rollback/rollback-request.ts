@@ -30,7 +30,8 @@ export interface LocalRollbackContext extends UndoContext<RollbackResult> {
 export type ApiRollbackContext = Omit<LocalRollbackContext, 'cluster'> & { api: ObjectApi };
 
 /**
- * Returns the context for a search of the history. An API server is left out, because only etcd has the changes since the newest backup.
+ * Returns the context for a search of the history. If the rollback goes through an API server, the search uses only the backups, because an
+ * API server cannot provide the changes since the newest backup.
  */
 export function searchContextOf(context: LocalRollbackContext): ReadKeysContext {
   return { ...context, cluster: 'served' in context.cluster ? undefined : context.cluster };
@@ -79,7 +80,7 @@ export function checkRollbackRequest(request: RollbackRequest): void {
     throw new SelectionError(
       { en: 'A rollback needs exactly one point in time to go back to', zh: '回滚需要指定且只能指定一个时间点' },
       (say) => ({
-        en: `Specify it with ${say.option('time')} or ${say.option('revision')}; \`etcd-ops history\` lists the changes. --last-change undoes the newest change of one key. To roll back to a named backup, pass its name with ${say.option('snapshot')}, in addition to the keys.`,
+        en: `Specify the point in time with ${say.option('time')} or ${say.option('revision')}; \`etcd-ops history\` lists the changes. --last-change undoes the newest change of one key. To roll back to a named backup, pass its name with ${say.option('snapshot')}, in addition to the keys.`,
         zh: '请用 --time 或 --revision 指定；`etcd-ops history` 会列出各次变更。--last-change 撤销单个 key 的最近一次变更。备份的名称应写在 --snapshot 之后，并另外给出要回滚的 key。',
       }),
     );
@@ -91,7 +92,7 @@ export function checkRollbackRequest(request: RollbackRequest): void {
         en: `${both} is listed in both ${say.option('keep')} and ${say.option('allow-delete')}`,
         zh: `--keep 与 --allow-delete 都指定了 ${both}`,
       }),
-      { en: 'Remove it from one of the two options.', zh: '请从其中之一去掉它。' },
+      { en: 'Remove that entry from one of the two options.', zh: '请从其中之一去掉它。' },
     );
   }
 }

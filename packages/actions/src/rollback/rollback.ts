@@ -43,7 +43,10 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
   return await workingFor('repair', () => SEQUENCE.plan(request, context));
 }
 
-/** Plans a rollback interactively. It protects endangered volumes with the user's consent, and waits for pending deletions. */
+/**
+ * Plans a rollback interactively. With the user's consent, it protects volumes whose disks are about to be deleted, and waits for pending
+ * deletions.
+ */
 export async function prepareRollback(
   request: RollbackRequest,
   context: RollbackContext,
@@ -66,8 +69,8 @@ export async function applyRollback(
 }
 
 /**
- * Plans against the newest backup if the requested point in time is not backed up yet. That backup is only seconds older, and has the same
- * volume claims.
+ * Plans against the newest backup if the requested point in time is not backed up yet. The newest backup is only seconds older than that
+ * point, so it is taken to have the same volume claims.
  */
 async function planWithoutWaiting(
   request: RollbackRequest,

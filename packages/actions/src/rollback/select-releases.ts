@@ -72,7 +72,8 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   }
   const unknown = [...hidden].flatMap((name): LeftOutKey[] => {
     const object = locate(name)!;
-    // Encrypted objects in other namespaces are not reported, because their many Secrets would hide the relevant entries.
+    // Do not report encrypted objects in other namespaces. Those namespaces have many encrypted Secrets, which would hide the relevant
+    // entries.
     const isNear = isInSelectedNamespace(object) || object.namespace === undefined;
     return isNear && !parts.has(name) ? [{ key: Buffer.from(name, 'latin1'), object, reason: 'encrypted' }] : [];
   });

@@ -47,8 +47,8 @@ export async function selectScope(
 }
 
 /**
- * Adds the prefixes of API servers that were started after the target revision. Deleting their objects also involves finalizers and
- * confirmations.
+ * Adds the key prefixes of API servers that were first started after the target revision. Their keys must be treated as Kubernetes objects
+ * too, whose deletion involves finalizers and confirmations.
  */
 export function withLiveRegistries(
   registryPrefixes: readonly string[],

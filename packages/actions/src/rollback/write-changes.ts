@@ -47,8 +47,8 @@ function shownPart(scope: KeyScope, served: ServedCluster): KeyScope {
 
 /**
  * Writes the steps directly to etcd, one stage (group of the write order) after another. A step's `today` is the live value that the plan
- * saw. If an object did not get its old owners back, it is `endangered` by garbage collection, and writing stops before objects are
- * deleted.
+ * saw. If an object did not get its old owners back, Kubernetes could garbage-collect it together with its current owner. The object is
+ * then `endangered`, and the rollback stops before it deletes any objects.
  */
 async function writeToEtcd(
   plan: PlannedChanges,
@@ -91,7 +91,7 @@ async function writeToEtcd(
     { waitMs: waitMsOf(request), store: plannedKeys(plan, store, { keysOnly }) },
     context,
   );
-  // GitOps or a Kubernetes operator may write the newer content again.
+  // Detects that a GitOps tool or a Kubernetes operator has written the newer content again after the rollback.
   const isOverwritten = (step: UndeleteStep, today: Buffer): boolean => {
     if (step.action !== 'revert' || step.isGenerated === true) return false;
     const [ours, theirs] = [step.value, today].map((value) => openValue(step.key, value, encryption).stored);
@@ -132,8 +132,8 @@ function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
 }
 
 /**
- * Returns the old leases that still exist. Keys are attached to these leases again, because no client would renew a new lease. A lease with
- * a different TTL does not count, because its id was reused.
+ * Returns the old leases that still exist. Restored keys are attached to these leases again, because no client would renew a newly granted
+ * lease. A lease with the same id but a different TTL is excluded, because it is a different lease.
  */
 async function findLiveLeases({ steps, saved }: PlannedChanges, cluster: TargetCluster): Promise<bigint[]> {
   const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));

@@ -16,7 +16,7 @@ import { requireRegistry } from './require-registry.ts';
 import type { KeysRequest, SelectedKeys } from './select-keys.ts';
 import { didYouMean, SelectionError } from './selection-error.ts';
 
-/** One key, object or namespace that a request names. */
+/** One key, object or namespace that the user has specified by name. */
 interface Named {
   what: LocalizedText;
   selection: KeySelection;
@@ -28,7 +28,10 @@ interface Named {
 const NEIGHBOURS_MAX = 20_000;
 const CHECK_SPELLING = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
 
-/** Tracks which named keys, objects and namespaces a read has found, to distinguish a misspelt name from something that once existed. */
+/**
+ * Tracks which of the keys, objects and namespaces that the user specified were found by a read. This is used to distinguish a misspelt
+ * name from something that once existed.
+ */
 export class NamedKeys {
   /** The selection to read with. It records the names that it matches, so that they are not searched for again. */
   readonly selection: KeySelection;
@@ -127,7 +130,7 @@ function namedKey(written: string): Named {
     const below = await listKeys(moment, { ranges: [prefixRange(keyBytes(prefix))] });
     if (below.length === 1) return didYouMean(keyText(below[0]!));
     if (below.length > 1) return (say) => didYouMean(say.option('prefix', prefix));
-    // The key's own folder is searched first, because in a large keyspace the search of all keys would reach its limit before that folder.
+    // Search the key's own folder first. In a large keyspace, a search of all keys could hit its limit before it gets to that folder.
     for (const folder of [key.subarray(0, key.lastIndexOf('/') + 1), Buffer.alloc(0)]) {
       const nearest = nearestName(written, (await listKeys(moment, { ranges: [prefixRange(folder)] })).map(keyText));
       if (nearest !== undefined) return didYouMean(nearest);

@@ -7,7 +7,7 @@ import { SelectionError } from './selection-error.ts';
 /** The options that select keys. They have the same names as the flags and the request fields. If none is set, all keys are selected. */
 export interface KeysRequest {
   key?: string | undefined;
-  /** This is the exclusive end of the range that begins at `key`. */
+  /** The exclusive end of the range that begins at `key`. */
   end?: string | undefined;
   fromKey?: boolean | undefined;
   prefix?: string | undefined;

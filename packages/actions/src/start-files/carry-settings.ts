@@ -48,7 +48,8 @@ export function carrySettings(planned: PlannedStart, { learned, config, given }:
     const inFile = ofFile.spelled.get(name);
     return inFile === undefined || isSame(name, inFile, written) ? [] : [{ name, written, inFile }];
   });
-  // The command-line flag has this default. The configuration file of etcd 3.4 and 3.5 has none, and etcd fails without the setting.
+  // Set the compaction mode explicitly, to the default of the command-line flag. The configuration file of etcd 3.4 and 3.5 has no such
+  // default, and etcd fails to start without the setting.
   if (settings.has('auto-compaction-retention') && !settings.has('auto-compaction-mode')) {
     settings.set('auto-compaction-mode', 'periodic');
   }

@@ -49,7 +49,7 @@ export function etcdConfigProblem(name: string, text: string): UsageProblem | un
       zh: `${name} 是${zh}，而 --config 需要的是 etcd-ops 的设置`,
     },
     remedy: {
-      en: 'To copy its settings into --start-files, pass the file with --member-config. To connect to this etcd, use --endpoints.',
+      en: 'To use the settings in this file for --start-files, pass the file with --member-config. To connect to this etcd, use --endpoints.',
       zh: '要把其中的设置带入 --start-files，请用 --member-config 指定它。要连接该 etcd，请用 --endpoints。',
     },
   };

@@ -13,8 +13,8 @@ interface Named {
 }
 
 /**
- * Reads the settings of the reachable members. If they differ, the settings of the member with the largest quota are used. The member with
- * the smallest quota blocks writes for the whole cluster, and a new member must not be that member.
+ * Reads the settings of the reachable members. If they differ, the settings of the member with the largest quota are used. The first member
+ * to reach its quota blocks writes for the whole cluster, so a new member must not have a smaller quota than the others.
  */
 export async function learnSettings(
   members: readonly (Named & { endpoint?: string | undefined; status?: MemberStatus | undefined })[],
@@ -45,7 +45,8 @@ export function tlsLikeOthers(
 ): Map<string, string> | undefined {
   const tlsNames = (flags: ReadonlyMap<string, string>): string[] =>
     [...flags.keys()].filter((name) => ETCD_SETTINGS.get(name)?.section !== undefined);
-  // The flags of a member that is configured by environment variables or a file do not show its TLS settings.
+  // Use only members that have TLS flags on their command line. If a member is configured by environment variables or a file, its flags do
+  // not show its TLS settings.
   const revealing = members.filter(({ flags }) => tlsNames(flags).length > 0);
   const tls = new Map<string, string>();
   for (const name of new Set(revealing.flatMap(({ flags }) => tlsNames(flags)))) {
@@ -64,7 +65,7 @@ export function tlsLikeOthers(
 /** Replaces one member's name and host in a path with another's: `/pki/m1.crt` becomes `/pki/m4.crt`. */
 function renamed(value: string | undefined, from: Named, to: Named): string | undefined {
   const hostOf = ({ peerUrls: [url = ''] }: Named): string => URL.parse(url)?.hostname ?? '';
-  // `etcd` is a common name for the member of a single-member cluster, but it is also part of nearly every path.
+  // The word `etcd` is never replaced. It is a common member name in single-member clusters, but it is also part of nearly every path.
   const words = new Map([
     [hostOf(from), hostOf(to)],
     [from.name, to.name],

@@ -162,7 +162,7 @@ function readText(path: string): string {
   let problem: LocalizedText;
   try {
     const stats = statSync(path);
-    // The file is read both before and after the cluster is changed, so it must not be a pipe.
+    // Accept only a regular file. It is read both before and after the cluster is changed, and a pipe can be read only once.
     if (stats.isFile() && stats.size <= FILE_BYTES_MAX) return decodeLines(readFileSync(path));
     problem = { en: 'is not a regular file, or is larger than 1 MiB', zh: '不是普通文件，或超过 1 MiB' };
   } catch (error) {

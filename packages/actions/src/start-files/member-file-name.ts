@@ -1,8 +1,8 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 
 /**
- * Converts a member name, which may contain anything, to a file name. Letters of every script are kept, so that different members get
- * different directories.
+ * Converts a member name, which may contain anything, to a file name. Non-Latin letters are kept, so that different members get different
+ * directories.
  */
 export function fileName(name: string): string {
   const safe = name.normalize('NFC').replaceAll(/[^\p{L}\p{M}\p{N}._-]/gu, '_');

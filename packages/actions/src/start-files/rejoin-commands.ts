@@ -4,11 +4,11 @@ import { renderEnvironment } from './render.ts';
 
 /**
  * Returns the commands to run on the host of a member that rejoins. They move the old data aside and never delete it, because it may be the
- * last copy. The data directory itself is not moved, because it may be a mount point, and it belongs to the user that runs etcd.
+ * last copy. The data directory itself stays in place, because it may be a mount point, and it already has the right owner for etcd.
  */
 export function rejoinCommands(start: MemberStart, files: string | undefined): LocalizedText {
   const { name, dataDir } = start;
-  // A member that never started has only its id for a name.
+  // Also show the member's address, because a member that never started has no name, only an id.
   const address = new URL(start.advertisePeerUrls[0]!).host;
   const settings = files ?? '/etc/etcd/etcd.env';
   const lines = (hint: string): string =>

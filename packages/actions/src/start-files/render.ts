@@ -100,8 +100,8 @@ function unitValue(text: string): string {
 }
 
 /**
- * Renders a static pod like kubeadm's `/etc/kubernetes/manifests/etcd.yaml`. A host without network access can start only an image that it
- * already has.
+ * Renders a static pod like kubeadm's `/etc/kubernetes/manifests/etcd.yaml`. A comment in the manifest shows how to list the host's images,
+ * because a host without network access can start only an image that it already has.
  */
 export function renderPod(start: MemberStart, image: string): string {
   const command = ['etcd', ...etcdFlags(start).map(([name, value]) => `--${name}=${value}`)];

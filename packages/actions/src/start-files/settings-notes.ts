@@ -27,7 +27,7 @@ export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): Localize
       zh: `${file?.path} 把 ${name} 设为 ${inFile}；启动文件采用集群的 ${written}。`,
     })),
     ...listed(leftOut, (list) => ({
-      en: `Settings not carried over: ${list}. Add those that this member needs, if its version of etcd supports them.`,
+      en: `Settings not carried over: ${list}. Add the ones that this member needs to its start files, if its version of etcd supports them.`,
       zh: `未沿用：${list}。请按该成员及其 etcd 版本的需要自行补上。`,
     })),
     ...listed(unknown, (list) => ({
@@ -60,7 +60,7 @@ export function assumptionNotes(
   }
   if (assumptions?.dataDir === true) {
     notes.push({
-      en: `The data directory is assumed to be ${dataDir}. Change it with ${say.option('start-data-dir')}.`,
+      en: `The data directory is assumed to be ${dataDir}. Set another directory with ${say.option('start-data-dir')}.`,
       zh: `假定数据目录为 ${dataDir}；可用 --start-data-dir 指定其他目录。`,
     });
   }

@@ -20,9 +20,10 @@ interface Context {
 }
 
 /**
- * Returns a hook that runs before each stage (a group of writes; owners come before dependents), and pauses once if a CRD was restored.
- * Until Kubernetes' garbage collector watches the restored kind, it discovers a custom resource only through its dependents. It then finds
- * the resource's owners in its cache of deleted uids, and deletes the resource again. So those dependents are written after the pause.
+ * Returns a hook that runs before each stage of writes (owners are written in an earlier stage than their dependents). If a CRD was
+ * restored, the hook pauses once, before the dependents of its custom resources are written. Without the pause, Kubernetes' garbage
+ * collector could delete a restored custom resource again. Until the collector watches the restored kind, it discovers such a resource only
+ * through its dependents, and then finds the resource's owners in its cache of deleted uids.
  */
 export async function collectorPause(
   steps: readonly Step[],

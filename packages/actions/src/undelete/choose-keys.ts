@@ -45,9 +45,9 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
 }
 
 /**
- * Waits until the deletion is backed up, that is, while the newest backup still has objects that are missing from the cluster. An API
- * server has no history, so an older deletion could otherwise be undone by mistake. A caller that cannot wait gets the newest backup, which
- * is enough to find the volumes at risk.
+ * Waits until the deletion is backed up. It is not backed up as long as the newest backup still has objects that are missing from the
+ * cluster. An API server has no history, so without the wait an older deletion in the backups could be undone by mistake. A caller that
+ * cannot wait gets the newest backup, which is enough to find the volumes at risk.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE if no new backups of this cluster arrive.
  */
 async function awaitLoss(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {

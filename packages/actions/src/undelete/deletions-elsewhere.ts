@@ -7,8 +7,8 @@ import type { UndeleteRequest } from './undelete-request.ts';
 
 /**
  * Handles an etcd that several Kubernetes API servers share, each below its own key prefix (registry). If a selected namespace was deleted
- * below another prefix but not below `/registry`, the user probably means that API server. Such namespaces are added to `otherRegistries`
- * as `deleted`. Only deletions after the revision being restored count.
+ * below another prefix but not below `/registry`, the user probably means the API server with the other prefix. Such namespaces are added
+ * to `otherRegistries` as `deleted`. Only deletions after the revision being restored count.
  */
 export async function withDeletionsElsewhere(
   saved: SavedKeys,

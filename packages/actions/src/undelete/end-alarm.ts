@@ -20,8 +20,8 @@ const PARTIAL = [
 
 /**
  * Resolves the mass-deletion alarm after an undelete has restored a whole group of related deletions (an `accident`), by writing a record
- * to the repository. The daemon that raised the alarm detects that the keys are back, but after a failover the new active daemon needs this
- * record. Errors are ignored, because the user may have read-only access to the store.
+ * to the repository. The daemon that raised the alarm does not need the record, because it detects that the keys are back. But after a
+ * failover, the new active daemon needs it. Errors are ignored, because the user may have read-only access to the store.
  */
 export async function endAlarm(
   { request, result }: { request: UndeleteRequest; result: UndeleteResult },

@@ -5,8 +5,8 @@ import { explainByUnstored, unstoredWarnings } from '../moment/unstored-changes.
 import type { UndeleteBackups } from './undelete-backups.ts';
 
 /**
- * The timeout of a flush. It is short, because Kubernetes may be about to erase volumes. A step that requires newer backups waits for them
- * itself.
+ * The timeout of a flush (a request to upload the backlog). It is short, because Kubernetes may be about to erase volumes that the undelete
+ * must protect. A step that requires newer backups waits for them separately.
  */
 const FLUSH_MS_MAX = 3_000;
 

@@ -16,7 +16,7 @@ export async function withLaterFacts(
   request: UndeleteRequest,
   context: SearchContext,
 ): Promise<SavedKeys> {
-  // Further prefixes are searched for only while Kubernetes' default, /registry, is the only known one.
+  // Search for further API server prefixes only if Kubernetes' default, /registry, is the only one known so far.
   const isDefault = saved.registryPrefixes.join() === REGISTRY_PREFIX;
   const others = isDefault ? await registriesBeside(request, context, saved) : {};
   return await withDeletionsElsewhere({ ...(await withEndings(saved, request, context)), ...others }, request, context);

@@ -2,7 +2,10 @@ import { EtcdOpsError, type Remedy } from '@etcd-ops/core';
 import { isDataLost } from '@etcd-ops/undo/undelete';
 import { keyNamer, type UndeleteResult } from './undelete-result.ts';
 
-/** Keys left out for these reasons are not missing: they exist, controllers recreate them, or the request said to leave them out. */
+/**
+ * The reasons for leaving a key out that do not make it count as missing. Such keys already exist, are recreated by controllers, or were
+ * excluded by the request.
+ */
 const HARMLESS = new Set([
   'changed',
   'generated',
@@ -102,7 +105,7 @@ export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOp
   }
   const [object, finalizers] = [keyNamer(result)(held.holders[0]!.key), held.holders[0]!.finalizers.join(', ')];
   const remedy = {
-    en: `${object} blocks the deletion of ${held.name} with the finalizer ${finalizers}. Wait for its controller to finish, or remove the finalizer, and then run the command again.`,
+    en: `${object} blocks the deletion of ${held.name} with the finalizer ${finalizers}. Wait for the controller of that finalizer to finish, or remove the finalizer, and then run the command again.`,
     zh: `${object} 的 finalizer ${finalizers} 阻止了 ${held.name} 的删除。请等其控制器处理完毕或移除该 finalizer，然后重新执行本命令。`,
   };
   return new EtcdOpsError(code, { message, remedy });
@@ -129,8 +132,8 @@ function lostDataFailure(
 }
 
 /**
- * Builds the error for claims that were recreated without their disks, or volumes that had been released. Running the command again fixes
- * neither.
+ * Builds the error for claims that were recreated without their disks, or for volumes that had already been released. Running the command
+ * again cannot fix either case.
  */
 function diskFailure(
   { volumes = [], replacedClaims = [] }: Pick<UndeleteResult, 'volumes' | 'replacedClaims'>,

@@ -3,7 +3,7 @@ import { mayHaveReferences, referencesOf, type ObjectLocation } from '@etcd-ops/
 import { openValue, type TargetStore, type UndeleteOptions } from '@etcd-ops/undo/undelete';
 import type { UndeleteResult } from './undelete-result.ts';
 
-/** The list is limited because it must fit into one NATS message. */
+/** The maximum number of missing references to list, because the list must fit into one NATS message. */
 const LISTED_MAX = 200;
 
 interface Written {

@@ -2,15 +2,15 @@ import type { ListedDeletionFacts } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { ACCIDENT_GAP_MS, partOfAccidentId } from '@etcd-ops/undo/deletions';
 
-/** Assumed maximum duration of a deletion that spans several revisions. The list reports only when each deletion began. */
+/** Assumed maximum duration of a deletion that spans several revisions. The list of deletions has only their start times. */
 const SERIES_MS_MAX = 600_000;
 
 type Listed = Pick<ListedDeletionFacts, 'id' | 'time' | 'revision' | 'lastRevision'>;
 
 /**
- * Translates the id of an `accident`, which is a group of deletions that are close in time, for a restorer of version 0.3 that has rejected
- * the id. Version 0.3 supports only single deletions. If the group has just one deletion, this returns that deletion's id. `list` fetches
- * the recent deletions.
+ * Converts the id of an `accident` (a group of deletions that are close in time) after a restorer of version 0.3 has rejected it. Version
+ * 0.3 supports only single deletions. If the group has just one deletion, this returns that deletion's id. `list` fetches the recent
+ * deletions.
  * @throws `refusal` if it has another cause; EtcdOpsError USAGE, with the command to run, if the group may have further deletions.
  */
 export async function idForOlderRestorer(
@@ -19,7 +19,7 @@ export async function idForOlderRestorer(
   list: () => Promise<readonly Listed[]>,
 ): Promise<string> {
   const part = partOfAccidentId(id.trim().toLowerCase());
-  // This text is from the released version 0.3. In later versions, the remedy continues after these words.
+  // Recognise version 0.3 by the end of its error's remedy. In later versions, the remedy continues after these words.
   const isOlder = isEtcdOpsError(refusal, 'USAGE') && refusal.remedy.endsWith('They look like 48213-a3f9.');
   if (part === undefined || !isOlder) throw refusal;
   const deletions = await list();
@@ -33,7 +33,7 @@ export async function idForOlderRestorer(
       zh: 'restorer 的版本较旧，一次只能撤销一次删除，而该 ID 可能代表多次删除',
     },
     remedy: (say) => ({
-      en: `Repeat the command with ${say.option('deletion', part)}, and then with the other ids that ${say.command('deleted')} lists for that time. Or upgrade the restorers first.`,
+      en: `Repeat the command with ${say.option('deletion', part)}, and then with the other ids that ${say.command('deleted')} lists for that time. Alternatively, upgrade the restorer services first.`,
       zh: `请改用 --deletion ${part} 重新执行，再对 ${say.command('deleted')} 列出的同一时段的其他 ID 逐个执行；或先升级 restorer。`,
     }),
   });

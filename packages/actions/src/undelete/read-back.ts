@@ -7,8 +7,8 @@ import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
 
 /**
- * The written objects are observed until none has disappeared for this long, because Kubernetes' garbage collector and namespace controller
- * may delete them again.
+ * How long no written object may disappear before the result counts as stable. Kubernetes' garbage collector and namespace controller may
+ * delete restored objects again.
  */
 const SETTLED_MS = 3_000;
 const SETTLE_MS_MAX = 15_000;

@@ -63,7 +63,7 @@ export interface SavedKeys {
   accidents?: UndeleteResult['accidents'];
   /** The TTL of each lease, in seconds. A lease whose TTL is in no backup has no entry. */
   leaseTtls: ReadonlyMap<bigint, number>;
-  /** The keys may be written to these clusters without a further confirmation. */
+  /** The ids of the clusters to which the keys may be written without a further confirmation. */
   clusterIds: readonly string[];
 }
 
@@ -106,9 +106,11 @@ export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysC
 type DeletedKeys = SavedKeys & { located: readonly LocatedDeletion[] };
 
 /**
- * Why a key was read, from the weakest reason to the strongest. `context` only describes a selected object. `suspected` and `doubtful` keys
- * are encrypted, and are reported if missing. `outside` and `implied` keys are restored with a selected object. A key without a role was
- * itself selected.
+ * The reasons (roles) for which a key can be read, from the weakest to the strongest:
+ * - `context`: the key only provides information about a selected object.
+ * - `suspected`, `doubtful`: the key is encrypted, and is reported if it is missing.
+ * - `outside`, `implied`: the key is restored together with a selected object.
+ * - undefined: the user selected the key itself.
  */
 const ROLES = ['context', 'suspected', 'doubtful', 'outside', 'implied', undefined] as const;
 
@@ -418,7 +420,7 @@ class DeletedKeysReader {
     }
   }
 
-  /** Replaces the encrypted records of Helm releases with their versions from before `helm uninstall` marked them. */
+  /** Replaces the encrypted records of Helm releases with their versions from before `helm uninstall` changed their status. */
   async undoUninstalls(deletion: Deletion, moment: Moment): Promise<void> {
     const timeOf = (revision: number) => this.#found.history.timeOf(revision);
     const { registryPrefixes } = this.#found.selected;
@@ -508,8 +510,8 @@ function leasesOf(keys: readonly DecodedKey[], request: UndeleteRequest): Set<bi
 }
 
 /**
- * Looks up the missing lease TTLs. Lease records take precedence over the opened state, because a cached state may have the leases of a
- * later revision, with reused ids.
+ * Looks up the missing lease TTLs. The lease records in the backups take precedence over the leases in the opened state. A cached state may
+ * have the leases of a later revision, in which an id may belong to a different lease.
  */
 async function addTtls(
   ttls: Map<bigint, number>,
@@ -549,8 +551,8 @@ function reportOf(
 }
 
 /**
- * Returns the time field of a result. If the known time may be long after the revision, the field is called `before`, as in the JSON of
- * `history`.
+ * Returns the time field of a result, which is normally `time`. If the revision may have been written long before the known time, the field
+ * is `before` instead, as in the JSON output of `history`.
  */
 function timeFields(time: RevisionTime | undefined): { time?: string; before?: string } {
   return time === undefined ? {} : { [time.isClose ? 'time' : 'before']: new Date(time.ms).toISOString() };

@@ -3,7 +3,7 @@ import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { decodeKey, type DecodedKey } from '@etcd-ops/undo/undelete';
 import type { SavedKeys } from './read-saved-keys.ts';
 
-/** Maximum size of the keys and values that are sent. A restorer holds them in memory three times while it encodes them. */
+/** Maximum size of the keys and values that are sent. A restorer needs three times this much memory while it encodes them. */
 const SENT_BYTES_MAX = 64 * 1024 ** 2;
 
 /** The backed-up keys as JSON, in ascending order. Keys and values are in base64, and lease ids are decimal strings. */
@@ -93,7 +93,7 @@ function tooLarge(): EtcdOpsError {
       zh: `所选的 key 超过 ${SENT_BYTES_MAX / 1024 ** 2} MiB，即发送给控制台的上限`,
     },
     remedy: {
-      en: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete`.',
+      en: 'Select fewer keys by choosing a namespace or a longer prefix, or run `etcd-ops undelete` on the command line.',
       zh: '请选择一个命名空间或更长的前缀，或运行 `etcd-ops undelete`。',
     },
   });

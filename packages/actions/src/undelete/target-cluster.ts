@@ -41,7 +41,8 @@ export class TargetCluster implements Disposable {
   }
 
   /**
-   * Reads the cluster's own history with a watch. The watch covers all keys, because only then does it show when it has reached a revision.
+   * Reads the cluster's own history with a watch. The watch covers all keys, so that it gets an event for every revision and can detect
+   * when it has reached the last one.
    * @returns undefined if that history is compacted or too long, or if the user may not read all keys.
    */
   async history(after: number, to: number, range: KeyRange): Promise<HistorySegment | undefined> {

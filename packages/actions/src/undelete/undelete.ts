@@ -58,7 +58,10 @@ export async function planUndelete(request: UndeleteRequest, context: UndeleteCo
   return await workingFor('repair', () => SEQUENCE.plan(request, context));
 }
 
-/** Plans an undelete interactively. It protects endangered volumes with the user's consent, and waits for pending deletions. */
+/**
+ * Plans an undelete interactively. With the user's consent, it protects volumes whose disks are about to be deleted, and waits for pending
+ * deletions.
+ */
 export async function prepareUndelete(
   request: UndeleteRequest,
   context: UndeleteContext,
@@ -90,8 +93,8 @@ async function planInProcess(request: UndeleteRequest, context: LocalContext): P
 }
 
 /**
- * Refreshes a plan. The backups are read again only after a terminating namespace is gone, because a finished Job may have been deleted
- * with it.
+ * Refreshes a plan. The backups are read again only once a terminating namespace is gone. A Job in that namespace may have finished before
+ * it was deleted, which only the newer backups show.
  */
 async function compareAgain(
   earlier: UndeleteResult,
@@ -131,8 +134,9 @@ function volumesOf({ target, ...context }: LocalContext): VolumeAccess {
 }
 
 /**
- * Returns whether a plan that waits for a terminating namespace would undo a deletion that is older than the deletion of that namespace.
- * The selected objects still existed when such a plan was made, so their newest deletion must be searched for again after the wait.
+ * Returns whether a plan must be made again after its wait for a terminating namespace. That is so if the plan would undo a deletion from
+ * before the namespace's deletion. The selected objects still existed when that plan was made, so their newest deletion is found only by a
+ * new search.
  */
 function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult): boolean {
   const isOfNamespace = (key: string): boolean => terminating.some((name) => key.endsWith(`/namespaces/${name}`));

@@ -34,7 +34,7 @@ export interface HeldPlan<Request, Result> extends UndoPlan<Request, Result> {
   write: () => Promise<Result>;
 }
 
-/** The backups are seconds behind the cluster, so a plan may have to wait for them. */
+/** Options for waiting until the backups catch up. They are seconds behind the cluster, so a plan may have to wait. */
 export interface BackupsWait {
   /** Called and awaited before each wait for the backups. */
   beforeWait?: (() => Promise<unknown>) | undefined;
@@ -49,7 +49,9 @@ export interface UndoContext<Result> extends BackupsWait {
   signal?: AbortSignal | undefined;
   onProgress?: OnUndeleteProgress | undefined;
 
-  /** Wraps the write step in this process, after all checks have passed, so that a service can record it in its audit trail. */
+  /**
+   * A wrapper around the write step, with which a service records the write in its audit trail. It is called after all checks have passed.
+   */
   audit?: ((planned: Result, write: () => Promise<Result>) => Promise<Result>) | undefined;
 }
 

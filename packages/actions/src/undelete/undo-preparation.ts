@@ -11,7 +11,10 @@ const POLL_MS = 2_000;
  * default, so most namespaces are gone by then.
  */
 const STUCK_AFTER_MS = 60_000;
-/** The default wait. If the user sets a longer wait, it also replaces `STUCK_AFTER_MS`, because the user then expects slow finalizers. */
+/**
+ * The default time to wait for pending deletions. If the user sets a longer wait, that value also replaces `STUCK_AFTER_MS`, because the
+ * user then expects slow finalizers.
+ */
 const USUAL_WAIT_MS = 300_000;
 
 /** The callbacks through which a preparation interacts with the user. Each function may throw to cancel the preparation. */
@@ -31,8 +34,9 @@ export interface VolumeDialog<Result> {
 }
 
 /**
- * Prepares an undelete or a rollback, planning again until it can be written. Kubernetes would delete what is written into a
- * terminating namespace, so the plan must wait. A disk may be erased meanwhile, so its volume is set to Retain before any wait.
+ * Prepares an undelete or a rollback, planning again until it can be written. Kubernetes would delete what is written into a terminating
+ * namespace, so the plan must wait. A volume's disk could be erased during the wait, so the reclaim policy of each volume at risk is first
+ * set to Retain.
  */
 export class UndoPreparation<
   Request extends UndoRequest,
@@ -74,7 +78,10 @@ export class UndoPreparation<
     return 'refresh' in plan ? plan.refresh() : this.#plan(plan.request);
   }
 
-  /** Plans on a restorer. A restorer cannot be paused, so the volumes are protected in parallel while it waits for the backups. */
+  /**
+   * Makes the plan on a restorer service. The restorer cannot be paused, so the volumes are protected in parallel while the restorer waits
+   * for the backups.
+   */
   async #planOnRestorer(request: Request): Promise<UndoPlan<Request, Result>> {
     let keeping: Promise<boolean> | undefined;
     const onProgress: OnUndeleteProgress = (progress) => {
@@ -123,7 +130,8 @@ export class UndoPreparation<
     const isStuck = ({ since }: { since?: string }): boolean => Date.now() - Date.parse(since ?? '') >= stuckAfterMs;
     if (skipsTerminating === true && heldNamespaces.length > 0 && heldNamespaces.every(isStuck)) return false;
     this.#announce({ phase: 'await-namespaces', namespaces: terminating });
-    // The blocking objects keep changing while a namespace is emptied, so only a new finalizer or the first message is reported.
+    // Report progress only for a new finalizer or for the first status message. The blocking objects themselves keep changing while a
+    // namespace is emptied.
     const causes = heldNamespaces.flatMap(({ holders, message }) => [
       ...holders.flatMap(({ finalizers }) => finalizers),
       ...(message === undefined ? [] : ['message']),

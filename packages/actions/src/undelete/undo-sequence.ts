@@ -47,8 +47,8 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
   }
 
   /**
-   * Applies a plan. Further confirmations may have been added to its request. If this process does not have the plan in memory, the plan is
-   * made again, and is applied only if it equals the approved plan.
+   * Applies a plan. The caller may have added confirmations to the request since it was planned. If this process does not have the plan in
+   * memory, the plan is made again, and is applied only if it equals the approved plan.
    */
   async apply(
     approved: Approved<Request, Result>,

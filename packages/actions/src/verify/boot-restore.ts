@@ -14,7 +14,7 @@ export interface BootOptions {
   etcds: readonly Binary[];
   /** A private directory for the data. The caller removes it. */
   directory: string;
-  /** The certificate of the etcd, which its clients must present, too. */
+  /** The TLS certificate of the temporary etcd. Its clients must present the same certificate. */
   tls: NonNullable<ScratchAddress['access']['tls']>;
   signal: AbortSignal;
   onProgress: OnRestoreProgress;
@@ -27,7 +27,8 @@ export interface BootedRestore extends AsyncDisposable {
 }
 
 /**
- * Restores a plan and starts a temporary etcd for users to inspect. Its leases do not expire, so it stays at the planned revision.
+ * Restores a plan and starts a temporary etcd for users to inspect. The restored leases do not expire, so no keys are deleted and etcd
+ * stays at the planned revision.
  * @throws EtcdOpsError BINARY_MISSING when that etcd does not serve, and what a restore throws.
  */
 export async function bootRestore(planned: PlannedRestore, options: BootOptions): Promise<BootedRestore> {

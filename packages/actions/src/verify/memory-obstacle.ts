@@ -3,7 +3,7 @@ import { containerMemoryLimit, type FullManifest } from '@etcd-ops/core';
 
 const MB = 1_000_000;
 const EMPTY_ETCD_BYTES = 64 * MB;
-/** An estimate of what etcd's index takes for one key with its revisions. */
+/** The estimated memory that etcd's index uses for one key with its revisions. */
 const INDEX_BYTES_PER_KEY = 300;
 
 /**
@@ -12,7 +12,7 @@ const INDEX_BYTES_PER_KEY = 300;
  */
 function readMemory(): { hostBytes: number; containerBytes: number } {
   const limit = containerMemoryLimit() ?? Infinity;
-  // Other systems report only unused memory, which their caches keep near zero.
+  // Outside Linux, the system reports only unused memory, which its caches keep near zero.
   return {
     hostBytes: process.platform === 'linux' ? freemem() : totalmem(),
     containerBytes: limit - process.memoryUsage.rss(),

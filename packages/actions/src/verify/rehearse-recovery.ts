@@ -36,7 +36,7 @@ export interface RehearsalOptions {
   /** True if the backed-up cluster needs neither TLS nor a password. The test etcd then runs without a certificate, too. */
   isOpen: boolean;
   check?: Check | undefined;
-  /** Whether the user has explicitly requested the boot test. A check command implies that. */
+  /** Whether the user has explicitly requested the boot test. Giving a check command counts as such a request. */
   isRequired?: boolean;
 }
 
@@ -70,7 +70,7 @@ async function rehearse(
     ...one,
     fulls: one.fulls.filter((full) => full.revision <= plan.full.revision || full.revision > revision),
   }));
-  // The measured time should match a real recovery, which downloads the full snapshot and is not throttled.
+  // Time the restore under the conditions of a real recovery: the full snapshot is downloaded, and I/O is not throttled.
   const workedMs = startWorkTimer();
   const elapsedMs = (): number => workedMs() + (restore.unpacked?.key === plan.full.key ? restore.unpacked.fetchMs : 0);
   const { database } = await restoreAround({
@@ -102,7 +102,8 @@ async function rehearse(
 }
 
 /**
- * Returns the quota for the test etcd, or -1 for none. A database above the assumed default must come from a cluster with a larger quota.
+ * Returns the quota for the test etcd, or -1 for no quota. If the cluster's quota is unknown and the database exceeds etcd's default, the
+ * cluster must have had a larger quota, so none is applied.
  */
 function quotaToStartWith({ quotaBytes, quotaSource, overQuota }: DatabaseOutcome): number {
   return quotaBytes === undefined || (quotaSource === 'default' && overQuota !== undefined) ? -1 : quotaBytes;

@@ -31,8 +31,8 @@ export async function reserveAddress(
 }
 
 /**
- * Starts etcd on the restored data directory of one member. A negative `quotaBytes` disables the quota. etcd exits at the latest with this
- * process.
+ * Starts etcd on the restored data directory of one member. A negative `quotaBytes` disables the quota. If this process exits, etcd is
+ * stopped too.
  */
 export async function spawnScratchEtcd(
   path: string,

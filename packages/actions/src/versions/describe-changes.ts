@@ -12,7 +12,7 @@ export interface DescribedChanges {
 }
 
 /**
- * Describes backup objects that something other than etcd-ops deleted or replaced in a versioned bucket, and how to read their old
+ * Describes the backup objects that another program has deleted or replaced in a versioned bucket, and explains how to read their old
  * versions. `whole` is the repository's last state before the first such change. `newest` is a later state that reaches a higher revision,
  * if there is one. Returns undefined without such changes.
  */

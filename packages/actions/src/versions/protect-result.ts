@@ -17,7 +17,7 @@ export const protectionSchema = z.object({
           .string()
           .describe('when the earliest lock expires among the objects that this range needs; absent: not protected')
           .optional(),
-        couldBe: z.string().describe('until when `protect` would protect this range').optional(),
+        couldBe: z.string().describe('the time until which `protect` would protect this range').optional(),
       }),
     )
     .optional(),

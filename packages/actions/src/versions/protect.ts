@@ -26,7 +26,7 @@ const protectRequestSchema = z.object({
     .custom<RestoreTarget>()
     .optional()
     .describe(
-      'the point in time to protect; absent: every point gets its intended protection, or only the newest point if `untilMs` is given',
+      'the point in time to protect; if absent, all points in time are protected, or only the newest one if `untilMs` is given',
     ),
   untilMs: z.number().optional().describe("default: now plus the bucket's default lock period"),
   mode: z.enum(['governance', 'compliance']).optional(),
@@ -56,8 +56,8 @@ export interface Protected {
 
 /**
  * Plans `etcd-ops protect`, which extends the object locks (such as S3 Object Lock) on the backups that a restore point needs. It finds the
- * locks that expire too early. It only reads, unless the bucket does not show its default lock period: then it writes a hold record to
- * learn it.
+ * locks that expire too early. It normally only reads. If the bucket does not report its default lock period, one hold record is written,
+ * and the period is taken from that object's lock.
  * @throws EtcdOpsError USAGE, NO_BACKUP; those of planning a restore to the point, and of the store.
  */
 export async function planProtect(request: ProtectRequest, context: ProtectContext): Promise<ProtectPlan> {

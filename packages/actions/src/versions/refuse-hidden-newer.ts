@@ -11,7 +11,7 @@ import { describeChanges } from './describe-changes.ts';
 import { ALLOW_VERSIONS } from './explain-by-versions.ts';
 
 interface Options {
-  /** True if the user named a timeline, so that only backups of that timeline count. */
+  /** True if the user specified a timeline. Only backups of that timeline are then considered. */
   only: boolean;
   allowOlder: boolean | undefined;
   signal: AbortSignal | undefined;
@@ -19,7 +19,7 @@ interface Options {
 
 /**
  * Refuses to restore "the newest state" if newer backups were deleted, and still exist as old object versions in a versioned bucket.
- * @returns a warning where an older state is allowed, or where the versions of the bucket cannot be listed.
+ * @returns a warning instead of refusing, if the request allows an older state or the bucket's object versions cannot be listed.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE, CANCELLED.
  */
 export async function refuseHiddenNewer(

@@ -9,8 +9,8 @@ const NEW_NAME = {
 };
 
 /**
- * Checks, before a new and empty etcd is started, that a repository without backups never had any. In a versioned bucket, deleted backups
- * are only hidden behind delete markers. If an empty etcd replaced a lost one, its clients would see all keys as deleted.
+ * Refuses to start a new, empty etcd if the repository only appears to have no backups. In a versioned bucket, deleted backups are merely
+ * hidden behind delete markers. If an empty etcd replaced a lost one, its clients would see all keys as deleted.
  * @returns a warning if the check is inconclusive.
  * @throws EtcdOpsError NO_BACKUP if old object versions contain backups; the store's error if they might, but cannot be listed.
  */
@@ -24,7 +24,7 @@ export async function refuseHiddenRepository(context: VersionsContext): Promise<
   const { what, remedy } = described ?? OTHER_TIME;
   throw new EtcdOpsError('NO_BACKUP', {
     message: {
-      en: `No new cluster is started: ${store.description} shows no backup of ${cluster}, but its old object versions contain backups: ${what.en}`,
+      en: `Refusing to start a new, empty cluster. ${store.description} shows no backup of ${cluster}, but its old object versions contain backups: ${what.en}`,
       zh: `不会创建新集群：存储中看不到 ${cluster} 的备份，但其历史版本中有：${what.zh}`,
     },
     remedy: { en: `${remedy.en} ${NEW_NAME.en}`, zh: `${remedy.zh}${NEW_NAME.zh}` },
@@ -33,13 +33,16 @@ export async function refuseHiddenRepository(context: VersionsContext): Promise<
 }
 
 const OTHER_TIME = {
-  what: { en: 'they are from a different time', zh: '它们属于其他时间' },
-  remedy: { en: 'Give a different --store-as-of, or omit that flag.', zh: '请换一个 --store-as-of，或不指定。' },
+  what: { en: 'they are from a different time than --store-as-of selects', zh: '它们属于其他时间' },
+  remedy: {
+    en: 'Give a different time in --store-as-of, or omit that flag.',
+    zh: '请换一个 --store-as-of，或不指定。',
+  },
 };
 
 /**
- * Decides from `cluster.json` whether a repository ever existed. This fallback is needed because the bucket policies for earlier releases
- * do not allow listing versions.
+ * Decides from `cluster.json` whether a repository ever existed. This fallback is needed because bucket policies that were written for
+ * earlier releases of etcd-ops do not allow listing object versions.
  */
 async function withoutListing(
   { store, cluster }: VersionsContext,
@@ -59,7 +62,7 @@ async function withoutListing(
   }
   throw new EtcdOpsError(error.code, {
     message: {
-      en: `No new cluster is started: backups of ${cluster} may be hidden in the bucket's old object versions. ${error.message}`,
+      en: `Refusing to start a new, empty cluster, because backups of ${cluster} may be hidden in the bucket's old object versions. ${error.message}`,
       zh: `不会创建新集群：${cluster} 的备份可能隐藏在 bucket 的历史版本中，但无法列出这些版本`,
     },
     remedy: { en: `${ALLOW_VERSIONS.en} ${NEW_NAME.en}`, zh: `${ALLOW_VERSIONS.zh}${NEW_NAME.zh}` },

@@ -53,8 +53,8 @@ export async function describeHistory(
         ? []
         : managersOf(old, object, { reachedMs, isTimeClose, earlierUid });
     if (object !== undefined) earlierUid = uidOf(object);
-    // `changedFields` omits the values of a Secret. They may be shown here, because viewing a Secret's history requires permission to read
-    // it.
+    // `changedFields` omits the values of a Secret, so all fields are compared instead. Showing the values is safe, because a user needs
+    // permission to read a Secret in order to view its history.
     const comparesAllFields = old === undefined || object === undefined || isSecret;
     const changes =
       !isChange || previous === undefined

@@ -73,7 +73,7 @@ export async function keyTree(
     child.keys++;
   }
   if (now !== undefined) {
-    // Added keys can bring any number of new children, so the page may grow by at most another `limit`.
+    // Keys that were added later can create any number of new children. The page may therefore grow, but by at most `limit` more children.
     const max = children.size + limit;
     for await (const [key, change] of countedChanges(then, now, { from, to: end })) {
       const child = childWith(key, max);
@@ -94,7 +94,7 @@ export async function keyTree(
   };
 }
 
-/** Yields each key that differs between the two states, with the name of the count that it adds to. */
+/** Yields each key that differs between the two states, with the name of the field in `Counts` that the key is counted in. */
 export async function* countedChanges(
   then: Moment,
   now: Moment,
@@ -102,7 +102,7 @@ export async function* countedChanges(
 ): AsyncGenerator<[Buffer, 'gone' | 'changed' | 'added'], void, undefined> {
   const isOneHistory = then.facts.timeline === now.facts.timeline;
   for await (const { key, change } of changesOfMoments(then, now, { range, isOneHistory })) {
-    // A key that was restored has a new revision and its old value.
+    // A key that was deleted and restored has a new revision but the same value, so it is not counted as changed.
     if (isOneHistory && change === 'changed' && hasSameValue(await then.get(key), await now.get(key))) continue;
     yield [key, change === 'deleted' ? 'gone' : change === 'created' ? 'added' : 'changed'];
   }
@@ -112,7 +112,7 @@ export function hasSameValue(one: KeyValue | undefined, other: KeyValue | undefi
   return one !== undefined && other !== undefined && Buffer.compare(one.value, other.value) === 0;
 }
 
-/** Returns the folder or key below a prefix to which a key belongs. */
+/** Returns the direct child of a prefix that contains the given key. The child is a folder, or the key itself. */
 export function childOf(key: Buffer, prefixLength: number, separator = SLASH): Child {
   const { start, isFolder } = startOf(key, prefixLength, separator);
   return { start: Buffer.from(start), isFolder, ...NO_COUNTS };
@@ -125,7 +125,8 @@ function startOf(key: Buffer, prefixLength: number, separator: string): { start:
 }
 
 /**
- * Returns the end of the key range of the folder below a prefix that contains a key. Returns undefined for a key directly below the prefix.
+ * Finds the folder directly below a prefix that contains the given key, and returns the end of that folder's key range. Returns undefined
+ * if the key is directly below the prefix.
  */
 export function endOfFolder(key: Buffer, prefixLength: number, separator = SLASH): Uint8Array | undefined {
   const { start, isFolder } = startOf(key, prefixLength, separator);

@@ -34,7 +34,7 @@ export async function measureUsage(
       if (item.keys + item.keysBefore > 0) largest.add({ part, sum: item });
       return;
     }
-    // There may be millions of folders, so each sum is ranked and dropped as soon as the next folder begins.
+    // There may be millions of folders. To save memory, a folder's total is ranked and dropped as soon as the next folder begins.
     if (level.isInOrder && !sums.has(part)) rankSums();
     const sum = sums.get(part) ?? emptySum();
     addTo(sum, item);

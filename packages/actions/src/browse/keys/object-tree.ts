@@ -28,7 +28,7 @@ interface Kind extends Counts {
   plural: string;
 }
 
-/** Kinds by namespace and key prefix. Objects without a namespace are under ''. */
+/** The Kubernetes kinds, indexed by namespace and then by key prefix. Cluster-scoped objects are under the namespace ''. */
 export type ObjectOutline = ReadonlyMap<string, ReadonlyMap<string, Kind>>;
 
 /** Counts the objects of each kind in each namespace in the state `then`, and how many were deleted, changed and added until `now`. */
@@ -80,7 +80,10 @@ export async function objectTree(
   return { ...page, items: page.items.filter(({ key }) => key !== undefined) };
 }
 
-/** Returns whether a node stands for a single kind, whose objects can be listed without an outline. */
+/**
+ * Returns whether a tree node represents a single kind. The objects of one kind can be listed without first counting all objects
+ * (`outlineObjects`).
+ */
 export function isListOfObjects(node: string): boolean {
   return node !== '' && (JSON.parse(node) as string[]).length > 1;
 }

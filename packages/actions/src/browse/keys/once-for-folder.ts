@@ -1,7 +1,8 @@
 const SLASH = 0x2f;
 
 /**
- * Wraps `find` so that it runs once for consecutive keys of one folder. All Kubernetes objects in a folder share their kind and namespace.
+ * Wraps `find` so that it runs only once for consecutive keys of one folder. The result can be reused, because all Kubernetes objects in a
+ * folder have the same kind and namespace.
  */
 export function onceForFolder<Found>(find: (key: Buffer) => Found): (key: Buffer) => Found {
   let folder = Buffer.alloc(0);

@@ -11,7 +11,7 @@ interface Opened extends OpenProgress {
   name: string;
   moment: Promise<StoredMoment>;
   hasFailed: boolean;
-  /** True if a backup file that this state is read from turned out to be damaged. */
+  /** True if reading this state has hit a damaged backup file. */
   isDamaged: boolean;
   /** Number of reads in progress. */
   readers: number;
@@ -41,7 +41,8 @@ export class OpenedMoments implements AsyncDisposable {
   async progress(source: ClusterSource, id: string): Promise<OpenProgress> {
     const opened = this.#entry(source, id);
     try {
-      // A cached state opens within this time. A later failure is kept for the next call, which would otherwise open the state again.
+      // Wait briefly, which is long enough for a cached state to open. If opening fails after this wait, the error is kept and thrown by
+      // the next call. Otherwise that call would start opening the state again.
       await withTimeout(opened.moment, SOON_MS);
     } catch (error) {
       this.#opened.delete(opened.name);
@@ -63,7 +64,7 @@ export class OpenedMoments implements AsyncDisposable {
       return await read(await this.#momentOf(opened));
     } catch (error) {
       if (isEtcdOpsError(error, 'OBJECT_DAMAGED')) {
-        // The next call opens the state again, from other backups if there are any.
+        // Evict the damaged state, so that the next call opens it again, from other backups if there are any.
         if (this.#opened.get(opened.name) === opened) this.#opened.delete(opened.name);
         opened.isDamaged = true;
       }

@@ -51,7 +51,7 @@ export async function quickTree(
   return { ...page, items, isUncounted: true };
 }
 
-/** Decides which entries of a range a reader gets. `entries` performs the real range read. */
+/** A filter that decides which entries of a key range are returned to the reader. `entries` performs the real range read. */
 type Scan = <Entry extends { key: Uint8Array }>(
   entries: (range: KeyRange) => AsyncIterable<Entry>,
   range: KeyRange,

@@ -4,7 +4,7 @@ import type { SearchPage, SearchQuery, ValueSearchQuery } from '../schemas/momen
 import { isSecretKey, isSecretValue } from './secret-keys.ts';
 import { readValue } from './show-value.ts';
 
-/** After this time, a page is returned with what was found so far. */
+/** The time limit for one page of search results. When it expires, the matches found so far are returned. */
 const PAGE_MS_MAX = 500;
 
 /** Number of characters to show on each side of a match in a value. */

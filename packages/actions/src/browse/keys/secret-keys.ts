@@ -1,8 +1,9 @@
 import { withoutCompression } from '@etcd-ops/kubernetes/objects';
 
 /**
- * Matches the keys of Secrets, which API servers store under `<--etcd-prefix>/secrets/`. Any prefix matches, because neither the backups
- * nor etcd record the right one. Keys of other programs in a folder of that name are probably secret too.
+ * Matches the keys of Secrets, which API servers store under `<--etcd-prefix>/secrets/`. The pattern accepts any prefix, because neither
+ * the backups nor etcd record the value of `--etcd-prefix`. It also matches other programs' keys in a `secrets` folder, which are probably
+ * secret too.
  */
 const IN_SECRETS = /(^|\/)secrets\//;
 

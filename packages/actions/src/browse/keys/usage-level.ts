@@ -6,7 +6,7 @@ import { onceForFolder } from './once-for-folder.ts';
 
 export type PartName = Pick<UsagePart, 'name' | 'node' | 'key'>;
 
-/** A folder, kind, namespace or key. */
+/** One entry of the usage map: a folder, kind, namespace or key. */
 export interface LevelPart {
   isKey: boolean;
   /** Returns the name of the part. It is called only for the parts that are shown. */
@@ -155,6 +155,9 @@ function namesIn(node: string): string[] {
       en: `${JSON.stringify(node.slice(0, 100))} is not a node of this usage map`,
       zh: `${JSON.stringify(node.slice(0, 100))} 不是此图的一部分`,
     },
-    remedy: { en: 'Use the `node` of a part from an earlier response.', zh: '请使用先前响应中某一部分的 `node`。' },
+    remedy: {
+      en: 'Use a `node` value from the `parts` of an earlier response.',
+      zh: '请使用先前响应中某一部分的 `node`。',
+    },
   });
 }

@@ -8,7 +8,7 @@ export const snapshotQuerySchema = z.object({
     .enum(['true', 'false'])
     .default('true')
     .describe(
-      'Bump the revision above any that clients have seen, for clients that remember revisions, such as Kubernetes',
+      'Bump the revision above any that clients have seen. This is needed for clients that remember revisions, such as Kubernetes',
     ),
 });
 export type SnapshotQuery = z.infer<typeof snapshotQuerySchema>;

@@ -13,8 +13,8 @@ const requestSelectionSchema = z
     ...selectionShape,
     namespace: z.union([z.string().min(1).max(253), selectionShape.namespace.unwrap()]).exactOptional(),
     selector: selectionShape.selector.describe('Labels, as for `kubectl -l`; requires permission to read values'),
-    key: keySchema.exactOptional().describe('Instead of `keys`'),
-    kinds: selectionShape.kind.describe('Instead of `kind`'),
+    key: keySchema.exactOptional().describe('A single key, as an alternative to `keys`'),
+    kinds: selectionShape.kind.describe('An alternative name for `kind`'),
     ...deletionsShape,
   })
   .refine(({ key, keys, prefix, namespace, kind, kinds, objectName, selector, deletion, since }) => {
@@ -50,7 +50,7 @@ export const undeleteSummarySchema = z.object({
         examples: z.array(z.string()),
       }),
     )
-    .describe('In the order in which they are written'),
+    .describe('Listed in the order in which they are written'),
   leftOut: z.array(z.object({ reason: z.string(), keys: z.int(), examples: z.array(z.string()) })),
   different: z
     .array(z.object({ key: keySchema, name: z.string() }))

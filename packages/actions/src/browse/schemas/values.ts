@@ -74,6 +74,6 @@ export const historySchema = z.object({
     )
     .describe('Newest first'),
   older: z.int().describe('The number of older versions that are not listed'),
-  isSecret: z.literal(true).exactOptional().describe('The key contained a Secret, regardless of its name'),
+  isSecret: z.literal(true).exactOptional().describe('True if the value was a Secret, whatever the name of the key'),
 });
 export type History = z.infer<typeof historySchema>;

@@ -51,7 +51,7 @@ export interface ClusterSource {
     plan(state: StateId, safeBump: boolean): Promise<SnapshotPlan>;
     write(path: string, state: StateId, options: SnapshotOptions): Promise<{ bytes: number }>;
   };
-  /** Flags with which a command reads the same source: `--bucket`, `/backups`, ... */
+  /** The command-line flags and arguments that select this source, such as `--bucket`, `/backups`. */
   readonly flags: readonly string[];
   /** Returns the store and the inventory, if the source is a repository in the format of etcd-ops. */
   repository?(): Promise<Pick<SnapshotSource, 'store' | 'inventory' | 'identities'> | undefined>;

@@ -11,9 +11,9 @@ export interface RunningKeys {
 }
 
 /**
- * Returns the number of the backups' newest timeline (an unbroken history of revisions), if the running cluster continues it. The test is
- * whether etcd has the last change that was backed up. Returns undefined otherwise, as after a restore that has not been backed up yet: the
- * same revision number then means different data in etcd and in the backups.
+ * Checks whether the running cluster continues the newest timeline (an unbroken history of revisions) in the backups. It does if etcd has
+ * the last change that was backed up. Returns the timeline's number, or undefined if the cluster has diverged. For example, after a restore
+ * that is not backed up yet, one revision number means different data in etcd and in the backups.
  */
 export async function continuedTimeline(source: Source, running: RunningKeys): Promise<number | undefined> {
   const { newest } = await source.timeline();
@@ -38,7 +38,7 @@ async function findLastChange(source: Source, newest: StateId): Promise<HistoryE
 
 async function readLastChange(source: Source, newest: StateId): Promise<HistoryEntry | undefined> {
   for await (const change of source.changesAt(newest)) {
-    // The row with which a restore bumps the revision has no key.
+    // Skip changes without a key. A restore writes such a row to bump the revision.
     if (change.key.length > 0) return change;
   }
   return undefined;

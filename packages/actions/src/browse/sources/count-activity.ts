@@ -7,12 +7,15 @@ type Timeline = Inventory['timelines'][number];
 type DeltaEntry = Timeline['deltas'][number];
 
 /**
- * Above this total size, deltas are not read, and only the revisions in their names are counted. Otherwise a long time span could download
- * a whole day of changes.
+ * The maximum total size of the deltas that are downloaded for a chart. Above this size, revisions are counted from the deltas' names
+ * instead. Without the limit, a long time span could download a whole day of changes.
  */
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
-/** The whole process shares these caches, because a restorer reopens its repositories each minute. */
+/**
+ * These caches are global to the process. A restorer service reopens its repositories each minute, so a cache for each repository would be
+ * lost.
+ */
 const DELTA_COUNTS = new DeltaCounts();
 const READS = new ReadCache();
 
@@ -24,7 +27,7 @@ interface Counts {
   deletes: number[];
 }
 
-/** The revisions of a delta above `after`. None of them was captured before `beginsMs`. */
+/** The part of a delta with the revisions above `after`. All of these revisions were captured at or after `beginsMs`. */
 interface Span {
   delta: DeltaEntry;
   after: number;
@@ -66,8 +69,8 @@ export async function countActivity(
 }
 
 /**
- * Returns the revisions around a time span, without duplicates. A merged delta overlaps the deltas that it was merged from until they are
- * deleted.
+ * Returns the revision ranges of the deltas in and around a time span, without overlaps. Overlaps arise because a merged delta and its
+ * source deltas exist side by side until the source deltas are deleted.
  */
 function spansOf(deltas: readonly DeltaEntry[], fromMs: number, toMs: number): Span[] {
   const spans: Span[] = [];

@@ -1,7 +1,10 @@
 import { fetchDeltas, type DeltaEntry, type DeltaReader, type Identities, type ObjectStore } from '@etcd-ops/core';
 import { RecentlyUsed } from './recently-used.ts';
 
-/** Maximum number of cached tallies, about 20 MB. A busy cluster produces at most 50 per second, so this covers an hour. */
+/**
+ * Maximum number of cached tallies, which take about 20 MB. A busy cluster produces at most 50 tallies per second, so the cache covers an
+ * hour.
+ */
 const TALLIES_MAX = 250_000;
 
 /** The number of changes that were captured at the same time. */
@@ -31,7 +34,10 @@ type Counted = TimeSpan & { tallies: Tally[] };
 export class DeltaCounts {
   readonly #known = new RecentlyUsed<Counted>(TALLIES_MAX);
 
-  /** Yields the changes of each delta above its revision `after`, at least those within the time span, in any order. */
+  /**
+   * Yields the change counts of each delta, in any order. Only revisions above the delta's `after` are counted. The counts cover at least
+   * the given time span.
+   */
   async *of(
     parts: readonly { delta: DeltaEntry; after: number }[],
     span: TimeSpan,

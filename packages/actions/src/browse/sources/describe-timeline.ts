@@ -120,7 +120,7 @@ function leavingFulls(
   return new Set(remove.flatMap(({ keys }) => keys));
 }
 
-/** Returns the earliest known time by which a revision existed. */
+/** Returns a function that looks up the earliest time at which a revision is known to have existed. */
 function timesIn({ timelines }: Inventory): (timeline: number, revision: number) => number | undefined {
   return (wanted, revision) => {
     const found = timelines.find(({ timeline }) => timeline === wanted);

@@ -14,8 +14,8 @@ type Timeline = Inventory['timelines'][number];
 type Burst = Activity['bursts'][number];
 
 /**
- * A deletion of fewer keys than this gets a label in the chart only if there are hardly any other deletions, because many programs delete
- * single keys all the time.
+ * The minimum number of keys for a deletion to get a label in the chart, because many programs delete single keys all the time. Smaller
+ * deletions are labelled only if the chart has hardly any other deletions.
  */
 const KEYS_MIN = 10;
 const FEW_DELETIONS = 3;
@@ -24,7 +24,7 @@ const LABELS_MAX = 5;
 const NAMED_KEYS_MAX = 20;
 /** Maximum number of keys that `selectionSchema` accepts. */
 const SELECTED_KEYS_MAX = 1_000;
-/** A deletion that begins in the time span may end this much later. */
+/** How far past the end of the time span to read, because a deletion that begins inside the span may end after it. */
 const LOOK_AHEAD_MS = 15 * 60_000;
 
 interface Reading {
@@ -99,8 +99,8 @@ function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'nam
   const all = [...new Set(removals.map(({ removal }) => removal.key))];
   const under = asText(commonFolder(all));
   const namespace = kind === 'Namespace' ? name : isContainer(root.object?.location) ? undefined : own;
-  // Controllers recreate an object's dependents, so restoring the roots is enough. That does not apply to the contents of a namespace or
-  // CRD.
+  // Controllers recreate an object's dependents, so restoring the root objects is enough. The exception is a namespace or CRD, whose
+  // contents must be restored too.
   const keys = isContainer(root.object?.location) ? all : [...new Set(removals.map((one) => one.root.key))];
   const isFolder = root.object === undefined && under !== '';
   const isWide =

@@ -45,25 +45,28 @@ export interface RepositorySourceOptions {
   /** True for a converted copy of another tool's backups. The copy is temporary, so the states restored from it are not cached. */
   isTranslated: boolean;
   flags: readonly string[];
-  /** The flags with which `unpin` finds the repository. Without them, that command is not offered. */
+  /** The flags that an `unpin` command needs to find the repository. If they are absent, the console does not suggest that command. */
   storeFlags?: readonly string[];
-  /** The retention policy, with which the timeline marks the full snapshots that are deleted next. */
+  /** The retention policy. The console's timeline uses it to mark the full snapshots that will be deleted next. */
   retention?: Retention;
   /** Writes snapshot files for download. Without it, the console offers none. */
   snapshotWriter?: SnapshotWriter;
 }
 
 /**
- * The maximum age of the store's listing for a user's request. It is short, so that the listing is current but is shared by the requests of
- * one page.
+ * How old the cached listing of the store may be when a user makes a request. The limit is short, so that the listing is current, but long
+ * enough for all requests of one page to share a listing.
  */
 const ASKED: ListingAges = { others: 2_000 };
 /**
- * The maximum ages of the store's listing for the timeline and the chart, which an open page polls all day. Most are the ages at which a
- * restorer's checks refresh the listing anyway.
+ * How old the cached listing of the store may be for the timeline and the chart, which an open page polls all day. Most limits match the
+ * intervals at which the restorer service refreshes the listing anyway.
  */
 const POLLED: ListingAges = { delta: 65_000, pin: 120_000, full: 120_000, others: 11 * 60_000 };
-/** Maximum number of pins whose exact time is looked up, at one read each. Older pins get the end time of their delta. */
+/**
+ * Maximum number of pins whose exact time is looked up. Each lookup costs one read from the store. For older pins, the end time of the
+ * delta with the pinned revision is shown.
+ */
 const TIMED_PINS_MAX = 50;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 

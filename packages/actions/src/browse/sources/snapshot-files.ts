@@ -102,7 +102,8 @@ export class SnapshotFiles implements AsyncDisposable {
     const before = this.#queue;
     const write = async (): Promise<SnapshotFile> => {
       await before;
-      // The directory is inside the cache, where the leftovers of a killed process are deleted the next time that any state is opened.
+      // The temporary directory is inside the state cache. If this process is killed, the cache deletes the leftovers the next time that it
+      // opens any state.
       this.#scratch ??= await new MomentCache(this.#cache).scratch();
       const path = join(this.#scratch.path, `${++this.#count}.db`);
       const { bytes } = await snapshotsOf(source).write(path, parseMomentId(moment), {

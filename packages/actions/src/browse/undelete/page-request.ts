@@ -4,7 +4,8 @@ import type { MomentPlace } from '../reads.ts';
 import { parseMomentId } from '../sources/cluster-source.ts';
 
 /**
- * Converts an undelete request from the console, which has the point in time in its URL and the keys in `select`. Options keep their names.
+ * Converts a console request into an `UndeleteRequest`. The console sends the point in time in the URL, and the keys in `select`. All other
+ * options have the same names in both requests.
  */
 export function undeleteRequestAt(place: MomentPlace, body: PlanRequest & { plan?: string }): UndeleteRequest {
   const { select, now: _now, plan: _plan, ...options } = body;

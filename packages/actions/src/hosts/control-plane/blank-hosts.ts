@@ -25,8 +25,8 @@ import { compareFiles } from './write-files.ts';
 type Repository = Extract<RestoreBackups, { kind: 'repository' }>;
 
 /**
- * Number of backed-up versions of a host's files to try. A static pod manifest is missing from a version if it had been moved elsewhere at
- * the time of that backup.
+ * How many backed-up versions of a host's files to try. A version can be incomplete, because a static pod manifest may have been moved
+ * elsewhere at the time of that backup.
  */
 const VERSIONS_MAX = 10;
 const INSPECT = `part host kubelet; systemctl show -p LoadState kubelet 2>/dev/null || :
@@ -107,8 +107,8 @@ export class BlankHosts {
   }
 
   /**
-   * Returns the point in time to restore, or Infinity for the latest state. An earlier state needs the encryption keys that were in use at
-   * that time.
+   * Returns the point in time to restore, or Infinity for the latest state. It selects the version of the host's files, because an earlier
+   * state needs the encryption keys that were in use at that time.
    */
   async #findCutoff(backups: Repository): Promise<number> {
     const { wanted } = this.#request;
@@ -180,7 +180,7 @@ async function requirePrepared(
 }
 
 const ONLY_CLUSTER = {
-  en: 'the host has no etcd set up, and only `recover cluster` restores its control plane files',
+  en: 'the host has no etcd set up, and only `recover cluster` can restore its control plane files',
   zh: '该主机上没有配置 etcd，只有 `recover cluster` 会恢复它的控制平面文件',
 };
 const NO_STATIC_PODS = {

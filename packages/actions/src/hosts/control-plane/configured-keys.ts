@@ -54,8 +54,8 @@ async function readRules({ shell, facts, restoredFiles }: Host, signal: AbortSig
 }
 
 /**
- * Returns whether these rules can decrypt values of a given form. The form `plain` stands for unencrypted Secrets. Any KMS plugin is
- * accepted, because only the plugin knows which keys it has.
+ * Returns whether these rules can decrypt values of a given form. A form identifies the encryption provider and key of a value, and `plain`
+ * means an unencrypted Secret. Any KMS plugin is accepted, because only the plugin knows which keys it has.
  */
 function canRead(rules: readonly EncryptionRule[], form: string): boolean {
   if (form === 'plain') {
@@ -70,8 +70,8 @@ function canRead(rules: readonly EncryptionRule[], form: string): boolean {
 }
 
 /**
- * Returns the form of the values that a key encrypts. It is read from a sample value, because a value does not always contain the full name
- * of its key.
+ * Returns the form (provider and key name) of the values that an encryption key produces. The form is read from a sample value, because an
+ * encrypted value does not always contain the full name of its key.
  */
 function formOf(key: EncryptionKey): string {
   return encryptionOf(encryptValue(key, Buffer.of(), Buffer.of()));

@@ -65,8 +65,8 @@ export function checkCertificates(
 }
 
 /**
- * Returns the command that renews the kubelet's certificate. `kubeadm certs renew` skips it, and the kubelet can rotate it only while it is
- * still valid (kubernetes/kubeadm issue 2185).
+ * Returns the command that renews the kubelet's certificate. `kubeadm certs renew` skips that certificate, and the kubelet cannot rotate an
+ * expired one (kubernetes/kubeadm issue 2185).
  */
 function renewKubelet(host: string, pem: string, kubeconfig: string): string {
   const node = /^CN=system:node:([\w.-]+)$/m.exec(certificatesOf(pem)[0]!.subject)?.[1] ?? host;

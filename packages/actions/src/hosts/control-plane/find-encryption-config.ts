@@ -17,7 +17,7 @@ done 2>/dev/null`;
 interface Search {
   /** A directory that is prepended to all system paths. */
   root?: string | undefined;
-  /** The path that root found in an earlier search. It is used if the current user may not read the API server's settings. */
+  /** The path that an earlier search found while running as root. It is used if the current user may not read the API server's settings. */
   recorded?: string | undefined;
   shell?: HostShell;
 }
@@ -51,7 +51,7 @@ async function findPath(
       }),
     );
   }
-  // Only root can read the data directory of k3s and RKE2, so other users can detect them only by other paths.
+  // Only root can read the data directory of k3s and RKE2. For other users, these distributions are detected by other paths.
   const rancher = [
     way,
     ...[...TRACES].flatMap(([path, name]) => (stateOf(root + path) === 'present' ? name : [])),
@@ -64,7 +64,7 @@ async function findPath(
   if (recorded !== undefined) return recorded;
   const running = (await fetchParts(shell, COMMAND_LINES, {}))('words');
   const path = agreedPath([...running.values()].map((line) => flagIn(line.split('\n'))));
-  // The path in the flags of a process may exist only inside its container.
+  // Check that the path exists on the host. A path from the flags of a process may exist only inside that process's container.
   return path === undefined || stateOf(root + path) === 'missing' ? undefined : root + path;
 }
 

@@ -103,7 +103,7 @@ function expand(root: string, patterns: readonly string[]): string[] {
 
 /**
  * Returns the files that define a service: the manifest of a pod, or the files of a systemd unit, which `systemctl cat` lists in comments.
- * Files that its environment variables refer to are included.
+ * Files that the service's environment variables refer to are included.
  */
 function definitionsOf({ kind, id, text, variables }: HostService): string[] {
   const ofUnit = [...text.matchAll(/^(?:# |EnvironmentFile=-?)(\/\S+)$/gm)].map(([, path]) => path!);
@@ -123,8 +123,8 @@ function isFile(path: string): boolean {
 }
 
 /**
- * Returns whether a path is a program, because systemd units also refer to programs. A file as large as the k3s binary is never a
- * configuration file.
+ * Returns whether a path is a program. Systemd units refer to programs as well as to configuration files, and programs are not backed up.
+ * Any file as large as the k3s binary counts as a program.
  */
 function isProgram(path: string): boolean {
   return statSync(path).size > TEXT_BYTES_MAX || /^(?:#!|.ELF)/.test(readText(path));

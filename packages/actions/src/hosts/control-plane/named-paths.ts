@@ -42,7 +42,8 @@ export function namedPaths(services: readonly HostService[], readText: (path: st
     ...services.flatMap(({ text }) => pathsInText(text)),
     ...pathsInFlags(services).flatMap(({ path, service }) => [
       path,
-      // No flag refers to the private key of etcd's CA, but certificates cannot be renewed without that key.
+      // Add the private key next to each certificate. No flag refers to the private key of etcd's CA, but certificates cannot be renewed
+      // without that key.
       path.replace(/\.crt$/, '.key').replace(/\.pem$/, '-key.pem'),
       ...pathsInText(readText(path)).flatMap((inner) => service.onHost(inner) ?? []),
     ]),
@@ -50,8 +51,8 @@ export function namedPaths(services: readonly HostService[], readText: (path: st
 }
 
 /**
- * Returns everything that may be the path of an input file in YAML, a systemd unit or an environment file. No list of fields would be
- * complete, because k3s embeds Kubernetes flags in its own settings, as in `kube-apiserver-arg: [audit-policy-file=/a.yaml]`.
+ * Returns everything that may be the path of an input file in YAML, a systemd unit or an environment file. The search is not limited to
+ * known fields, because k3s embeds Kubernetes flags in its own settings, as in `kube-apiserver-arg: [audit-policy-file=/a.yaml]`.
  */
 export function pathsInSettings(text: string): string[] {
   return [...text.replaceAll(/(?:^|\s)#.*/g, '').matchAll(SETTING)].flatMap(([, word = '', rest = '']) => {

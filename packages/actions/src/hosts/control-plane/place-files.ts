@@ -21,7 +21,7 @@ export interface PlacedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gi
   isParked: boolean;
 }
 
-/** What writing a file does to a host. */
+/** The effect of writing a file to a host: the file is new, is the same as the existing file, or replaces it. */
 export type FileState = 'new' | 'same' | 'replaced';
 
 export interface Placement {
@@ -105,8 +105,8 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
     .map(([path, file]) => ({
       path,
       type: file.type,
-      // The link gets its absolute target, which is the path that was checked. In a relative target, `..` after a link could lead
-      // elsewhere.
+      // Write the link with its absolute target, which is the path that was checked. A relative target could point elsewhere if it has `..`
+      // after another symbolic link.
       content: file.type === 'symlink' ? Buffer.from(root + targetOf(path, file)) : (file.content ?? Buffer.alloc(0)),
       mode: file.mode & (knownLocation(path) === undefined ? 0o644 : 0o755),
       uid: keepsOwners ? file.uid : 0,

@@ -7,8 +7,8 @@ import type { MemberHost } from '../member-host.ts';
 import { MANIFESTS, type FileState, type PlacedFile } from './place-files.ts';
 
 /**
- * `compare_file` sets `state` to new, same or replaced. `place` is the file's well-known folder, such as /etc/kubernetes, or empty. It
- * fails if a parent folder below `place` is a symlink, or if a file without a `place` would be replaced.
+ * `compare_file` sets `state` to new, same or replaced. `place` is the file's well-known folder, such as /etc/kubernetes, or empty. The
+ * function fails if a parent folder below `place` is a symlink, or if a file without a `place` would be replaced.
  */
 const COMPARE_FUNCTION = String.raw`compare_file() {
   file=$root$1 parent=$(dirname "$1") state=replaced

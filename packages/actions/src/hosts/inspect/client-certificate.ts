@@ -19,8 +19,9 @@ const LIST = String.raw`for file in "$ca" "$server" "$peer" "$folder"/*.crt "$fo
 done`;
 
 /**
- * Finds a client certificate on a host that its etcd accepts. It prefers `CN=root`, then a file named like a client's, such as kubeadm's
- * healthcheck-client, and then any other, such as the member's own. If none is usable, the result has only the CA.
+ * Finds a client certificate on a host that the host's etcd accepts. The first choice is a certificate with `CN=root`. The second is one
+ * whose file name suggests a client, such as kubeadm's healthcheck-client. Any other certificate, such as the member's own, comes last. If
+ * none is usable, the result has only the CA.
  */
 export async function findClientTls(
   shell: HostShell,

@@ -57,7 +57,7 @@ const K3S_MEMBER = '/var/lib/rancher/k3s/server/db/etcd/member';
 
 export const MARKERS = [...DISTRIBUTIONS.map(({ marker }) => marker), ...TRACES.keys(), K3S_SQLITE, K3S_MEMBER];
 
-/** Drops the paths of a k3s that uses SQLite, because it creates `db/etcd` even without etcd (k3s-io/k3s, issue 13728). */
+/** Removes the marker paths of k3s if it uses SQLite instead of etcd. k3s creates `db/etcd` in either case (k3s-io/k3s, issue 13728). */
 export function markersOfEtcd(existing: readonly string[]): Set<string> {
   const usesSqlite = existing.includes(K3S_SQLITE) && !existing.includes(K3S_MEMBER);
   return new Set(existing.filter((path) => !(usesSqlite && path.includes('/rancher/k3s'))));

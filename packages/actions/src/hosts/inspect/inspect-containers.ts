@@ -72,7 +72,7 @@ export async function inspectContainers(shell: HostShell, signal?: AbortSignal):
     const listening = etcd?.flags.get('listen-client-urls');
     // A configuration file inside the image cannot be read, so etcd's default port is tried.
     const urls = inside?.endpoints ?? ['http://127.0.0.1:2379'];
-    // Any scheme counts, because etcd also listens on sockets such as unix://localhost:2379.
+    // Accept any URL scheme, because etcd can also listen on sockets such as unix://localhost:2379.
     const addresses = (listening ?? 'localhost').split(',').map((url) => url.replace(/^.*\/\//, ''));
     const isLocalOnly = etcd !== undefined && addresses.every(isLoopback);
     const { address, endpoints } = fromOutside(urls, network, isLocalOnly);

@@ -36,10 +36,10 @@ export interface HostEtcd {
   name: string;
   dataDir: string | undefined;
   walDir: string | undefined;
-  /** These are the URLs that the member advertises. */
+  /** The peer URLs that the member advertises. */
   peerUrls: string[];
   clientUrls: string[];
-  /** The host itself reaches etcd at these URLs. */
+  /** The peer URLs on which etcd listens. Connections from the host itself use these URLs. */
   listenPeerUrls: string[];
   listenClientUrls: string[];
   tls: { server: ClientTls; peer: ClientTls };
@@ -85,8 +85,8 @@ export async function inspectHost(
 }
 
 /**
- * Chooses the client endpoints and TLS files of a host. kubeasz serves plain HTTP on loopback, but advertises TLS URLs. A client that
- * connects to the URLs in the member list therefore needs the certificates too.
+ * Chooses the client endpoints and TLS files of a host. The TLS files may be needed even if the local endpoint is plain HTTP. For example,
+ * kubeasz serves HTTP on loopback, but advertises TLS URLs in the member list.
  */
 export async function findClientAccess(
   shell: HostShell,

@@ -44,8 +44,8 @@ export function readPods(parts: Parts): HostService[] {
 }
 
 /**
- * Returns the manifests that define the same pod twice for one of these programs, such as etcd.yaml and etcd.yaml.bak. The kubelet reads
- * every file whose name does not begin with a dot.
+ * Finds manifests that define the same pod twice, such as etcd.yaml and etcd.yaml.bak. Only pods that run one of `programs` are checked.
+ * The kubelet would read both files, because it skips only names that begin with a dot.
  */
 export function findDuplicateManifests(services: readonly HostService[], programs: RegExp): string[] {
   const pods = services

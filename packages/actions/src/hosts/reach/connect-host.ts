@@ -14,7 +14,7 @@ type Connection = HostShell & AsyncDisposable;
  */
 export type Connect = (destination: string, signal: AbortSignal, template?: string) => Promise<Connection>;
 
-/** The ssh options that detect a dead host. A host that loses power does not close its connections. */
+/** The ssh options that detect a dead host. They are needed because a host that loses power does not close its connections. */
 const ownOptions = (): string[] => [
   `ConnectTimeout=${stretched(15)}`,
   `ServerAliveInterval=${stretched(5)}`,
@@ -24,8 +24,8 @@ const ownOptions = (): string[] => [
   'ControlPersist=no',
 ];
 /**
- * The directory for Unix sockets. A socket path is limited to about 100 bytes, and the temporary directory of macOS alone is nearly that
- * long.
+ * The directory for Unix sockets. The system's temporary directory is not used, because a socket path is limited to about 100 bytes, and on
+ * macOS that directory's path is nearly that long.
  */
 export const SOCKET_FOLDER = '/tmp';
 

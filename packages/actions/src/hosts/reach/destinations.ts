@@ -47,8 +47,9 @@ export function hostOfUrl(url: string): string {
 }
 
 /**
- * Returns the SSH destinations to try for a member that is not listed in `--ssh`. They are the hosts of its peer URLs, with the user and
- * port of the `first` listed host. If that host was addressed by its member name, as in `admin@m1`, this member's name is tried first.
+ * Returns the SSH destinations to try for a member that is not listed in `--ssh`. The destinations are the hostnames in the member's peer
+ * URLs, combined with the user and port of the `first` host in `--ssh`. If the `first` host was given by its member name, as in `admin@m1`,
+ * this member's name is tried before those hostnames.
  */
 export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destination: string; name: string }): string[] {
   const [, before = '', host, port = ''] = partsOf(first.destination) ?? [];

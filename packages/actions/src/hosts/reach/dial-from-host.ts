@@ -19,8 +19,9 @@ export interface Port {
 }
 
 /**
- * This script relays a TCP connection with Bash, because hardened hosts disable ssh port forwarding. Bash before 4.3 has no `wait -n`.
- * `--norc` is needed because Bash runs `.bashrc` when its input is a socket, and that output would mix with the data.
+ * This script relays a TCP connection with Bash, because hardened hosts disable ssh port forwarding. It also has to work in Bash before
+ * 4.3, which has no `wait -n`. `--norc` is needed because Bash runs `.bashrc` when its input is a socket, and that output would mix with
+ * the data.
  */
 const RELAY = `exec bash --norc -c 'exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit 1
 echo
@@ -68,7 +69,8 @@ export async function getFromPort(
 ): Promise<(Pick<IncomingMessage, 'statusCode' | 'headers'> & { body: string }) | undefined> {
   const socket = await dialPort(port, 'http/1.1');
   if (socket === undefined) return undefined;
-  // The server must not close first, because the relay would end before its last bytes are read.
+  // Ask for keep-alive, so that the server does not close the connection first. If it did, the relay would exit before the last bytes of
+  // the response are read.
   const options = { path, headers: { connection: 'keep-alive' }, signal: responseTimeout(TIMEOUT_MS) };
   try {
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {

@@ -29,7 +29,7 @@ export async function routePorts(ports: ReadonlyMap<string, Port>): Promise<Asyn
 }
 
 async function relay(client: Socket, first: Buffer, port: Port): Promise<void> {
-  // An HTTP/2 connection begins with "PRI", and the TLS handshake must announce that protocol by ALPN.
+  // Detect HTTP/2, whose connections begin with "PRI". For HTTP/2, the TLS handshake must announce the protocol by ALPN.
   const server = await dialPort(port, first.toString('latin1', 0, 3) === 'PRI' ? 'h2' : 'http/1.1');
   if (server !== undefined) {
     server.write(first);

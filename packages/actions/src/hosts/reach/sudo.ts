@@ -4,7 +4,7 @@ import { runScript, type HostShell } from '../host-shell.ts';
 /** Returns the sudo password for a login, or undefined if there is no other password to try. */
 export type AskSudoPassword = (login: string, wasRejected: boolean) => Promise<string | undefined>;
 
-/** pam_faillock locks an account at the third failure by default (faillock.conf(5)). */
+/** The maximum number of password attempts. By default, pam_faillock locks an account at the third failure (faillock.conf(5)). */
 const ATTEMPTS_MAX = 2;
 const PROBE = 'if [ "$(id -u)" = 0 ]; then echo root; elif sudo -n sh -c : 2>&1; then echo sudo; fi';
 /** This script tests a password. sudo receives only one line, because it would treat each further line as another attempt. */

@@ -117,7 +117,7 @@ export const memberSchema = z.object({
 export type ClusterMember = z.infer<typeof memberSchema>;
 
 export const healthProblemSchema = z.object({
-  id: z.string().describe('As in `status -o json`'),
+  id: z.string().describe('The id of the problem, as in `status -o json`'),
   severity: z.enum(['critical', 'warning']),
   since: timeSchema.exactOptional().describe('When the problem began or was first seen, if known'),
   message: z.string().describe('One sentence'),

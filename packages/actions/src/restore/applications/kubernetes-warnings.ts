@@ -8,7 +8,7 @@ const KEYS_NAMED_MAX = 10;
 interface Reading {
   /** The path of the restored database. If it is absent, the state is read from the backups. */
   database?: string;
-  /** Whether to read the backups regardless of their size, when an earlier state of a Kubernetes cluster is restored. */
+  /** If true, the backups of an earlier Kubernetes state are read to compute the warnings, however large they are. */
   isThorough?: boolean;
   scratchDir?: string | undefined;
   signal?: AbortSignal | undefined;
@@ -45,8 +45,8 @@ async function readState(
   const state = await stateInPlan(store, plan, { ...options, identities });
   if (state.isWhole || !isPast) return state;
   if (plan.deltas.length === 0) {
-    // Nothing has been read yet. Kubernetes constantly renews its leases, so any delta shows whether the cluster is a Kubernetes cluster,
-    // and whether the full snapshot is worth reading.
+    // Read one delta to find out whether this is a Kubernetes cluster, before spending time on the full snapshot. Kubernetes constantly
+    // renews its leases, so every delta of such a cluster has Kubernetes keys.
     const deltas = captured?.timelines.find(({ timeline }) => timeline === plan.timeline)?.deltas.slice(-1) ?? [];
     const last = { full: plan.full, deltas, revision: deltas[0]?.last ?? plan.revision };
     state.hasObjects = (await stateInPlan(store, last, { ...options, identities })).hasObjects;
@@ -75,7 +75,8 @@ async function keyWarnings(
     const missing = [...needed].filter((form) => !keyEvidence.reads(form));
     return missing.length === 0 ? [] : [new Warning('encryptionKeysMissing', { ...factsOf(missing), isCertain: true })];
   }
-  // A configuration usually still contains the provider `identity`, even if no stored object uses it.
+  // Ignore unencrypted values. An encryption configuration usually still contains the provider `identity`, which reads them, even if no
+  // stored object uses it.
   needed.delete('plain');
   if (needed.size === 0) return [];
   const readReplaced = async () =>
@@ -94,8 +95,8 @@ async function keyWarnings(
 }
 
 /**
- * Reads the newest state in the backups. If there is no later full snapshot, the deltas are applied to the restored `state`, which is
- * modified.
+ * Reads the newest state in the backups. If there is no full snapshot after the restored state, the later deltas are applied to `state`,
+ * which modifies that argument.
  */
 async function readNewest(
   { plan: { timeline, revision }, objects, captured }: PlannedRestore,
@@ -130,8 +131,8 @@ function hostFilesFlags({ plan, captured }: PlannedRestore): string[] | undefine
 }
 
 /**
- * Returns an error handler that falls back to a value. Computing a warning must not fail a restore, which reports unreadable objects
- * itself.
+ * Returns an error handler that returns a fallback value. A failure to compute a warning must not fail the restore. Nothing is hidden,
+ * because the restore itself reports unreadable objects.
  */
 function orElse<Fallback>(fallback: Fallback): (error: unknown) => Fallback {
   return (error) => {

@@ -5,8 +5,8 @@ type Cluster = Pick<RestoreOptions, 'dataDirs' | 'initialCluster' | 'token' | 'r
 
 /**
  * Chooses the raft term of a restore, unless the caller has specified one. The term is increased only if all members are restored together.
- * Separate runs would choose different terms, and a single member with a higher term would force the leader of any old members that are
- * still running to step down.
+ * Separate runs would choose different terms. Also, if old members are still running, one restored member with a higher term would force
+ * their leader to step down.
  */
 export function planTerm(
   { plan, captured }: Pick<PlannedRestore, 'plan' | 'captured'>,
@@ -23,6 +23,7 @@ export function planTerm(
 }
 
 /**
- * The warning that the raft term decreases. It also applies to every snapshot file, because etcd's own restore starts at the first term.
+ * The warning that the raft term decreases. It is also given whenever the result is a snapshot file, because etcd's own restore of a file
+ * starts at the first term.
  */
 export const TERM_FALLS = new Warning('raftTermFalls', {});

@@ -45,7 +45,8 @@ export interface InPlacePlan {
   old: StoppedMember;
   directories: MemberPlan;
   /**
-   * The member and cluster IDs to keep. If neither the old data nor the backups identify the member, this is absent and the flags apply.
+   * The member and cluster IDs to keep. This is absent if neither the old data nor the backups identify the member, and the IDs are then
+   * derived from the flags.
    */
   membership: Membership | undefined;
 }
@@ -132,7 +133,8 @@ function keptMembership(
 ): Membership | undefined {
   const members = old.members ?? recorded;
   const [own] = members;
-  // A member that lost its disk may have restarted as a new single-member cluster.
+  // Check whether this member is among the recorded members. Its own data may wrongly show a single-member cluster, if it lost its disk and
+  // restarted empty.
   const isRecorded = recorded.some(({ peerUrls }) => peerUrls.some((url) => own?.peerUrls.includes(url)));
   const several = [members, given.initialCluster, isRecorded ? recorded : []].find(({ length }) => length > 1);
   if (several !== undefined) {
@@ -152,8 +154,8 @@ function keptMembership(
 }
 
 /**
- * Chooses the revision to bump to. It must also exceed the revision of the old data, because the backups may have missed the bump of an
- * earlier restore.
+ * Chooses the revision to bump to. It must exceed the revision of the old data as well as that of the backups, because an earlier restore
+ * may have bumped the revision without being backed up.
  */
 function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore, old: StoppedMember): number {
   const reached = old.revision ?? 0;

@@ -132,7 +132,8 @@ async function readMember(
   walDir: string | undefined,
 ): Promise<Pick<StoppedMember, 'members' | 'clusterId' | 'revision' | 'database' | 'term' | 'v2Keys'>> {
   const [database, ownLog] = [join(folder, 'snap', 'db'), join(folder, 'wal')];
-  // If the old WAL stayed in place, etcd would apply it to the restored database.
+  // Check that the user has given the correct WAL directory. If the old WAL were not moved aside, etcd would apply it to the restored
+  // database.
   if (existsSync(database) && (existsSync(ownLog) ? walDir !== undefined : !existsSync(walDir ?? ownLog))) {
     throw new EtcdOpsError('USAGE', {
       message: {

@@ -39,8 +39,8 @@ export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void
 
 async function swap(directory: string, id: string, etcdEntries: RegExp): Promise<void> {
   const [staged, aside] = [join(directory, stagedName(id)), join(directory, asideName(id))];
-  // The folder for the old data gets its final name only after all old files are in it. From then on, any etcd files in the directory are
-  // new.
+  // The folder for the old data gets its final name only after all old files are in it. Once that name exists, any etcd files in the data
+  // directory are known to be the restored ones.
   if (!existsSync(aside)) {
     const part = `${aside}.part`;
     await makeDirectories(part, 0o700);

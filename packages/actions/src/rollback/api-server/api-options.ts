@@ -7,8 +7,9 @@ import type { RollbackRequest } from '../rollback-request.ts';
 type CommonOption = 'allowDelete' | 'keep' | 'withoutPin' | 'pinSeconds' | 'waitSeconds' | 'allowOtherCluster';
 
 /**
- * Converts a rollback request to the options for planning its writes through a Kubernetes API server. The `satisfies` clause fails to
- * compile if a new option is not passed on, and is neither a `CommonOption` nor an `IdleOption` (one without effect on an API server).
+ * Converts a rollback request to the options for planning its writes through a Kubernetes API server. The `satisfies` clause keeps new
+ * options from being forgotten. Each option must be passed on, or be listed as a `CommonOption` or an `IdleOption` (one without effect on
+ * an API server).
  * @throws SelectionError as `apiOptions`.
  */
 export function rollbackApiOptions(request: RollbackRequest): ApiOptions {

@@ -16,7 +16,7 @@ import { isAsManifest } from '../../undelete/api-server/same-manifest.ts';
 
 interface CompareOptions {
   orphans: boolean;
-  /** These are the uids of the objects that the rollback deletes. */
+  /** The uids of the objects that the rollback deletes. */
   removedUids: ReadonlySet<string>;
   /** True for a kind whose status is written by users, like any other field. */
   withStatus: boolean;
@@ -54,7 +54,8 @@ function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolea
   const manifest = cleanManifest(old);
   if (!takesOwners && isAsManifest(own, manifest)) return 'present';
   const hasSameSpec = isAsManifest({ ...own, metadata: manifest['metadata']! }, manifest);
-  // While a volume is protected with Retain, an annotation records its original reclaim policy. A revert would remove that annotation.
+  // While a volume is protected with the Retain policy, an annotation records its original reclaim policy. Such a volume is not reverted,
+  // because that would remove the annotation.
   return hasSameSpec && former === undefined
     ? { manifest: { ...manifest, spec: current['spec']! }, takesOwners }
     : { reason: 'volume' };

@@ -92,7 +92,7 @@ export async function planThroughApi(
   };
 }
 
-/** Reports the kinds that the API server refused to list as left out, because new objects of those kinds cannot be detected. */
+/** Marks a kind as left out of the rollback if the API server refused to list it, because new objects of that kind cannot be detected. */
 function unlisted(
   request: RollbackRequest,
   served: ServedCluster,

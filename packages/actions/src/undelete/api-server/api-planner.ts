@@ -156,7 +156,8 @@ class ApiPlanner {
         location,
         plain: decrypted?.plain ?? value,
         stored: { ...stored, object: { metadata } },
-        // A claim is written after its StatefulSet is reverted. Until then, the controller would make the terminating pod its owner again.
+        // Write an existing claim only after its StatefulSet is reverted. Before that, the StatefulSet controller would make the
+        // terminating pod the claim's owner again.
         earliest: Number(one.today !== undefined && location.kind === 'PersistentVolumeClaim'),
       };
     });
@@ -223,8 +224,8 @@ class ApiPlanner {
       }
     } catch (error) {
       const { status, message } = refusalInPlan(error);
-      // A namespace administrator may not have permission to read Namespaces or CRDs. If one is missing, the API server later rejects its
-      // objects.
+      // Tolerate a Namespace or CRD that cannot be read, because a namespace administrator may not have that permission. If it turns out to
+      // be missing, the API server later rejects the objects that need it.
       const isNamespaceOrCrd = location.kind === 'Namespace' || location.kind === 'CustomResourceDefinition';
       return status === 403 && isNamespaceOrCrd && (isImplied || location.kind === 'Namespace')
         ? []

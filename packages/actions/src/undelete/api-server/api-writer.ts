@@ -21,8 +21,8 @@ import { collectionPath, eachOf, objectPath, refusalIn, type ServedObject } from
 import { asStored, isAsManifest, isSameButForStatus } from './same-manifest.ts';
 
 /**
- * How long to retry a write. An API server serves a kind only shortly after its CRD was created, and responds with 429 when it is
- * overloaded.
+ * How long to retry a write. Retries are needed because an API server needs a moment to serve a kind after its CRD was created, and
+ * responds with 429 when it is overloaded.
  */
 const RETRY_DEADLINE_MS = 30_000;
 const RETRY_MS = 500;
@@ -165,8 +165,8 @@ export class ApiWriter {
   }
 
   /**
-   * Restores `managedFields`. A rejection is only recorded, because the object already exists and the user may not have permission to patch
-   * it.
+   * Restores an object's `managedFields` with a patch. If the API server rejects the patch, that is recorded but not thrown. The object has
+   * already been restored, and the user may not have permission to patch it.
    */
   async #restoreManagers(step: ApiStep): Promise<void> {
     const managers = managersPatch(step);
@@ -227,7 +227,8 @@ export class ApiWriter {
       const today = isKubernetesError(error, 409) ? await api.get<ServedObject>(this.#pathOf(step)) : undefined;
       if (today === undefined) throw error;
       if (isAsManifest(today, manifest)) return today;
-      // A controller creates the default service account with each namespace, but without its previous settings.
+      // Overwrite the namespace's default service account if it already exists. A controller creates it with each namespace, but without
+      // its previous settings.
       return isDefaultAccount(location) ? await this.#replace(step, today) : undefined;
     }
   }

@@ -62,8 +62,8 @@ export function refusalIn(error: unknown): KubernetesError {
 
 /**
  * Works like `refusalIn`, for the reads that planning needs.
- * @throws EtcdOpsError KUBERNETES_FAILED also if the API server keeps responding with 429. That says nothing about the object, so a plan
- * that left the object out would be wrong.
+ * @throws EtcdOpsError KUBERNETES_FAILED also if the API server keeps responding with 429. A 429 only means that the server is overloaded,
+ * so it is no reason to leave the object out of the plan.
  */
 export function refusalInPlan(error: unknown): KubernetesError {
   if (!isKubernetesError(error, 429)) return refusalIn(error);
@@ -75,13 +75,13 @@ export function refusalInPlan(error: unknown): KubernetesError {
   });
 }
 
-/** @throws EtcdOpsError KUBERNETES_FAILED for a rejected read that is required for any comparison. */
+/** @throws EtcdOpsError KUBERNETES_FAILED for a rejected read, without which the objects cannot be compared at all. */
 export function readRefused(error: unknown): never {
   const { message } = refusalInPlan(error);
   throw new EtcdOpsError('KUBERNETES_FAILED', {
     message: { en: `The API server rejected a read: ${message}`, zh: `API server 拒绝了读取：${message}` },
     remedy: (say) => ({
-      en: `Use a kubeconfig that has this permission, or select fewer objects with ${say.option('namespace')} and ${say.option('kind')}.`,
+      en: `Use a kubeconfig that has permission for this read, or select fewer objects with ${say.option('namespace')} and ${say.option('kind')}.`,
       zh: '请改用具有该权限的 kubeconfig，或用 --namespace 和 --kind 缩小范围。',
     }),
   });

@@ -46,8 +46,8 @@ export function asStored(object: JsonObject): JsonObject {
 }
 
 /**
- * Removes the cluster IPs and node ports from a Service's spec, so that they can be compared separately. Without managedFields, cleaning a
- * manifest a second time would drop even the values that a user chose.
+ * Removes the cluster IPs and node ports from a Service's spec, so that they can be compared separately. They need separate handling
+ * because a cleaned manifest has no managedFields. Cleaning it again would drop even the addresses that a user chose.
  */
 function withoutAddresses({
   clusterIP,

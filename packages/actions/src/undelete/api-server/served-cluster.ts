@@ -47,7 +47,7 @@ export class ServedCluster {
   readonly root: string;
   readonly #discovery: Discovery;
   readonly #reach: ReadScope;
-  /** Maps each key or prefix that the API server refused to read to the error message. */
+  /** Maps each key or prefix whose read was refused to the API server's error message. */
   readonly #refusals: Map<string, string>;
   /** Caches the listings by revision and prefix. */
   readonly #listings = new Map<string, ReadonlyMap<string, ServedPair>>();
@@ -79,8 +79,8 @@ export class ServedCluster {
   }
 
   /**
-   * Returns whether the API server can show if this key exists. It cannot for a key that is not a Kubernetes object, or whose read was
-   * rejected.
+   * Returns whether the existence of this key can be checked through the API server. It is false for a key that is not a Kubernetes object,
+   * and for a key whose read was rejected.
    */
   shows(name: string): boolean {
     return this.isObject(name) && ![...this.#refusals.keys()].some((hidden) => covers(hidden, name));
@@ -109,7 +109,7 @@ export class ServedCluster {
   async revision(): Promise<number> {
     const namespace = this.#reach.namespaces?.[0] ?? 'default';
     let refusal: unknown;
-    // Events may be stored in a separate etcd, which has different revisions.
+    // Do not take the revision from a list of events. Events may be stored in a separate etcd, which has different revisions.
     for (const { apiVersion, plural, isNamespaced, kind } of this.#discovery.kinds) {
       if (!isNamespaced || kind === 'Event') continue;
       try {

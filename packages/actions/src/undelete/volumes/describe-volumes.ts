@@ -5,7 +5,7 @@ import type { SavedKeys } from '../read-saved-keys.ts';
 import type { VolumeReport } from './keep-volumes.ts';
 import { SavedRelations } from './saved-relations.ts';
 
-/** These lists are limited because they must fit into one NATS message. */
+/** The maximum lengths of the lists in a result, which must fit into one NATS message. */
 const [OWNERS_MAX, REPLACED_MAX] = [50, 200];
 
 interface Planned extends Pick<UndeletePlan, 'volumes' | 'pendingDeletions' | 'replacedClaims'> {
@@ -57,8 +57,8 @@ export async function describeVolumes(
 }
 
 /**
- * Returns a revision at which a backed-up key can be read. Keys may come from several points in time, so this is the first of those
- * revisions after the key's last write.
+ * Returns a revision at which a backed-up key can be read. The keys of a plan may come from several revisions. The result is the first of
+ * those revisions after this key's last write.
  */
 function revisionWith(name: string, { keys, moment, deletions = [] }: SavedKeys): number {
   const bytes = Buffer.from(name, 'latin1');

@@ -129,8 +129,11 @@ export async function returnVolumes<Report extends VolumeReport>(
 }
 
 /**
- * Restores a volume's original reclaim policy once it is bound to its claim, and then returns `bound`. The result `unbound` means that the
- * caller should try again later. With `kept` (the claim is not safely restored) and `bound-and-kept`, the policy stays Retain.
+ * Restores a volume's original reclaim policy once the volume is bound to its claim. The result is one of:
+ * - `bound`: the policy was restored.
+ * - `unbound`: the caller should try again later.
+ * - `kept`: the claim is not safely restored, so the policy stays Retain.
+ * - `bound-and-kept`: the volume is bound, but the policy stays Retain.
  */
 async function restorePolicy(
   { key, keptFrom, wasReleased }: Volume,

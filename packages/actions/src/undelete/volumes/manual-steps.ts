@@ -44,13 +44,13 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
     const sentences: LocalizedText[] = [];
     if (wasReleased === true) {
       sentences.push({
-        en: `UNKNOWN: Kubernetes had already released ${names}, so a provisioner may be deleting the disk. Check it in your storage system. `,
+        en: `UNKNOWN: Kubernetes had already released ${names}, so a provisioner may be deleting the disk. Check in your storage system whether the disk still exists. `,
         zh: `【未知】Kubernetes 此前已释放 ${names}，provisioner 可能正在删除磁盘。请在存储系统中检查。`,
       });
     }
     if (keptFrom !== undefined) {
       sentences.push({
-        en: `The reclaim policy of ${names} stays Retain, because ${keptFrom} may prune the claim again. Make sure that the application is in Git. `,
+        en: `The reclaim policy of ${names} stays Retain, because ${keptFrom} may prune the claim again. Make sure that the application is still defined in Git. `,
         zh: `${keptFrom} 可能再次清理，因此 ${names} 保持 Retain 策略。请确认 Git 中有该应用。`,
       });
     }
@@ -102,7 +102,7 @@ export function oldDiskSteps(
       const [names, old] = [claims.map(objectName).join(', '), own.map(({ volume }) => volume).join(', ')];
       return {
         text: {
-          en: `The claim ${names} in ${namespace} was recreated WITHOUT ITS DATA, which is on ${old}. To switch back to the old disk, pause everything else that uses or creates the claim, and run these commands. They also keep the new disk:`,
+          en: `The claim ${names} in ${namespace} was recreated WITHOUT ITS DATA, which is on ${old}. To switch back to the old disk, pause everything else that uses or creates the claim, and run these commands. The commands do not delete the new disk:`,
           zh: `${namespace} 中的 PVC ${names} 已被重新创建，【不含原数据】；原数据在 ${old} 上。若要换回，请先暂停其他使用或创建该 PVC 的程序，再执行以下命令。新磁盘也会保留：`,
         },
         commands: [
@@ -117,7 +117,8 @@ export function oldDiskSteps(
 }
 
 /**
- * Returns the pod that uses a claim of a StatefulSet. A claim that the pod template merely refers to is assumed to belong to the first pod.
+ * Returns the pod that uses a claim of a StatefulSet. If the claim is not from a volumeClaimTemplate, but is named in the pod template, the
+ * first pod is assumed.
  */
 function podOf(claim: string, set: string): string {
   const pod = `${set}-${claim.slice(claim.lastIndexOf('-') + 1)}`;
