@@ -39,9 +39,9 @@ export const destinationsSchema = z
   .max(16)
   .refine(
     (all) => areUnique(all.map(({ name }) => name)),
-    rule({ en: 'each destination must have a unique name', zh: '每个副本位置的名称必须唯一' }),
+    rule({ en: 'each destination must have a unique name', zh: '每个复制目标的名称必须唯一' }),
   )
   .refine(
     (all) => areUnique(all.map(({ store }) => storePlace(store))),
-    rule({ en: 'two destinations have the same location', zh: '有两个副本位置指向同一位置' }),
+    rule({ en: 'two destinations have the same location', zh: '有两个复制目标指向同一位置' }),
   );

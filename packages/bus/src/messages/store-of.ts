@@ -21,7 +21,7 @@ export function storeOf(
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: `The cluster ${name} has no destination ${destination}; ${known}`,
-      zh: `集群 ${name} 没有名为 ${destination} 的副本位置；现有：${destinations.map((one) => one.name).join('、') || '无'}`,
+      zh: `集群 ${name} 没有名为 ${destination} 的复制目标；现有：${destinations.map((one) => one.name).join('、') || '无'}`,
     },
     remedy,
   });

@@ -79,7 +79,7 @@ function describeRepository(options: Options): LocalizedText {
   }
   return {
     en: `the backups of ${name} in its destination ${destination}`,
-    zh: `${name} 在副本位置 ${destination} 中的备份`,
+    zh: `${name} 在复制目标 ${destination} 中的备份`,
   };
 }
 

@@ -202,7 +202,7 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
     holders.push(
       backup('destination', {
         en: `${name === undefined ? 'The primary store' : `The secondary store ${name}`} ${holds === true ? 'has older backups' : 'was not read'}. Run ${again}.`,
-        zh: `${name === undefined ? '主存储' : `副本位置 ${name} `}${holds === true ? '中有更早的备份' : '未能检查'}。请执行 ${again}。`,
+        zh: `${name === undefined ? '主存储' : `复制目标 ${name} `}${holds === true ? '中有更早的备份' : '未能检查'}。请执行 ${again}。`,
       }),
     );
   }

@@ -16,7 +16,7 @@ import { OFFSITE } from '../options/offsite-options.ts';
 
 const NAME_DIRECTLY_REMEDY = {
   en: "Instead of --destination, specify the destination's own --storage-provider and --bucket.",
-  zh: '请去掉 --destination，直接给出该副本位置的 --storage-provider 与 --bucket。',
+  zh: '请去掉 --destination，直接给出该复制目标的 --storage-provider 与 --bucket。',
 };
 
 /** The options that select a store. No flag sets `offsite`, which comes from this machine's settings or from its daemon. */
@@ -65,7 +65,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
         en: `${store.description} has no record of the destination ${name}: ${problem}`,
-        zh: `${store.description} 中没有副本位置 ${name} 的记录：${stored === undefined ? `其中没有 ${cluster} 的仓库` : '无法读取其中记录的配置'}`,
+        zh: `${store.description} 中没有复制目标 ${name} 的记录：${stored === undefined ? `其中没有 ${cluster} 的仓库` : '无法读取其中记录的配置'}`,
       },
       remedy: NAME_DIRECTLY_REMEDY,
     });
@@ -86,7 +86,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   if (planted === undefined) return chosen;
   const message = {
     en: `The record of the destination ${name} names credentials inside the store: ${planted}`,
-    zh: `副本位置 ${name} 的记录指向存储内部的凭证：${planted}`,
+    zh: `复制目标 ${name} 的记录指向存储内部的凭证：${planted}`,
   };
   throw new EtcdOpsError('CONFIG_INVALID', { message, remedy: NAME_DIRECTLY_REMEDY });
 }
@@ -94,7 +94,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
 function notInSettings(name: string, remedy: LocalizedText): EtcdOpsError {
   const message = {
     en: `This machine's settings have no destination ${name}, and an address recorded in the store cannot be trusted`,
-    zh: `本机的设置中没有副本位置 ${name}，而存储中记录的地址不可信`,
+    zh: `本机的设置中没有复制目标 ${name}，而存储中记录的地址不可信`,
   };
   return new EtcdOpsError('CONFIG_INVALID', { message, remedy });
 }

@@ -60,7 +60,7 @@ const WEAKENINGS: Readonly<Record<string, LocalizedText>> = {
   },
   destinations: {
     en: 'no longer copies the backups to a secondary store, or has a shorter retention for that store',
-    zh: '不再把备份复制到某个副本存储，或缩短了该存储的保留时间',
+    zh: '不再把备份复制到某个复制目标，或缩短了该存储的保留时间',
   },
 };
 

@@ -172,7 +172,7 @@ function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOp
     },
     remedy: {
       en: 'Nothing was copied. Use a separate bucket or directory as the copy destination of each cluster.',
-      zh: '未复制任何内容。请为每个集群使用单独的副本位置：另一个 bucket 或目录。',
+      zh: '未复制任何内容。请为每个集群使用单独的复制目标：另一个 bucket 或目录。',
     },
     facts: { key },
   });

@@ -319,7 +319,7 @@ async function explainDestinations(change: SpecChange): Promise<LocalizedText[]>
     if (old === undefined || old === before) {
       texts.push({
         en: `The backups are copied to ${place}, where the retention policy of that copy destination applies.`,
-        zh: `备份将复制到 ${place}，并按该副本位置的保留策略清理。`,
+        zh: `备份将复制到 ${place}，并按该复制目标的保留策略清理。`,
       });
     }
     if (old !== undefined && !isDeepStrictEqual(old.retention, retention)) {
