@@ -79,7 +79,7 @@ test('explains why no member may serve', () => {
   expect(whyNoneMayServe([learner], [])).toMatchObject({ code: 'ETCD_LEARNER', facts: { endpoint: 'member-4' } });
   expect(whyNoneMayServe([candidate(1n), learner], [{ memberId: 0n, kind: 'CORRUPT' }])).toMatchObject({
     code: 'ETCD_CORRUPT',
-    message: expect.stringContaining('names no member'),
+    message: expect.stringContaining('does not say which member is corrupt'),
   });
   expect(whyNoneMayServe([candidate(1n)], [{ memberId: 1n, kind: 'CORRUPT' }])).toMatchObject({ code: 'ETCD_CORRUPT' });
   expect(whyNoneMayServe([candidate(1n)], [{ memberId: 2n, kind: 'NOSPACE' }])).toBeUndefined();

@@ -90,13 +90,13 @@ export function whyNoneMayServe(
   const endpoint = reached.map(({ member }) => member.endpoint).join(', ');
   if (reached.length > 0 && voters.length === 0) {
     return new EtcdOpsError('ETCD_LEARNER', {
-      message: `etcd: no member can serve a snapshot (${endpoint}: a learner)`,
+      message: `etcd: no member can serve a snapshot (${endpoint}: it is a learner)`,
       facts: { endpoint },
     });
   }
   if (voters.length === 0 || !alarms.some(({ kind }) => kind === 'CORRUPT')) return undefined;
   const which = isAnyoneCorrupt(alarms)
-    ? 'the alarm CORRUPT names no member, and no majority of members with identical data is reachable'
+    ? 'the alarm CORRUPT does not say which member is corrupt, and no majority of members with identical data is reachable'
     : 'each member that can be reached has the alarm CORRUPT';
   return new EtcdOpsError('ETCD_CORRUPT', {
     message: `etcd: no member can serve a snapshot (${endpoint}: ${which})`,

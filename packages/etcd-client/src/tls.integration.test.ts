@@ -104,7 +104,7 @@ describe.each(etcdVersions())('TLS of etcd %s', (version) => {
     const own = authority.issue('server');
     await using etcd = await startEtcd({ version, tls: own });
     for (const [files, text] of [
-      [elsewhere, 'the server certificate is for another name'],
+      [elsewhere, 'the server certificate is for another host name'],
       [expired, 'the server certificate has expired'],
     ] as const) {
       // etcd reads its files again at each handshake.

@@ -34,7 +34,7 @@ export interface RpcMethod {
 
 /** Error texts that already name the cause. */
 const NETWORK_TEXT = /ECONNREFUSED|ENOTFOUND|EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|closed here/;
-const CLOSED_HERE: CallStatus = { code: status.UNAVAILABLE, details: 'the connection was closed here' };
+const CLOSED_HERE: CallStatus = { code: status.UNAVAILABLE, details: 'the client closed the connection' };
 const WATCH: RpcMethod = { service: 'Watch', name: 'Watch' };
 const AUTHENTICATE: RpcMethod = { service: 'Auth', name: 'Authenticate' };
 /**

@@ -113,7 +113,7 @@ export class SecureChannel implements Disposable {
     return new EtcdOpsError('ETCD_UNREACHABLE', {
       message:
         `${this.#options.address.endpoint}: the server closed the connection at the beginning of the TLS handshake; ` +
-        'it is stopping, or it does not speak TLS on this port (then use http://)',
+        'it is stopping, or it does not speak TLS on this port (in that case, use http://)',
       cause,
     });
   }

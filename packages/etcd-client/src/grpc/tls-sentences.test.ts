@@ -9,7 +9,7 @@ test.each([
   ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'unable to verify the first certificate', 'not signed by a CA in ca.pem'],
   ['CERT_HAS_EXPIRED', 'certificate has expired', 'the server certificate has expired'],
   ['CERT_NOT_YET_VALID', 'certificate is not yet valid', 'check the clocks'],
-  ['ERR_TLS_CERT_ALTNAME_INVALID', "Hostname/IP does not match certificate's altnames: x", 'for another name'],
+  ['ERR_TLS_CERT_ALTNAME_INVALID', "Hostname/IP does not match certificate's altnames: x", 'for another host name'],
   [
     'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED',
     'x:error:0A:y:tlsv13 alert certificate required',

@@ -30,7 +30,7 @@ const SENTENCES: readonly (readonly [RegExp, Explain])[] = [
   ],
   [/CERT_HAS_EXPIRED|certificate has expired/i, () => 'the server certificate has expired'],
   [/CERT_NOT_YET_VALID|not yet valid/i, () => 'the server certificate is not valid yet; check the clocks'],
-  [/ERR_TLS_CERT_ALTNAME_INVALID|altname/i, () => 'the server certificate is for another name'],
+  [/ERR_TLS_CERT_ALTNAME_INVALID|altname/i, () => 'the server certificate is for another host name'],
   [
     /SELF_SIGNED|self-signed|UNABLE_TO_(GET_ISSUER|VERIFY)|unable to (get|verify)|CERT_SIGNATURE_FAILURE|certificate signature failure|CERT_UNTRUSTED/i,
     ({ caFile }) =>

@@ -48,7 +48,7 @@ export function unaryCall({
         signal?.removeEventListener('abort', abort);
         if (code !== status.OK) resolve({ ok: false, failure: { code, details } });
         else if (answer !== undefined) resolve({ ok: true, message: answer });
-        else resolve({ ok: false, failure: { code: status.INTERNAL, details: 'an answer without a message' } });
+        else resolve({ ok: false, failure: { code: status.INTERNAL, details: 'the response contains no message' } });
       },
     };
     call.start(metadata, listener);

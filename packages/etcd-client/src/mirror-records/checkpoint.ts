@@ -149,7 +149,7 @@ function decode<Schema extends z.ZodType>(schema: Schema, key: Buffer, value: Bu
       zh: `本版本的 etcd-ops 无法识别目标中 key ${key.toString()} 的格式`,
     },
     remedy: {
-      en: 'If a newer version wrote the key, upgrade etcd-ops. Otherwise delete the key, and start the mirror again with --replace.',
+      en: 'If a newer version of etcd-ops wrote the key, upgrade etcd-ops. Otherwise delete the key, and start the mirror again with --replace.',
       zh: '若它由更新的版本写入，请升级 etcd-ops；否则请删除该 key，并用 --replace 重新开始。',
     },
   });

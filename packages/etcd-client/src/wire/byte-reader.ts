@@ -97,7 +97,7 @@ export class ByteReader {
   length(): number {
     const length = this.number();
     if (length > this.end - this.position) {
-      throw malformed(`${length} bytes are announced and ${this.end - this.position} are left`);
+      throw malformed(`a field declares ${length} bytes, but only ${this.end - this.position} are left`);
     }
     return length;
   }
@@ -140,7 +140,7 @@ export class ByteReader {
   }
 
   #skipBytes(count: number): void {
-    if (count > this.end - this.position) throw malformed('it ends inside a fixed number');
+    if (count > this.end - this.position) throw malformed('it ends inside a fixed-width number');
     this.position += count;
   }
 }

@@ -72,16 +72,16 @@ test('an end inside a message is detected', () => {
 test.each([
   ['a compressed message', framed(hex('1801'), 2, 1), 'compressed'],
   ['an unknown flag', framed(hex('1801'), 2, 2), 'not a flag'],
-  ['a blob longer than its message', framed(hex('1a05 61')), '5 bytes are announced and 1 are left'],
-  ['a blob of 2^62 bytes', framed(hex('1a 808080808080808040')), 'are announced and 0 are left'],
+  ['a blob longer than its message', framed(hex('1a05 61')), 'a field declares 5 bytes, but only 1 are left'],
+  ['a blob of 2^62 bytes', framed(hex('1a 808080808080808040')), 'bytes, but only 0 are left'],
   ['a field that ends with its tag', framed(hex('1a')), 'ends after a tag'],
   ['a number that continues after the message', framed(hex('10ff')), 'ends inside a number'],
   ['a number of 11 bytes', framed(hex('10 8080808080808080808000')), 'longer than 10 bytes'],
   ['a negative rest', framed(hex('10 ffffffffffffffffff01')), '2^53'],
-  ['a fixed number behind the end', framed(hex('49 00')), 'inside a fixed number'],
+  ['a fixed number behind the end', framed(hex('49 00')), 'inside a fixed-width number'],
   ['a wire type of groups', framed(hex('1b')), '3 is not a wire type'],
   ['a field of number 0', framed(hex('0000')), 'not a field tag'],
-  ['two blobs', framed(hex('1a0161 1a0162')), 'two blobs'],
+  ['two blobs', framed(hex('1a0161 1a0162')), 'two blob fields'],
 ])('%s is refused', (_, bytes, text) => {
   expect(() => scan([bytes])).toThrow(expect.objectContaining({ code: 'ETCD_FAILED' }));
   expect(() => scan([...bytes].map((byte) => Buffer.from([byte])))).toThrow(text);

@@ -74,7 +74,7 @@ export class SnapshotScanner {
   #byte(byte: number): void {
     switch (this.#step) {
       case 'flag':
-        if (byte !== 0) throw malformed(byte === 1 ? 'it is compressed' : `${byte} is not a flag of a message`);
+        if (byte !== 0) throw malformed(byte === 1 ? 'it is compressed' : `${byte} is not a valid gRPC compression flag`);
         this.#expect('messageLength');
         return;
       case 'messageLength':
@@ -123,7 +123,7 @@ export class SnapshotScanner {
         return;
       case 'fieldLength':
         if (value > this.#messageLeft) {
-          throw malformed(`${value} bytes are announced and ${this.#messageLeft} are left`);
+          throw malformed(`a field declares ${value} bytes, but only ${this.#messageLeft} are left`);
         }
         this.#fieldBytes(value, this.#field === BLOB);
         return;
@@ -163,14 +163,14 @@ export class SnapshotScanner {
   }
 
   #fixed(length: number): void {
-    if (length > this.#messageLeft) throw malformed('it ends inside a fixed number');
+    if (length > this.#messageLeft) throw malformed('it ends inside a fixed-width number');
     this.#fieldBytes(length, false);
   }
 
   #fieldBytes(length: number, isBlob: boolean): void {
     if (isBlob) {
       // In protobuf, the last value of a repeated field wins, but the first blob has already been passed on.
-      if (this.#blobSeen) throw malformed('it has two blobs');
+      if (this.#blobSeen) throw malformed('it has two blob fields');
       this.#blobSeen = true;
       this.lastBlobBytes = length;
     }

@@ -115,7 +115,7 @@ export class WatchScanner {
         reader.skip(tag);
       }
     }
-    if (kvStart < 0) throw malformed('an event without a key');
+    if (kvStart < 0) throw malformed('an event has no key');
     reader.end = kvEnd;
     this.#keyValue(kvStart, kvEnd, tombstone);
     reader.position = end;
@@ -161,7 +161,7 @@ export class WatchScanner {
       }
     }
     if (position !== end) throw malformed('an event ends inside a number');
-    if (keyStart < 0 || mainRevision < 1) throw malformed('an event without a key or a revision');
+    if (keyStart < 0 || mainRevision < 1) throw malformed('an event has no key or no revision');
     if (tombstone) this.#sink.row(mainRevision, true, this.#value.move(bytes, keyStart, keyEnd), 0n);
     else this.#sink.row(mainRevision, false, this.#value.move(bytes, start, end), lease);
   }

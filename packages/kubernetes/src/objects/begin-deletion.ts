@@ -30,7 +30,7 @@ export function awaitedBy(object: JsonObject, kind: string | undefined): string[
  */
 export function beginDeletion(value: Uint8Array, kind: string | undefined, nowMs: number): Buffer | undefined {
   const stored = readStoredObject(value);
-  if (!('object' in stored)) throw new TypeError('only a readable object can be marked');
+  if (!('object' in stored)) throw new TypeError('only a readable object can be marked for deletion');
   const { object } = stored;
   const metadata = objectIn(object['metadata']);
   if (kind === 'CustomResourceDefinition') {

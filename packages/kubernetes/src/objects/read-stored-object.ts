@@ -99,7 +99,7 @@ function readKeyId(message: Uint8Array): string | undefined {
 function readJsonObject(value: Uint8Array): StoredObject {
   const form = isCbor(value) ? 'cbor' : 'json';
   if (form === 'json' && value[0] !== OPENING_BRACE) {
-    return { form: 'unreadable', problem: 'it is neither protobuf nor JSON as an API server writes them' };
+    return { form: 'unreadable', problem: 'it is neither protobuf nor JSON in the format that an API server writes' };
   }
   const object = objectIn(form === 'cbor' ? parseCbor(value) : parseJson(value));
   const { apiVersion, kind } = object;

@@ -23,7 +23,7 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
     isByKey
       ? 'Check the spelling: keys are compared byte by byte. Write a binary key as `etcdctl get --hex` prints it.'
       : 'Check the spelling.',
-    `To restore an earlier state that does not precede a deletion, choose it with ${say.option('time')} or ${say.option('revision')}. ${say.command('list')} shows the restorable range.`,
+    `To restore an earlier state without looking for a deletion, choose that state with ${say.option('time')} or ${say.option('revision')}. ${say.command('list')} shows the restorable range.`,
   ];
   const selection = describeSelection(words);
   return new EtcdOpsError(code, {

@@ -101,6 +101,6 @@ function tooMuch(): EtcdOpsError {
       en: `The selected keys are larger than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
       zh: `所选的 key 超过 ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
     },
-    remedy: { en: 'Restore them in parts: by namespace, kind or prefix.', zh: '请按命名空间、类型或前缀分批恢复。' },
+    remedy: { en: 'Restore the keys in several smaller selections: by namespace, kind or prefix.', zh: '请按命名空间、类型或前缀分批恢复。' },
   });
 }

@@ -46,7 +46,7 @@ export async function settleRegistries(
       zh: `此 etcd 中有 ${matching.length} 个 Kubernetes 集群的对象，位于 ${matching.flat().join('、')} 之下`,
     },
     remedy: (say) => ({
-      en: `Choose one, such as ${say.option('registry-prefix', matching[0]!.join(','))}, or name a key or prefix.`,
+      en: `Choose the prefix of one cluster, such as ${say.option('registry-prefix', matching[0]!.join(','))}, or specify an etcd key or key prefix instead.`,
       zh: `请选择其一，如 --registry-prefix ${matching[0]!.join(',')}；或指定 key 或前缀。`,
     }),
   });

@@ -91,7 +91,7 @@ function onlyNamespace(saved: readonly DecodedKey[], to: string): string {
       en: `${say.option('to-namespace', to)} needs objects from exactly one other namespace, but the selection has ${names.join(', ') || 'none'}`,
       zh: `--to-namespace ${to} 只接受来自另一个命名空间的对象，而当前选中的命名空间为：${names.join('、') || '无'}`,
     }),
-    remedy: (say) => ({ en: `Select them with ${say.option('namespace')}.`, zh: '请用 --namespace 选择。' }),
+    remedy: (say) => ({ en: `Select the source namespace with ${say.option('namespace')}.`, zh: '请用 --namespace 选择。' }),
   });
 }
 

@@ -208,7 +208,7 @@ function assertDocument({ key, kind, sha256 }: CopyItem, body: Buffer): void {
   if (kind === 'delta' || kind === 'leases' || kind === 'host-files' || kind === 'summary') return;
   try {
     if (body.length > DOCUMENT_BYTES_MAX) {
-      throw damagedObject(key, `${body.length} bytes exceed the limit for metadata`);
+      throw damagedObject(key, `it has ${body.length} bytes, which exceeds the size limit for a metadata object`);
     }
     if (kind !== 'manifest') return decodeDocument(key, body);
     if (decodeManifest(body).storedSha256 !== sha256) {

@@ -52,11 +52,11 @@ test.for<[string, Begun, RegExp]>([
   [
     'nothing in common',
     { revision: 20, keepsAfter: 15, capturedBy: 'b' },
-    /could not be verified that both are from the same cluster/,
+    /could not be verified that both stores have backups of the same cluster/,
   ],
   ['a twin that is ahead', { revision: 20, divergesAt: 10 }, /another cluster.*revision 10 /],
   ['a name that a fleet has reused', { revision: 5, divergesAt: 2, capturedBy: 'a' }, /another cluster.*revision 2 /],
-  ['another id', { revision: 20, clusterId: '2' }, /another cluster.*That cluster has the ID/],
+  ['another id', { revision: 20, clusterId: '2' }, /another cluster.*The cluster in the target has the ID/],
 ])('a store that was begun anew, with %s', async ([, begun, expected]) => {
   for (const isBack of [false, true]) {
     await using stores = await TwoStores.make();
@@ -116,9 +116,9 @@ const APART = { revision: 20, keepsAfter: 15 };
 test.for<[string, Begun, RegExp]>([
   ['share a backup', APART, /^joined$/],
   ['have one timeline record', APART, /^joined$/],
-  ['cannot be read', { revision: 20 }, /could not be verified that both are from the same cluster/],
+  ['cannot be read', { revision: 20 }, /could not be verified that both stores have backups of the same cluster/],
   ['are briefly away', { revision: 20 }, /a test wants it/],
-  ['differ in a later timeline', { revision: 20 }, /That cluster has the ID/],
+  ['differ in a later timeline', { revision: 20 }, /The cluster in the target has the ID/],
 ])('two stores that %s', async ([how, begun, expected]) => {
   await using stores = await TwoStores.make();
   const { directory, source } = stores;

@@ -144,7 +144,7 @@ function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOp
   if (mismatch.kind === 'unknown') {
     return new EtcdOpsError('STORE_EXISTS', {
       message: {
-        en: `The backups of ${cluster} in ${place} were started independently of the source, and it could not be verified that both are from the same cluster`,
+        en: `The backups of ${cluster} in ${place} were started independently of the source, and it could not be verified that both stores have backups of the same cluster`,
         zh: `${place} 中 ${cluster} 的备份是独立于源开始的，且无法确认两者来自同一个集群`,
       },
       remedy: {
@@ -158,11 +158,11 @@ function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOp
   const evidence =
     mismatch.kind === 'id'
       ? {
-          en: `That cluster has the ID ${mismatch.theirs}, but the cluster in the source has the ID ${mismatch.ours}`,
+          en: `The cluster in the target has the ID ${mismatch.theirs}, but the cluster in the source has the ID ${mismatch.ours}`,
           zh: `该集群的 ID 为 ${mismatch.theirs}，而源中集群的 ID 为 ${mismatch.ours}`,
         }
       : {
-          en: `Its change at revision ${mismatch.revision} differs from the one in the source`,
+          en: `The change at revision ${mismatch.revision} differs between the target and the source`,
           zh: `其 revision ${mismatch.revision} 的变更与源中的不同`,
         };
   return new EtcdOpsError('STORE_EXISTS', {

@@ -98,7 +98,7 @@ function fileOf(header: Headers, content: Buffer): HostFile {
   if (type === 'directory') return { ...facts, type };
   if (type === 'file') return { ...facts, type, content };
   if (type === 'symlink') return { ...facts, type, target: raw(RAW_LINK, linkname ?? '') };
-  throw new Error(`${name} is a ${type}`);
+  throw new Error(`${name} has the unsupported file type ${type}`);
 }
 
 /**

@@ -63,7 +63,7 @@ function refuseDamagedLength({ path, offset, rule }: NonNullable<WalSummary['tor
   if (recordBytes <= BigInt(bytesLeft) || bytesLeft < SECTOR_BYTES) return;
   if (source.read(source.bytes - SECTOR_BYTES, SECTOR_BYTES).some((byte) => byte !== 0)) return;
   throw new EtcdOpsError('WAL_DAMAGED', {
-    message: `${path}: at byte ${offset}: ${rule}, although the file ends with zeros`,
+    message: `${path}: the record at byte ${offset} has a damaged length field (${rule}). An interrupted write cannot explain this, because the file still ends with zeros`,
   });
 }
 

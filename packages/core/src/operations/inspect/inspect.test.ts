@@ -133,7 +133,7 @@ describe('a log file', () => {
     const flipped = Buffer.from(whole);
     flipped[start + 3] = 1;
     await expect(inspectWal([walSegmentOf(written('length.wal', flipped))])).rejects.toThrow(
-      'the file ends with zeros',
+      'the file still ends with zeros',
     );
     const last = whole.indexOf(Buffer.from('PUT'));
     const cut = await inspectWal([walSegmentOf(written('cut.wal', whole.subarray(0, last)))]);

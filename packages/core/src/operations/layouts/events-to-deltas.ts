@@ -51,7 +51,7 @@ export async function* eventsToDeltas(
   }
   if (revision !== last) {
     const missing = sub < 0 ? 'it contains no event' : `it ends at revision ${revision}`;
-    throw damaged(`${missing}, but its name says ${first} to ${last}`);
+    throw damaged(`${missing}, but its name says that it contains the revisions ${first} to ${last}`);
   }
   yield piece.finish();
 }

@@ -60,7 +60,7 @@ export async function* readDeltaJson(
     hash.update(body);
     if (end > 0) yield body;
   }
-  if (held.length < SHA256_BYTES) throw wrong('it is too short for the SHA-256 at its end');
+  if (held.length < SHA256_BYTES) throw wrong('it is too short to end with a SHA-256 checksum');
   const found = hash.digest('hex');
   if (found !== held.toString('hex')) {
     throw wrong(`its SHA-256 is ${found}, but the checksum at its end is ${held.toString('hex')}`);

@@ -97,7 +97,7 @@ export class JsonCursor {
     const follows = this.bytes[this.position];
     const isWhole = follows === COMMA || follows === CLOSE_BRACE || follows === CLOSE_BRACKET || follows! <= 0x20;
     const hasLeadingZero = this.bytes[firstDigit] === 0x30 && this.position - firstDigit > 1;
-    if (this.position === firstDigit || !isWhole || hasLeadingZero) throw this.damaged('a whole number is missing');
+    if (this.position === firstDigit || !isWhole || hasLeadingZero) throw this.damaged('a whole number was expected');
     const value = BigInt(this.bytes.toString('latin1', start, this.position));
     if (BigInt.asIntN(64, value) !== value) throw this.damaged(`${value} does not fit into 64 bits`);
     return value;

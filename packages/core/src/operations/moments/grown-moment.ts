@@ -81,7 +81,7 @@ export class GrownMoment implements StoredMoment {
     const { baseNewest, newest } = this.#span;
     if (revision > newest) {
       throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-        message: `${this.facts.source} was opened up to revision ${newest}, not at ${revision}`,
+        message: `${this.facts.source} was opened only up to revision ${newest}, so it cannot be read at revision ${revision}`,
       });
     }
     const { observedMs: _, ...facts } = this.facts;

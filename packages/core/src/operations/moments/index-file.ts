@@ -59,7 +59,7 @@ export class IndexFile implements Disposable {
     this.#path = path;
     this.#descriptor = descriptor;
     this.#fileBytes = fstatSync(descriptor).size;
-    if (this.#fileBytes < HEADER_BYTES) throw indexDamaged(path, `it has ${this.#fileBytes} bytes`);
+    if (this.#fileBytes < HEADER_BYTES) throw indexDamaged(path, `it has only ${this.#fileBytes} bytes, which is too short for its header`);
     const header = this.#bytes(0, HEADER_BYTES);
     const [keys, rows, records, , end] = [0, 1, 2, 3, 4].map((at) => header.readDoubleLE(INDEX_MAGIC.length + at * 8));
     if (!header.subarray(0, INDEX_MAGIC.length).equals(INDEX_MAGIC) || end !== this.#fileBytes) {
@@ -203,7 +203,7 @@ export class IndexFile implements Disposable {
     try {
       for (let done = 0; done < length;) {
         const got = readSync(this.#descriptor, target, done, length - done, offset + done);
-        if (got === 0) throw indexDamaged(this.#path, `it ends at ${offset + done}`);
+        if (got === 0) throw indexDamaged(this.#path, `it is truncated at byte ${offset + done}`);
         done += got;
       }
     } catch (cause) {

@@ -123,6 +123,6 @@ export function countRows(block: RowBlock, from: number, to: number, appended: A
 
 export function endsEarly(reached: Revision, wanted: Revision): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: `The selected backups end at revision ${reached}, not at ${wanted}`,
+    message: `The selected backups end at revision ${reached}, but the restore needs revision ${wanted}`,
   });
 }

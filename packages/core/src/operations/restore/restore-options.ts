@@ -200,7 +200,7 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
   }
   if (options.lastKeys !== undefined && options.bumpRevision !== undefined) {
     throw usage({
-      en: 'Keys cannot be added in a restore that bumps the revision',
+      en: 'Extra keys cannot be added to the restored database if the restore also bumps the revision',
       zh: '提升 revision 时不能再添加 key',
     });
   }

@@ -15,7 +15,7 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
   return [
     ...inventory.damaged.map(({ key, reason, isUnavailable }): Finding => {
       const remedy =
-        'Restores skip this object. The report shows what can still be restored. Keep the object until you know the cause.';
+        'Restores skip this object. The report shows what can still be restored. Keep the object until you know what damaged it.';
       return { id: 'unusable', kind: isUnavailable ? 'note' : 'damaged', what: key, why: reason, remedy };
     }),
     ...inventory.incomplete.map(({ key, missing }): Finding => {
@@ -35,7 +35,7 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
         kind: 'note',
         what: key,
         why,
-        remedy: 'If the upload does not finish, garbage collection deletes it later.',
+        remedy: 'If the upload does not finish, garbage collection deletes the incomplete snapshot later.',
       };
     }),
     ...groupDoubts(inventory.doubts ?? []).map(({ key, reason }): Finding => {
@@ -53,7 +53,7 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
       .filter((found) => isMeant(found) && found.fulls.length === 0 && !hasExpired(found))
       .map((found): Finding => {
         const remedy =
-          'If a daemon backs up this cluster, it takes a full snapshot automatically. Otherwise, take one yourself.';
+          'If a daemon backs up this cluster, it takes a full snapshot automatically. Otherwise, take a full snapshot yourself.';
         return {
           id: 'no-full',
           kind: 'partial',

@@ -96,7 +96,7 @@ function databaseFindings({ revision, databaseBytes, quotaBytes, isQuotaAssumed,
     return [{ id: failure.step, kind: 'failed', what, why: failure.problem, remedy: REMEDIES[failure.step] }];
   }
   if (isQuotaAssumed !== true || databaseBytes <= (quotaBytes ?? Infinity)) return [];
-  const why = `its ${databaseBytes} bytes exceed etcd's default quota, and the backups do not record the quota of the cluster`;
+  const why = `the restored database has ${databaseBytes} bytes, which exceeds etcd's default quota, and the backups do not record the quota of the cluster`;
   return [
     {
       id: 'default-quota',

@@ -241,7 +241,7 @@ class Verification {
         kind: 'note',
         what,
         why,
-        remedy: 'No action is needed: a merged delta contains its lease records, or no backup needs them.',
+        remedy: 'No action is needed: either a merged delta contains the same lease records, or no backup needs them.',
       });
     } else this.#addFinding({ id: 'leases-damaged', kind: 'damaged', what, why: error.rule, remedy: LEASES_REMEDY });
   }
@@ -323,7 +323,7 @@ class Verification {
         kind: 'note',
         what: key,
         why: `this hash recorded from etcd cannot be used: ${reason}`,
-        remedy: 'No action is needed: restores do not use it.',
+        remedy: 'No action is needed: restores do not use this hash.',
       });
     }
   }
@@ -459,7 +459,7 @@ function proofFindings(record: ProofRecord): Finding[] {
   }
   for (const { outcome, key, with: other, revision, reason } of comparisons) {
     if (outcome !== 'unusable') continue;
-    const remedy = 'No action is needed: it only cannot be compared with this chain.';
+    const remedy = 'No action is needed: this comparison was skipped, which does not mean that the chain is damaged.';
     findings.push({
       id: 'not-comparable',
       kind: 'note',

@@ -239,7 +239,7 @@ export function lockFailure({ failed, untried, incomplete }: LockReport): EtcdOp
       zh: `有 ${count} 个对象的锁定未能延长，如 ${first.key}`,
     },
     remedy: {
-      en: 'The credentials need permission to read and set object retention, for a period of this length.',
+      en: 'The credentials need permission to read and set object retention, and must be allowed to set a lock period as long as the requested one.',
       zh: '凭证需要有读取和设置对象保留期的权限，且允许该时长。',
     },
     facts: { key: first.key },
@@ -272,7 +272,7 @@ function lockedByBucket({ description }: ObjectStore): EtcdOpsError {
 function unknownPeriod({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: {
-      en: `The locks on the newest backups and the pins were not extended, because the default lock period is unknown: ${description} does not report it, and no new object shows a lock`,
+      en: `The locks on the newest backups and the pins were not extended, because the default lock period is unknown: ${description} does not report it, and no lock is visible on a newly written object`,
       zh: `默认锁定时长未知，因此未延长最新备份和固定点的锁定：${description} 不显示该时长，新对象上也看不到锁定`,
     },
     remedy: {

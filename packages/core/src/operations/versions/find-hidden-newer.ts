@@ -111,7 +111,7 @@ async function listDeleted(versions: StoreVersions, search: Search, signal: Abor
     const { from } = stretches.find(({ to }) => to > last) ?? { from: last };
     after = from > last ? from : last;
   }
-  throw new EtcdOpsError('LIMIT_EXCEEDED', { message: `The newest versions fill more than ${PAGES_MAX} pages` });
+  throw new EtcdOpsError('LIMIT_EXCEEDED', { message: `The listing of the newest object versions has more than ${PAGES_MAX} pages` });
 }
 
 /**

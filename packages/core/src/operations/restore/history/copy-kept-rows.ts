@@ -46,7 +46,7 @@ export async function copyKeptRows(
     await target.settle();
     await yielder.tick(rows.block.bytes.length);
   }
-  assert(kept.isExhausted, 'a row that is alive was not copied');
+  assert(kept.isExhausted, 'a row that survives the compaction was not copied');
   return appended;
 }
 
